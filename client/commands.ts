@@ -6,21 +6,21 @@ import {
   type CopyParams,
   connectCommand,
   copyCommand,
+  type DocumentPositionParams,
+  dryRunCommand,
   menuCommand,
   openLiveObjectCommand,
-  previewMoveCommand,
+  previewMigrationCommand,
   refreshCommand,
-  type VerifyParams,
-  verifyCommand,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import { createComparison } from "./comparison.ts";
 import type { Connections } from "./connections.ts";
-import { isServed } from "./documents.ts";
+import { isSyncedWithServer } from "./documents.ts";
 import { explainWrite } from "./explainWrite.ts";
 import type { LiveObjects } from "./liveObjects.ts";
 import { showMenu } from "./menu.ts";
-import { createMigrations } from "./migration.ts";
+import { createMigrationPreviews } from "./migration.ts";
 import { askForManifest, confirm, escapeUiText, notify } from "./plainText.ts";
 import type { DiffView } from "./preview/diffView.ts";
 import type { Server } from "./server.ts";
@@ -30,53 +30,64 @@ export interface CommandOptions {
   readonly connections: Connections;
   readonly liveObjects: LiveObjects;
   readonly diffView: DiffView;
-  /** Undefined until the first manifest was opened. */
-  readonly server: () => Server | undefined;
+  /** Returns the language server, or undefined until the first manifest is opened and starts it. */
+  readonly getServer: () => Server | undefined;
 }
 
-export function registerCommands({ log, connections, liveObjects, diffView, server }: CommandOptions): vscode.Disposable {
+export function registerCommands({ log, connections, liveObjects, diffView, getServer }: CommandOptions): vscode.Disposable {
   const { registerCommand } = vscode.commands;
   const confirmedClusters = new Set<string>();
   const comparison = createComparison(diffView);
-  const migrations = createMigrations(comparison);
-  /** `from`: the Explorer selection or an object's position. Defaults to the cursor. */
-  const preview = async (from: VerifyParams | vscode.Uri | undefined, chosen: readonly vscode.Uri[] = []): Promise<void> => {
-    const runningServer = server();
+  const migrations = createMigrationPreviews(comparison);
+  /** Previews the migration to server-side apply. `origin` is the Explorer item or an object's position, and defaults to the cursor. */
+  const previewMigration = async (
+    origin: DocumentPositionParams | vscode.Uri | undefined,
+    selectedUris: readonly vscode.Uri[] = [],
+  ): Promise<void> => {
+    const runningServer = getServer();
     if (runningServer === undefined) return askForManifest();
-    if (from instanceof vscode.Uri) await migrations.previewAll(runningServer, chosen.length > 0 ? chosen : [from]);
-    else await migrations.preview(runningServer, from ?? getParamsAtCursor());
+    if (origin instanceof vscode.Uri) await migrations.previewAll(runningServer, selectedUris.length > 0 ? selectedUris : [origin]);
+    else await migrations.preview(runningServer, origin ?? getParamsAtCursor());
   };
   return vscode.Disposable.from(
-    registerCommand(connectCommand, (link?: VerifyParams) => connect(server(), connections, link)),
+    registerCommand(connectCommand, (link?: DocumentPositionParams) => connect(getServer(), connections, link)),
     registerCommand("fieldOwnership.disconnect", () => disconnect(connections)),
-    registerCommand(openLiveObjectCommand, (link?: VerifyParams) =>
+    registerCommand(openLiveObjectCommand, (link?: DocumentPositionParams) =>
       liveObjects.open(link ?? (isInManifest() ? getParamsAtCursor() : undefined)),
     ),
     comparison,
     migrations,
-    registerCommand(previewMoveCommand, preview),
-    registerCommand("fieldOwnership.explainWrite", () => explainWrite(server(), getParamsAtCursor(), comparison)),
-    registerCommand(verifyCommand, (lens?: VerifyParams) => verify(server(), confirmedClusters, lens)),
-    registerCommand(menuCommand, (lens?: VerifyParams) => openMenu(server(), connections, lens)),
-    registerCommand(refreshCommand, () => server()?.refresh()),
+    registerCommand(previewMigrationCommand, previewMigration),
+    registerCommand("fieldOwnership.explainWrite", () => explainWrite(getServer(), getParamsAtCursor(), comparison)),
+    registerCommand(dryRunCommand, (lens?: DocumentPositionParams) => tryDryRun(getServer(), confirmedClusters, lens)),
+    registerCommand(menuCommand, (lens?: DocumentPositionParams) => openMenu(getServer(), connections, lens)),
+    registerCommand(refreshCommand, () => getServer()?.refresh()),
     registerCommand("fieldOwnership.showLog", () => log.show()),
-    registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(server(), params)),
+    registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(getServer(), params)),
     registerCommand(copyCommand, copyText),
   );
 }
 
-async function openMenu(server: Server | undefined, connections: Connections, lens: VerifyParams | undefined): Promise<void> {
-  const location = lens ?? getParamsAtCursor();
+async function openMenu(
+  server: Server | undefined,
+  connections: Connections,
+  lensLocation: DocumentPositionParams | undefined,
+): Promise<void> {
+  const location = lensLocation ?? getParamsAtCursor();
   if (location === undefined || server === undefined) return void askForManifest();
-  await showMenu({ server, connections, place: location });
+  await showMenu({ server, connections, location });
 }
 
 /** "Connect to Cluster": shows which programs, files and hosts are involved before connecting. */
-async function connect(server: Server | undefined, connections: Connections, link: VerifyParams | undefined): Promise<void> {
+async function connect(
+  server: Server | undefined,
+  connections: Connections,
+  linkLocation: DocumentPositionParams | undefined,
+): Promise<void> {
   // A hover link belongs to the editor under the mouse, which may not be the active one. When invoked from the walkthrough, no
   // editor is active.
   const editor = vscode.window.activeTextEditor ?? vscode.window.visibleTextEditors[0];
-  const uri = link === undefined ? editor?.document.uri : vscode.Uri.parse(link.uri);
+  const uri = linkLocation === undefined ? editor?.document.uri : vscode.Uri.parse(linkLocation.uri);
   const target = await (uri && server?.getTarget(uri));
   if (target === undefined) void askForManifest();
   else if ("problem" in target) void notify(`Cannot connect: ${target.problem}.`);
@@ -89,33 +100,37 @@ async function disconnect(connections: Connections): Promise<void> {
     .list()
     .map((connection) => ({ label: escapeUiText(connection.context), description: escapeUiText(connection.server), connection }));
   if (items.length === 0) return void notify("You are not connected to any cluster.");
-  const picked = await vscode.window.showQuickPick(items, { placeHolder: "Stop reading live objects from" });
-  if (picked) await connections.remove(picked.connection);
+  const pickedItem = await vscode.window.showQuickPick(items, { placeHolder: "Stop reading live objects from" });
+  if (pickedItem) await connections.remove(pickedItem.connection);
 }
 
 /** "Try a Dry Run" for the object of a lens or at the cursor. Asks for confirmation once per cluster and editor session. */
-async function verify(server: Server | undefined, confirmedClusters: Set<string>, params: VerifyParams | undefined): Promise<void> {
+async function tryDryRun(
+  server: Server | undefined,
+  confirmedClusters: Set<string>,
+  params: DocumentPositionParams | undefined,
+): Promise<void> {
   const location = params ?? getParamsAtCursor();
   if (location === undefined || server === undefined) return void askForManifest();
-  const plan = await server.planDryRun(location);
-  if ("problem" in plan) return void notify(`Can't try a dry run: ${plan.problem}.`);
-  const cluster = JSON.stringify([plan.plan.context, plan.plan.server]);
-  if (!confirmedClusters.has(cluster) && !(await confirm(plan.question, plan.detail, "Send"))) return;
-  confirmedClusters.add(cluster);
-  const before = vscode.window.activeTextEditor?.selection;
-  const { summary, severity } = await server.sendDryRun({ ...location, agreed: plan.plan });
-  const isCursorUnmoved = before !== undefined && vscode.window.activeTextEditor?.selection.isEqual(before) === true;
+  const dryRunProposal = await server.planDryRun(location);
+  if ("problem" in dryRunProposal) return void notify(`Can't try a dry run: ${dryRunProposal.problem}.`);
+  const clusterKey = JSON.stringify([dryRunProposal.plan.context, dryRunProposal.plan.server]);
+  if (!confirmedClusters.has(clusterKey) && !(await confirm(dryRunProposal.question, dryRunProposal.detail, "Send"))) return;
+  confirmedClusters.add(clusterKey);
+  const initialSelection = vscode.window.activeTextEditor?.selection;
+  const { summary, severity } = await server.sendDryRun({ ...location, agreed: dryRunProposal.plan });
+  const isCursorUnmoved = initialSelection !== undefined && vscode.window.activeTextEditor?.selection.isEqual(initialSelection) === true;
   // Don't take focus if the user has switched to another file.
   if (isCursorUnmoved) await vscode.commands.executeCommand(previewApplyCommand, location);
-  if (!isCursorUnmoved || severity === "warning") void notify(summary, { warns: severity === "warning" });
+  if (!isCursorUnmoved || severity === "warning") void notify(summary, { isWarning: severity === "warning" });
 }
 
 function isInManifest(): boolean {
   const document = vscode.window.activeTextEditor?.document;
-  return document !== undefined && isServed(document);
+  return document !== undefined && isSyncedWithServer(document);
 }
 
-function getParamsAtCursor(): VerifyParams | undefined {
+function getParamsAtCursor(): DocumentPositionParams | undefined {
   const editor = vscode.window.activeTextEditor;
   if (editor === undefined) return undefined;
   const { line, character } = editor.selection.active;

@@ -11,50 +11,54 @@ export interface Connections {
   remove(connection: Connection): Promise<void>;
   readonly onChange: vscode.Event<void>;
   /** This workspace's context overrides, keyed by the context that they replace. */
-  contexts(): Readonly<Record<string, string>>;
-  /** An undefined `context` removes the override. */
-  chooseContext(insteadOf: string, context: string | undefined): Promise<void>;
-  readonly onChoose: vscode.Event<void>;
+  getContextOverrides(): Readonly<Record<string, string>>;
+  /** Overrides the kubeconfig context `replacedContext` in this workspace. An undefined `context` removes the override. */
+  chooseContext(replacedContext: string, context: string | undefined): Promise<void>;
+  readonly onContextChange: vscode.Event<void>;
 }
 
-interface StoredConnections extends Connection {
-  /** Needed because VS Code shares one global state between the local machine and remote ones. */
+interface StoredConnection extends Connection {
+  /** The hostname on which the connection was approved. VS Code shares one global state between the local machine and remote ones. */
   readonly machine: string;
 }
 
-/** Differs from the key of older, less specific approvals, so that the user is asked for those again. */
+/**
+ * The global state key of approved connections. Less specific approvals under the key "connections" are ignored, so the user is asked
+ * again.
+ */
 const connectionsKey = "agreedConnections";
 
 const contextsKey = "chosenContexts";
 
 export function openConnections(globalState: vscode.Memento, workspaceState: vscode.Memento): Connections & vscode.Disposable {
-  const changed = new vscode.EventEmitter<void>();
-  const chosen = new vscode.EventEmitter<void>();
-  const contexts = (): Readonly<Record<string, string>> => workspaceState.get(contextsKey, {});
-  const machine = os.hostname();
-  const listStored = (): readonly StoredConnections[] => globalState.get<readonly StoredConnections[]>(connectionsKey, []);
-  const others = (identity: string): readonly StoredConnections[] =>
-    listStored().filter((stored) => stored.machine !== machine || stored.identity !== identity);
-  const save = async (next: readonly StoredConnections[]): Promise<void> => {
+  const connectionsEmitter = new vscode.EventEmitter<void>();
+  const contextEmitter = new vscode.EventEmitter<void>();
+  const getContextOverrides = (): Readonly<Record<string, string>> => workspaceState.get(contextsKey, {});
+  const hostname = os.hostname();
+  const listStored = (): readonly StoredConnection[] => globalState.get<readonly StoredConnection[]>(connectionsKey, []);
+  const listStoredExcept = (identity: string): readonly StoredConnection[] =>
+    listStored().filter((connection) => connection.machine !== hostname || connection.identity !== identity);
+  const saveConnections = async (connections: readonly StoredConnection[]): Promise<void> => {
     await globalState.update("connections", undefined);
-    await globalState.update(connectionsKey, next);
-    changed.fire();
+    await globalState.update(connectionsKey, connections);
+    connectionsEmitter.fire();
   };
   return {
-    list: () => listStored().filter((stored) => stored.machine === machine),
-    add: ({ context, server, identity }) => save([...others(identity), { context, server, identity, machine }]),
-    remove: ({ identity }) => save(others(identity)),
-    onChange: changed.event,
-    contexts,
-    async chooseContext(insteadOf, context) {
-      const { [insteadOf]: _, ...others } = contexts();
-      await workspaceState.update(contextsKey, context === undefined ? others : { ...others, [insteadOf]: context });
-      chosen.fire();
+    list: () => listStored().filter((connection) => connection.machine === hostname),
+    add: ({ context, server, identity }) =>
+      saveConnections([...listStoredExcept(identity), { context, server, identity, machine: hostname }]),
+    remove: ({ identity }) => saveConnections(listStoredExcept(identity)),
+    onChange: connectionsEmitter.event,
+    getContextOverrides,
+    async chooseContext(replacedContext, context) {
+      const { [replacedContext]: _, ...otherOverrides } = getContextOverrides();
+      await workspaceState.update(contextsKey, context === undefined ? otherOverrides : { ...otherOverrides, [replacedContext]: context });
+      contextEmitter.fire();
     },
-    onChoose: chosen.event,
+    onContextChange: contextEmitter.event,
     dispose() {
-      changed.dispose();
-      chosen.dispose();
+      connectionsEmitter.dispose();
+      contextEmitter.dispose();
     },
   };
 }

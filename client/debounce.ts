@@ -1,20 +1,24 @@
 import type { Disposable } from "vscode";
 
-export interface Debounced extends Disposable {
+export interface DebouncedTask extends Disposable {
   schedule(): void;
 }
 
 /**
- * Runs `work` once calls have paused for `delayMs`. `isCurrent` turns false when a newer run is scheduled, so that a late answer
- * is not shown.
+ * Runs `work` once `schedule` has not been called for `delayMs`. `isCurrent` turns false when a newer run is scheduled, so that `work` can
+ * discard a stale result.
  */
-export function debounce(delayMs: number, work: (isCurrent: () => boolean) => Promise<void>, onError: (error: unknown) => void): Debounced {
+export function debounce(
+  delayMs: number,
+  work: (isCurrent: () => boolean) => Promise<void>,
+  onError: (error: unknown) => void,
+): DebouncedTask {
   let timer: ReturnType<typeof setTimeout> | undefined;
   return {
     schedule() {
       clearTimeout(timer);
-      const scheduled = setTimeout(() => work(() => timer === scheduled).catch(onError), delayMs);
-      timer = scheduled;
+      const scheduledTimer = setTimeout(() => work(() => timer === scheduledTimer).catch(onError), delayMs);
+      timer = scheduledTimer;
     },
     dispose() {
       clearTimeout(timer);

@@ -4,23 +4,23 @@ import { couldBeManifest } from "../shared/manifest/couldBeManifest.ts";
 import type { FileLocation } from "../shared/protocol/preview.ts";
 
 /** Other extensions assign the language ID "helm" to chart templates. */
-export const languages: readonly string[] = ["yaml", "json", "helm"];
+export const supportedLanguageIds: readonly string[] = ["yaml", "json", "helm"];
 
 /** Whether the document is synchronized with the language server. The old side of a Git diff is not: it has its own scheme. */
-export function isServed({ uri, languageId }: vscode.TextDocument): boolean {
-  return ["file", "untitled"].includes(uri.scheme) && languages.includes(languageId);
+export function isSyncedWithServer({ uri, languageId }: vscode.TextDocument): boolean {
+  return ["file", "untitled"].includes(uri.scheme) && supportedLanguageIds.includes(languageId);
 }
 
 export function isManifest(document: vscode.TextDocument): boolean {
-  return isServed(document) && (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()));
+  return isSyncedWithServer(document) && (document.uri.path.endsWith("/.field-ownership.yaml") || couldBeManifest(document.getText()));
 }
 
 /**
- * Whether a document may be Helm values. They look like any YAML, so the file name decides, or the nearest `.field-ownership.yaml` naming a
- * release.
+ * Whether a document may be a Helm values file. Values look like any other YAML, so this checks the file name, and then whether the nearest
+ * `.field-ownership.yaml` names a release or chart.
  */
-export async function mayBeValues(document: vscode.TextDocument): Promise<boolean> {
-  if (!isServed(document) || document.languageId === "json") return false;
+export async function mayBeHelmValues(document: vscode.TextDocument): Promise<boolean> {
+  if (!isSyncedWithServer(document) || document.languageId === "json") return false;
   if (/(?:\/Chart|values[\w.-]{0,100})\.ya?ml$/.test(document.uri.path)) return true;
   for (const folder of listEnclosingFolders(document.uri)) {
     const text = await readTextIfExists(vscode.Uri.joinPath(folder, ".field-ownership.yaml"));

@@ -3,7 +3,7 @@
  * diff with field owners. Nothing is sent.
  */
 import * as vscode from "vscode";
-import type { ExplainWriteParams, VerifyParams } from "../shared/messages.ts";
+import type { DocumentPositionParams, ExplainWriteParams } from "../shared/messages.ts";
 import type { Comparison } from "./comparison.ts";
 import { askForManifest } from "./plainText.ts";
 import type { Server } from "./server.ts";
@@ -15,29 +15,29 @@ interface WriteKindItem extends vscode.QuickPickItem, Pick<ExplainWriteParams, "
   /** The field manager that typically makes this write. */
   readonly manager: string;
   /** Prompts for the request body and returns undefined on cancel. If absent, the manifest's object is the body. */
-  readonly ask?: () => Promise<string | undefined>;
+  readonly promptForBody?: () => Promise<string | undefined>;
 }
 
 const writeKinds: readonly WriteKindItem[] = [
   { label: "Replace it with this object", description: "PUT, as most controllers do", how: "replace", manager: "my-controller" },
   { label: "Apply this object", description: "server-side", how: "apply", manager: "my-controller" },
   { label: "Apply this object by force", description: "as Flux and operators do", how: "apply", force: true, manager: "my-controller" },
-  { label: "Merge patch from a file…", description: "", how: "merge", manager: "kubectl-patch", ask: askForFile },
+  { label: "Merge patch from a file…", description: "", how: "merge", manager: "kubectl-patch", promptForBody: askForFile },
   {
     label: "Strategic merge patch from a file…",
     description: "as kubectl patch and kubectl edit do",
     how: "strategic",
     manager: "kubectl-patch",
-    ask: askForFile,
+    promptForBody: askForFile,
   },
-  { label: "JSON patch from a file…", description: "", how: "json", manager: "kubectl-patch", ask: askForFile },
+  { label: "JSON patch from a file…", description: "", how: "json", manager: "kubectl-patch", promptForBody: askForFile },
   {
     label: "Status from a file…",
     description: "a merge patch",
     how: "merge",
     subresource: "status",
     manager: "my-controller",
-    ask: askForFile,
+    promptForBody: askForFile,
   },
   {
     label: "Scale to a number of replicas…",
@@ -45,23 +45,34 @@ const writeKinds: readonly WriteKindItem[] = [
     how: "merge",
     subresource: "scale",
     manager: "my-autoscaler",
-    ask: askForReplicas,
+    promptForBody: askForReplicas,
   },
 ];
 
 /** `location` is the object's position; undefined if there is no editor. */
-export async function explainWrite(server: Server | undefined, location: VerifyParams | undefined, comparison: Comparison): Promise<void> {
+export async function explainWrite(
+  server: Server | undefined,
+  location: DocumentPositionParams | undefined,
+  comparison: Comparison,
+): Promise<void> {
   if (location === undefined || server === undefined) return void askForManifest();
   const writeKind = await vscode.window.showQuickPick(writeKinds, {
     title: "What is written to the live object?",
     matchOnDescription: true,
   });
-  const text = await writeKind?.ask?.();
-  if (writeKind === undefined || (writeKind.ask !== undefined && text === undefined)) return;
+  const requestBody = await writeKind?.promptForBody?.();
+  if (writeKind === undefined || (writeKind.promptForBody !== undefined && requestBody === undefined)) return;
   const manager = await vscode.window.showInputBox({ title: "Who writes it? The name of the field manager", value: writeKind.manager });
   if (manager === undefined) return;
   const { how, subresource = "", force = false } = writeKind;
-  const answer = await server.explainWrite({ ...location, how, subresource, force, manager, ...(text !== undefined && { text }) });
+  const answer = await server.explainWrite({
+    ...location,
+    how,
+    subresource,
+    force,
+    manager,
+    ...(requestBody !== undefined && { text: requestBody }),
+  });
   await comparison.show(location, answer, "the write");
 }
 

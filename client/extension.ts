@@ -7,16 +7,16 @@ import * as vscode from "vscode";
 import { type CheckProgress, plannedLiveObjectRequest } from "../shared/protocol/units.ts";
 import { registerCommands } from "./commands.ts";
 import { openConnections } from "./connections.ts";
-import { isManifest, mayBeValues } from "./documents.ts";
+import { isManifest, mayBeHelmValues } from "./documents.ts";
 import { registerExplainError } from "./explain/applyError.ts";
-import { registerNamedObjects } from "./explain/namedObject.ts";
+import { registerNamedObjectCommands } from "./explain/namedObject.ts";
 import type { FeatureHost } from "./feature.ts";
 import { registerFetchConsent } from "./fetchConsent.ts";
-import { registerFixes } from "./fixes/removeUnowned.ts";
-import { showLiveObjects } from "./liveObjects.ts";
+import { registerFixCommands } from "./fixes/removeUnowned.ts";
+import { createLiveObjects } from "./liveObjects.ts";
 import { createManagerColors } from "./owners/colors.ts";
 import { registerOwnerDecorations } from "./owners/decorations.ts";
-import { registerChoices } from "./preview/choices.ts";
+import { registerConflictChoices } from "./preview/choices.ts";
 import { createDiffView } from "./preview/diffView.ts";
 import { isVisible, registerPreviews } from "./preview/previews.ts";
 import { registerSample } from "./sample.ts";
@@ -27,17 +27,17 @@ export function activate(context: vscode.ExtensionContext): void {
   const log = vscode.window.createOutputChannel("Field Ownership", { log: true });
   const connections = openConnections(context.globalState, context.workspaceState);
   let server: Server | undefined;
-  const liveObjects = showLiveObjects((params) =>
-    "id" in params || "position" in params ? server?.liveObject(params) : server?.request(plannedLiveObjectRequest, params),
+  const liveObjects = createLiveObjects((params) =>
+    "id" in params || "position" in params ? server?.getLiveObject(params) : server?.request(plannedLiveObjectRequest, params),
   );
   const diffView = createDiffView();
-  const commands = registerCommands({ log, connections, liveObjects, diffView, server: () => server });
+  const commands = registerCommands({ log, connections, liveObjects, diffView, getServer: () => server });
   const fetchConsent = registerFetchConsent(context.workspaceState);
   context.subscriptions.push(log, fetchConsent, connections, liveObjects, diffView, commands, registerSample(context));
 
-  const answersChanged = new vscode.EventEmitter<void>();
-  const checkProgressed = new vscode.EventEmitter<CheckProgress>();
-  const load = async (): Promise<Server> => {
+  const answersChangedEmitter = new vscode.EventEmitter<void>();
+  const checkProgressEmitter = new vscode.EventEmitter<CheckProgress>();
+  const loadServer = async (): Promise<Server> => {
     await new Promise((resolve) => setImmediate(resolve));
     const { startServer } = await import("./server.ts");
     server = startServer({
@@ -47,9 +47,9 @@ export function activate(context: vscode.ExtensionContext): void {
       connections,
       onHostNeeded: fetchConsent.onHostNeeded,
       liveObjects,
-      onAnswersChanged: () => answersChanged.fire(),
-      onCheckProgress: (progress) => checkProgressed.fire(progress),
-      listPreviewed: () =>
+      onAnswersChanged: () => answersChangedEmitter.fire(),
+      onCheckProgress: (progress) => checkProgressEmitter.fire(progress),
+      listPreviewedFiles: () =>
         previews
           .list()
           .filter(isVisible)
@@ -58,43 +58,44 @@ export function activate(context: vscode.ExtensionContext): void {
     context.subscriptions.push(server);
     return server;
   };
-  let started: Promise<Server> | undefined;
-  const start = (): Promise<Server> => {
-    started ??= load();
-    return started;
+  let serverPromise: Promise<Server> | undefined;
+  const ensureServer = (): Promise<Server> => {
+    serverPromise ??= loadServer();
+    return serverPromise;
   };
   const host: FeatureHost = {
-    isStarted: () => server !== undefined,
-    request: async (type, params, token) => (await start()).request(type, params, token),
-    onDidChangeAnswers: answersChanged.event,
-    onCheckProgress: checkProgressed.event,
+    isServerStarted: () => server !== undefined,
+    request: async (type, params, token) => (await ensureServer()).request(type, params, token),
+    onDidChangeAnswers: answersChangedEmitter.event,
+    onCheckProgress: checkProgressEmitter.event,
     logError: (error) => log.warn("A view could not be updated.", String(error)),
   };
   const colors = createManagerColors(context.workspaceState);
   const previews = registerPreviews(host, diffView);
   context.subscriptions.push(
-    answersChanged,
-    checkProgressed,
+    answersChangedEmitter,
+    checkProgressEmitter,
     previews,
-    registerChoices(host, previews),
+    registerConflictChoices(host, previews),
     registerExplainError(host),
-    registerNamedObjects(host, liveObjects),
+    registerNamedObjectCommands(host, liveObjects),
     registerUnitView(host, { colors, previews, liveObjects, connections }),
-    registerFixes(host),
+    registerFixCommands(host),
     registerOwnerDecorations(host, colors),
   );
 
-  const startOnce = (): void => void start().catch((error: unknown) => log.error("The language server did not start.", String(error)));
-  const startFor = (document: vscode.TextDocument): void => {
-    if (started === undefined && isManifest(document)) startOnce();
+  const startInBackground = (): void =>
+    void ensureServer().catch((error: unknown) => log.error("The language server did not start.", String(error)));
+  const startIfManifest = (document: vscode.TextDocument): void => {
+    if (serverPromise === undefined && isManifest(document)) startInBackground();
   };
-  const opened = (document: vscode.TextDocument): void => {
-    startFor(document);
-    if (started === undefined) void mayBeValues(document).then((areValues) => areValues && startOnce());
+  const onDocumentOpened = (document: vscode.TextDocument): void => {
+    startIfManifest(document);
+    if (serverPromise === undefined) void mayBeHelmValues(document).then((isValuesFile) => isValuesFile && startInBackground());
   };
   context.subscriptions.push(
-    vscode.workspace.onDidOpenTextDocument(opened),
-    vscode.workspace.onDidChangeTextDocument(({ document }) => startFor(document)),
+    vscode.workspace.onDidOpenTextDocument(onDocumentOpened),
+    vscode.workspace.onDidChangeTextDocument(({ document }) => startIfManifest(document)),
   );
-  vscode.workspace.textDocuments.forEach(opened);
+  vscode.workspace.textDocuments.forEach(onDocumentOpened);
 }

@@ -4,10 +4,10 @@ import type { RequestType } from "../shared/protocol/request.ts";
 import type { CheckProgress } from "../shared/protocol/units.ts";
 
 export interface FeatureHost {
-  isStarted(): boolean;
-  /** Starts the language server if it is not running. */
+  isServerStarted(): boolean;
+  /** Sends a request to the language server, starting the server first if needed. */
   request<Params, Result>(type: RequestType<Params, Result>, params: Params, token?: vscode.CancellationToken): Promise<Result>;
-  /** Fires when the server has started, and when its answers change without an edit. */
+  /** Fires when the language server has started, and when its results change without a document edit. */
   readonly onDidChangeAnswers: vscode.Event<void>;
   readonly onCheckProgress: vscode.Event<CheckProgress>;
   /** Logs a failure of background work. */

@@ -5,56 +5,59 @@ export interface FetchConsent extends vscode.Disposable {
   onHostNeeded(host: string): void;
 }
 
-const setting = "fieldOwnership.fetch.allowedHosts";
-const askedKey = "askedFetchHosts";
-/** The hosts of one check arrive one by one, and belong in one question. */
+const allowedHostsSetting = "fieldOwnership.fetch.allowedHosts";
+const askedHostsKey = "askedFetchHosts";
+/** A check reports the hosts it needs one at a time. This delay collects them into a single prompt. */
 const debounceMs = 1_000;
-/** VS Code truncates a long notification, and no host may be allowed unseen. */
-const maxListLength = 300;
+/** The longest host list shown in the prompt. VS Code truncates long notifications, and the user must see every host that they allow. */
+const maxHostListChars = 300;
 
 export function registerFetchConsent(workspaceState: vscode.Memento): FetchConsent {
-  const needed = new Set<string>();
+  const neededHosts = new Set<string>();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const listPending = (): readonly string[] => [...needed].filter((host) => !listAllowed().includes(host)).sort();
-  const listAsked = (): readonly string[] => workspaceState.get<readonly string[]>(askedKey, []);
-  const markAsked = (hosts: readonly string[]): Thenable<void> => workspaceState.update(askedKey, [...new Set([...listAsked(), ...hosts])]);
+  const listPendingHosts = (): readonly string[] => [...neededHosts].filter((host) => !listAllowedHosts().includes(host)).sort();
+  const listAskedHosts = (): readonly string[] => workspaceState.get<readonly string[]>(askedHostsKey, []);
+  const markAsked = (hosts: readonly string[]): Thenable<void> =>
+    workspaceState.update(askedHostsKey, [...new Set([...listAskedHosts(), ...hosts])]);
 
-  /** A workspace asks about a host only once. After that, the command does. */
-  async function askOnce(): Promise<void> {
-    const hosts = listPending();
-    if (hosts.every((host) => listAsked().includes(host))) return;
+  /**
+   * Prompts for the pending hosts, unless this workspace has already asked about all of them. They can then still be allowed by command.
+   */
+  async function promptForNewHosts(): Promise<void> {
+    const hosts = listPendingHosts();
+    if (hosts.every((host) => listAskedHosts().includes(host))) return;
     await markAsked(hosts);
-    const fits = hosts.join(", ").length <= maxListLength;
-    const question = `Download charts and bases from ${fits ? hosts.join(", ") : `${hosts.length} hosts`} to check them? This uses your helm and git logins, and applies to all trusted workspaces.`;
-    const answer = await vscode.window.showInformationMessage(question, ...(fits ? ["Allow"] : []), "Choose Hosts…", "Don't Allow");
-    if (answer === "Allow") await saveAllowed([...listAllowed(), ...hosts]);
-    if (answer === "Choose Hosts…") await allow();
+    const canListHosts = hosts.join(", ").length <= maxHostListChars;
+    const question = `Download charts and bases from ${canListHosts ? hosts.join(", ") : `${hosts.length} hosts`} to check them? This uses your helm and git logins, and applies to all trusted workspaces.`;
+    const answer = await vscode.window.showInformationMessage(question, ...(canListHosts ? ["Allow"] : []), "Choose Hosts…", "Don't Allow");
+    if (answer === "Allow") await saveAllowedHosts([...listAllowedHosts(), ...hosts]);
+    if (answer === "Choose Hosts…") await pickHostsToAllow();
   }
 
-  async function allow(): Promise<void> {
+  async function pickHostsToAllow(): Promise<void> {
     const hosts = await pickHosts(
-      listPending(),
+      listPendingHosts(),
       "Download charts and bases from these hosts",
       "No open file needs a download from a new host.",
     );
-    if (hosts.length > 0) await saveAllowed([...listAllowed(), ...hosts]);
+    if (hosts.length > 0) await saveAllowedHosts([...listAllowedHosts(), ...hosts]);
   }
 
-  async function revoke(): Promise<void> {
-    const hosts = await pickHosts(listAllowed(), "Stop downloading from these hosts", "No host is allowed.");
+  async function pickHostsToRevoke(): Promise<void> {
+    const hosts = await pickHosts(listAllowedHosts(), "Stop downloading from these hosts", "No host is allowed.");
     await markAsked(hosts);
-    if (hosts.length > 0) await saveAllowed(listAllowed().filter((host) => !hosts.includes(host)));
+    if (hosts.length > 0) await saveAllowedHosts(listAllowedHosts().filter((host) => !hosts.includes(host)));
   }
 
   const commands = vscode.Disposable.from(
-    vscode.commands.registerCommand("fieldOwnership.allowFetching", allow),
-    vscode.commands.registerCommand("fieldOwnership.revokeFetching", revoke),
+    vscode.commands.registerCommand("fieldOwnership.allowFetching", pickHostsToAllow),
+    vscode.commands.registerCommand("fieldOwnership.revokeFetching", pickHostsToRevoke),
   );
   return {
     onHostNeeded(host) {
-      needed.add(host);
+      neededHosts.add(host);
       clearTimeout(timer);
-      timer = setTimeout(askOnce, debounceMs);
+      timer = setTimeout(promptForNewHosts, debounceMs);
     },
     dispose() {
       clearTimeout(timer);
@@ -63,23 +66,23 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
   };
 }
 
-async function pickHosts(hosts: readonly string[], title: string, ifEmpty: string): Promise<readonly string[]> {
+async function pickHosts(hosts: readonly string[], title: string, emptyMessage: string): Promise<readonly string[]> {
   if (hosts.length === 0) {
-    void vscode.window.showInformationMessage(ifEmpty);
+    void vscode.window.showInformationMessage(emptyMessage);
     return [];
   }
-  const picked = await vscode.window.showQuickPick(
+  const pickedItems = await vscode.window.showQuickPick(
     hosts.map((label) => ({ label, picked: true })),
     { title, canPickMany: true },
   );
-  return picked?.map(({ label }) => label) ?? [];
+  return pickedItems?.map(({ label }) => label) ?? [];
 }
 
-function listAllowed(): readonly string[] {
-  const hosts: unknown = vscode.workspace.getConfiguration().get(setting);
+function listAllowedHosts(): readonly string[] {
+  const hosts: unknown = vscode.workspace.getConfiguration().get(allowedHostsSetting);
   return Array.isArray(hosts) ? hosts.filter((host) => typeof host === "string") : [];
 }
 
-function saveAllowed(hosts: readonly string[]): Thenable<void> {
-  return vscode.workspace.getConfiguration().update(setting, [...new Set(hosts)].sort(), vscode.ConfigurationTarget.Global);
+function saveAllowedHosts(hosts: readonly string[]): Thenable<void> {
+  return vscode.workspace.getConfiguration().update(allowedHostsSetting, [...new Set(hosts)].sort(), vscode.ConfigurationTarget.Global);
 }

@@ -1,41 +1,50 @@
 /** "Open Live Object": shows the live object with its field owners in a read-only document that updates with the cluster. */
 import * as vscode from "vscode";
-import { connectCommand, type LiveObjectAnswer, type LiveObjectParams, type NoLiveObject, type VerifyParams } from "../shared/messages.ts";
+import {
+  connectCommand,
+  type DocumentPositionParams,
+  type LiveObjectParams,
+  type LiveObjectResponse,
+  type NoLiveObject,
+} from "../shared/messages.ts";
 import type { PlannedLiveObjectParams } from "../shared/protocol/units.ts";
 import { notify } from "./plainText.ts";
-import { createReadOnlyTexts } from "./readOnlyTexts.ts";
+import { createReadOnlyTextProvider } from "./readOnlyTexts.ts";
 
 export const openByNameCommand = "fieldOwnership.openLiveObjectByName";
 
 const scheme = "field-ownership";
-const language = "kubernetes-live-object";
+const liveObjectLanguageId = "kubernetes-live-object";
 
 export interface LiveObjects extends vscode.Disposable {
   /** Refreshes the open live-object documents of these manifests. */
   refresh(manifests: readonly vscode.Uri[]): Promise<void>;
   /** Opens the live object for a manifest position and reveals that field. `location` is undefined if there is no editor. */
-  open(location: VerifyParams | undefined): Promise<void>;
+  open(location: DocumentPositionParams | undefined): Promise<void>;
   /** Like `open`, for an object of the Field Ownership view, whose files may be closed. */
   openPlanned(params: PlannedLiveObjectParams): Promise<void>;
-  /** Reads the object of a live document again, or one manager's manifest of it. Undefined for other documents. */
+  /**
+   * Re-reads the live object that a live-object document shows. With `manager`, returns only that manager's fields as a manifest. Undefined
+   * for other documents.
+   */
   read(document: vscode.Uri, manager?: string): ReturnType<LiveObjectRequester>;
 }
 
 /** Requests a live object from the language server, if it is running. */
-type LiveObjectRequester = (params: LiveObjectParams | PlannedLiveObjectParams) => Promise<LiveObjectAnswer> | undefined;
+type LiveObjectRequester = (params: LiveObjectParams | PlannedLiveObjectParams) => Promise<LiveObjectResponse> | undefined;
 
-export function showLiveObjects(requestLiveObject: LiveObjectRequester): LiveObjects {
-  const texts = createReadOnlyTexts(scheme);
+export function createLiveObjects(requestLiveObject: LiveObjectRequester): LiveObjects {
+  const contentProvider = createReadOnlyTextProvider(scheme);
   const listOpenDocuments = (manifest: vscode.Uri): readonly vscode.Uri[] =>
     vscode.workspace.textDocuments.map(({ uri }) => uri).filter((uri) => findManifestOfLiveObject(uri)?.toString() === manifest.toString());
 
   async function refresh(manifests: readonly vscode.Uri[]): Promise<void> {
     for (const documentUri of manifests.flatMap(listOpenDocuments)) {
       const answer = await requestLiveObject(JSON.parse(documentUri.query) as Parameters<LiveObjectRequester>[0]);
-      if (answer !== undefined) texts.put(documentUri, "problem" in answer ? `# ${answer.problem}\n` : answer.text);
+      if (answer !== undefined) contentProvider.setText(documentUri, "problem" in answer ? `# ${answer.problem}\n` : answer.text);
     }
   }
-  // The server follows the live objects of open manifests only.
+  // The language server tracks live objects only for open manifests, so reopen a closed manifest whose live object is still shown.
   const closeListener = vscode.workspace.onDidCloseTextDocument(({ uri }) => {
     if (uri.scheme !== "file" || listOpenDocuments(uri).length === 0) return;
     vscode.workspace.openTextDocument(uri).then(
@@ -44,11 +53,14 @@ export function showLiveObjects(requestLiveObject: LiveObjectRequester): LiveObj
     );
   });
 
-  /** Opens the document. `params` are stored in its URI, so that it can be refreshed. */
-  async function show(answer: Exclude<LiveObjectAnswer, NoLiveObject>, params: Parameters<LiveObjectRequester>[0]): Promise<void> {
+  /** Opens the read-only document for a live object. `params` are stored in its URI, so that it can be refreshed. */
+  async function showDocument(
+    answer: Exclude<LiveObjectResponse, NoLiveObject>,
+    params: Parameters<LiveObjectRequester>[0],
+  ): Promise<void> {
     const uri = vscode.Uri.from({ scheme, path: `/${answer.title} (live)`, query: JSON.stringify(params) });
-    texts.put(uri, answer.text);
-    const document = await vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), language);
+    contentProvider.setText(uri, answer.text);
+    const document = await vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), liveObjectLanguageId);
     const editor = await vscode.window.showTextDocument(document);
     await vscode.commands.executeCommand("editor.fold", { selectionLines: answer.folded });
     // Scroll as little as possible, since the header explains the annotations.
@@ -69,21 +81,21 @@ export function showLiveObjects(requestLiveObject: LiveObjectRequester): LiveObj
       if (location === undefined || answer === undefined) return vscode.commands.executeCommand(openByNameCommand);
       if ("problem" in answer) return offerNextStep(answer, location);
       const params: LiveObjectParams = { uri: location.uri, id: answer.id };
-      await show(answer, params);
+      await showDocument(answer, params);
     },
     async openPlanned({ path = [], ...target }) {
       const answer = await requestLiveObject({ ...target, path });
-      if (answer !== undefined) await ("problem" in answer ? notify(`${answer.problem}.`) : show(answer, target));
+      if (answer !== undefined) await ("problem" in answer ? notify(`${answer.problem}.`) : showDocument(answer, target));
     },
-    dispose: () => vscode.Disposable.from(texts, closeListener).dispose(),
+    dispose: () => vscode.Disposable.from(contentProvider, closeListener).dispose(),
   };
 }
 
 /** Shows why there is no live object, with a button for the next step. */
-export async function offerNextStep({ problem, next }: NoLiveObject, location: VerifyParams): Promise<void> {
+export async function offerNextStep({ problem, next }: NoLiveObject, location: DocumentPositionParams): Promise<void> {
   const step = next && nextSteps[next];
-  const clicked = await notify(`${problem}.`, step && { button: step.button });
-  if (clicked && step) await vscode.commands.executeCommand(step.command, step.argument ?? location);
+  const wasClicked = await notify(`${problem}.`, step && { button: step.button });
+  if (wasClicked && step) await vscode.commands.executeCommand(step.command, step.argument ?? location);
 }
 
 const nextSteps = {

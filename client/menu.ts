@@ -1,28 +1,28 @@
 /**
- * The status item's menu: errors, the applier, the comparison target and further actions. The user picks where each choice is
- * saved, except that a context choice stays on this machine.
+ * The status bar item's menu: errors, which tool applies the file, what the file is compared with, and further actions. The user picks
+ * where each choice is saved, except for the kubeconfig context, which is stored on this machine.
  */
 import path from "node:path";
 import * as vscode from "vscode";
 import {
-  type AppliedBy,
-  type ComparedWith,
+  type ApplierMenuRow,
+  type ClusterMenuRow,
   connectCommand,
+  type DocumentPositionParams,
+  dryRunCommand,
   type FileChoice,
-  type Menu,
   type OverlayChoice,
   openLiveObjectCommand,
-  previewMoveCommand,
+  previewMigrationCommand,
   refreshCommand,
+  type StatusMenu,
   type TextPosition,
-  type VerifyParams,
-  verifyCommand,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import type { Connections } from "./connections.ts";
 import { askForManifest, escapeUiText, notify } from "./plainText.ts";
 import { saveInProjectConfig } from "./projectConfig.ts";
-import { createSeparator, pick, type QuickPickRow } from "./quickPick.ts";
+import { createSeparator, pickAndRun, type QuickPickRow } from "./quickPick.ts";
 import { prepareReleaseSetup } from "./releases.ts";
 import type { Server } from "./server.ts";
 
@@ -30,17 +30,17 @@ export interface MenuOptions {
   readonly server: Server;
   readonly connections: Connections;
   /** The document, and the cursor or the object that the menu was opened for. */
-  readonly place: VerifyParams;
+  readonly location: DocumentPositionParams;
 }
 
 /** Shows the menu, preselecting the row that the status item asks about. */
 export async function showMenu(options: MenuOptions): Promise<void> {
-  const menu = await options.server.getMenu(options.place);
+  const menu = await options.server.getMenu(options.location);
   if (menu === null) return void askForManifest();
-  const releaseSetup = await prepareReleaseSetup(options.server, options.place, menu.ruleFile, menu.opensAt === "release");
+  const releaseSetup = await prepareReleaseSetup(options.server, options.location, menu.ruleFile, menu.opensAt === "release");
   if (menu.opensAt === "release" && (await releaseSetup?.adoptOnlyRelease())) return;
   const { appliedBy, comparedWith } = menu;
-  const errors = menu.errors.map(({ message, uri, position }): QuickPickRow => {
+  const errorRows = menu.errors.map(({ message, uri, position }): QuickPickRow => {
     const description = escapeUiText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
     return { label: `$(error) ${escapeUiText(message)}`, description, run: () => jumpTo({ uri, position }, position) };
   });
@@ -49,19 +49,19 @@ export async function showMenu(options: MenuOptions): Promise<void> {
     description: escapeUiText(`${appliedBy.text} (${appliedBy.evidence})`),
     run: () => chooseApplier(options, menu, appliedBy),
   };
-  const cluster: QuickPickRow = {
+  const clusterRow: QuickPickRow = {
     label: "Compared with",
     description: escapeUiText(comparedWith.text),
     run: () => chooseCluster(options, menu),
   };
-  const connect: QuickPickRow | undefined = menu.canConnect
+  const connectRow: QuickPickRow | undefined = menu.canConnect
     ? {
         label: "Connect…",
         description: "shows what will be read and run before connecting",
-        run: () => vscode.commands.executeCommand(connectCommand, options.place),
+        run: () => vscode.commands.executeCommand(connectCommand, options.location),
       }
     : undefined;
-  const overlay: QuickPickRow | undefined = menu.overlays && {
+  const overlayRow: QuickPickRow | undefined = menu.overlays && {
     label: "Part of",
     description: escapeUiText(toRelativePath(menu.overlays.find(({ isNow }) => isNow)?.path) ?? "several overlays: choose one"),
     run: () => chooseOverlay(options, menu, menu.overlays ?? []),
@@ -69,86 +69,97 @@ export async function showMenu(options: MenuOptions): Promise<void> {
   const chartRow: QuickPickRow | undefined = releaseSetup && {
     label: "Release",
     description: menu.partOf === undefined ? "not set: name it to have this chart checked" : "set: the chart is checked with its values",
-    run: releaseSetup.choose,
+    run: releaseSetup.chooseRelease,
   };
-  const release: QuickPickRow | undefined = menu.release && {
+  const lastReleaseRow: QuickPickRow | undefined = menu.release && {
     label: "Helm's last release",
     description: escapeUiText(`${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`),
     run: () => readRelease(options, menu.release?.name ?? ""),
   };
-  const rowsByTopic = { appliedBy: applierRow, comparedWith: connect ?? cluster, overlay, release: chartRow };
+  const rowsByTopic = { appliedBy: applierRow, comparedWith: connectRow ?? clusterRow, overlay: overlayRow, release: chartRow };
   const rows = [
-    ...(errors.length === 0 ? [] : [createSeparator(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errors]),
+    ...(errorRows.length === 0 ? [] : [createSeparator(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errorRows]),
     createSeparator("This file"),
-    ...(overlay === undefined ? [] : [overlay]),
+    ...(overlayRow === undefined ? [] : [overlayRow]),
     ...(chartRow === undefined ? [] : [chartRow]),
     ...(applierRow === undefined ? [] : [applierRow]),
-    cluster,
-    ...(connect === undefined ? [] : [connect]),
-    ...(release === undefined ? [] : [release]),
+    clusterRow,
+    ...(connectRow === undefined ? [] : [connectRow]),
+    ...(lastReleaseRow === undefined ? [] : [lastReleaseRow]),
     createSeparator("Actions"),
     ...listActionRows(options, menu),
   ];
-  await pick(errors.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail", rows, menu.opensAt && rowsByTopic[menu.opensAt]);
+  await pickAndRun(
+    errorRows.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail",
+    rows,
+    menu.opensAt && rowsByTopic[menu.opensAt],
+  );
 }
 
-function listActionRows({ place, connections }: MenuOptions, { canCheck, canMove, hasLive, ruleFile }: Menu): readonly QuickPickRow[] {
+function listActionRows(
+  { location, connections }: MenuOptions,
+  { canCheck, canMove, hasLive, ruleFile }: StatusMenu,
+): readonly QuickPickRow[] {
   const { executeCommand } = vscode.commands;
-  const row = (label: string, command: string, description = "", ...args: unknown[]): QuickPickRow => ({
+  const createRow = (label: string, command: string, description = "", ...args: unknown[]): QuickPickRow => ({
     label,
     description,
     run: () => executeCommand(command, ...args),
   });
   return [
-    ...(vscode.workspace.isTrusted ? [] : [row("Trust this workspace…", "workbench.trust.manage", "required before any cluster is read")]),
-    row("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: place.uri }),
-    ...(canCheck ? [row("Try a dry run", verifyCommand, "the cluster's own answer; changes nothing", place)] : []),
-    ...(hasLive ? [row("Open the live object", openLiveObjectCommand, "with the manager of each field", place)] : []),
-    ...(canMove ? [row("Preview the migration to server-side apply…", previewMoveCommand, "which fields would be removed", place)] : []),
-    row("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
-    row("Refresh", refreshCommand),
-    ...(ruleFile === undefined ? [] : [row("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
-    ...(connections.list().length === 0 ? [] : [row("Disconnect…", "fieldOwnership.disconnect")]),
-    row("Settings", "workbench.action.openSettings", "", "fieldOwnership"),
-    row("Show log", "fieldOwnership.showLog"),
+    ...(vscode.workspace.isTrusted
+      ? []
+      : [createRow("Trust this workspace…", "workbench.trust.manage", "required before any cluster is read")]),
+    createRow("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: location.uri }),
+    ...(canCheck ? [createRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)] : []),
+    ...(hasLive ? [createRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)] : []),
+    ...(canMove
+      ? [createRow("Preview the migration to server-side apply…", previewMigrationCommand, "which fields would be removed", location)]
+      : []),
+    createRow("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
+    createRow("Refresh", refreshCommand),
+    ...(ruleFile === undefined ? [] : [createRow("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
+    ...(connections.list().length === 0 ? [] : [createRow("Disconnect…", "fieldOwnership.disconnect")]),
+    createRow("Settings", "workbench.action.openSettings", "", "fieldOwnership"),
+    createRow("Show log", "fieldOwnership.showLog"),
   ];
 }
 
 /** Reads the Helm release. The server then refreshes the file's results itself. */
-async function readRelease({ server, place }: MenuOptions, name: string): Promise<void> {
-  const problem = await server.readRelease(place);
+async function readRelease({ server, location }: MenuOptions, name: string): Promise<void> {
+  const problem = await server.readRelease(location);
   if (problem !== null) return void notify(`Release ${name} can't be read: ${problem}.`);
   vscode.window.setStatusBarMessage(escapeUiText(`Read what Helm sent last with ${name}`), 10_000);
 }
 
-async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: Menu, appliedBy: AppliedBy): Promise<void> {
+async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: StatusMenu, appliedBy: ApplierMenuRow): Promise<void> {
   const { comment, choices, isSetByProjectConfig } = appliedBy;
   const saveApplier = ({ manager, applyWith }: Applier): Promise<void> =>
-    saveChoice(options, { manager, applyWith }, { ruleFile, isSetByProjectConfig, partOf });
-  // A directive comment overrides any other choice, so jump to it.
-  if (comment !== undefined) return jumpTo(options.place, comment);
+    saveChoice(options, { manager, applyWith }, { projectConfigPath: ruleFile, isSetByProjectConfig, partOf });
+  // A directive comment in the manifest overrides any other choice of field manager, so jump to the comment instead of offering choices.
+  if (comment !== undefined) return jumpTo(options.location, comment);
   const rows = choices.map((choice): QuickPickRow => {
     const description = escapeUiText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
     return { label: escapeUiText(choice.text), description, run: () => saveApplier(choice) };
   });
-  const other: QuickPickRow = {
+  const customNameRow: QuickPickRow = {
     label: "Another name…",
     description: "the --field-manager of your apply",
     run: () => askForManagerName(saveApplier),
   };
-  await pick("Which tool applies this file?", [...rows, other]);
+  await pickAndRun("Which tool applies this file?", [...rows, customNameRow]);
 }
 
 /** Lets the user choose which of several overlays a file is checked with. */
-async function chooseOverlay(options: MenuOptions, { ruleFile }: Menu, overlays: readonly OverlayChoice[]): Promise<void> {
+async function chooseOverlay(options: MenuOptions, { ruleFile }: StatusMenu, overlays: readonly OverlayChoice[]): Promise<void> {
   const rows = overlays.map(
     ({ path: overlay, isNow, would = "" }): QuickPickRow => ({
       label: escapeUiText(toRelativePath(overlay) ?? ""),
       description: isNow ? "current" : escapeUiText(would),
-      run: () => saveChoice(options, { overlay }, { ruleFile, isSetByProjectConfig: true, partOf: undefined }),
+      run: () => saveChoice(options, { overlay }, { projectConfigPath: ruleFile, isSetByProjectConfig: true, partOf: undefined }),
     }),
   );
-  await pick("Check this file with which overlay?", rows);
+  await pickAndRun("Check this file with which overlay?", rows);
 }
 
 function toRelativePath(file: string | undefined): string | undefined {
@@ -168,79 +179,88 @@ type Applier = Extract<FileChoice, { readonly manager: string }>;
 
 /** Where a choice can be saved. `isSetByProjectConfig`: `.field-ownership.yaml` already sets it, so a setting would have no effect. */
 interface SaveTargets {
-  readonly ruleFile: string | undefined;
+  readonly projectConfigPath: string | undefined;
   readonly isSetByProjectConfig: boolean;
   readonly partOf: string | undefined;
 }
 
 /** Asks where to save the choice, and saves it. */
 async function saveChoice(
-  { server, place }: MenuOptions,
-  chosen: FileChoice,
-  { ruleFile, isSetByProjectConfig, partOf }: SaveTargets,
+  { server, location }: MenuOptions,
+  choice: FileChoice,
+  { projectConfigPath, isSetByProjectConfig, partOf }: SaveTargets,
 ): Promise<void> {
-  const uri = partOf === undefined ? vscode.Uri.parse(place.uri) : vscode.Uri.file(partOf);
+  const uri = partOf === undefined ? vscode.Uri.parse(location.uri) : vscode.Uri.file(partOf);
   const folder = vscode.workspace.getWorkspaceFolder(uri);
-  if (folder === undefined) return saveInSettings(uri, chosen, vscode.ConfigurationTarget.Global);
-  const configFile = ruleFile === undefined ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml") : vscode.Uri.file(ruleFile);
-  const file = path.relative(path.dirname(configFile.fsPath), uri.fsPath).replaceAll("\\", "/");
-  const parentFolder = path.posix.dirname(file);
-  const written =
-    "overlay" in chosen ? { overlay: path.relative(path.dirname(configFile.fsPath), chosen.overlay).replaceAll("\\", "/") || "." } : chosen;
-  const rule = (pattern: string) => () => saveInProjectConfig(server, configFile, pattern, written);
+  if (folder === undefined) return saveInSettings(uri, choice, vscode.ConfigurationTarget.Global);
+  const configFile =
+    projectConfigPath === undefined ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml") : vscode.Uri.file(projectConfigPath);
+  const relativePath = path.relative(path.dirname(configFile.fsPath), uri.fsPath).replaceAll("\\", "/");
+  const parentFolder = path.posix.dirname(relativePath);
+  const choiceToSave =
+    "overlay" in choice ? { overlay: path.relative(path.dirname(configFile.fsPath), choice.overlay).replaceAll("\\", "/") || "." } : choice;
+  const createSaveAction = (pattern: string) => () => saveInProjectConfig(server, configFile, pattern, choiceToSave);
   const description = "saved in .field-ownership.yaml";
   const rows: QuickPickRow[] = [
-    { label: `Only ${escapeUiText(path.posix.basename(file))}`, description, run: rule(file) },
+    { label: `Only ${escapeUiText(path.posix.basename(relativePath))}`, description, run: createSaveAction(relativePath) },
     parentFolder === "."
-      ? { label: "All files", description, run: rule("**") }
-      : { label: `All files in ${escapeUiText(parentFolder)}`, description, run: rule(`${parentFolder}/**`) },
+      ? { label: "All files", description, run: createSaveAction("**") }
+      : { label: `All files in ${escapeUiText(parentFolder)}`, description, run: createSaveAction(`${parentFolder}/**`) },
   ];
-  const settings: QuickPickRow = {
+  const settingsRow: QuickPickRow = {
     label: "All files",
     description: "saved in the workspace settings",
-    run: () => saveInSettings(uri, chosen, vscode.ConfigurationTarget.Workspace),
+    run: () => saveInSettings(uri, choice, vscode.ConfigurationTarget.Workspace),
   };
-  await pick("Use this choice for which files?", isSetByProjectConfig ? rows : [...rows, settings]);
+  await pickAndRun("Use this choice for which files?", isSetByProjectConfig ? rows : [...rows, settingsRow]);
 }
 
-async function saveInSettings(uri: vscode.Uri, chosen: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
+async function saveInSettings(uri: vscode.Uri, choice: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
   const settings = vscode.workspace.getConfiguration("fieldOwnership", uri);
-  if ("overlay" in chosen || "release" in chosen)
-    return void notify("This choice is saved in .field-ownership.yaml. Open the repository's folder and choose again.", { warns: true });
-  if ("namespace" in chosen) return void (await settings.update("cluster.namespace", chosen.namespace, target));
-  await settings.update("apply.manager", chosen.manager, target);
-  await settings.update("apply.with", chosen.applyWith, target);
+  if ("overlay" in choice || "release" in choice)
+    return void notify("This choice is saved in .field-ownership.yaml. Open the repository's folder and choose again.", {
+      isWarning: true,
+    });
+  if ("namespace" in choice) return void (await settings.update("cluster.namespace", choice.namespace, target));
+  await settings.update("apply.manager", choice.manager, target);
+  await settings.update("apply.with", choice.applyWith, target);
 }
 
-async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, partOf }: Menu): Promise<void> {
-  const { connections, server, place } = options;
+async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, partOf }: StatusMenu): Promise<void> {
+  const { connections, server, location } = options;
   const { contexts, context: currentContext, insteadOf, isChosen, namespace } = comparedWith;
-  const choose = async (context: string | undefined): Promise<void> => {
+  const switchContext = async (context: string | undefined): Promise<void> => {
     await connections.chooseContext(insteadOf, context);
-    const target = await server.getTarget(vscode.Uri.parse(place.uri));
-    if (!("problem" in target) && !target.connected) await vscode.commands.executeCommand(connectCommand, place);
+    const target = await server.getTarget(vscode.Uri.parse(location.uri));
+    if (!("problem" in target) && !target.connected) await vscode.commands.executeCommand(connectCommand, location);
   };
   const rows: QuickPickRow[] = [
     createSeparator("Context (saved on this machine)"),
-    ...(isChosen ? [{ label: "Use the configured context", description: "clears your choice", run: () => choose(undefined) }] : []),
+    ...(isChosen ? [{ label: "Use the configured context", description: "clears your choice", run: () => switchContext(undefined) }] : []),
     ...contexts.map((context) => ({
       label: escapeUiText(context),
       description: context === currentContext ? "current" : "",
-      run: () => choose(context),
+      run: () => switchContext(context),
     })),
-    ...(namespace === undefined ? [] : [createSeparator("Namespace"), createNamespaceRow(options, namespace, { ruleFile, partOf })]),
+    ...(namespace === undefined
+      ? []
+      : [createSeparator("Namespace"), createNamespaceRow(options, namespace, { projectConfigPath: ruleFile, partOf })]),
     createSeparator("Without a cluster"),
-    { label: "A saved live object…", description: "kubectl get -o yaml --show-managed-fields", run: () => chooseSaved(place) },
+    {
+      label: "A saved live object…",
+      description: "kubectl get -o yaml --show-managed-fields",
+      run: () => chooseSavedObjectsFile(location),
+    },
   ];
-  await pick("What is this file compared with?", rows);
+  await pickAndRun("What is this file compared with?", rows);
 }
 
 function createNamespaceRow(
   options: MenuOptions,
-  { name: value, text, isSetByProjectConfig }: Namespace,
+  { name: value, text, isSetByProjectConfig }: NamespaceChoice,
   saveTargets: Omit<SaveTargets, "isSetByProjectConfig">,
 ): QuickPickRow {
-  const run = async (): Promise<void> => {
+  const promptForNamespace = async (): Promise<void> => {
     const namespace = await vscode.window.showInputBox({
       title: "Namespace of this file",
       prompt: "Used for objects without a namespace",
@@ -249,29 +269,29 @@ function createNamespaceRow(
     });
     if (namespace !== undefined) await saveChoice(options, { namespace }, { ...saveTargets, isSetByProjectConfig });
   };
-  return { label: "Another namespace…", description: text === "" ? "" : `currently ${escapeUiText(text)}`, run };
+  return { label: "Another namespace…", description: text === "" ? "" : `currently ${escapeUiText(text)}`, run: promptForNamespace };
 }
 
-type Namespace = NonNullable<ComparedWith["namespace"]>;
+type NamespaceChoice = NonNullable<ClusterMenuRow["namespace"]>;
 
 /** Lets the user pick saved live objects and stores their workspace-relative path in the settings. */
-async function chooseSaved({ uri }: VerifyParams): Promise<void> {
+async function chooseSavedObjectsFile({ uri }: DocumentPositionParams): Promise<void> {
   const folder = vscode.workspace.getWorkspaceFolder(vscode.Uri.parse(uri));
-  const picked = await vscode.window.showOpenDialog({
+  const pickedFiles = await vscode.window.showOpenDialog({
     title: "A live object, saved with its managed fields",
     filters: { "YAML and JSON": ["yaml", "yml", "json"] },
     ...(folder && { defaultUri: folder.uri }),
   });
-  const [file] = picked ?? [];
+  const [file] = pickedFiles ?? [];
   if (file === undefined) return;
-  const name = folder === undefined ? file.fsPath : path.relative(folder.uri.fsPath, file.fsPath).replaceAll("\\", "/");
+  const settingPath = folder === undefined ? file.fsPath : path.relative(folder.uri.fsPath, file.fsPath).replaceAll("\\", "/");
   const settings = vscode.workspace.getConfiguration("fieldOwnership");
   const files = settings.get<readonly string[]>("live.files", []);
   const target = folder === undefined ? vscode.ConfigurationTarget.Global : vscode.ConfigurationTarget.Workspace;
-  await settings.update("live.files", [...new Set([...files, name])], target);
+  await settings.update("live.files", [...new Set([...files, settingPath])], target);
 }
 
-async function jumpTo({ uri }: VerifyParams, position: TextPosition): Promise<void> {
+async function jumpTo({ uri }: DocumentPositionParams, position: TextPosition): Promise<void> {
   const cursor = toPosition(position);
   await vscode.window.showTextDocument(vscode.Uri.parse(uri), { selection: new vscode.Range(cursor, cursor) });
 }

@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import * as vscode from "vscode";
-import type { VerifyParams } from "../shared/messages.ts";
+import type { DocumentPositionParams } from "../shared/messages.ts";
 import type { Comparison } from "./comparison.ts";
 import { offerNextStep } from "./liveObjects.ts";
 import { askForManifest, escapeUiText, notify } from "./plainText.ts";
@@ -12,41 +12,45 @@ import type { Server } from "./server.ts";
 
 export interface MigrationPreviews extends vscode.Disposable {
   /** Asks for the scope and previews it. `location` is the cursor position, if there is an editor. */
-  preview(server: Server, location: VerifyParams | undefined): Promise<void>;
+  preview(server: Server, location: DocumentPositionParams | undefined): Promise<void>;
   /** Previews all manifests in these files and folders. */
-  previewAll(server: Server, chosen: readonly vscode.Uri[]): Promise<void>;
+  previewAll(server: Server, selectedUris: readonly vscode.Uri[]): Promise<void>;
 }
 
-interface Scope extends vscode.QuickPickItem {
+interface MigrationScopeItem extends vscode.QuickPickItem {
   readonly show: () => Promise<void>;
 }
 
 /** A cap on previewed files. Repositories of charts and fixtures can hold far more than a user would review. */
 const maxFiles = 2_000;
 
-export function createMigrations(comparison: Comparison): MigrationPreviews {
+export function createMigrationPreviews(comparison: Comparison): MigrationPreviews {
   /** The most recent preview and its migration commands. */
   let lastPreview: { readonly title: string; readonly showCommands: () => Promise<void> } | undefined;
-  /** Also offer the commands in the diff's title bar, since notifications disappear quickly. */
-  const updateContext = (): void => {
-    const isShown =
+  /**
+   * Sets the context key that shows the migration commands button in the diff's title bar. The notification has one too, but disappears
+   * quickly.
+   */
+  const updateContextKey = (): void => {
+    const isPreviewActive =
       lastPreview !== undefined && vscode.window.tabGroups.activeTabGroup.activeTab?.label.startsWith(lastPreview.title) === true;
-    void vscode.commands.executeCommand("setContext", "fieldOwnership.showsMove", isShown);
+    void vscode.commands.executeCommand("setContext", "fieldOwnership.showsMove", isPreviewActive);
   };
 
   const subscriptions = vscode.Disposable.from(
-    vscode.window.tabGroups.onDidChangeTabs(updateContext),
-    vscode.window.tabGroups.onDidChangeTabGroups(updateContext),
+    vscode.window.tabGroups.onDidChangeTabs(updateContextKey),
+    vscode.window.tabGroups.onDidChangeTabGroups(updateContextKey),
     vscode.commands.registerCommand("fieldOwnership.showMoveCommands", () => lastPreview?.showCommands()),
   );
 
-  async function previewAll(server: Server, chosen: readonly vscode.Uri[]): Promise<void> {
-    const uris = (await Promise.all(chosen.map(findManifests))).flat();
-    const [first] = uris;
-    const name = chosen.map((uri) => vscode.workspace.asRelativePath(uri)).join(", ");
-    if (first === undefined) return void notify(`There is no YAML or JSON file in ${name}.`);
-    if (uris.length > maxFiles) return void notify(`${name} has more than ${maxFiles} YAML and JSON files: choose a folder in it.`);
-    const folder = (vscode.workspace.getWorkspaceFolder(first)?.uri ?? vscode.Uri.joinPath(first, "..")).toString();
+  async function previewAll(server: Server, selectedUris: readonly vscode.Uri[]): Promise<void> {
+    const uris = (await Promise.all(selectedUris.map(findManifests))).flat();
+    const [firstUri] = uris;
+    const selectionLabel = selectedUris.map((uri) => vscode.workspace.asRelativePath(uri)).join(", ");
+    if (firstUri === undefined) return void notify(`There is no YAML or JSON file in ${selectionLabel}.`);
+    if (uris.length > maxFiles)
+      return void notify(`${selectionLabel} has more than ${maxFiles} YAML and JSON files: choose a folder in it.`);
+    const folder = (vscode.workspace.getWorkspaceFolder(firstUri)?.uri ?? vscode.Uri.joinPath(firstUri, "..")).toString();
     const requestMigration = (progressTitle: string, writesCommands: boolean) =>
       vscode.window.withProgress(
         { location: vscode.ProgressLocation.Notification, title: escapeUiText(progressTitle), cancellable: true },
@@ -62,20 +66,20 @@ export function createMigrations(comparison: Comparison): MigrationPreviews {
       else if (answer.script !== undefined) await comparison.showScript(answer.script, "move-to-server-side-apply.sh");
     };
 
-    const preview = await requestMigration(`Reading the live objects of ${name}`, false);
+    const preview = await requestMigration(`Reading the live objects of ${selectionLabel}`, false);
     if (preview === undefined) return;
     if ("problem" in preview) {
       // The connect command needs an open file.
-      if (preview.next !== undefined) await vscode.workspace.openTextDocument(first);
-      return void offerNextStep(preview, { uri: first.toString(), position: { line: 0, character: 0 } });
+      if (preview.next !== undefined) await vscode.workspace.openTextDocument(firstUri);
+      return void offerNextStep(preview, { uri: firstUri.toString(), position: { line: 0, character: 0 } });
     }
-    const title = escapeUiText(`${name}: before and after ${operationName}`);
+    const title = escapeUiText(`${selectionLabel}: before and after ${operationName}`);
     lastPreview = preview.hasCommands ? { title, showCommands } : undefined;
     if (preview.states.length > 0) await comparison.showAll(preview.states, title);
-    updateContext();
-    const button = preview.hasCommands ? { button: "Show Commands" } : {};
+    updateContextKey();
+    const notifyOptions = preview.hasCommands ? { button: "Show Commands" } : {};
     // Don't await the notification, or the command would run until it is dismissed.
-    void notify(`${preview.summary}.`, button).then((clicked) => (clicked ? showCommands() : undefined));
+    void notify(`${preview.summary}.`, notifyOptions).then((wasClicked) => (wasClicked ? showCommands() : undefined));
   }
 
   return {
@@ -83,17 +87,17 @@ export function createMigrations(comparison: Comparison): MigrationPreviews {
     async preview(server, location) {
       if (location === undefined) return askForManifest();
       const uri = vscode.Uri.parse(location.uri);
-      const previewObject = async (): Promise<void> => comparison.show(location, await server.move(location), operationName);
+      const previewObject = async (): Promise<void> => comparison.show(location, await server.previewMigration(location), operationName);
       if (uri.scheme !== "file") return previewObject();
-      const scopes: readonly Scope[] = [
+      const scopes: readonly MigrationScopeItem[] = [
         { label: "The object at the cursor", show: previewObject },
         ...listScopes(uri).map(({ scopeUri, ...item }) => ({ ...item, show: () => previewAll(server, [scopeUri]) })),
       ];
-      const chosen = await vscode.window.showQuickPick(scopes, {
+      const pickedScope = await vscode.window.showQuickPick(scopes, {
         title: "What do you want to migrate to server-side apply?",
         matchOnDescription: true,
       });
-      await chosen?.show();
+      await pickedScope?.show();
     },
     dispose: () => subscriptions.dispose(),
   };

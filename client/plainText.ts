@@ -10,9 +10,9 @@ export function escapeUiText(text: string): string {
 }
 
 /** Shows a notification and returns whether its button was clicked. */
-export async function notify(text: string, { button, warns = false }: { button?: string; warns?: boolean } = {}): Promise<boolean> {
-  const show = warns ? vscode.window.showWarningMessage : vscode.window.showInformationMessage;
-  return (await show(escapeUiText(text), ...(button === undefined ? [] : [button]))) !== undefined;
+export async function notify(text: string, { button, isWarning = false }: { button?: string; isWarning?: boolean } = {}): Promise<boolean> {
+  const showMessage = isWarning ? vscode.window.showWarningMessage : vscode.window.showInformationMessage;
+  return (await showMessage(escapeUiText(text), ...(button === undefined ? [] : [button]))) !== undefined;
 }
 
 /** Tells the user that a command needs an open manifest, and offers the sample. */

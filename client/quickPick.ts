@@ -10,18 +10,18 @@ export function createSeparator(label: string): QuickPickRow {
 }
 
 /** Shows a quick pick and runs the selected row's action. */
-export async function pick(title: string, rows: readonly QuickPickRow[], active?: QuickPickRow): Promise<void> {
-  const list = vscode.window.createQuickPick<QuickPickRow>();
-  list.title = title;
-  list.items = rows;
-  list.matchOnDescription = true;
-  if (active !== undefined) list.activeItems = [active];
-  const chosen = await new Promise<QuickPickRow | undefined>((resolve) => {
-    // Enter does nothing where no row matches what was typed.
-    list.onDidAccept(() => list.selectedItems[0] && resolve(list.selectedItems[0]));
-    list.onDidHide(() => resolve(undefined));
-    list.show();
+export async function pickAndRun(title: string, rows: readonly QuickPickRow[], activeRow?: QuickPickRow): Promise<void> {
+  const quickPick = vscode.window.createQuickPick<QuickPickRow>();
+  quickPick.title = title;
+  quickPick.items = rows;
+  quickPick.matchOnDescription = true;
+  if (activeRow !== undefined) quickPick.activeItems = [activeRow];
+  const pickedRow = await new Promise<QuickPickRow | undefined>((resolve) => {
+    // Ignore Enter when no row matches the typed filter.
+    quickPick.onDidAccept(() => quickPick.selectedItems[0] && resolve(quickPick.selectedItems[0]));
+    quickPick.onDidHide(() => resolve(undefined));
+    quickPick.show();
   });
-  list.dispose();
-  await chosen?.run?.();
+  quickPick.dispose();
+  await pickedRow?.run?.();
 }

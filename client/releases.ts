@@ -1,17 +1,17 @@
 /** Chooses the Helm release of a chart or a values file, and saves it in `.field-ownership.yaml`. */
 import path from "node:path";
 import * as vscode from "vscode";
-import { connectCommand, type FileChoice, type SeenHelmRelease, type VerifyParams } from "../shared/messages.ts";
+import { type ClusterHelmRelease, connectCommand, type DocumentPositionParams, type FileChoice } from "../shared/messages.ts";
 import { listEnclosingFolders, readTextIfExists } from "./documents.ts";
 import { escapeUiText } from "./plainText.ts";
 import { saveInProjectConfig } from "./projectConfig.ts";
-import { pick, type QuickPickRow } from "./quickPick.ts";
+import { pickAndRun, type QuickPickRow } from "./quickPick.ts";
 import type { Server } from "./server.ts";
 
 export interface ReleaseSetup {
-  /** Saves the cluster's release of the chart if there is exactly one. */
+  /** If the cluster has exactly one release of the chart, saves it in the project config. Returns whether it did. */
   adoptOnlyRelease(): Promise<boolean>;
-  choose(): Promise<void>;
+  chooseRelease(): Promise<void>;
 }
 
 interface LocalChart {
@@ -21,71 +21,76 @@ interface LocalChart {
 
 type ReleaseChoice = Extract<FileChoice, { readonly release: string }>;
 
-const maxFiles = 200;
-const title = "Which Helm release is this?";
+const maxValuesFiles = 200;
+const releasePromptTitle = "Which Helm release is this?";
 
-/** Prepares the choice of a release; undefined unless the file is in a chart or is a values file (`isValues`). */
+/** Prepares the release picker. Returns undefined unless the file is in a chart or is a values file. */
 export async function prepareReleaseSetup(
   server: Server,
-  location: VerifyParams,
-  ruleFile: string | undefined,
-  isValues: boolean,
+  location: DocumentPositionParams,
+  projectConfigPath: string | undefined,
+  isValuesFile: boolean,
 ): Promise<ReleaseSetup | undefined> {
   const file = vscode.Uri.parse(location.uri);
   const workspace = vscode.workspace.getWorkspaceFolder(file);
   const chart = await findEnclosingChart(file);
-  if (workspace === undefined || (chart === undefined && !isValues)) return undefined;
-  const config = ruleFile === undefined ? vscode.Uri.joinPath(workspace.uri, ".field-ownership.yaml") : vscode.Uri.file(ruleFile);
-  const relative = (uri: vscode.Uri): string => path.relative(path.dirname(config.fsPath), uri.fsPath).replaceAll("\\", "/") || ".";
-  const inChart = chart && path.posix.relative(chart.folder.path, file.path);
-  const isOverride = inChart !== undefined && !/^(?:values\.yaml$|Chart\.|templates\/|charts\/|crds\/)/.test(inChart);
+  if (workspace === undefined || (chart === undefined && !isValuesFile)) return undefined;
+  const configUri =
+    projectConfigPath === undefined ? vscode.Uri.joinPath(workspace.uri, ".field-ownership.yaml") : vscode.Uri.file(projectConfigPath);
+  const relativeToConfig = (uri: vscode.Uri): string =>
+    path.relative(path.dirname(configUri.fsPath), uri.fsPath).replaceAll("\\", "/") || ".";
+  const pathInChart = chart && path.posix.relative(chart.folder.path, file.path);
+  const isValuesOverride = pathInChart !== undefined && !/^(?:values\.yaml$|Chart\.|templates\/|charts\/|crds\/)/.test(pathInChart);
 
-  function saveLocal({ folder }: LocalChart, choice: ReleaseChoice, values: vscode.Uri | undefined): Promise<void> {
-    return saveInProjectConfig(server, config, `${relative(folder)}/**`, { ...choice, ...(values && { values: relative(values) }) });
+  function saveLocalChartRelease({ folder }: LocalChart, choice: ReleaseChoice, valuesFile: vscode.Uri | undefined): Promise<void> {
+    return saveInProjectConfig(server, configUri, `${relativeToConfig(folder)}/**`, {
+      ...choice,
+      ...(valuesFile && { values: relativeToConfig(valuesFile) }),
+    });
   }
 
-  const complete = async (choice: ReleaseChoice, label?: string): Promise<void> => {
+  const completeChoice = async (choice: ReleaseChoice, chartLabel?: string): Promise<void> => {
     if (chart === undefined) {
-      const source = await askForChart(label);
-      return source && saveInProjectConfig(server, config, relative(file), { ...choice, ...source });
+      const source = await askForChart(chartLabel);
+      return source && saveInProjectConfig(server, configUri, relativeToConfig(file), { ...choice, ...source });
     }
-    if (isOverride) return saveLocal(chart, choice, file);
+    if (isValuesOverride) return saveLocalChartRelease(chart, choice, file);
     const rows = (await findValuesFiles(workspace, chart)).map(
-      (values): QuickPickRow => ({
-        label: escapeUiText(vscode.workspace.asRelativePath(values, false)),
-        run: () => saveLocal(chart, choice, values),
+      (valuesFile): QuickPickRow => ({
+        label: escapeUiText(vscode.workspace.asRelativePath(valuesFile, false)),
+        run: () => saveLocalChartRelease(chart, choice, valuesFile),
       }),
     );
-    await pick("With which values is it installed?", [
-      { label: "Only the chart's own", run: () => saveLocal(chart, choice, undefined) },
+    await pickAndRun("With which values is it installed?", [
+      { label: "Only the chart's own", run: () => saveLocalChartRelease(chart, choice, undefined) },
       ...rows,
     ]);
   };
 
-  async function askForName(): Promise<void> {
+  async function askForReleaseName(): Promise<void> {
     const release = await vscode.window.showInputBox({
-      title,
+      title: releasePromptTitle,
       prompt: "Its name, as helm list shows it",
       value: chart?.name ?? "",
       validateInput: (name) => (/^[a-z0-9][a-z0-9.-]{0,52}$/.test(name) ? undefined : "Use lowercase letters, digits, dots and dashes"),
     });
-    if (release !== undefined) await complete({ release });
+    if (release !== undefined) await completeChoice({ release });
   }
 
-  async function listReleases(): Promise<Record<"all" | "chartReleases", readonly SeenHelmRelease[]>> {
+  async function listReleases(): Promise<Record<"all" | "chartReleases", readonly ClusterHelmRelease[]>> {
     // A release is listed once for each of its subcharts.
-    const all = await server.helmReleases({ uri: location.uri });
+    const all = await server.listHelmReleases({ uri: location.uri });
     const chartReleases = all.filter((release) => chart !== undefined && parseChartLabel(release.chart).name === chart.name);
     return { all, chartReleases: [...new Map(chartReleases.map((release) => [`${release.namespace}/${release.name}`, release])).values()] };
   }
 
-  async function choose(): Promise<void> {
+  async function chooseRelease(): Promise<void> {
     const { all, chartReleases } = await listReleases();
     const rows = (chartReleases.length > 0 ? chartReleases : all).map(
       ({ name, namespace, chart: label }): QuickPickRow => ({
         label: escapeUiText(name),
         description: escapeUiText([`namespace ${namespace}`, label ?? []].flat().join(" · ")),
-        run: () => complete({ release: name, namespace }, label),
+        run: () => completeChoice({ release: name, namespace }, label),
       }),
     );
     const target = await server.getTarget(file);
@@ -93,27 +98,33 @@ export async function prepareReleaseSetup(
       rows.push({
         label: "Connect…",
         description: "to list the cluster's releases",
-        run: () => vscode.commands.executeCommand(connectCommand, location).then(choose),
+        run: () => vscode.commands.executeCommand(connectCommand, location).then(chooseRelease),
       });
-    return rows.length === 0 ? askForName() : pick(title, [...rows, { label: "Another name…", run: askForName }]);
+    return rows.length === 0
+      ? askForReleaseName()
+      : pickAndRun(releasePromptTitle, [...rows, { label: "Another name…", run: askForReleaseName }]);
   }
 
   return {
-    choose,
+    chooseRelease,
     async adoptOnlyRelease() {
-      // A further values file of a configured chart is probably for another cluster.
-      if (chart === undefined || (isOverride && (await readTextIfExists(config))?.includes("release:"))) return false;
-      const [only, other] = (await listReleases()).chartReleases;
-      if (only === undefined || other !== undefined) return false;
-      await saveLocal(chart, { release: only.name, namespace: only.namespace }, isOverride ? file : undefined);
+      // If the config already names a release, an additional values file is probably meant for another cluster.
+      if (chart === undefined || (isValuesOverride && (await readTextIfExists(configUri))?.includes("release:"))) return false;
+      const [firstRelease, secondRelease] = (await listReleases()).chartReleases;
+      if (firstRelease === undefined || secondRelease !== undefined) return false;
+      await saveLocalChartRelease(
+        chart,
+        { release: firstRelease.name, namespace: firstRelease.namespace },
+        isValuesOverride ? file : undefined,
+      );
       return true;
     },
   };
 }
 
-/** The cluster knows a chart's name and version, but not its repository. */
-async function askForChart(label: string | undefined): Promise<Pick<ReleaseChoice, "chart" | "version"> | undefined> {
-  const { name = "NAME", version } = parseChartLabel(label);
+/** Prompts for the chart's source. A release in the cluster records the chart's name and version, but not its repository. */
+async function askForChart(chartLabel: string | undefined): Promise<Pick<ReleaseChoice, "chart" | "version"> | undefined> {
+  const { name = "NAME", version } = parseChartLabel(chartLabel);
   const chart = await vscode.window.showInputBox({
     title: "Where does its chart come from?",
     prompt: "REPO/NAME as in helm install, an oci:// address, or ./FOLDER in this workspace",
@@ -127,8 +138,8 @@ async function askForChart(label: string | undefined): Promise<Pick<ReleaseChoic
 
 /** Splits a `helm.sh/chart` label such as "shop-1.2.0", which has `_` for a version's `+`. */
 function parseChartLabel(label = ""): { readonly name?: string; readonly version?: string } {
-  const separator = label.search(/-v?\d+\.\d/);
-  return separator < 0 ? {} : { name: label.slice(0, separator), version: label.slice(separator + 1).replace("_", "+") };
+  const separatorIndex = label.search(/-v?\d+\.\d/);
+  return separatorIndex < 0 ? {} : { name: label.slice(0, separatorIndex), version: label.slice(separatorIndex + 1).replace("_", "+") };
 }
 
 /** Finds the outermost chart that contains the file. */
@@ -142,7 +153,7 @@ async function findEnclosingChart(file: vscode.Uri): Promise<LocalChart | undefi
 
 async function findValuesFiles(workspace: vscode.WorkspaceFolder, chart: LocalChart): Promise<readonly vscode.Uri[]> {
   const pattern = new vscode.RelativePattern(workspace, "**/*{values,prod,staging,dev}*.{yaml,yml}");
-  const files = await vscode.workspace.findFiles(pattern, "**/{node_modules,templates,charts/*/charts}/**", maxFiles);
-  const defaults = vscode.Uri.joinPath(chart.folder, "values.yaml").path;
-  return files.filter((file) => file.path !== defaults).sort((a, b) => (a.path < b.path ? -1 : 1));
+  const files = await vscode.workspace.findFiles(pattern, "**/{node_modules,templates,charts/*/charts}/**", maxValuesFiles);
+  const defaultValuesPath = vscode.Uri.joinPath(chart.folder, "values.yaml").path;
+  return files.filter((file) => file.path !== defaultValuesPath).sort((a, b) => (a.path < b.path ? -1 : 1));
 }

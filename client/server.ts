@@ -13,57 +13,57 @@ import {
 } from "vscode-languageclient/node";
 import {
   type ApplyFixParams,
+  type ApprovedClustersParams,
   applyFixCommand,
   applyFixRequest,
+  approvedClustersNotification,
+  type BeforeAfterPreview,
   type ChosenContextsParams,
-  type ComparedStates,
-  type ConnectedParams,
+  type ClusterHelmRelease,
   chosenContextsNotification,
   connectCommand,
-  connectedNotification,
+  type DocumentPositionParams,
+  type DryRunParams,
+  type DryRunPlanResponse,
+  type DryRunResponse,
+  dryRunCommand,
+  dryRunPlanRequest,
+  dryRunRequest,
   type ExplainWriteParams,
   explainWriteRequest,
   getServerEnvironment,
   helmReleasesRequest,
   type InitializationOptions,
-  type LiveObjectAnswer,
   type LiveObjectParams,
+  type LiveObjectResponse,
   type LiveObjectsParams,
   liveObjectRequest,
   liveObjectsNotification,
-  type Menu,
-  type MigrateFilesAnswer,
   type MigrateFilesParams,
+  type MigrateFilesResponse,
   menuRequest,
   migrateFilesRequest,
   migrationRequest,
   openLiveObjectCommand,
-  type RuleEditsAnswer,
   type RuleEditsParams,
+  type RuleEditsResponse,
   readReleaseRequest,
   refreshCommand,
   refreshNotification,
   ruleEditsRequest,
-  type SeenHelmRelease,
-  serverFlags,
-  type TargetAnswer,
-  type TargetParams,
-  targetRequest,
-  trustedNotification,
-  type VerifyAnswer,
-  type VerifyParams,
-  type VerifyPlanAnswer,
-  type VerifySendParams,
-  type VisibleParams,
-  verifyCommand,
-  verifyPlanRequest,
-  verifyRequest,
-  visibleNotification,
+  type StatusMenu,
+  serverNodeFlags,
+  type TargetClusterParams,
+  type TargetClusterResponse,
+  targetClusterRequest,
+  type VisibleDocumentsParams,
+  visibleDocumentsNotification,
+  workspaceTrustedNotification,
 } from "../shared/messages.ts";
 import { type HostNeededParams, hostNeededNotification } from "../shared/protocol/fetch.ts";
 import { type CheckProgress, checkProgressNotification } from "../shared/protocol/units.ts";
 import type { Connections } from "./connections.ts";
-import { languages } from "./documents.ts";
+import { supportedLanguageIds } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { findManifestOfLiveObject, type LiveObjects } from "./liveObjects.ts";
 import { createNameOnlyTrace } from "./plainText.ts";
@@ -72,33 +72,33 @@ import { watchServer } from "./watchServer.ts";
 
 export interface Server extends vscode.Disposable, Pick<FeatureHost, "request"> {
   /** The cluster that a document is compared with. */
-  getTarget(uri: vscode.Uri): Promise<TargetAnswer>;
+  getTarget(uri: vscode.Uri): Promise<TargetClusterResponse>;
   /** Returns the status item's menu; null if the server doesn't handle the document. */
-  getMenu(params: VerifyParams): Promise<Menu | null>;
+  getMenu(params: DocumentPositionParams): Promise<StatusMenu | null>;
   /** Returns the edits that save an applier choice in `.field-ownership.yaml`. */
-  ruleEdits(params: RuleEditsParams): Promise<RuleEditsAnswer>;
+  getProjectConfigEdits(params: RuleEditsParams): Promise<RuleEditsResponse>;
   /** Reloads cached live objects, schemas and files. */
   refresh(): void;
-  liveObject(params: LiveObjectParams): Promise<LiveObjectAnswer>;
+  getLiveObject(params: LiveObjectParams): Promise<LiveObjectResponse>;
   /** Previews an object's migration to server-side apply. */
-  move(params: VerifyParams): Promise<ComparedStates>;
+  previewMigration(params: DocumentPositionParams): Promise<BeforeAfterPreview>;
   /** Previews the migration of all objects in the given files. */
-  migrateFiles(params: MigrateFilesParams, token: vscode.CancellationToken): Promise<MigrateFilesAnswer>;
+  migrateFiles(params: MigrateFilesParams, token: vscode.CancellationToken): Promise<MigrateFilesResponse>;
   /** Lists the Helm releases in a document's target cluster. */
-  helmReleases(params: { readonly uri: string }): Promise<readonly SeenHelmRelease[]>;
+  listHelmReleases(params: { readonly uri: string }): Promise<readonly ClusterHelmRelease[]>;
   /** Reads an object's last Helm release. Returns an error message, or null on success. */
-  readRelease(params: VerifyParams): Promise<string | null>;
-  /** What a write to an object would do. */
-  explainWrite(params: ExplainWriteParams): Promise<ComparedStates>;
+  readRelease(params: DocumentPositionParams): Promise<string | null>;
+  /** Predicts the live object before and after a write request, without sending it. */
+  explainWrite(params: ExplainWriteParams): Promise<BeforeAfterPreview>;
   /** Describes an object's dry run and its destination without sending it. */
-  planDryRun(params: VerifyParams): Promise<VerifyPlanAnswer>;
-  sendDryRun(params: VerifySendParams): Promise<VerifyAnswer>;
+  planDryRun(params: DocumentPositionParams): Promise<DryRunPlanResponse>;
+  sendDryRun(params: DryRunParams): Promise<DryRunResponse>;
   /** Applies a fix. Returns an error message, or null on success. */
   applyFix(params: ApplyFixParams): Promise<string | null>;
 }
 
 export interface ServerOptions {
-  /** The server's bundle. */
+  /** The path of the language server's bundled script. */
   readonly module: string;
   /** The folder with a page for each rule. */
   readonly ruleDocs: vscode.Uri;
@@ -108,11 +108,11 @@ export interface ServerOptions {
   readonly liveObjects: LiveObjects;
   readonly onAnswersChanged: () => void;
   readonly onCheckProgress: (progress: CheckProgress) => void;
-  /** The source files of the visible previews. Their live objects are followed like those of visible files. */
-  readonly listPreviewed: () => readonly vscode.Uri[];
+  /** Returns the source files of the visible previews. The server tracks their live objects as it does for visible files. */
+  readonly listPreviewedFiles: () => readonly vscode.Uri[];
 }
 
-const section = "fieldOwnership";
+const settingsSection = "fieldOwnership";
 
 /** Starts the language server, and stops it when disposed. */
 export function startServer({
@@ -124,36 +124,36 @@ export function startServer({
   onAnswersChanged,
   onHostNeeded,
   onCheckProgress,
-  listPreviewed,
+  listPreviewedFiles,
 }: ServerOptions): Server {
-  const watch = watchServer(log);
-  const identities = (): readonly string[] => connections.list().map(({ identity }) => identity);
+  const serverWatch = watchServer(log);
+  const listClusterIdentities = (): readonly string[] => connections.list().map(({ identity }) => identity);
   // Evaluated on every start, since the state may have changed before a crashed server restarts.
   const initializationOptions = (): InitializationOptions => ({
     trusted: vscode.workspace.isTrusted,
-    connected: identities(),
-    contexts: connections.contexts(),
-    settings: annotateClusterChoice(vscode.workspace.getConfiguration(section), undefined),
+    connected: listClusterIdentities(),
+    contexts: connections.getContextOverrides(),
+    settings: annotateClusterChoice(vscode.workspace.getConfiguration(settingsSection), undefined),
     ruleDocs: ruleDocs.toString(),
-    leftAlone: watch.leftAlone(),
+    leftAlone: serverWatch.listSkippedUris(),
   });
   const client: LanguageClient = new LanguageClient(
     "fieldOwnership",
     "Field Ownership",
     {
-      run: { module, transport: TransportKind.ipc, options: { execArgv: [...serverFlags], env: getServerEnvironment(module) } },
+      run: { module, transport: TransportKind.ipc, options: { execArgv: [...serverNodeFlags], env: getServerEnvironment(module) } },
       // Used when debugging the extension; .vscode/launch.json attaches to this port.
-      debug: { module, transport: TransportKind.ipc, options: { execArgv: [...serverFlags, "--inspect=6009"] } },
+      debug: { module, transport: TransportKind.ipc, options: { execArgv: [...serverNodeFlags, "--inspect=6009"] } },
     },
     {
-      documentSelector: languages.flatMap((language) => ["file", "untitled"].map((scheme) => ({ language, scheme }))),
+      documentSelector: supportedLanguageIds.flatMap((language) => ["file", "untitled"].map((scheme) => ({ language, scheme }))),
       initializationOptions,
       outputChannel: log,
       traceOutputChannel: createNameOnlyTrace(log),
       revealOutputChannelOn: RevealOutputChannelOn.Never,
-      synchronize: { configurationSection: section },
+      synchronize: { configurationSection: settingsSection },
       middleware: {
-        ...watch.middleware,
+        ...serverWatch.middleware,
         workspace: {
           handleApplyEdit: async (params, next) =>
             (await applyEditInEditor(client, params)) ?? next(params, new vscode.CancellationTokenSource().token),
@@ -163,12 +163,12 @@ export function startServer({
             return sections.map((settings: unknown, index) => {
               const item = items[index];
               const scope = item?.scopeUri === undefined ? undefined : client.protocol2CodeConverter.asUri(item.scopeUri);
-              return item?.section === section ? annotateClusterChoice(settings, scope) : settings;
+              return item?.section === settingsSection ? annotateClusterChoice(settings, scope) : settings;
             });
           },
         },
       },
-      markdown: { isTrusted: { enabledCommands: [openLiveObjectCommand, applyFixCommand, verifyCommand, refreshCommand, connectCommand] } },
+      markdown: { isTrusted: { enabledCommands: [openLiveObjectCommand, applyFixCommand, dryRunCommand, refreshCommand, connectCommand] } },
     },
   );
 
@@ -176,27 +176,29 @@ export function startServer({
   const sendNotification = (notification: string, params?: object): void =>
     void client.sendNotification(notification, params).catch((error: unknown) => log.debug(`${notification} was not sent:`, String(error)));
   const sendVisibleFiles = (): void => {
-    const shown = vscode.window.visibleTextEditors.map(({ document: { uri } }) => findManifestOfLiveObject(uri) ?? uri);
-    const uris = [...shown, ...listPreviewed()].map((uri) => client.code2ProtocolConverter.asUri(uri));
-    sendNotification(visibleNotification, { uris: [...new Set(uris)] } satisfies VisibleParams);
+    const visibleUris = vscode.window.visibleTextEditors.map(({ document: { uri } }) => findManifestOfLiveObject(uri) ?? uri);
+    const uris = [...visibleUris, ...listPreviewedFiles()].map((uri) => client.code2ProtocolConverter.asUri(uri));
+    sendNotification(visibleDocumentsNotification, { uris: [...new Set(uris)] } satisfies VisibleDocumentsParams);
   };
   const subscriptions = vscode.Disposable.from(
     showStatus(client),
-    watch.start(client),
+    serverWatch.start(client),
     client.onNotification(checkProgressNotification, onCheckProgress),
     vscode.window.tabGroups.onDidChangeTabs(() => {
-      if (client.isRunning() && listPreviewed().length > 0) sendVisibleFiles();
+      if (client.isRunning() && listPreviewedFiles().length > 0) sendVisibleFiles();
     }),
     client.onNotification(hostNeededNotification, ({ host }: HostNeededParams) => onHostNeeded(host)),
     client.onNotification(liveObjectsNotification, ({ uris }: LiveObjectsParams) => {
       onAnswersChanged();
       return liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri)));
     }),
-    connections.onChange(() => sendNotification(connectedNotification, { identities: identities() } satisfies ConnectedParams)),
-    connections.onChoose(() =>
-      sendNotification(chosenContextsNotification, { contexts: connections.contexts() } satisfies ChosenContextsParams),
+    connections.onChange(() =>
+      sendNotification(approvedClustersNotification, { identities: listClusterIdentities() } satisfies ApprovedClustersParams),
     ),
-    vscode.workspace.onDidGrantWorkspaceTrust(() => sendNotification(trustedNotification)),
+    connections.onContextChange(() =>
+      sendNotification(chosenContextsNotification, { contexts: connections.getContextOverrides() } satisfies ChosenContextsParams),
+    ),
+    vscode.workspace.onDidGrantWorkspaceTrust(() => sendNotification(workspaceTrustedNotification)),
     vscode.window.onDidChangeVisibleTextEditors(() => {
       if (client.isRunning()) sendVisibleFiles();
     }),
@@ -211,20 +213,20 @@ export function startServer({
   return {
     request: ({ method }, params, token) => (token ? client.sendRequest(method, params, token) : client.sendRequest(method, params)),
     getTarget(uri) {
-      const params: TargetParams = { uri: client.code2ProtocolConverter.asUri(uri) };
-      return client.sendRequest(targetRequest, params);
+      const params: TargetClusterParams = { uri: client.code2ProtocolConverter.asUri(uri) };
+      return client.sendRequest(targetClusterRequest, params);
     },
     getMenu: (params) => client.sendRequest(menuRequest, params),
-    ruleEdits: (params) => client.sendRequest(ruleEditsRequest, params),
+    getProjectConfigEdits: (params) => client.sendRequest(ruleEditsRequest, params),
     refresh: () => sendNotification(refreshNotification),
-    liveObject: (params) => client.sendRequest(liveObjectRequest, params),
-    move: (params) => client.sendRequest(migrationRequest, params),
+    getLiveObject: (params) => client.sendRequest(liveObjectRequest, params),
+    previewMigration: (params) => client.sendRequest(migrationRequest, params),
     migrateFiles: (params, token) => client.sendRequest(migrateFilesRequest, params, token),
-    helmReleases: (params) => client.sendRequest(helmReleasesRequest, params),
+    listHelmReleases: (params) => client.sendRequest(helmReleasesRequest, params),
     readRelease: (params) => client.sendRequest(readReleaseRequest, params),
     explainWrite: (params) => client.sendRequest(explainWriteRequest, params),
-    planDryRun: (params) => client.sendRequest(verifyPlanRequest, params),
-    sendDryRun: (params) => client.sendRequest(verifyRequest, params),
+    planDryRun: (params) => client.sendRequest(dryRunPlanRequest, params),
+    sendDryRun: (params) => client.sendRequest(dryRunRequest, params),
     applyFix: (params) => client.sendRequest(applyFixRequest, params),
     dispose() {
       subscriptions.dispose();
@@ -233,13 +235,16 @@ export function startServer({
   };
 }
 
-/** Annotates the settings with which cluster choice comes from the workspace, since that needs separate consent. */
+/**
+ * Adds `cluster.chosenByWorkspace` to the settings: which of kubeconfig and context the workspace overrides, since that needs separate
+ * consent.
+ */
 function annotateClusterChoice(settings: unknown, scope: vscode.Uri | undefined): unknown {
   if (typeof settings !== "object" || settings === null) return settings;
-  const configuration = vscode.workspace.getConfiguration(section, scope);
+  const configuration = vscode.workspace.getConfiguration(settingsSection, scope);
   const chosenByWorkspace = (["kubeconfig", "context"] as const).find((name) => {
-    const inspected = configuration.inspect<string>(`cluster.${name}`);
-    return configuration.get(`cluster.${name}`) !== (inspected?.globalValue ?? inspected?.defaultValue);
+    const settingScopes = configuration.inspect<string>(`cluster.${name}`);
+    return configuration.get(`cluster.${name}`) !== (settingScopes?.globalValue ?? settingScopes?.defaultValue);
   });
   return { ...settings, cluster: { ...configuration.get<object>("cluster"), chosenByWorkspace } };
 }
@@ -252,11 +257,11 @@ async function applyEditInEditor(
   client: LanguageClient,
   { edit }: ApplyWorkspaceEditParams,
 ): Promise<ApplyWorkspaceEditResult | undefined> {
-  const [change, ...others] = edit.documentChanges ?? [];
-  if (change === undefined || !TextDocumentEdit.is(change) || others.length > 0) return undefined;
+  const [change, ...otherChanges] = edit.documentChanges ?? [];
+  if (change === undefined || !TextDocumentEdit.is(change) || otherChanges.length > 0) return undefined;
   const { uri, version } = change.textDocument;
-  const shown = client.protocol2CodeConverter.asUri(uri).toString();
-  const editor = vscode.window.visibleTextEditors.find(({ document }) => document.uri.toString() === shown);
+  const editorUri = client.protocol2CodeConverter.asUri(uri).toString();
+  const editor = vscode.window.visibleTextEditors.find(({ document }) => document.uri.toString() === editorUri);
   if (editor?.document.version !== version) return undefined;
   const edits = await client.protocol2CodeConverter.asTextEdits(change.edits.filter(TextEdit.is));
   await editor.edit((builder) => {

@@ -9,40 +9,40 @@ export function showStatus(client: LanguageClient): vscode.Disposable {
   item.name = "Field Ownership";
   item.command = menuCommand;
 
-  const statuses = new Map<string, Status>();
-  const update = (): void => {
+  const statusByUri = new Map<string, Status>();
+  const updateStatusItem = (): void => {
     const uri = vscode.window.activeTextEditor?.document.uri;
-    const status = uri && statuses.get(uri.toString());
+    const status = uri && statusByUri.get(uri.toString());
     void vscode.commands.executeCommand("setContext", "fieldOwnership.canMove", status?.canMove === true);
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isManifest", status !== undefined);
     // Show the Explorer's migration command only once there is something to migrate.
     if (status?.canMove) void vscode.commands.executeCommand("setContext", "fieldOwnership.canMoveSome", true);
-    if (status) show(item, status);
+    if (status) renderStatus(item, status);
     else item.hide();
   };
-  const receive = ({ uri, status }: StatusParams): void => {
+  const onStatusNotification = ({ uri, status }: StatusParams): void => {
     const key = client.protocol2CodeConverter.asUri(uri).toString();
-    if (status) statuses.set(key, status);
-    else statuses.delete(key);
-    update();
+    if (status) statusByUri.set(key, status);
+    else statusByUri.delete(key);
+    updateStatusItem();
   };
   return vscode.Disposable.from(
     item,
-    client.onNotification(statusNotification, receive),
-    vscode.window.onDidChangeActiveTextEditor(update),
-    vscode.workspace.onDidCloseTextDocument(({ uri }) => statuses.delete(uri.toString())),
+    client.onNotification(statusNotification, onStatusNotification),
+    vscode.window.onDidChangeActiveTextEditor(updateStatusItem),
+    vscode.workspace.onDidCloseTextDocument(({ uri }) => statusByUri.delete(uri.toString())),
   );
 }
 
-function show(item: vscode.StatusBarItem, { icon, text, tooltip }: Status): void {
-  item.text = `$(${icons[icon]}) ${escapeUiText(text)}`;
+function renderStatus(item: vscode.StatusBarItem, { icon, text, tooltip }: Status): void {
+  item.text = `$(${codiconByStatus[icon]}) ${escapeUiText(text)}`;
   item.tooltip = tooltip;
   item.accessibilityInformation = { label: escapeUiText(`Field Ownership: ${text.replace(" · ", ", ")}. ${tooltip}`), role: "button" };
   item.backgroundColor = icon === "question" ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;
   item.show();
 }
 
-const icons: Readonly<Record<StatusIcon, string>> = {
+const codiconByStatus: Readonly<Record<StatusIcon, string>> = {
   fails: "error",
   changes: "diff",
   unchanged: "check",

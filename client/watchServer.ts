@@ -1,66 +1,67 @@
 /** Restarts a hung language server and ensures that it does not outlive the editor. */
 import * as vscode from "vscode";
 import { type LanguageClient, type Middleware, State } from "vscode-languageclient/node";
-import { aliveRequest } from "../shared/messages.ts";
-import { createWatchdog, endProcess } from "./watchdog.ts";
+import { livenessRequest } from "../shared/messages.ts";
+import { createWatchdog, terminateProcess } from "./watchdog.ts";
 
 export interface ServerWatch {
   /** Observes every message that the client sends. */
   readonly middleware: Pick<Middleware, "sendRequest" | "sendNotification">;
-  /** URIs of the documents that a server hung on and that were not edited since. */
-  leftAlone(): readonly string[];
+  /** Returns the URIs of the documents that made the server hang. They are skipped until they are edited. */
+  listSkippedUris(): readonly string[];
   start(client: LanguageClient): vscode.Disposable;
 }
 
 export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
-  const leftAlone = new Set<string>();
+  const skippedUris = new Set<string>();
   let client: LanguageClient | undefined;
   const watchdog = createWatchdog({
-    ask: async () => client?.isRunning() === true && (await client.sendRequest<boolean>(aliveRequest)),
-    hangs(uri) {
-      if (uri !== undefined) leftAlone.add(uri);
-      const file = uri === undefined ? "" : ` ${vscode.workspace.asRelativePath(vscode.Uri.parse(uri))} is skipped until you edit it.`;
-      log.warn(`Checking took more than 10 seconds and was stopped.${file}`);
-      endProcess(client?.serverProcess);
+    ping: async () => client?.isRunning() === true && (await client.sendRequest<boolean>(livenessRequest)),
+    onHang(uri) {
+      if (uri !== undefined) skippedUris.add(uri);
+      const skippedFileNote =
+        uri === undefined ? "" : ` ${vscode.workspace.asRelativePath(vscode.Uri.parse(uri))} is skipped until you edit it.`;
+      log.warn(`Checking took more than 10 seconds and was stopped.${skippedFileNote}`);
+      terminateProcess(client?.serverProcess);
     },
   });
 
   /** Returns a message's document URI, unless the document is excluded after a hang. */
   function getDocumentUri(params: unknown): string | undefined {
     const uri = (params as { readonly textDocument?: { readonly uri?: string } } | undefined)?.textDocument?.uri;
-    return uri === undefined || leftAlone.has(uri) ? undefined : uri;
+    return uri === undefined || skippedUris.has(uri) ? undefined : uri;
   }
 
   return {
     middleware: {
       async sendRequest(type, params, token, next) {
-        if (type === aliveRequest) return next(type, params, token);
-        const answered = watchdog.sent(getDocumentUri(params));
+        if (type === livenessRequest) return next(type, params, token);
+        const markAnswered = watchdog.trackMessage(getDocumentUri(params));
         try {
           return await next(type, params, token);
         } finally {
-          answered();
+          markAnswered();
         }
       },
       sendNotification(type, next, params) {
-        watchdog.sent(getDocumentUri(params));
+        watchdog.trackMessage(getDocumentUri(params));
         return next(type, params);
       },
     },
-    leftAlone: () => [...leftAlone],
-    start(started) {
-      client = started;
-      let server = client.serverProcess;
-      process.once("exit", () => server?.kill());
+    listSkippedUris: () => [...skippedUris],
+    start(startedClient) {
+      client = startedClient;
+      let serverProcess = client.serverProcess;
+      process.once("exit", () => serverProcess?.kill());
       // Cluster data can also hang the server while the user is idle, so probe it regularly.
-      const probeTimer = setInterval(() => watchdog.sent(undefined), 60_000);
+      const probeTimer = setInterval(() => watchdog.trackMessage(undefined), 60_000);
       return vscode.Disposable.from(
         client.onDidChangeState(({ newState }) => {
           watchdog.reset();
-          if (newState === State.Running) server = started.serverProcess;
+          if (newState === State.Running) serverProcess = startedClient.serverProcess;
         }),
         vscode.workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
-          if (contentChanges.length > 0) leftAlone.delete(started.code2ProtocolConverter.asUri(document.uri));
+          if (contentChanges.length > 0) skippedUris.delete(startedClient.code2ProtocolConverter.asUri(document.uri));
         }),
         {
           dispose() {

@@ -6,14 +6,14 @@ import type { ChildProcess } from "node:child_process";
 
 export interface WatchdogOptions {
   /** Pings the server. Resolves to whether a debugger is attached, which may pause it. */
-  ask(): Promise<boolean>;
-  /** Called on a hang. `uri`: the likely cause, judging by the unanswered messages. */
-  hangs(uri: string | undefined): void;
+  ping(): Promise<boolean>;
+  /** Called when the server hangs. `uri` is the likely cause: the document of the oldest unanswered message. */
+  onHang(uri: string | undefined): void;
 }
 
 export interface Watchdog {
   /** Records a sent message about `uri` and watches the server until it responds. Call the returned function on the response. */
-  sent(uri: string | undefined): () => void;
+  trackMessage(uri: string | undefined): () => void;
   /** Call after the server restarts. */
   reset(): void;
 }
@@ -21,58 +21,58 @@ export interface Watchdog {
 const tickMs = 1_000;
 const maxSilentTicks = 10;
 
-export function createWatchdog({ ask, hangs }: WatchdogOptions): Watchdog {
+export function createWatchdog({ ping, onHang }: WatchdogOptions): Watchdog {
   /** Unanswered messages, in send order. */
-  const unanswered = new Set<{ readonly uri: string | undefined }>();
+  const unansweredMessages = new Set<{ readonly uri: string | undefined }>();
   let timer: NodeJS.Timeout | undefined;
   let silentTicks = 0;
   let isPingPending = false;
-  let isDebugged = false;
+  let isDebuggerAttached = false;
   /** Counts resets, so that responses from before a restart are ignored. */
-  let round = 0;
+  let resetCount = 0;
 
   function reset(): void {
-    unanswered.clear();
+    unansweredMessages.clear();
     clearInterval(timer);
     timer = undefined;
     silentTicks = 0;
     isPingPending = false;
-    round++;
+    resetCount++;
   }
 
   function tick(): void {
     if (!isPingPending) {
-      if (unanswered.size === 0) reset();
+      if (unansweredMessages.size === 0) reset();
       else void pingOnce();
-    } else if (++silentTicks >= maxSilentTicks && !isDebugged) {
-      const oldest = [...unanswered].find(({ uri }) => uri !== undefined);
+    } else if (++silentTicks >= maxSilentTicks && !isDebuggerAttached) {
+      const oldestMessage = [...unansweredMessages].find(({ uri }) => uri !== undefined);
       reset();
-      hangs(oldest?.uri);
+      onHang(oldestMessage?.uri);
     }
   }
 
   async function pingOnce(): Promise<void> {
-    const startRound = round;
-    const before = [...unanswered];
+    const resetCountAtStart = resetCount;
+    const messagesBeforePing = [...unansweredMessages];
     isPingPending = true;
-    const answer = await ask().catch(() => isDebugged);
-    if (startRound !== round) return;
-    isDebugged = answer;
-    for (const message of before) unanswered.delete(message);
+    const hasDebugger = await ping().catch(() => isDebuggerAttached);
+    if (resetCountAtStart !== resetCount) return;
+    isDebuggerAttached = hasDebugger;
+    for (const message of messagesBeforePing) unansweredMessages.delete(message);
     isPingPending = false;
     silentTicks = 0;
   }
 
   return {
-    sent(uri) {
+    trackMessage(uri) {
       const message = { uri };
-      unanswered.add(message);
+      unansweredMessages.add(message);
       timer ??= setInterval(tick, tickMs);
       return () => {
         // Messages are processed in order, so earlier ones for the same document are complete too.
-        for (const earlier of unanswered.has(message) ? unanswered : []) {
-          if (earlier.uri === uri) unanswered.delete(earlier);
-          if (earlier === message) break;
+        for (const earlierMessage of unansweredMessages.has(message) ? unansweredMessages : []) {
+          if (earlierMessage.uri === uri) unansweredMessages.delete(earlierMessage);
+          if (earlierMessage === message) break;
         }
       };
     },
@@ -81,8 +81,8 @@ export function createWatchdog({ ask, hangs }: WatchdogOptions): Watchdog {
 }
 
 /** Sends SIGTERM, then SIGKILL, since a stopped process doesn't handle SIGTERM. */
-export function endProcess(server: ChildProcess | undefined): void {
-  server?.kill();
-  const killTimer = setTimeout(() => server?.kill("SIGKILL"), 2_000);
-  server?.once("exit", () => clearTimeout(killTimer));
+export function terminateProcess(serverProcess: ChildProcess | undefined): void {
+  serverProcess?.kill();
+  const killTimer = setTimeout(() => serverProcess?.kill("SIGKILL"), 2_000);
+  serverProcess?.once("exit", () => clearTimeout(killTimer));
 }

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { parseJson } from "../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../shared/fieldpath/value.ts";
-import { type Bundle, type EncodedAtom, encodeAtom } from "../shared/schema/bundleFormat.ts";
-import { kindKey, schemaFromOpenApi } from "../shared/schema/fromOpenApi.ts";
+import { type EncodedAtom, encodeAtom, type SchemaBundle } from "../shared/schema/bundleFormat.ts";
+import { schemaFromOpenApi, toKindKey } from "../shared/schema/fromOpenApi.ts";
 import type { Atom } from "../shared/schema/model.ts";
 
 const version = "1.37";
@@ -46,14 +46,14 @@ function encode(atoms: ReadonlyMap<string, Atom>, typeOfKind: ReadonlyMap<string
   for (const [apiVersion, ofVersion] of resources) {
     for (const [resource, entry] of isMap(ofVersion) ? ofVersion : []) {
       const kind = stringAt(entry, "kind") as string;
-      const type = typeOfKind.get(kindKey(apiVersion, kind));
+      const type = typeOfKind.get(toKindKey(apiVersion, kind));
       if (type === undefined || valueAt(entry, "apply") !== true) continue;
       const subresources = (valueAt(entry, "subresources") ?? []) as readonly string[];
       kinds[apiVersion] ??= {};
       kinds[apiVersion][kind] = [indexOf(type), resource, valueAt(entry, "namespaced") === true ? 1 : 0, subresources];
     }
   }
-  const bundle: Bundle = { version, kinds, names, types };
+  const bundle: SchemaBundle = { version, kinds, names, types };
   return `${JSON.stringify(bundle)}\n`;
 }
 

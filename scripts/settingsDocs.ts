@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { type Setting, settings } from "../shared/settings.ts";
+import { type SettingDefinition, settings } from "../shared/settings.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const manifestPath = path.join(root, "package.json");
@@ -15,7 +15,7 @@ export const settingsFiles: readonly { readonly path: string; readonly text: () 
   { path: path.join(root, "docs/settings.md"), text: page },
 ];
 
-const named: readonly [name: string, setting: Setting<unknown>][] = Object.entries(settings).map(([name, setting]) => [
+const named: readonly [name: string, setting: SettingDefinition<unknown>][] = Object.entries(settings).map(([name, setting]) => [
   `fieldOwnership.${name}`,
   setting,
 ]);
@@ -32,7 +32,7 @@ function manifestWithSettings(): string {
   return `${JSON.stringify(manifest, null, 2)}\n`;
 }
 
-function schemaOf(setting: Setting<unknown>): object {
+function schemaOf(setting: SettingDefinition<unknown>): object {
   return {
     ...(Array.isArray(setting.default) ? { type: "array", items: { type: "string" } } : { type: typeof setting.default }),
     ...(setting.values && { enum: setting.values }),
@@ -50,7 +50,7 @@ function page(): string {
   return ["# Settings\n\nMade from `shared/settings.ts` by `npm run generate`.\n", ...sections].join("\n");
 }
 
-function whoMaySet({ restricted, scope }: Setting<unknown>): string {
+function whoMaySet({ restricted, scope }: SettingDefinition<unknown>): string {
   if (scope === "application" || scope === "machine") return " User settings only: no workspace can set it.";
   return restricted ? " An untrusted workspace cannot set it." : "";
 }

@@ -5,44 +5,44 @@
  * time; unconstrained it would grow to 130 MB (see `server/lsp/main.ts`). Functions are compiled eagerly because the compile cache stores
  * only those compiled at startup.
  */
-export const serverFlags: readonly string[] = ["--min-semi-space-size=8", "--no-lazy"];
+export const serverNodeFlags: readonly string[] = ["--min-semi-space-size=8", "--no-lazy"];
 
 /** Puts Node's compile cache next to the bundle, so it is removed with that extension version. Node skips it if it is not writable. */
-export function getServerEnvironment(bundle: string): Readonly<Record<string, string>> {
-  return { NODE_COMPILE_CACHE: `${bundle}.compiled` };
+export function getServerEnvironment(bundlePath: string): Readonly<Record<string, string>> {
+  return { NODE_COMPILE_CACHE: `${bundlePath}.compiled` };
 }
 
 /** Server to client: what the status bar shows for a document; sent when it changes. */
 export const statusNotification = "fieldOwnership/status";
 export interface StatusParams {
   readonly uri: string;
-  /** Absent: nothing to show for this document. */
+  /** Absent if the status bar has nothing to show for this document. */
   readonly status?: Status;
 }
 export interface Status {
   readonly icon: StatusIcon;
-  /** "4 apply conflicts · prod-eu" */
+  /** The status bar text, such as "4 apply conflicts · prod-eu". */
   readonly text: string;
   /** At most three lines of plain text. */
   readonly tooltip: string;
   /** Whether any of the document's objects were applied client-side and can be migrated. */
   readonly canMove?: true;
 }
-/** `question`: user input is needed. */
+/** The icon of the status bar item. `question` means that user input is needed. */
 export type StatusIcon = "fails" | "changes" | "unchanged" | "question" | "notConnected" | "unreachable" | "information";
 
-/** Client to server: what the status item's menu offers for a document; the cursor tells which of its objects is meant. */
+/** Client to server: get the content of the status bar item's menu for a document. The cursor position selects the object. */
 export const menuRequest = "fieldOwnership/menu";
-export interface Menu {
+export interface StatusMenu {
   /** The menu row that needs the user's input. */
   readonly opensAt?: "appliedBy" | "comparedWith" | "overlay" | "release";
-  /** What makes the apply fail, in any file of the unit. */
+  /** The errors that make the apply fail, from all files that are applied together with this one. */
   readonly errors: readonly { readonly message: string; readonly uri: string; readonly position: TextPosition }[];
-  /** How many there are; the list may be cut short. */
+  /** The total number of errors; `errors` may be truncated. */
   readonly errorCount: number;
-  /** Absent if the file has no objects that are applied as written. */
-  readonly appliedBy?: AppliedBy;
-  readonly comparedWith: ComparedWith;
+  /** Who applies the file and how. Absent if the file has no objects that are applied as written. */
+  readonly appliedBy?: ApplierMenuRow;
+  readonly comparedWith: ClusterMenuRow;
   /** Path of the `.field-ownership.yaml` that applies to the file. */
   readonly ruleFile?: string;
   /** The path of the kustomization that includes the file. Menu choices apply to that kustomization. */
@@ -67,8 +67,8 @@ export interface OverlayChoice {
   /** The predicted result in this overlay, while none is selected: "Apply will fail: 2 apply conflicts". */
   readonly would?: string;
 }
-export interface AppliedBy {
-  /** "server-side as team-cd", or a note that the applier is unknown. */
+export interface ApplierMenuRow {
+  /** The field manager and apply method, such as "server-side as team-cd", or a note that they are unknown. */
   readonly text: string;
   /** How the applier was determined. */
   readonly evidence: string;
@@ -82,25 +82,25 @@ export interface AppliedBy {
 export interface ApplierChoice {
   readonly manager: string;
   readonly applyWith: "server-side" | "client-side" | "helm3";
-  /** "server-side as team-cd" */
+  /** The label of this choice, such as "server-side as team-cd". */
   readonly text: string;
-  /** "set 22 fields of the object" */
+  /** The evidence for this choice, such as "set 22 fields of the object". */
   readonly detail: string;
 }
-export interface ComparedWith {
-  /** "prod-eu / shop", or why there is nothing to compare with. */
+export interface ClusterMenuRow {
+  /** The context and namespace, such as "prod-eu / shop", or the reason why there is no cluster to compare with. */
   readonly text: string;
-  /** The context in use. */
+  /** The kubeconfig context in use. */
   readonly context?: string;
   /** The contexts in the user's own kubeconfig. */
   readonly contexts: readonly string[];
-  /** The context that a chosen context replaces; see ChosenContextsParams. */
+  /** The kubeconfig context that is overridden if the user picks another one; see ChosenContextsParams. */
   readonly insteadOf: string;
   readonly isChosen: boolean;
   /** Absent if the file sets its own namespace or the kind is cluster-scoped. */
   readonly namespace?: {
     readonly name: string;
-    /** "shop (from context prod-eu)"; empty if unknown. */
+    /** The namespace with its origin, such as "shop (from context prod-eu)"; empty if unknown. */
     readonly text: string;
     /** Whether `.field-ownership.yaml` sets the namespace, overriding editor settings. */
     readonly isSetByProjectConfig: boolean;
@@ -125,7 +125,7 @@ export interface RuleEditsParams {
   readonly path: string;
   readonly chosen: FileChoice;
 }
-export type RuleEditsAnswer = readonly { readonly start: TextPosition; readonly end: TextPosition; readonly newText: string }[] | null;
+export type RuleEditsResponse = readonly { readonly start: TextPosition; readonly end: TextPosition; readonly newText: string }[] | null;
 
 /** Client to server: the user's local context overrides, keyed by the context that each replaces ("" for the current one). */
 export const chosenContextsNotification = "fieldOwnership/chosenContexts";
@@ -134,11 +134,11 @@ export interface ChosenContextsParams {
 }
 
 /** Client to server: the workspace was trusted. Until then nothing is executed and no kubeconfig is read. */
-export const trustedNotification = "fieldOwnership/trusted";
+export const workspaceTrustedNotification = "fieldOwnership/trusted";
 
 /** Client to server: which documents are visible now; only those query the cluster. */
-export const visibleNotification = "fieldOwnership/visible";
-export interface VisibleParams {
+export const visibleDocumentsNotification = "fieldOwnership/visible";
+export interface VisibleDocumentsParams {
   readonly uris: readonly string[];
 }
 
@@ -146,11 +146,11 @@ export interface VisibleParams {
 export const refreshNotification = "fieldOwnership/refresh";
 
 /** Client to server: the cluster that a document is compared with. */
-export const targetRequest = "fieldOwnership/target";
-export interface TargetParams {
+export const targetClusterRequest = "fieldOwnership/target";
+export interface TargetClusterParams {
   readonly uri: string;
 }
-export type TargetAnswer = TargetCluster | { readonly problem: string };
+export type TargetClusterResponse = TargetCluster | { readonly problem: string };
 export interface TargetCluster {
   readonly context: string;
   /** The API server's address. */
@@ -164,24 +164,24 @@ export interface TargetCluster {
 }
 
 /** Client to server: a liveness check. Returns whether a debugger, which may pause the server, is attached. */
-export const aliveRequest = "fieldOwnership/alive";
+export const livenessRequest = "fieldOwnership/alive";
 
 /** Client to server: the identities of the approved connections. No other cluster is queried while `cluster.connect` is `ask`. */
-export const connectedNotification = "fieldOwnership/connected";
-export interface ConnectedParams {
+export const approvedClustersNotification = "fieldOwnership/connected";
+export interface ApprovedClustersParams {
   readonly identities: readonly string[];
 }
 
-/** Client to server: what a dry run of the object at a position would send where; sends nothing. */
-export const verifyPlanRequest = "fieldOwnership/verifyPlan";
+/** Client to server: describe the dry run for the object at a position, so that the user can approve it. Sends nothing to the cluster. */
+export const dryRunPlanRequest = "fieldOwnership/verifyPlan";
 /** Client to server: send the dry run. The result also appears in the object's CodeLens and hover. */
-export const verifyRequest = "fieldOwnership/verify";
-export interface VerifyParams {
+export const dryRunRequest = "fieldOwnership/verify";
+export interface DocumentPositionParams {
   readonly uri: string;
   readonly position: TextPosition;
 }
-/** Includes the plan that the user approved. Nothing is sent if the plan has changed since. */
-export interface VerifySendParams extends VerifyParams {
+/** The parameters of a dry run, including the plan that the user approved. Nothing is sent if the plan has changed since. */
+export interface DryRunParams extends DocumentPositionParams {
   readonly agreed: PlannedDryRun;
 }
 /** A description of a dry run, for the user to approve. */
@@ -190,11 +190,11 @@ export interface PlannedDryRun {
   readonly context: string;
   /** The API server's address. */
   readonly server: string;
-  /** "team-cd", "team-cd with force" */
+  /** The field manager of the dry run, and whether it forces conflicts: "team-cd", "team-cd with force". */
   readonly as: string;
 }
 /** The confirmation prompt, or why no dry run can be sent. */
-export type VerifyPlanAnswer =
+export type DryRunPlanResponse =
   | {
       readonly question: string;
       readonly detail: string;
@@ -203,40 +203,40 @@ export type VerifyPlanAnswer =
       readonly position: TextPosition;
     }
   | { readonly problem: string };
-export interface VerifyAnswer {
-  /** One sentence. */
+export interface DryRunResponse {
+  /** The result of the dry run, in one sentence. */
   readonly summary: string;
   /** One sentence per difference. */
   readonly details: readonly string[];
   readonly severity: "information" | "warning";
 }
 
-/** The command of the lens above an object, and of a link in a hover. */
-export const verifyCommand = "fieldOwnership.verify";
-/** The command of the status bar item and of an object's CodeLens. Takes VerifyParams. */
+/** The command that sends a server-side dry run. It is used by the CodeLens above an object and by a link in hovers. */
+export const dryRunCommand = "fieldOwnership.verify";
+/** The command that opens the menu, from the status bar item or an object's CodeLens. Takes DocumentPositionParams. */
 export const menuCommand = "fieldOwnership.showMenu";
 
-/** The command that shows the live object with its field owners. Takes VerifyParams, or defaults to the cursor. */
+/** The command that shows the live object with its field owners. Takes DocumentPositionParams, or defaults to the cursor. */
 export const openLiveObjectCommand = "fieldOwnership.openLiveObject";
 
 /** Client to server: get a live object as a read-only document, by manifest position or by an id from an earlier response. */
 export const liveObjectRequest = "fieldOwnership/liveObject";
-export type LiveObjectParams = (VerifyParams | { readonly uri: string; readonly id: string }) & {
-  /** Asks for a manifest of this manager's fields instead. */
+export type LiveObjectParams = (DocumentPositionParams | { readonly uri: string; readonly id: string }) & {
+  /** If set, requests a manifest of the fields that this field manager owns, instead of the whole live object. */
   readonly manager?: string;
 };
-export type LiveObjectAnswer =
+export type LiveObjectResponse =
   | {
       readonly id: string;
-      /** "Deployment storefront" */
+      /** The object's kind and name, such as "Deployment storefront". */
       readonly title: string;
-      /** YAML. */
+      /** The content of the read-only document, as YAML. */
       readonly text: string;
-      /** The line of the field at the position, from 0. */
+      /** The zero-based line in `text` of the field at the requested position. */
       readonly line: number;
       /** The managers whose fields can be extracted. */
       readonly managers?: readonly string[];
-      /** Lines to be folded at first. */
+      /** The lines that the editor folds when it opens the document. */
       readonly folded: readonly number[];
     }
   | NoLiveObject;
@@ -247,15 +247,15 @@ export interface NoLiveObject {
   readonly next?: "connect" | "chooseCluster";
 }
 
-/** The command that previews an object's migration to server-side apply. Takes VerifyParams, or defaults to the cursor. */
-export const previewMoveCommand = "fieldOwnership.previewMove";
+/** The command that previews an object's migration to server-side apply. Takes DocumentPositionParams, or defaults to the cursor. */
+export const previewMigrationCommand = "fieldOwnership.previewMove";
 
 /** Client to server: get the live object at a position before and after migration to server-side apply. */
 export const migrationRequest = "fieldOwnership/move";
 /** A live object before and after a predicted change, as YAML. */
-export type ComparedStates =
+export type BeforeAfterPreview =
   | {
-      /** "Deployment storefront" */
+      /** The object's kind and name, such as "Deployment storefront". */
       readonly title: string;
       readonly before: string;
       /** The predicted object, preceded by a summary of the changes. */
@@ -267,17 +267,17 @@ export type ComparedStates =
 export const migrateFilesRequest = "fieldOwnership/moveFiles";
 export interface MigrateFilesParams {
   readonly uris: readonly string[];
-  /** Where the commands are to be run. */
+  /** The folder in which the migration commands are to be run. */
   readonly folder: string;
   /** Whether to return the migration commands. The undo commands are first written to a new file in the folder. */
   readonly writesCommands: boolean;
 }
-export type MigrateFilesAnswer =
+export type MigrateFilesResponse =
   | {
-      /** "The migration to server-side apply will remove fields from 3 of 12 objects" */
+      /** The overall result, such as "The migration to server-side apply will remove fields from 3 of 12 objects". */
       readonly summary: string;
       /** The objects that change, with the file that each is from. */
-      readonly states: readonly (Exclude<ComparedStates, NoLiveObject> & { readonly file: string })[];
+      readonly states: readonly (Exclude<BeforeAfterPreview, NoLiveObject> & { readonly file: string })[];
       readonly hasCommands: boolean;
       /** The commands in order, with explanatory comments. Present only if requested. */
       readonly script?: string;
@@ -286,20 +286,23 @@ export type MigrateFilesAnswer =
 
 /** Client to server: list the Helm releases in a document's cluster. Empty if the user has not connected to it. */
 export const helmReleasesRequest = "fieldOwnership/helmReleases";
-export interface SeenHelmRelease {
+export interface ClusterHelmRelease {
   readonly name: string;
   readonly namespace: string;
-  /** "shop-1.2.0" */
+  /** The chart's name and version, such as "shop-1.2.0". */
   readonly chart?: string;
 }
 
-/** Client to server: read the Secret in which Helm keeps the release of the object at a position. Answers why it can't be read, or null. */
+/** Client to server: read the Helm release Secret for the object at a position. Returns the reason for a failure, or null. */
 export const readReleaseRequest = "fieldOwnership/readRelease";
 
-/** Client to server: what a write to the live object of the object at a position would do. Sends nothing to a cluster. */
+/**
+ * Client to server: predict the effect of a write (PUT or patch) on the live counterpart of the object at a position. Sends nothing to the
+ * cluster.
+ */
 export const explainWriteRequest = "fieldOwnership/explainWrite";
-export interface ExplainWriteParams extends VerifyParams {
-  /** `replace`: PUT; else the kind of patch. */
+export interface ExplainWriteParams extends DocumentPositionParams {
+  /** The kind of write: `replace` is a PUT, and the other values are patch types. */
   readonly how: "replace" | "apply" | "merge" | "strategic" | "json";
   readonly subresource: string;
   /** The request body as YAML or JSON. Defaults to the object in the document. */
@@ -320,7 +323,7 @@ export const applyFixCommand = "fieldOwnership.applyFix";
 
 /** Client to server: apply one of the fixes offered at the position. Returns the reason for a failure, or null. */
 export const applyFixRequest = "fieldOwnership/applyFix";
-export interface ApplyFixParams extends VerifyParams {
+export interface ApplyFixParams extends DocumentPositionParams {
   readonly title: string;
 }
 
@@ -330,18 +333,18 @@ export interface CopyParams {
   readonly text: string;
 }
 
-/** The command for a "Fix all" that changes several fields: shows a diff for the user to accept. Takes PreviewParams. */
+/** The command for a "Fix all" that changes several fields: shows a diff for the user to accept. Takes PreviewFixesParams. */
 export const previewFixesCommand = "fieldOwnership.previewFixes";
-export interface PreviewParams {
-  /** The title of the action, which the diff repeats. */
+export interface PreviewFixesParams {
+  /** The title of the code action, which is also shown on the diff. */
   readonly title: string;
   readonly uri: string;
   /** The document version that the edits apply to. */
   readonly version: number;
-  /** In text order, without overlaps. */
+  /** The edits to preview, in text order and without overlaps. */
   readonly edits: readonly { readonly range: PreviewRange; readonly newText: string }[];
 }
-type PreviewRange = Readonly<Record<"start" | "end", VerifyParams["position"]>>;
+type PreviewRange = Readonly<Record<"start" | "end", DocumentPositionParams["position"]>>;
 
 export interface InitializationOptions {
   readonly trusted: boolean;

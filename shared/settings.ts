@@ -20,20 +20,22 @@ export interface Settings {
   readonly "cluster.chosenByWorkspace"?: "kubeconfig" | "context";
 }
 
-export interface Setting<T> {
+export interface SettingDefinition<T> {
   readonly default: T;
   /** Markdown, shown in the settings editor. */
   readonly description: string;
   readonly values?: readonly T[];
   /** The workspace's value is ignored until the workspace is trusted. */
   readonly restricted?: true;
-  /** `application`: no workspace may choose it, trusted or not. `machine`: the same, but per machine.
-   * `resource`: each folder of a workspace may choose its own. */
+  /**
+   * `application`: only user settings can set it, never a workspace, even a trusted one. `machine`: the same, but per machine. `resource`:
+   * each workspace folder can set its own value.
+   */
   readonly scope?: "application" | "machine" | "resource";
 }
 
 /** Every setting with its default; `contributes.configuration` of package.json is generated from it. */
-export const settings: { readonly [Name in keyof Settings]: Setting<Settings[Name]> } = {
+export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Settings[Name]> } = {
   "apply.manager": {
     default: "auto",
     scope: "resource",

@@ -8,7 +8,7 @@ import { parseSync } from "vite";
 import { expect, test } from "vitest";
 import { countColumns, sanitizeLine } from "../server/cli/printable.ts";
 import { escapeMarkdown, formatCode } from "../server/features/markdown.ts";
-import { findUnreadableValues } from "../shared/apply/goValues.ts";
+import { findUnparsableValues } from "../shared/apply/goValues.ts";
 import { findNearestName } from "../shared/ownership/nearestName.ts";
 import { maskSecret } from "../shared/ownership/secrets.ts";
 import { findBundledType } from "../shared/schema/bundled.ts";
@@ -27,7 +27,7 @@ const others: Readonly<Record<string, Reader>> = {
   code: formatCode,
   escaped: escapeMarkdown,
   nearestName: (text) => findNearestName(text, [text.slice(1), "replicas"]),
-  "unreadableValues of a quantity": (text) => findUnreadableValues(text, quantity),
+  "unreadableValues of a quantity": (text) => findUnparsableValues(text, quantity),
   "maskSecret of a value": (text) =>
     maskSecret(
       new Map([

@@ -1,4 +1,7 @@
-/** Explain Apply Error: from a failed pipeline's output to the other manager, the advice and the source line. */
+/**
+ * The "Explain Apply Error" command: parses a failed pipeline's output, and shows the conflicting field manager, advice and the source
+ * line.
+ */
 import * as vscode from "vscode";
 import { type ErrorSource, type ExplainedError, explainErrorRequest } from "../../shared/protocol/explain.ts";
 import { revealSource } from "../documents.ts";
@@ -12,7 +15,7 @@ interface ErrorRow extends vscode.QuickPickItem {
 }
 
 export function registerExplainError(host: FeatureHost): vscode.Disposable {
-  const explain = (text: string) =>
+  const requestExplanation = (text: string) =>
     vscode.window.withProgress(
       { location: vscode.ProgressLocation.Notification, title: "Looking for the source lines", cancellable: true },
       async (_, token) => {
@@ -26,21 +29,26 @@ export function registerExplainError(host: FeatureHost): vscode.Disposable {
 
   return vscode.commands.registerCommand("fieldOwnership.explainError", async () => {
     const editor = vscode.window.activeTextEditor;
-    const selected = editor?.document.getText(editor.selection).trim();
-    const selectionAnswer = selected ? await explain(selected) : undefined;
-    const answer = selectionAnswer && "errors" in selectionAnswer ? selectionAnswer : await explain(await vscode.env.clipboard.readText());
+    const selectedText = editor?.document.getText(editor.selection).trim();
+    const selectionAnswer = selectedText ? await requestExplanation(selectedText) : undefined;
+    const answer =
+      selectionAnswer && "errors" in selectionAnswer ? selectionAnswer : await requestExplanation(await vscode.env.clipboard.readText());
     if ("problem" in answer) return void notify(`${answer.problem}. Select or copy it, then run this command again.`);
     const rows = answer.errors.flatMap(toRows);
     const options = { title: "Why the apply failed", placeHolder: "Choose an error to go to its line", matchOnDetail: true };
-    const picked = rows.length === 1 && rows[0]?.source?.isCertain !== false ? rows[0] : await vscode.window.showQuickPick(rows, options);
-    if (picked === undefined) return;
-    if (picked.source !== undefined) await revealSource(picked.source);
+    const pickedRow =
+      rows.length === 1 && rows[0]?.source?.isCertain !== false ? rows[0] : await vscode.window.showQuickPick(rows, options);
+    if (pickedRow === undefined) return;
+    if (pickedRow.source !== undefined) await revealSource(pickedRow.source);
     // A button makes VS Code show the whole text instead of its first line.
-    void notify(`${picked.error.summary}. ${picked.error.advice}.`, { button: "Close" });
+    void notify(`${pickedRow.error.summary}. ${pickedRow.error.advice}.`, { button: "Close" });
   });
 }
 
-/** The path and the manager are both long, so each gets a line. */
+/**
+ * Builds one quick pick row per source location of an error. The field path and the manager name can both be long, so they go on separate
+ * lines.
+ */
 function toRows(error: ExplainedError): readonly ErrorRow[] {
   const { path, manager, summary, advice, sources } = error;
   const row = {

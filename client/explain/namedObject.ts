@@ -1,4 +1,4 @@
-/** Open Live Object by kind and name, and Extract Manager's Fields from any live object. */
+/** Two commands: "Open Live Object" by kind and name, and "Extract Manager's Fields" from an open live object. */
 import * as vscode from "vscode";
 import { connectCommand } from "../../shared/messages.ts";
 import { namedObjectRequest } from "../../shared/protocol/explain.ts";
@@ -8,7 +8,7 @@ import { escapeUiText, notify } from "../plainText.ts";
 
 const referencePattern = /^([\w.-]+)[/ ]([^\s/]+)(?: (?:-n|--namespace)[ =]([\w-]+))?$/;
 
-export function registerNamedObjects(host: FeatureHost, liveObjects: LiveObjects): vscode.Disposable {
+export function registerNamedObjectCommands(host: FeatureHost, liveObjects: LiveObjects): vscode.Disposable {
   async function openByName(): Promise<void> {
     const reference = await vscode.window.showInputBox({
       title: "Open Live Object",
@@ -20,25 +20,25 @@ export function registerNamedObjects(host: FeatureHost, liveObjects: LiveObjects
     if (match === undefined) return;
     const uri = vscode.Uri.from({ scheme: "field-ownership-object", path: `/${type}/${namespace ?? "-"}/${name}` }).toString();
     const location = { uri, position: { line: 0, character: 0 } };
-    const read = () => host.request(namedObjectRequest, { uri, type, name, namespace });
-    let answer = await read();
+    const requestObject = () => host.request(namedObjectRequest, { uri, type, name, namespace });
+    let answer = await requestObject();
     if ("problem" in answer && answer.next === "connect") {
       await vscode.commands.executeCommand(connectCommand, location);
-      answer = await read();
+      answer = await requestObject();
     }
     if ("problem" in answer) void notify(`${answer.problem}.`);
     else await liveObjects.open(location);
   }
 
-  async function extract(): Promise<void> {
+  async function extractManagerFields(): Promise<void> {
     const uri = vscode.window.activeTextEditor?.document.uri;
-    const live = uri && (await liveObjects.read(uri));
-    if (uri === undefined || live === undefined) return void notify('Run "Open Live Object" first.');
-    if ("problem" in live) return void notify(`${live.problem}.`);
-    const rows = (live.managers ?? []).map((manager) => ({ label: escapeUiText(manager), manager }));
+    const liveAnswer = uri && (await liveObjects.read(uri));
+    if (uri === undefined || liveAnswer === undefined) return void notify('Run "Open Live Object" first.');
+    if ("problem" in liveAnswer) return void notify(`${liveAnswer.problem}.`);
+    const rows = (liveAnswer.managers ?? []).map((manager) => ({ label: escapeUiText(manager), manager }));
     if (rows.length === 0) return void notify("There are no fields to extract here.");
-    const picked = await vscode.window.showQuickPick(rows, { title: "Extract the fields of which manager?" });
-    const manifest = picked && (await liveObjects.read(uri, picked.manager));
+    const pickedRow = await vscode.window.showQuickPick(rows, { title: "Extract the fields of which manager?" });
+    const manifest = pickedRow && (await liveObjects.read(uri, pickedRow.manager));
     if (manifest === undefined) return;
     if ("problem" in manifest) return void notify(`${manifest.problem}.`);
     await vscode.window.showTextDocument(await vscode.workspace.openTextDocument({ language: "yaml", content: manifest.text }));
@@ -46,6 +46,6 @@ export function registerNamedObjects(host: FeatureHost, liveObjects: LiveObjects
 
   return vscode.Disposable.from(
     vscode.commands.registerCommand(openByNameCommand, openByName),
-    vscode.commands.registerCommand("fieldOwnership.extractFields", extract),
+    vscode.commands.registerCommand("fieldOwnership.extractFields", extractManagerFields),
   );
 }

@@ -1,49 +1,53 @@
 /** Previews fixes as a diff of a file and its fixed text. The file changes only when the user clicks the diff's write button. */
 import path from "node:path";
 import * as vscode from "vscode";
-import { type PreviewParams, previewFixesCommand } from "../../shared/messages.ts";
+import { type PreviewFixesParams, previewFixesCommand } from "../../shared/messages.ts";
 import { notify } from "../plainText.ts";
-import { createReadOnlyTexts } from "../readOnlyTexts.ts";
+import { createReadOnlyTextProvider } from "../readOnlyTexts.ts";
 
-/** The scheme of the fixed texts; package.json's menus name it. */
+/** The URI scheme of the diff's fixed side. The menus in package.json refer to it. */
 const scheme = "field-ownership-fixed";
-const changedMessage = "The file changed after the preview opened. Nothing was written: run the command again.";
+const fileChangedMessage = "The file changed after the preview opened. Nothing was written: run the command again.";
 
 export interface FixPreview {
-  /** Shows other edits of the same text, or closes the diff if there are none. Updates run in turn, and a write waits for them. */
-  update(load: () => Promise<PreviewParams | undefined>): Promise<void>;
+  /**
+   * Replaces the previewed edits with the result of `loadParams`, or closes the diff if that is undefined. Updates run in order, and
+   * `write` waits for them.
+   */
+  update(loadParams: () => Promise<PreviewFixesParams | undefined>): Promise<void>;
   write(): Promise<void>;
   close(): Promise<void>;
 }
 
 interface FixPreviews extends vscode.Disposable {
   /** Opens the diff; undefined if the file has changed since the edits were computed. */
-  open(params: PreviewParams, onClose?: () => void): Promise<FixPreview | undefined>;
+  open(params: PreviewFixesParams, onClose?: () => void): Promise<FixPreview | undefined>;
 }
 
 export function createFixPreviews(): FixPreviews {
-  const texts = createReadOnlyTexts(scheme);
+  const fixedTextProvider = createReadOnlyTextProvider(scheme);
   /** The open diffs, by the URI of the fixed text. */
   const openPreviews = new Map<string, FixPreview>();
 
-  async function open(initial: PreviewParams, onClose?: () => void): Promise<FixPreview | undefined> {
-    const document = await findUnchangedDocument(initial);
+  async function open(initialParams: PreviewFixesParams, onClose?: () => void): Promise<FixPreview | undefined> {
+    const document = await findUnchangedDocument(initialParams);
     if (document === undefined) return undefined;
-    const fixed = document.uri.with({ scheme, query: document.uri.scheme });
-    const key = fixed.toString();
+    const fixedUri = document.uri.with({ scheme, query: document.uri.scheme });
+    const key = fixedUri.toString();
     await openPreviews.get(key)?.close();
-    let latest = Promise.resolve<PreviewParams | undefined>(initial);
+    let latestParams = Promise.resolve<PreviewFixesParams | undefined>(initialParams);
     const preview: FixPreview = {
-      async update(load) {
-        latest = latest.then(load, load);
-        const params = await latest;
-        if (params === undefined || (await findUnchangedDocument(initial)) === undefined) await preview.close();
-        else texts.put(fixed, applyFixToText(document, params));
+      async update(loadParams) {
+        latestParams = latestParams.then(loadParams, loadParams);
+        const params = await latestParams;
+        if (params === undefined || (await findUnchangedDocument(initialParams)) === undefined) await preview.close();
+        else fixedTextProvider.setText(fixedUri, applyFixToText(document, params));
       },
       async write() {
-        const params = await latest;
-        const current = await findUnchangedDocument(initial);
-        if (current !== undefined && params !== undefined && params.edits.length > 0) await writeTo(current, params);
+        const params = await latestParams;
+        const unchangedDocument = await findUnchangedDocument(initialParams);
+        if (unchangedDocument !== undefined && params !== undefined && params.edits.length > 0)
+          await applyEditsToFile(unchangedDocument, params);
         // The file has its own editor by now, so closing the diff does not close the document.
         await preview.close();
       },
@@ -51,70 +55,73 @@ export function createFixPreviews(): FixPreviews {
         if (openPreviews.get(key) !== preview) return;
         openPreviews.delete(key);
         onClose?.();
-        await vscode.window.tabGroups.close(findTabs(key));
+        await vscode.window.tabGroups.close(findDiffTabs(key));
       },
     };
-    texts.put(fixed, applyFixToText(document, initial));
-    const title = `${initial.title}: ${path.posix.basename(document.uri.path)}`;
-    await vscode.commands.executeCommand("vscode.diff", document.uri, fixed, title, { preview: true });
+    fixedTextProvider.setText(fixedUri, applyFixToText(document, initialParams));
+    const title = `${initialParams.title}: ${path.posix.basename(document.uri.path)}`;
+    await vscode.commands.executeCommand("vscode.diff", document.uri, fixedUri, title, { preview: true });
     openPreviews.set(key, preview);
     return preview;
   }
 
-  /** The button passes the URI of the fixed text, the command palette nothing. */
-  async function write(clicked?: vscode.Uri): Promise<void> {
+  /**
+   * Writes the previewed fixes to the file. The diff's button passes the URI of the fixed text; from the command palette, the active diff
+   * is used.
+   */
+  async function writePreviewedFixes(clickedUri?: vscode.Uri): Promise<void> {
     const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
-    const fixed = clicked ?? (input instanceof vscode.TabInputTextDiff ? input.modified : undefined);
-    if (fixed !== undefined) await openPreviews.get(fixed.toString())?.write();
+    const fixedUri = clickedUri ?? (input instanceof vscode.TabInputTextDiff ? input.modified : undefined);
+    if (fixedUri !== undefined) await openPreviews.get(fixedUri.toString())?.write();
   }
 
   const subscriptions = vscode.Disposable.from(
-    texts,
-    vscode.commands.registerCommand(previewFixesCommand, async (params: PreviewParams) => void (await open(params))),
-    vscode.commands.registerCommand("fieldOwnership.writeFixes", write),
+    fixedTextProvider,
+    vscode.commands.registerCommand(previewFixesCommand, async (params: PreviewFixesParams) => void (await open(params))),
+    vscode.commands.registerCommand("fieldOwnership.writeFixes", writePreviewedFixes),
     vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
-      for (const [key, preview] of openPreviews) if (closed.length > 0 && findTabs(key).length === 0) void preview.close();
+      for (const [key, preview] of openPreviews) if (closed.length > 0 && findDiffTabs(key).length === 0) void preview.close();
     }),
   );
   return { open, dispose: () => subscriptions.dispose() };
 }
 
 /** Applies edits through the file's editor, so that read-only files are respected. */
-async function writeTo(document: vscode.TextDocument, { edits, version }: PreviewParams): Promise<void> {
+async function applyEditsToFile(document: vscode.TextDocument, { edits, version }: PreviewFixesParams): Promise<void> {
   // Don't save a file that already has unsaved changes by the user.
-  const isSaved = !document.isDirty && !document.isUntitled;
+  const wasSaved = !document.isDirty && !document.isUntitled;
   const editor = await vscode.window.showTextDocument(document);
   await editor.edit((builder) => {
     for (const { range, newText } of edits) builder.replace(toEditorRange(range), newText);
   });
   if (document.version === version) void notify("This file is read-only.");
-  else if (isSaved) await document.save();
+  else if (wasSaved) await document.save();
 }
 
 /** Returns the document if it hasn't changed since the edits were computed. */
-async function findUnchangedDocument({ uri, version }: PreviewParams): Promise<vscode.TextDocument | undefined> {
+async function findUnchangedDocument({ uri, version }: PreviewFixesParams): Promise<vscode.TextDocument | undefined> {
   const document = await vscode.workspace.openTextDocument(vscode.Uri.parse(uri));
   if (document.version === version) return document;
-  void notify(changedMessage);
+  void notify(fileChangedMessage);
   return undefined;
 }
 
-function applyFixToText(document: vscode.TextDocument, { edits }: PreviewParams): string {
+function applyFixToText(document: vscode.TextDocument, { edits }: PreviewFixesParams): string {
   const text = document.getText();
-  let [fixed, offset] = ["", 0];
+  let [fixedText, offset] = ["", 0];
   for (const { range, newText } of edits) {
     const { start, end } = toEditorRange(range);
-    fixed += text.slice(offset, document.offsetAt(start)) + newText;
+    fixedText += text.slice(offset, document.offsetAt(start)) + newText;
     offset = document.offsetAt(end);
   }
-  return fixed + text.slice(offset);
+  return fixedText + text.slice(offset);
 }
 
-function toEditorRange({ start, end }: PreviewParams["edits"][number]["range"]): vscode.Range {
+function toEditorRange({ start, end }: PreviewFixesParams["edits"][number]["range"]): vscode.Range {
   return new vscode.Range(start.line, start.character, end.line, end.character);
 }
 
-function findTabs(fixedUri: string): readonly vscode.Tab[] {
+function findDiffTabs(fixedUri: string): readonly vscode.Tab[] {
   const tabs = vscode.window.tabGroups.all.flatMap((group) => group.tabs);
   return tabs.filter(({ input }) => input instanceof vscode.TabInputTextDiff && input.modified.toString() === fixedUri);
 }

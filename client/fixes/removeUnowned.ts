@@ -1,72 +1,80 @@
-/** "Remove Fields I Don't Own": the diff, and below it the fields with a checkbox each. The list lives as long as its diff. */
+/**
+ * The "Remove Fields I Don't Own" command: opens a diff and, in the panel below, a checkbox list of the fields. The list closes with the
+ * diff.
+ */
 import * as vscode from "vscode";
-import { removeUnownedCommand, type UnownedPreview, type UnownedScope, unownedFieldsRequest } from "../../shared/protocol/fixes.ts";
+import {
+  removeUnownedCommand,
+  type UnownedFieldsPreview,
+  type UnownedFieldsScope,
+  unownedFieldsRequest,
+} from "../../shared/protocol/fixes.ts";
 import type { FeatureHost } from "../feature.ts";
 import { askForManifest, escapeUiText, notify } from "../plainText.ts";
 import { createFixPreviews, type FixPreview } from "./fixPreview.ts";
-import { buildItems, type FieldItem } from "./unownedTree.ts";
+import { buildFieldItems, type FieldItem } from "./unownedTree.ts";
 
 const viewId = "fieldOwnership.unownedFields";
 /** package.json shows the view while this context key is set. */
 const contextKey = "fieldOwnership.choosesFields";
 
-interface Choice {
-  readonly scope: UnownedScope;
-  readonly ticked: Set<string>;
+interface FieldSelection {
+  readonly scope: UnownedFieldsScope;
+  readonly checkedFieldIds: Set<string>;
   readonly preview: FixPreview;
 }
 
-export function registerFixes(host: FeatureHost): vscode.Disposable {
+export function registerFixCommands(host: FeatureHost): vscode.Disposable {
   const previews = createFixPreviews();
-  const changed = new vscode.EventEmitter<void>();
+  const treeChangeEmitter = new vscode.EventEmitter<void>();
   let items: readonly FieldItem[] = [];
-  let choice: Choice | undefined;
+  let selection: FieldSelection | undefined;
   const view = vscode.window.createTreeView<FieldItem>(viewId, {
     manageCheckboxStateManually: true,
     treeDataProvider: {
-      onDidChangeTreeData: changed.event,
+      onDidChangeTreeData: treeChangeEmitter.event,
       getTreeItem: (item) => item,
       getChildren: (item) => [...(item?.children ?? items)],
     },
   });
 
-  function showFields({ fields, summary }: UnownedPreview): void {
-    items = buildItems(fields);
+  function showFields({ fields, summary }: UnownedFieldsPreview): void {
+    items = buildFieldItems(fields);
     view.message = escapeUiText(`${summary} Ctrl/Cmd+Enter removes the ticked fields from the file.`);
-    changed.fire();
+    treeChangeEmitter.fire();
   }
 
-  async function start(scope: UnownedScope | undefined): Promise<void> {
+  async function startSelection(scope: UnownedFieldsScope | undefined): Promise<void> {
     if (scope === undefined) return void askForManifest();
-    const progress = { location: vscode.ProgressLocation.Window, title: "Reading field owners" };
-    const answer = await vscode.window.withProgress(progress, () => host.request(unownedFieldsRequest, scope));
+    const progressOptions = { location: vscode.ProgressLocation.Window, title: "Reading field owners" };
+    const answer = await vscode.window.withProgress(progressOptions, () => host.request(unownedFieldsRequest, scope));
     if ("problem" in answer) return void notify(`${answer.problem}.`);
-    await choice?.preview.close();
-    const preview = await previews.open(answer, end);
+    await selection?.preview.close();
+    const preview = await previews.open(answer, endSelection);
     if (preview === undefined) return;
-    choice = { scope, preview, ticked: new Set(answer.fields.flatMap(({ id, state }) => (state === "ticked" ? [id] : []))) };
+    selection = { scope, preview, checkedFieldIds: new Set(answer.fields.flatMap(({ id, state }) => (state === "ticked" ? [id] : []))) };
     showFields(answer);
     await vscode.commands.executeCommand("setContext", contextKey, true);
     await vscode.commands.executeCommand(`${viewId}.focus`);
   }
 
-  function end(): void {
-    choice = undefined;
-    // Left open without this view, the panel would start a terminal.
+  function endSelection(): void {
+    selection = undefined;
+    // Close the panel: if it stayed open after this view is hidden, VS Code would start a terminal in it.
     if (view.visible) void vscode.commands.executeCommand("workbench.action.closePanel");
     void vscode.commands.executeCommand("setContext", contextKey, false);
   }
 
   function onCheckboxChange(event: vscode.TreeCheckboxChangeEvent<FieldItem>): void {
-    if (choice === undefined) return;
-    const { scope, ticked, preview } = choice;
+    if (selection === undefined) return;
+    const { scope, checkedFieldIds, preview } = selection;
     for (const [{ fieldIds }, state] of event.items) {
-      for (const id of fieldIds) ticked[state === vscode.TreeItemCheckboxState.Checked ? "add" : "delete"](id);
+      for (const id of fieldIds) checkedFieldIds[state === vscode.TreeItemCheckboxState.Checked ? "add" : "delete"](id);
     }
-    const refresh = async (): Promise<UnownedPreview | undefined> => {
-      const answer = await host.request(unownedFieldsRequest, { ...scope, ticked: [...ticked] });
+    const refresh = async (): Promise<UnownedFieldsPreview | undefined> => {
+      const answer = await host.request(unownedFieldsRequest, { ...scope, ticked: [...checkedFieldIds] });
       if ("problem" in answer) return void notify(`${answer.problem}.`);
-      if (choice?.preview === preview) showFields(answer);
+      if (selection?.preview === preview) showFields(answer);
       return answer;
     };
     preview.update(refresh).catch(host.logError);
@@ -74,23 +82,24 @@ export function registerFixes(host: FeatureHost): vscode.Disposable {
 
   return vscode.Disposable.from(
     previews,
-    changed,
+    treeChangeEmitter,
     view,
     view.onDidChangeCheckboxState(onCheckboxChange),
     // An editor's context menu passes the URI of its file.
-    vscode.commands.registerCommand(removeUnownedCommand, (from?: UnownedScope | vscode.Uri) => {
-      const target = from ?? vscode.window.activeTextEditor?.document.uri;
-      return start(target instanceof vscode.Uri ? { uri: target.toString() } : target);
+    vscode.commands.registerCommand(removeUnownedCommand, (origin?: UnownedFieldsScope | vscode.Uri) => {
+      const target = origin ?? vscode.window.activeTextEditor?.document.uri;
+      return startSelection(target instanceof vscode.Uri ? { uri: target.toString() } : target);
     }),
-    vscode.commands.registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => start(findObjectAtCursor())),
-    vscode.commands.registerCommand("fieldOwnership.writeChosenFields", () => choice?.preview.write()),
-    // The panel would print the key under the button's text if both had one command.
-    vscode.commands.registerCommand("fieldOwnership.writeChosenFieldsByKey", () => choice?.preview.write()),
-    vscode.commands.registerCommand("fieldOwnership.discardChosenFields", () => choice?.preview.close()),
+    vscode.commands.registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => startSelection(findObjectAtCursor())),
+    vscode.commands.registerCommand("fieldOwnership.writeChosenFields", () => selection?.preview.write()),
+    // The keybinding has a separate command. If it shared the button's command, the panel would print the shortcut under the button's
+    // label.
+    vscode.commands.registerCommand("fieldOwnership.writeChosenFieldsByKey", () => selection?.preview.write()),
+    vscode.commands.registerCommand("fieldOwnership.discardChosenFields", () => selection?.preview.close()),
   );
 }
 
-function findObjectAtCursor(): UnownedScope | undefined {
+function findObjectAtCursor(): UnownedFieldsScope | undefined {
   const editor = vscode.window.activeTextEditor;
   if (editor === undefined) return undefined;
   const { line, character } = editor.selection.active;

@@ -1,45 +1,49 @@
-/** The rows of the list below the diff. Fields that need a decision come first; what the server sets is folded into two groups. */
+/**
+ * Builds the tree items for "Remove Fields I Don't Own". Fields that need a decision come first; fields set by the API server go into two
+ * collapsed groups.
+ */
 import * as vscode from "vscode";
-import type { UnownedRow } from "../../shared/protocol/fixes.ts";
+import type { UnownedFieldRow } from "../../shared/protocol/fixes.ts";
 import { escapeUiText } from "../plainText.ts";
 
 export interface FieldItem extends vscode.TreeItem {
-  /** The fields that its checkbox stands for. */
+  /** The IDs of the fields that this item's checkbox toggles. */
   readonly fieldIds: readonly string[];
   readonly children: readonly FieldItem[];
 }
 
-const groups = [
+const collapsedGroups = [
   { cause: "serverSet", label: "Server-set metadata and status" },
   { cause: "default", label: "Defaults that the server fills in again" },
 ] as const;
 
-export function buildItems(fields: readonly UnownedRow[]): readonly FieldItem[] {
+export function buildFieldItems(fields: readonly UnownedFieldRow[]): readonly FieldItem[] {
   const hasSeveralObjects = new Set(fields.map(({ object }) => object)).size > 1;
-  const toItem = (field: UnownedRow): FieldItem => {
+  const toItem = (field: UnownedFieldRow): FieldItem => {
     const description = escapeUiText([hasSeveralObjects ? field.object : "", field.reason].filter(Boolean).join(" · "));
     const label = escapeUiText(field.name);
-    const control = field.state === "locked" ? { iconPath: new vscode.ThemeIcon("lock") } : { checkboxState: toCheckboxState([field]) };
-    return { id: field.id, label, description, tooltip: `${label}\n${description}`, ...control, fieldIds: [field.id], children: [] };
+    const checkboxOrLock =
+      field.state === "locked" ? { iconPath: new vscode.ThemeIcon("lock") } : { checkboxState: toCheckboxState([field]) };
+    return { id: field.id, label, description, tooltip: `${label}\n${description}`, ...checkboxOrLock, fieldIds: [field.id], children: [] };
   };
-  const grouped = groups.flatMap(({ cause, label }): readonly FieldItem[] => {
-    const members = fields.filter((field) => field.cause === cause && field.reason === "");
-    if (members.length === 0) return [];
+  const groupItems = collapsedGroups.flatMap(({ cause, label }): readonly FieldItem[] => {
+    const groupFields = fields.filter((field) => field.cause === cause && field.reason === "");
+    if (groupFields.length === 0) return [];
     return [
       {
         id: cause,
         label,
-        description: members.length === 1 ? "1 field" : `${members.length} fields`,
+        description: groupFields.length === 1 ? "1 field" : `${groupFields.length} fields`,
         collapsibleState: vscode.TreeItemCollapsibleState.Collapsed,
-        checkboxState: toCheckboxState(members),
-        fieldIds: members.map(({ id }) => id),
-        children: members.map(toItem),
+        checkboxState: toCheckboxState(groupFields),
+        fieldIds: groupFields.map(({ id }) => id),
+        children: groupFields.map(toItem),
       },
     ];
   });
-  return [...fields.filter(({ reason }) => reason !== "").map(toItem), ...grouped];
+  return [...fields.filter(({ reason }) => reason !== "").map(toItem), ...groupItems];
 }
 
-function toCheckboxState(fields: readonly UnownedRow[]): vscode.TreeItemCheckboxState {
+function toCheckboxState(fields: readonly UnownedFieldRow[]): vscode.TreeItemCheckboxState {
   return fields.some(({ state }) => state === "ticked") ? vscode.TreeItemCheckboxState.Checked : vscode.TreeItemCheckboxState.Unchecked;
 }

@@ -1,8 +1,8 @@
-/** The choices for each conflict in a preview: as lenses for the mouse, and as a menu for the keyboard. */
+/** Offers the ways to resolve each conflict in an apply preview, both as code lenses and as a quick pick for keyboard use. */
 import path from "node:path";
 import * as vscode from "vscode";
 import { copyCommand } from "../../shared/messages.ts";
-import { chooseRequest, type ObjectDiff, type PreviewProblem } from "../../shared/protocol/preview.ts";
+import { chooseResolutionRequest, type ObjectDiff, type PreviewProblem } from "../../shared/protocol/preview.ts";
 import { revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify } from "../plainText.ts";
@@ -18,75 +18,78 @@ interface Conflict {
   readonly problem: PreviewProblem;
 }
 
-export function registerChoices(host: FeatureHost, previews: Previews): vscode.Disposable {
-  /** The URIs of the files that choices have edited, by preview. */
-  const edited = new Map<string, readonly string[]>();
-  let lastOffered: string | undefined;
+export function registerConflictChoices(host: FeatureHost, previews: Previews): vscode.Disposable {
+  /** The URIs of the files edited by conflict resolutions, keyed by preview ID. */
+  const editedUrisByPreview = new Map<string, readonly string[]>();
+  let lastConflictKey: string | undefined;
 
-  function listUnsaved({ id, target }: OpenPreview): readonly vscode.TextDocument[] {
-    const uris = [target.uri, ...(edited.get(id) ?? [])].map((uri) => vscode.Uri.parse(uri).toString());
+  function listUnsavedSources({ id, target }: OpenPreview): readonly vscode.TextDocument[] {
+    const uris = [target.uri, ...(editedUrisByPreview.get(id) ?? [])].map((uri) => vscode.Uri.parse(uri).toString());
     return vscode.workspace.textDocuments.filter(({ uri, isDirty, isUntitled }) => isDirty && !isUntitled && uris.includes(uri.toString()));
   }
 
-  async function choose({ preview, diff, problem }: Conflict, title: string): Promise<void> {
-    const result = await host.request(chooseRequest, { target: preview.target, diff: diff.id, problem: problem.id, title });
+  async function applyChoice({ preview, diff, problem }: Conflict, title: string): Promise<void> {
+    const result = await host.request(chooseResolutionRequest, { target: preview.target, diff: diff.id, problem: problem.id, title });
     if ("problem" in result) void notify(`${result.problem}.`);
     else if ("copies" in result) await vscode.commands.executeCommand(copyCommand, { text: result.copies });
-    else edited.set(preview.id, [...(edited.get(preview.id) ?? []), ...result.edited]);
+    else editedUrisByPreview.set(preview.id, [...(editedUrisByPreview.get(preview.id) ?? []), ...result.edited]);
     if ("warning" in result) vscode.window.setStatusBarMessage(`$(warning) ${escapeUiText(result.warning)}`, 15_000);
     await previews.refresh();
   }
 
-  async function save(preview = previews.list().find(isFocused)): Promise<void> {
-    for (const document of preview === undefined ? [] : listUnsaved(preview)) await document.save();
+  async function saveSources(preview = previews.list().find(isFocused)): Promise<void> {
+    for (const document of preview === undefined ? [] : listUnsavedSources(preview)) await document.save();
   }
 
   async function offerChoices(conflict: Conflict): Promise<void> {
     const { preview, diff, problem } = conflict;
-    const saveRow = { label: "$(save) Save the source", description: "a force command needs saved files", run: () => save(preview) };
+    const saveRow = { label: "$(save) Save the source", description: "a force command needs saved files", run: () => saveSources(preview) };
     const rows = [
-      ...problem.choices.map(({ title }) => ({ label: escapeUiText(title), run: () => choose(conflict, title) })),
-      ...(listUnsaved(preview).length > 0 ? [saveRow] : []),
+      ...problem.choices.map(({ title }) => ({ label: escapeUiText(title), run: () => applyChoice(conflict, title) })),
+      ...(listUnsavedSources(preview).length > 0 ? [saveRow] : []),
       { label: "$(go-to-file) Go to the source line", run: () => revealSource(problem.source) },
     ];
-    const picked = await vscode.window.showQuickPick(rows, { title: escapeUiText(diff.title), placeHolder: escapeUiText(problem.message) });
-    await picked?.run();
+    const pickedRow = await vscode.window.showQuickPick(rows, {
+      title: escapeUiText(diff.title),
+      placeHolder: escapeUiText(problem.message),
+    });
+    await pickedRow?.run();
   }
 
-  async function offerNext(): Promise<void> {
+  async function offerNextConflict(): Promise<void> {
     const preview = previews.list().find(isFocused);
     const conflicts = preview?.diffs.flatMap((diff) => (diff.problems ?? []).map((problem) => ({ preview, diff, problem }))) ?? [];
     const getKey = ({ diff, problem }: Conflict): string => `${diff.id} ${problem.id}`;
-    const next = conflicts[conflicts.findIndex((conflict) => getKey(conflict) === lastOffered) + 1] ?? conflicts[0];
-    if (next === undefined) return void notify("This preview shows no conflicts.");
-    lastOffered = getKey(next);
-    reveal(next);
-    await offerChoices(next);
+    const nextConflict = conflicts[conflicts.findIndex((conflict) => getKey(conflict) === lastConflictKey) + 1] ?? conflicts[0];
+    if (nextConflict === undefined) return void notify("This preview shows no conflicts.");
+    lastConflictKey = getKey(nextConflict);
+    revealConflict(nextConflict);
+    await offerChoices(nextConflict);
   }
 
   function provideCodeLenses({ uri }: vscode.TextDocument): vscode.CodeLens[] {
     const diffSide = parseDiffUri(uri);
-    const preview = diffSide?.side === "after" ? previews.find(diffSide.tab) : undefined;
-    const diff = preview?.diffs.find(({ id }) => id === diffSide?.diff);
+    const preview = diffSide?.side === "after" ? previews.find(diffSide.tabId) : undefined;
+    const diff = preview?.diffs.find(({ id }) => id === diffSide?.diffId);
     if (preview === undefined || diff === undefined) return [];
     const lenses = (diff.problems ?? []).flatMap((problem) => toLenses({ preview, diff, problem }));
-    const unsaved = listUnsaved(preview).map((document) => path.basename(document.fileName));
-    if (unsaved.length === 0) return lenses;
-    const title = `$(save) Save ${escapeUiText(unsaved.join(", "))}`;
+    const unsavedFileNames = listUnsavedSources(preview).map((document) => path.basename(document.fileName));
+    if (unsavedFileNames.length === 0) return lenses;
+    const title = `$(save) Save ${escapeUiText(unsavedFileNames.join(", "))}`;
     return [new vscode.CodeLens(new vscode.Range(1, 0, 1, 0), { title, command: saveCommand, arguments: [preview] }), ...lenses];
   }
 
-  const updateContext = (): void =>
+  const updateContextKey = (): void =>
     void vscode.commands.executeCommand("setContext", "fieldOwnership.showsPreview", previews.list().some(isFocused));
   return vscode.Disposable.from(
     vscode.languages.registerCodeLensProvider({ scheme: diffScheme }, { provideCodeLenses, onDidChangeCodeLenses: previews.onDidChange }),
     vscode.commands.registerCommand(chooseCommand, (conflict: Conflict, title?: string) =>
-      title === undefined ? offerChoices(conflict) : choose(conflict, title),
+      title === undefined ? offerChoices(conflict) : applyChoice(conflict, title),
     ),
-    vscode.commands.registerCommand(saveCommand, save),
-    vscode.commands.registerCommand("fieldOwnership.nextConflict", offerNext),
-    vscode.window.tabGroups.onDidChangeTabs(updateContext),
-    vscode.window.tabGroups.onDidChangeTabGroups(updateContext),
+    vscode.commands.registerCommand(saveCommand, saveSources),
+    vscode.commands.registerCommand("fieldOwnership.nextConflict", offerNextConflict),
+    vscode.window.tabGroups.onDidChangeTabs(updateContextKey),
+    vscode.window.tabGroups.onDidChangeTabGroups(updateContextKey),
   );
 }
 
@@ -102,7 +105,7 @@ function toLenses(conflict: Conflict): readonly vscode.CodeLens[] {
   );
 }
 
-function reveal({ preview, diff, problem }: Conflict): void {
+function revealConflict({ preview, diff, problem }: Conflict): void {
   const uri = toDiffUris(preview, diff)[1].toString();
   const editor = vscode.window.visibleTextEditors.find(({ document }) => document.uri.toString() === uri);
   if (editor === undefined) return;

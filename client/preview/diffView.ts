@@ -4,8 +4,8 @@ import type { ObjectDiff } from "../../shared/protocol/preview.ts";
 import { escapeUiText } from "../plainText.ts";
 
 export const diffScheme = "field-ownership-after";
-/** package.json gives this language word wrap, lenses and folding of unchanged lines in diffs. */
-const language = "kubernetes-apply-preview";
+/** The language ID of both diff sides. For it, package.json enables word wrap, code lenses and folding of unchanged lines. */
+const previewLanguageId = "kubernetes-apply-preview";
 
 /** The contents of one diff editor tab. */
 export interface DiffTab {
@@ -22,44 +22,49 @@ export interface DiffView extends vscode.Disposable {
 }
 
 export function createDiffView(): DiffView {
-  const tabs = new Map<string, DiffTab>();
-  const changed = new vscode.EventEmitter<vscode.Uri>();
+  const tabsById = new Map<string, DiffTab>();
+  const contentChangeEmitter = new vscode.EventEmitter<vscode.Uri>();
 
   function provideTextDocumentContent(uri: vscode.Uri): string {
     const diffSide = parseDiffUri(uri);
-    const diff = diffSide && tabs.get(diffSide.tab)?.diffs.find(({ id }) => id === diffSide.diff);
+    const diff = diffSide && tabsById.get(diffSide.tabId)?.diffs.find(({ id }) => id === diffSide.diffId);
     return diffSide && diff ? diff[diffSide.side] : "# This preview has expired. Open it again.\n";
   }
 
   function update(tab: DiffTab): void {
-    tabs.set(tab.id, tab);
-    for (const diff of tab.diffs) for (const uri of toDiffUris(tab, diff)) changed.fire(uri);
+    tabsById.set(tab.id, tab);
+    for (const diff of tab.diffs) for (const uri of toDiffUris(tab, diff)) contentChangeEmitter.fire(uri);
   }
 
   const subscriptions = vscode.Disposable.from(
-    changed,
-    vscode.workspace.registerTextDocumentContentProvider(diffScheme, { onDidChange: changed.event, provideTextDocumentContent }),
+    contentChangeEmitter,
+    vscode.workspace.registerTextDocumentContentProvider(diffScheme, {
+      onDidChange: contentChangeEmitter.event,
+      provideTextDocumentContent,
+    }),
   );
   return {
     update,
     async open(tab) {
-      for (const old of tabs.values()) if (findEditorTabs(old).length === 0) tabs.delete(old.id);
+      for (const knownTab of tabsById.values()) if (findEditorTabs(knownTab).length === 0) tabsById.delete(knownTab.id);
       update(tab);
-      const pairs = tab.diffs.map((diff) => toDiffUris(tab, diff));
+      const uriPairs = tab.diffs.map((diff) => toDiffUris(tab, diff));
       await Promise.all(
-        pairs.flat().map(async (uri) => vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), language)),
+        uriPairs
+          .flat()
+          .map(async (uri) => vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), previewLanguageId)),
       );
-      // The diff must not replace the source's tab, which may be a preview tab itself.
+      // Pin the source file's tab: it may be a preview tab, which the diff would replace.
       await vscode.commands.executeCommand("workbench.action.keepEditor");
       const title = escapeUiText(tab.title);
-      // Without a selection, a long first change scrolls the verdict out of sight.
+      // Select the first line. Otherwise VS Code scrolls to the first change, which can hide the verdict at the top.
       const options = { preview: false, selection: new vscode.Range(0, 0, 0, 0) };
-      if (pairs.length === 1) await vscode.commands.executeCommand("vscode.diff", ...pairs.flat(), title, options);
+      if (uriPairs.length === 1) await vscode.commands.executeCommand("vscode.diff", ...uriPairs.flat(), title, options);
       else
         await vscode.commands.executeCommand(
           "vscode.changes",
           title,
-          pairs.map(([before, after]) => [after, before, after]),
+          uriPairs.map(([before, after]) => [after, before, after]),
         );
       await vscode.commands.executeCommand("workbench.action.keepEditor");
     },
@@ -68,15 +73,15 @@ export function createDiffView(): DiffView {
 }
 
 interface DiffSide {
-  readonly tab: string;
-  readonly diff: string;
+  readonly tabId: string;
+  readonly diffId: string;
   readonly side: "before" | "after";
 }
 
-/** Both sides have the same path, or VS Code would show a rename. */
+/** Returns the URIs of a diff's before and after sides. They share one path, or VS Code would show a rename. */
 export function toDiffUris(tab: Pick<DiffTab, "id">, diff: ObjectDiff): readonly [vscode.Uri, vscode.Uri] {
   const path = `/${escapeUiText(diff.title).replace(/^\/+/, "")}`;
-  // Base64 survives the encoding and decoding that a URI goes through.
+  // The IDs are Base64-encoded so that URI encoding and decoding leave them intact.
   const toUri = (side: DiffSide["side"]): vscode.Uri =>
     vscode.Uri.from({
       scheme: diffScheme,
@@ -89,17 +94,20 @@ export function toDiffUris(tab: Pick<DiffTab, "id">, diff: ObjectDiff): readonly
 export function parseDiffUri({ scheme, query }: vscode.Uri): DiffSide | undefined {
   const [side, ...ids] = query.split(".");
   if (scheme !== diffScheme || (side !== "before" && side !== "after")) return undefined;
-  const [tab = "", diff = ""] = ids.map((id) => Buffer.from(id, "base64url").toString());
-  return { tab, diff, side };
+  const [tabId = "", diffId = ""] = ids.map((id) => Buffer.from(id, "base64url").toString());
+  return { tabId, diffId, side };
 }
 
-/** The stable API tells nothing about a multi-file diff but its label: the title and the number of files. */
+/**
+ * Finds the editor tabs that show a diff. A multi-file diff is matched by its label (title and file count), since the stable API exposes
+ * nothing else about it.
+ */
 export function findEditorTabs({ id, title }: DiffTab): readonly vscode.Tab[] {
   return vscode.window.tabGroups.all
     .flatMap((group) => group.tabs)
     .filter(({ input, label }) =>
       input instanceof vscode.TabInputTextDiff
-        ? parseDiffUri(input.modified)?.tab === id
+        ? parseDiffUri(input.modified)?.tabId === id
         : `${label} (`.startsWith(`${escapeUiText(title)} (`),
     );
 }

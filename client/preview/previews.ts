@@ -1,4 +1,4 @@
-/** Preview Apply: opens previews, and keeps them up to date with typing and with the cluster. */
+/** The "Preview Apply" command: opens diff previews and refreshes them when the source or the cluster changes. */
 import * as vscode from "vscode";
 import type { NoLiveObject } from "../../shared/messages.ts";
 import {
@@ -10,7 +10,7 @@ import {
   previewRequest,
 } from "../../shared/protocol/preview.ts";
 import { debounce } from "../debounce.ts";
-import { isServed } from "../documents.ts";
+import { isSyncedWithServer } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { offerNextStep } from "../liveObjects.ts";
 import { askForManifest } from "../plainText.ts";
@@ -21,7 +21,7 @@ export interface OpenPreview extends DiffTab {
 }
 
 export interface Previews extends vscode.Disposable {
-  /** The previews that have a tab. */
+  /** Returns the previews that are still open in an editor tab. */
   list(): readonly OpenPreview[];
   find(id: string): OpenPreview | undefined;
   /** Updates the visible previews and their lenses now. */
@@ -29,89 +29,94 @@ export interface Previews extends vscode.Disposable {
   readonly onDidChange: vscode.Event<void>;
 }
 
-const delayMs = 150;
+const debounceMs = 150;
 
 export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
-  const previews = new Map<string, OpenPreview>();
-  const shownStates = new WeakMap<PreviewTarget, string>();
-  const changed = new vscode.EventEmitter<void>();
-  const list = (): readonly OpenPreview[] => [...previews.values()].filter((preview) => findEditorTabs(preview).length > 0);
+  const previewsById = new Map<string, OpenPreview>();
+  const shownStateByTarget = new WeakMap<PreviewTarget, string>();
+  const changeEmitter = new vscode.EventEmitter<void>();
+  const list = (): readonly OpenPreview[] => [...previewsById.values()].filter((preview) => findEditorTabs(preview).length > 0);
 
   async function fetchPreview(params: PreviewApplyParams): Promise<ApplyPreview | NoLiveObject> {
-    // The server follows open documents only. If the file is gone, its answer says that there is nothing to preview.
+    // The language server tracks only open documents, so open the file first. If it was deleted, the server answers that there is nothing
+    // to preview.
     const uri = vscode.Uri.parse(params.uri);
     if (uri.scheme === "file") await vscode.workspace.openTextDocument(uri).then(undefined, () => undefined);
     return host.request(previewRequest, { ...params, uri: uri.toString() });
   }
 
-  async function show({ title, target, diffs }: ApplyPreview): Promise<void> {
+  async function showPreview({ title, target, diffs }: ApplyPreview): Promise<void> {
     const preview = { id: JSON.stringify([target.uri, target.unit, target.object]), title: `Preview Apply: ${title}`, target, diffs };
     await vscode.window.tabGroups.close(findEditorTabs(preview));
-    for (const old of previews.values()) if (findEditorTabs(old).length === 0) previews.delete(old.id);
-    previews.set(preview.id, preview);
+    for (const knownPreview of previewsById.values()) if (findEditorTabs(knownPreview).length === 0) previewsById.delete(knownPreview.id);
+    previewsById.set(preview.id, preview);
     await view.open(preview);
-    changed.fire();
+    changeEmitter.fire();
   }
 
-  /** A title bar button passes the file's URI, the command palette nothing. */
-  async function open(argument: PreviewApplyParams | vscode.Uri | undefined): Promise<void> {
+  /** Opens a preview. The title bar button passes the file's URI; from the command palette, the active or a visible editor is used. */
+  async function openPreview(argument: PreviewApplyParams | vscode.Uri | undefined): Promise<void> {
     const editor = [vscode.window.activeTextEditor, ...vscode.window.visibleTextEditors].find(
-      (candidate) => candidate && isServed(candidate.document),
+      (candidate) => candidate && isSyncedWithServer(candidate.document),
     );
-    const from = argument ?? editor?.document.uri;
-    if (from === undefined) return void askForManifest();
-    const params = from instanceof vscode.Uri ? { uri: from.toString() } : from;
+    const origin = argument ?? editor?.document.uri;
+    if (origin === undefined) return void askForManifest();
+    const params = origin instanceof vscode.Uri ? { uri: origin.toString() } : origin;
     const answer = await fetchPreview(params);
     if ("problem" in answer) void offerNextStep(answer, { uri: params.uri, position: { line: 0, character: 0 } });
-    else await show(answer);
+    else await showPreview(answer);
   }
 
-  async function refreshOne(preview: OpenPreview, isCurrent: () => boolean): Promise<void> {
-    const shown = preview.diffs.map(({ id }) => id);
-    const answer = await fetchPreview({ ...preview.target, shown });
-    if (!isCurrent() || previews.get(preview.id)?.target !== preview.target) return;
-    const fresh = "problem" in answer ? [] : answer.diffs;
-    // An open diff cannot get more files. Reopening it takes the focus, so that waits until the user is in the preview.
-    const hasMore = fresh.some(({ id }) => !shown.includes(id));
-    if (hasMore && "diffs" in answer && isFocused(preview)) return show(answer);
+  async function refreshPreview(preview: OpenPreview, isCurrent: () => boolean): Promise<void> {
+    const shownDiffIds = preview.diffs.map(({ id }) => id);
+    const answer = await fetchPreview({ ...preview.target, shown: shownDiffIds });
+    if (!isCurrent() || previewsById.get(preview.id)?.target !== preview.target) return;
+    const freshDiffs = "problem" in answer ? [] : answer.diffs;
+    // Files cannot be added to an open diff editor. Reopening it steals the focus, so do that only when the preview is already focused.
+    const hasNewDiffs = freshDiffs.some(({ id }) => !shownDiffIds.includes(id));
+    if (hasNewDiffs && "diffs" in answer && isFocused(preview)) return showPreview(answer);
     const reason = "problem" in answer ? answer.problem : "This object is no longer part of the apply";
     const diffs = preview.diffs
-      .map(({ id, title }) => fresh.find((diff) => diff.id === id) ?? { id, title, before: "", after: `# ${reason}\n` })
-      .map((diff) => (hasMore ? addNotice(diff, "⚠ More objects change now. Click here to show them") : diff));
+      .map(({ id, title }) => freshDiffs.find((diff) => diff.id === id) ?? { id, title, before: "", after: `# ${reason}\n` })
+      .map((diff) => (hasNewDiffs ? addNotice(diff, "⚠ More objects change now. Click here to show them") : diff));
     // VS Code loses a click on a lens that is being replaced, so lenses are replaced only when something changed.
-    const state = JSON.stringify([diffs, vscode.workspace.textDocuments.flatMap(({ uri, isDirty }) => (isDirty ? uri.toString() : []))]);
-    if (state === shownStates.get(preview.target)) return;
-    shownStates.set(preview.target, state);
-    previews.set(preview.id, { ...preview, diffs });
+    const serializedState = JSON.stringify([
+      diffs,
+      vscode.workspace.textDocuments.flatMap(({ uri, isDirty }) => (isDirty ? uri.toString() : [])),
+    ]);
+    if (serializedState === shownStateByTarget.get(preview.target)) return;
+    shownStateByTarget.set(preview.target, serializedState);
+    previewsById.set(preview.id, { ...preview, diffs });
     view.update({ ...preview, diffs });
-    changed.fire();
+    changeEmitter.fire();
   }
 
   async function refresh(isCurrent: () => boolean = () => true): Promise<void> {
-    for (const preview of list().filter(isVisible)) await refreshOne(preview, isCurrent);
+    for (const preview of list().filter(isVisible)) await refreshPreview(preview, isCurrent);
   }
 
-  const update = debounce(delayMs, refresh, host.logError);
-  const updateFor = (document: vscode.TextDocument): void => (isServed(document) ? update.schedule() : undefined);
+  const debouncedRefresh = debounce(debounceMs, refresh, host.logError);
+  const scheduleRefreshFor = (document: vscode.TextDocument): void =>
+    isSyncedWithServer(document) ? debouncedRefresh.schedule() : undefined;
   const subscriptions = vscode.Disposable.from(
-    changed,
-    update,
-    vscode.commands.registerCommand(previewApplyCommand, open),
-    host.onDidChangeAnswers(update.schedule),
-    vscode.window.tabGroups.onDidChangeTabs(update.schedule),
-    vscode.window.tabGroups.onDidChangeTabGroups(update.schedule),
-    vscode.workspace.onDidChangeTextDocument(({ document }) => updateFor(document)),
-    vscode.workspace.onDidSaveTextDocument(updateFor),
-    vscode.workspace.onDidCloseTextDocument(updateFor),
+    changeEmitter,
+    debouncedRefresh,
+    vscode.commands.registerCommand(previewApplyCommand, openPreview),
+    host.onDidChangeAnswers(debouncedRefresh.schedule),
+    vscode.window.tabGroups.onDidChangeTabs(debouncedRefresh.schedule),
+    vscode.window.tabGroups.onDidChangeTabGroups(debouncedRefresh.schedule),
+    vscode.workspace.onDidChangeTextDocument(({ document }) => scheduleRefreshFor(document)),
+    vscode.workspace.onDidSaveTextDocument(scheduleRefreshFor),
+    vscode.workspace.onDidCloseTextDocument(scheduleRefreshFor),
   );
   return {
     list,
-    find: (id) => previews.get(id),
+    find: (id) => previewsById.get(id),
     refresh() {
-      for (const { target } of previews.values()) shownStates.delete(target);
+      for (const { target } of previewsById.values()) shownStateByTarget.delete(target);
       return refresh();
     },
-    onDidChange: changed.event,
+    onDidChange: changeEmitter.event,
     dispose: () => subscriptions.dispose(),
   };
 }

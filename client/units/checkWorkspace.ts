@@ -1,4 +1,4 @@
-/** Check Workspace: has the server plan every unit, with progress and a cancel button. */
+/** The "Check Workspace" command: asks the language server to plan every apply unit, with progress and a cancel button. */
 import * as vscode from "vscode";
 import { checkWorkspaceRequest } from "../../shared/protocol/units.ts";
 import type { FeatureHost } from "../feature.ts";
@@ -16,14 +16,14 @@ export async function findWorkspaceFiles(token: vscode.CancellationToken): Promi
   return files.map(String).sort();
 }
 
-/** Returns the summary. `onPlanned` is called as results arrive. */
+/** Checks the workspace and returns a summary text. `onPlanned` is called as units are planned. */
 export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): Promise<string> {
   const options = { location: vscode.ProgressLocation.Notification, title: "Checking the workspace", cancellable: true };
   return vscode.window.withProgress(options, async (progress, token) => {
-    let percent = 0;
+    let reportedPercent = 0;
     const subscription = host.onCheckProgress(({ done, total }) => {
-      const increment = Math.max(0, (100 * done) / total - percent);
-      percent += increment;
+      const increment = Math.max(0, (100 * done) / total - reportedPercent);
+      reportedPercent += increment;
       progress.report({ increment, message: `${done} of ${total} units` });
       onPlanned();
     });

@@ -1,7 +1,7 @@
 /** How the nodes of the Field Ownership view look, and what a click on each does. */
 import * as vscode from "vscode";
 import type { TreeNode } from "../../shared/protocol/units.ts";
-import type { ManagerColors } from "../owners/colors.ts";
+import type { ManagerColorLookup } from "../owners/colors.ts";
 import { escapeUiText } from "../plainText.ts";
 
 export const revealNodeCommand = "fieldOwnership.revealNode";
@@ -16,30 +16,30 @@ const outcomeIcons: Readonly<Record<NonNullable<TreeNode["outcome"]>, readonly [
   unchanged: ["check", "descriptionForeground"],
 };
 
-export function toTreeItem(node: TreeNode, getColor: ManagerColors): vscode.TreeItem {
+export function toTreeItem(node: TreeNode, getColor: ManagerColorLookup): vscode.TreeItem {
   const { id, kind, label, description, tooltip, source, livePath } = node;
   return {
     id,
-    // A description is the only text that a tree dims.
+    // A tree item can dim only its description, so a field that exists only in the live object puts its label there.
     label: livePath === undefined ? escapeUiText(label) : "",
     description: escapeUiText(livePath === undefined ? description : `${label} · ${description}`),
     tooltip: escapeUiText(tooltip ?? `${label}: ${description}`),
     accessibilityInformation: { label: escapeUiText(`${label}, ${description}`) },
     contextValue: kind,
     iconPath: chooseIcon(node, getColor),
-    collapsibleState: chooseState(node),
+    collapsibleState: chooseCollapsibleState(node),
     ...((source ?? livePath) && { command: { title: "Open", command: revealNodeCommand, arguments: [node] } }),
   };
 }
 
-function chooseIcon({ kind, outcome, label, isOwn, livePath }: TreeNode, getColor: ManagerColors): vscode.ThemeIcon {
+function chooseIcon({ kind, outcome, label, isOwn, livePath }: TreeNode, getColor: ManagerColorLookup): vscode.ThemeIcon {
   if (outcome !== undefined) return new vscode.ThemeIcon(outcomeIcons[outcome][0], new vscode.ThemeColor(outcomeIcons[outcome][1]));
   if (kind === "manager") return new vscode.ThemeIcon("circle-filled", getColor(isOwn ? undefined : label));
   if (livePath !== undefined) return new vscode.ThemeIcon("cloud", new vscode.ThemeColor("disabledForeground"));
   return new vscode.ThemeIcon(kind === "field" ? "symbol-field" : "info");
 }
 
-function chooseState({ kind, outcome, children = [], isLive }: TreeNode): vscode.TreeItemCollapsibleState {
+function chooseCollapsibleState({ kind, outcome, children = [], isLive }: TreeNode): vscode.TreeItemCollapsibleState {
   if (children.length === 0 && !isLive) return vscode.TreeItemCollapsibleState.None;
   return kind === "unit" && outcome !== "unchanged" ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed;
 }

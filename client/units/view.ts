@@ -1,13 +1,13 @@
-/** The Field Ownership view (unit, object, manager, field) and the Problems of the same units. */
+/** The Field Ownership tree view (apply unit > object > field manager > field), and those units' entries in the Problems panel. */
 import * as vscode from "vscode";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { checkWorkspaceRequest, type OpenFilesParams, type TreeNode, unitProblemsRequest } from "../../shared/protocol/units.ts";
 import type { Connections } from "../connections.ts";
 import { debounce } from "../debounce.ts";
-import { isServed, revealSource } from "../documents.ts";
+import { isSyncedWithServer, revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import type { LiveObjects } from "../liveObjects.ts";
-import type { ManagerColors } from "../owners/colors.ts";
+import type { ManagerColorLookup } from "../owners/colors.ts";
 import type { Previews } from "../preview/previews.ts";
 import { checkWorkspace } from "./checkWorkspace.ts";
 import { showProblems } from "./problems.ts";
@@ -15,111 +15,112 @@ import { revealNodeCommand, toTreeItem } from "./treeItems.ts";
 import { createTreeModel } from "./treeModel.ts";
 
 const viewId = "fieldOwnership.units";
-const delayMs = 300;
+const debounceMs = 300;
 
 export interface UnitViewOptions {
-  readonly colors: ManagerColors;
+  readonly colors: ManagerColorLookup;
   readonly previews: Previews;
   readonly liveObjects: LiveObjects;
   readonly connections: Connections;
 }
 
 export function registerUnitView(host: FeatureHost, { colors, previews, liveObjects, connections }: UnitViewOptions): vscode.Disposable {
-  const changed = new vscode.EventEmitter<undefined>();
-  const problems = vscode.languages.createDiagnosticCollection("field-ownership-units");
-  const listOpenFiles = (): OpenFilesParams => ({ tabs: listTabs(), previewed: previews.list().map(({ target }) => target.uri) });
+  const treeChangeEmitter = new vscode.EventEmitter<undefined>();
+  const diagnosticCollection = vscode.languages.createDiagnosticCollection("field-ownership-units");
+  const listOpenFiles = (): OpenFilesParams => ({ tabs: listTabUris(), previewed: previews.list().map(({ target }) => target.uri) });
   /** Identifies the check whose results are shown or awaited. */
-  let check: { isRunning: boolean } | undefined;
+  let workspaceCheck: { isRunning: boolean } | undefined;
 
   const model = createTreeModel(host);
   const view = vscode.window.createTreeView<TreeNode>(viewId, {
     treeDataProvider: {
       getChildren: model.getChildren,
       getTreeItem: (node) => toTreeItem(node, colors),
-      onDidChangeTreeData: changed.event,
+      onDidChangeTreeData: treeChangeEmitter.event,
     },
     showCollapseAll: true,
   });
 
   async function refreshTree(): Promise<void> {
-    if (view.visible && host.isStarted() && (await model.update(listOpenFiles()))) changed.fire(undefined);
+    if (view.visible && host.isServerStarted() && (await model.update(listOpenFiles()))) treeChangeEmitter.fire(undefined);
   }
 
   async function refresh(isCurrent: () => boolean): Promise<void> {
-    if (!host.isStarted()) return;
+    if (!host.isServerStarted()) return;
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
     const unitProblems = await host.request(unitProblemsRequest, listOpenFiles());
-    if (isCurrent()) showProblems(problems, unitProblems);
+    if (isCurrent()) showProblems(diagnosticCollection, unitProblems);
     await refreshTree();
   }
-  const update = debounce(delayMs, refresh, host.logError);
+  const debouncedRefresh = debounce(debounceMs, refresh, host.logError);
 
-  async function runCheck(): Promise<void> {
-    if (check?.isRunning) return;
-    const thisCheck = { isRunning: true };
-    check = thisCheck;
+  async function runWorkspaceCheck(): Promise<void> {
+    if (workspaceCheck?.isRunning) return;
+    const startedCheck = { isRunning: true };
+    workspaceCheck = startedCheck;
     try {
       view.message = "";
       await vscode.commands.executeCommand("setContext", "fieldOwnership.isActive", true);
       await vscode.commands.executeCommand(`${viewId}.focus`);
-      const summary = await checkWorkspace(host, update.schedule);
-      if (check === thisCheck)
+      const summary = await checkWorkspace(host, debouncedRefresh.schedule);
+      if (workspaceCheck === startedCheck)
         view.message = `Workspace check at ${new Date().toLocaleTimeString([], { timeStyle: "short" })}: ${summary}.`;
     } finally {
-      thisCheck.isRunning = false;
-      update.schedule();
+      startedCheck.isRunning = false;
+      debouncedRefresh.schedule();
     }
   }
 
   /** Discards the workspace check, whose results would mislead after a change of cluster or settings. */
-  async function clearCheck(): Promise<void> {
-    if (check === undefined) return;
-    check = undefined;
+  async function clearWorkspaceCheck(): Promise<void> {
+    if (workspaceCheck === undefined) return;
+    workspaceCheck = undefined;
     view.message = "";
     await host.request(checkWorkspaceRequest, { uris: [] });
-    update.schedule();
+    debouncedRefresh.schedule();
   }
 
-  async function reveal({ source, target, livePath }: TreeNode): Promise<void> {
-    // The view lists the units of open files, so the tab that brought this node must stay open.
-    if (check === undefined) await vscode.commands.executeCommand("workbench.action.keepEditor");
+  async function revealNode({ source, target, livePath }: TreeNode): Promise<void> {
+    // Pin the active editor tab. The view lists only the units of open files, so replacing a preview tab would remove this node.
+    if (workspaceCheck === undefined) await vscode.commands.executeCommand("workbench.action.keepEditor");
     if (source !== undefined) await revealSource(source);
     else if (target !== undefined) await liveObjects.openPlanned({ ...target, path: livePath ?? [] });
   }
 
   const { registerCommand } = vscode.commands;
-  const updateFor = (document: vscode.TextDocument): void => (isServed(document) ? update.schedule() : undefined);
+  const scheduleRefreshFor = (document: vscode.TextDocument): void =>
+    isSyncedWithServer(document) ? debouncedRefresh.schedule() : undefined;
   return vscode.Disposable.from(
-    changed,
-    problems,
+    treeChangeEmitter,
+    diagnosticCollection,
     view,
-    update,
-    registerCommand("fieldOwnership.checkWorkspace", runCheck),
-    registerCommand("fieldOwnership.clearWorkspaceCheck", clearCheck),
+    debouncedRefresh,
+    registerCommand("fieldOwnership.checkWorkspace", runWorkspaceCheck),
+    registerCommand("fieldOwnership.clearWorkspaceCheck", clearWorkspaceCheck),
     registerCommand(
       "fieldOwnership.previewNode",
       (node?: TreeNode) => node && vscode.commands.executeCommand(previewApplyCommand, node.target),
     ),
-    registerCommand(revealNodeCommand, reveal),
+    registerCommand(revealNodeCommand, revealNode),
     view.onDidChangeVisibility(() => refreshTree().catch(host.logError)),
-    host.onDidChangeAnswers(update.schedule),
-    connections.onChange(clearCheck),
-    connections.onChoose(clearCheck),
-    vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership") && clearCheck()),
-    vscode.window.tabGroups.onDidChangeTabs(({ opened, closed }) => opened.length + closed.length > 0 && update.schedule()),
-    vscode.workspace.onDidOpenTextDocument(updateFor),
-    vscode.workspace.onDidChangeTextDocument(({ document }) => updateFor(document)),
+    host.onDidChangeAnswers(debouncedRefresh.schedule),
+    connections.onChange(clearWorkspaceCheck),
+    connections.onContextChange(clearWorkspaceCheck),
+    vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership") && clearWorkspaceCheck()),
+    vscode.window.tabGroups.onDidChangeTabs(({ opened, closed }) => opened.length + closed.length > 0 && debouncedRefresh.schedule()),
+    vscode.workspace.onDidOpenTextDocument(scheduleRefreshFor),
+    vscode.workspace.onDidChangeTextDocument(({ document }) => scheduleRefreshFor(document)),
   );
 }
 
-function listTabs(): readonly string[] {
-  const inputs = vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs.map(({ input }) => input));
-  const uris = inputs.flatMap((input) => {
+function listTabUris(): readonly string[] {
+  const tabInputs = vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs.map(({ input }) => input));
+  const uris = tabInputs.flatMap((input) => {
     if (input instanceof vscode.TabInputTextDiff) return [input.modified.toString()];
     return input instanceof vscode.TabInputText ? [input.uri.toString()] : [];
   });
   return vscode.workspace.textDocuments
-    .filter(isServed)
+    .filter(isSyncedWithServer)
     .map(({ uri }) => uri.toString())
     .filter((uri) => uris.includes(uri));
 }

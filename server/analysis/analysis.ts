@@ -11,14 +11,14 @@ import { getOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameInNamespace } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
-import { areSame, type Derived, type Graph, type Input, isSameText } from "../common/graph.ts";
+import { type Derived, type Graph, hasSameElements, type Input, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { createPerDocumentCache, isCompared, longTextLength } from "../documents/documentCache.ts";
+import { createPerDocumentCache, isComparedWithLive, longTextLength } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { holdsDespiteGaps } from "../documents/unfinished.ts";
+import { isValidDespiteGaps } from "../documents/unfinished.ts";
 import { describeObjectStatus, type ObjectStatus } from "../features/objectStatus.ts";
 import type { ObjectOutcome } from "../model/plan.ts";
-import { check } from "../rules/check.ts";
+import { checkSnapshot } from "../rules/check.ts";
 import { sameObjectTwice } from "../rules/sameObjectTwice.ts";
 import {
   type ApplySet,
@@ -43,7 +43,7 @@ import {
 /** The analysis of one YAML document. Offsets are relative to the document. */
 export interface DocumentAnalysis {
   readonly findings: readonly DocumentFinding[];
-  /** By the object's index in the document; undefined for a saved live object. */
+  /** Each object's outcome, by its index in the document; undefined for a saved live object. */
   readonly outcomes: readonly (ObjectOutcome | undefined)[];
   /** The display status of each object, by index; undefined while the document is only partly parsed. */
   readonly statuses: readonly (ObjectStatus | undefined)[];
@@ -53,7 +53,7 @@ export interface DocumentAnalysis {
 
 export interface DocumentFinding {
   readonly finding: Finding;
-  readonly item: number;
+  readonly objectIndex: number;
   /** Related objects in other documents. `uri` is set if the object is in another file. */
   readonly relatedObjects?: readonly { readonly location: ObjectLocation; readonly message: string; readonly uri?: string }[];
 }
@@ -62,26 +62,26 @@ export interface Analysis {
   /** Analyzes a file's changes without blocking the event loop, so that later queries hit the cache. */
   bringUpToDate(file: OpenFile): Promise<void>;
   /** Call when a file closes, to drop cached data that may belong to it. */
-  closed(): void;
+  onFileClosed(): void;
   /** Returns the analysis of each document in the file. */
-  getFile(file: OpenFile): readonly DocumentAnalysis[];
+  getFileAnalysis(file: OpenFile): readonly DocumentAnalysis[];
   /** Analyzes one document without touching the others. */
-  getDocument(file: OpenFile, part: YamlDocument): DocumentAnalysis;
+  getDocumentAnalysis(file: OpenFile, document: YamlDocument): DocumentAnalysis;
   /** A token whose identity changes whenever any result for the file may have changed. */
   dependencies(file: OpenFile): unknown;
-  objects(file: OpenFile, part: YamlDocument): readonly LocatedObject[];
-  /** Undefined where the object is not compared with a live object. */
-  snapshot(object: LocatedObject): Snapshot | undefined;
+  listObjects(file: OpenFile, document: YamlDocument): readonly LocatedObject[];
+  /** Returns the object's snapshot, or undefined if the object is not compared with a live object. */
+  getSnapshot(object: LocatedObject): Snapshot | undefined;
   /** Returns a snapshot per object in the document, including objects whose name is not yet known. */
-  snapshots(file: OpenFile, part: YamlDocument): readonly (Snapshot | undefined)[];
+  getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[];
 }
 
 export interface AnalysisOptions extends SnapshotSources {
-  /** The files that are checked together with this one, itself included. */
-  readonly companions: (file: OpenFile) => readonly OpenFile[];
+  /** Returns the files that are checked together with `file`, including itself. */
+  readonly listCompanionFiles: (file: OpenFile) => readonly OpenFile[];
   /** True if a single command applies all companion files. */
-  readonly oneCommand: boolean;
-  /** See `SessionOptions.keepsSnapshots`. */
+  readonly isSingleCommand: boolean;
+  /** Whether to cache more snapshots, because all will be requested after the analysis. See `SessionOptions.keepsSnapshots`. */
   readonly keepsSnapshots: boolean;
   readonly debounceMs: number;
   readonly log: Log;
@@ -96,15 +96,15 @@ interface DerivedDocument {
 /** The derived values of one file: its analyses per document and combined. */
 interface DerivedFile {
   readonly perDocument: Derived<readonly Derived<DocumentAnalysis>[]>;
-  readonly all: Derived<readonly DocumentAnalysis[]>;
+  readonly allAnalyses: Derived<readonly DocumentAnalysis[]>;
 }
 
 /** The apply set shared by all files of one command. */
 interface SharedApplySet {
-  readonly found: Derived<ApplySet>;
+  readonly computed: Derived<ApplySet>;
   readonly published: Input<ApplySet>;
-  /** The running pass over all documents of the set, shared between its files. */
-  pass: Promise<boolean> | undefined;
+  /** The in-progress scan that summarizes all documents of the apply set. Its files share one scan. */
+  pendingScan: Promise<boolean> | undefined;
 }
 
 /** How long a slice of work may keep other requests waiting. */
@@ -112,100 +112,115 @@ const sliceMs = 10;
 const maxLoggedReasons = 1_000;
 
 export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis {
-  const { documentCache, appliers, companions, oneCommand } = options;
-  const documents = new WeakMap<YamlDocument, DerivedDocument>();
+  const { documentCache, appliers, listCompanionFiles, isSingleCommand } = options;
+  const derivedByDocument = new WeakMap<YamlDocument, DerivedDocument>();
   /** The last logged reason why each object was not checked, to avoid repeating it. */
   const loggedReasons = createLruCache<string, string>(maxLoggedReasons);
   const snapshotCache = createPerDocumentCache<DocumentAnalysis, readonly (Snapshot | undefined)[]>(
     options.keepsSnapshots,
     (_, snapshots) => snapshots.find(Boolean)?.document.text.length ?? 0,
   );
-  const nextSlices = new Map<OpenFile, Promise<void>>();
-  let sliceEnd = 0;
+  const nextSliceByFile = new Map<OpenFile, Promise<void>>();
+  let sliceDeadline = 0;
 
-  function objects(file: OpenFile, part: YamlDocument): readonly LocatedObject[] {
-    const { objects, ranges } = documentCache.summary(part);
-    return objects.map((summary, item) => ({ file, part, item, summary, range: ranges[item] ?? { start: 0, end: 0 } }));
+  function listObjects(file: OpenFile, document: YamlDocument): readonly LocatedObject[] {
+    const { objects, ranges } = documentCache.summary(document);
+    return objects.map((summary, objectIndex) => ({
+      file,
+      yamlDocument: document,
+      objectIndex,
+      summary,
+      range: ranges[objectIndex] ?? { start: 0, end: 0 },
+    }));
   }
 
   const deriveFile = memoize((file: OpenFile): DerivedFile => {
-    const perDocument = graph.derived(() => file.parts.map((part) => getDerivedDocument(file, part).analysis), areSame);
-    return { perDocument, all: graph.derived(() => perDocument.get().map((analysis) => analysis.get()), areSame) };
+    const perDocument = graph.derived(() => file.parts.map((document) => getDerivedDocument(file, document).analysis), hasSameElements);
+    return { perDocument, allAnalyses: graph.derived(() => perDocument.get().map((analysis) => analysis.get()), hasSameElements) };
   });
 
   const deriveDependencies = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(
-      () => [file.role, file.ruleWarnings, options.pruning.getRemovals(file), deriveFile(file).all.get()],
-      areSame,
+      () => [file.role, file.ruleWarnings, options.pruning.getRemovals(file), deriveFile(file).allAnalyses.get()],
+      hasSameElements,
     ),
   );
 
-  /** Keyed by the last valid parse, so that a document keeps its results while the user types. */
-  function getDerivedDocument(file: OpenFile, part: YamlDocument): DerivedDocument {
-    const analyzed = documentCache.getAnalyzed(part);
-    const derived = documents.get(analyzed) ?? deriveDocument(file, analyzed);
-    documents.set(analyzed, derived);
-    return derived;
+  /** Returns a document's derived values. They are keyed by its last valid parse, so that it keeps its results while the user types. */
+  function getDerivedDocument(file: OpenFile, document: YamlDocument): DerivedDocument {
+    const analyzedDocument = documentCache.getDocumentToAnalyze(document);
+    const derivedDocument = derivedByDocument.get(analyzedDocument) ?? deriveDocument(file, analyzedDocument);
+    derivedByDocument.set(analyzedDocument, derivedDocument);
+    return derivedDocument;
   }
 
-  function deriveDocument(file: OpenFile, part: YamlDocument): DerivedDocument {
-    const resolvedAppliers = graph.derived(() => objects(file, part).map((object) => resolveObjectApplier(options, object)), isSameText);
+  function deriveDocument(file: OpenFile, document: YamlDocument): DerivedDocument {
+    const resolvedAppliers = graph.derived(
+      () => listObjects(file, document).map((object) => resolveObjectApplier(options, object)),
+      isSameJson,
+    );
     const facts = graph.derived(
       () => {
         const applySet = getSharedApplySet(file).published.get();
-        return objects(file, part).map((object, item) => {
-          const found = resolvedAppliers.get()[item];
-          return found && collectSnapshotFacts(options, object, found, applySet);
+        return listObjects(file, document).map((object, objectIndex) => {
+          const applier = resolvedAppliers.get()[objectIndex];
+          return applier && collectSnapshotFacts(options, object, applier, applySet);
         });
       },
-      (before, after) => before.length === after.length && before.every((one, item) => isSameFacts(one, after[item])),
+      (before, after) =>
+        before.length === after.length && before.every((objectFacts, objectIndex) => isSameFacts(objectFacts, after[objectIndex])),
     );
-    return { facts, analysis: graph.derived(() => analyze(file, part, facts.get())) };
+    return { facts, analysis: graph.derived(() => analyzeDocument(file, document, facts.get())) };
   }
 
-  const getSharedApplySet = (file: OpenFile): SharedApplySet => deriveApplySet(companions(file)[0] ?? file);
+  const getSharedApplySet = (file: OpenFile): SharedApplySet => deriveApplySet(listCompanionFiles(file)[0] ?? file);
 
   /** Files that are applied together share one state, keyed by the first file. */
-  const deriveApplySet = memoize((first: OpenFile): SharedApplySet => {
-    const names = graph.derived(() => collectApplySetNames(companions(first), documentCache, oneCommand), isSameNames);
+  const deriveApplySet = memoize((firstFile: OpenFile): SharedApplySet => {
+    const names = graph.derived(() => collectApplySetNames(listCompanionFiles(firstFile), documentCache, isSingleCommand), isSameNames);
     return {
-      found: graph.derived(() => buildApplySet(names.get(), companions(first), documentCache, oneCommand), isSameApplySet),
+      computed: graph.derived(
+        () => buildApplySet(names.get(), listCompanionFiles(firstFile), documentCache, isSingleCommand),
+        isSameApplySet,
+      ),
       published: graph.input(emptyApplySet, isSameApplySet),
-      pass: undefined,
+      pendingScan: undefined,
     };
   });
 
   function buildSnapshots(
     file: OpenFile,
-    part: YamlDocument,
+    document: YamlDocument,
     facts: readonly (SnapshotFacts | undefined)[],
   ): readonly (Snapshot | undefined)[] {
-    return objects(file, part).map((object, item) => {
-      const objectFacts = facts[item];
+    return listObjects(file, document).map((object, objectIndex) => {
+      const objectFacts = facts[objectIndex];
       return objectFacts && buildSnapshot(options, object, objectFacts);
     });
   }
 
-  function analyze(file: OpenFile, part: YamlDocument, facts: readonly (SnapshotFacts | undefined)[]): DocumentAnalysis {
-    const { gaps } = part;
-    const all = buildSnapshots(file, part, facts);
-    const findings = all.flatMap((snapshot, item) => {
+  function analyzeDocument(file: OpenFile, document: YamlDocument, facts: readonly (SnapshotFacts | undefined)[]): DocumentAnalysis {
+    const { gaps } = document;
+    const objectSnapshots = buildSnapshots(file, document, facts);
+    const findings = objectSnapshots.flatMap((snapshot, objectIndex) => {
       if (snapshot === undefined) return [];
-      const validFindings = check(snapshot).filter((finding) => gaps === undefined || holdsDespiteGaps(snapshot, finding, gaps));
-      return validFindings.map((finding) => toDocumentFinding(finding, file, item, facts[item]?.duplicate));
+      const validFindings = checkSnapshot(snapshot).filter((finding) => gaps === undefined || isValidDespiteGaps(snapshot, finding, gaps));
+      return validFindings.map((finding) => toDocumentFinding(finding, file, objectIndex, facts[objectIndex]?.duplicate));
     });
-    for (const snapshot of all) if (snapshot !== undefined) logNotChecked(file, snapshot);
-    const fullyParsed = all.map((snapshot) => (gaps === undefined ? snapshot : undefined));
-    const statuses = objects(file, part).map(({ summary }, item) => {
-      const snapshot = isCompared(summary, file.role) ? fullyParsed[item] : undefined;
+    for (const snapshot of objectSnapshots) if (snapshot !== undefined) logNotChecked(file, snapshot);
+    const fullyParsedSnapshots = objectSnapshots.map((snapshot) => (gaps === undefined ? snapshot : undefined));
+    const statuses = listObjects(file, document).map(({ summary }, objectIndex) => {
+      const snapshot = isComparedWithLive(summary, file.role) ? fullyParsedSnapshots[objectIndex] : undefined;
       return snapshot && describeObjectStatus(snapshot);
     });
-    const isAbsent = all.every((snapshot) => snapshot?.live.state === "absent");
-    const withErrors = new Set(findings.filter(({ finding }) => finding.severity === "error").map(({ item }) => item));
-    const outcomes = all.map((snapshot, item) => snapshot && summarizeOutcome(snapshot, gaps === undefined, withErrors.has(item)));
-    const found = { findings, outcomes, statuses, isAbsent };
-    snapshotCache.set(found, all);
-    return found;
+    const isAbsent = objectSnapshots.every((snapshot) => snapshot?.live.state === "absent");
+    const indexesWithErrors = new Set(findings.filter(({ finding }) => finding.severity === "error").map(({ objectIndex }) => objectIndex));
+    const outcomes = objectSnapshots.map(
+      (snapshot, objectIndex) => snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
+    );
+    const documentAnalysis = { findings, outcomes, statuses, isAbsent };
+    snapshotCache.set(documentAnalysis, objectSnapshots);
+    return documentAnalysis;
   }
 
   /** Logs why an object has no prediction, for troubleshooting. */
@@ -216,29 +231,34 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     // Leave out a stale object's age, which would produce a new log line every minute.
     const failure = live.state === "live" ? live.stale : "message" in live ? live : undefined;
     const reasons = failure !== undefined ? [failure.message] : verdict === "undecided" ? uncertain : [];
-    const id = `${uri}\n${nameInNamespace(snapshot)}`;
-    const text = reasons.join("; ");
-    if (text !== "" && text !== loggedReasons.get(id)) options.log("info", `${path}: ${nameInNamespace(snapshot)} is not checked: ${text}`);
-    loggedReasons.set(id, text);
+    const objectKey = `${uri}\n${nameInNamespace(snapshot)}`;
+    const reasonText = reasons.join("; ");
+    if (reasonText !== "" && reasonText !== loggedReasons.get(objectKey))
+      options.log("info", `${path}: ${nameInNamespace(snapshot)} is not checked: ${reasonText}`);
+    loggedReasons.set(objectKey, reasonText);
   }
 
-  function snapshots(file: OpenFile, part: YamlDocument): readonly (Snapshot | undefined)[] {
-    const { facts, analysis } = getDerivedDocument(file, part);
-    const found = analysis.get();
-    const result = snapshotCache.get(found) ?? buildSnapshots(file, documentCache.getAnalyzed(part), facts.get());
-    snapshotCache.set(found, result);
-    return result;
+  function getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[] {
+    const { facts, analysis } = getDerivedDocument(file, document);
+    const documentAnalysis = analysis.get();
+    const objectSnapshots =
+      snapshotCache.get(documentAnalysis) ?? buildSnapshots(file, documentCache.getDocumentToAnalyze(document), facts.get());
+    snapshotCache.set(documentAnalysis, objectSnapshots);
+    return objectSnapshots;
   }
 
-  /** All waiters for a file share one time slice; with one each, N waiters would delay a response by N slices. */
-  function nextSlice(file: OpenFile): Promise<void> {
+  /**
+   * Yields to the event loop. All callers for one file share the next time slice; with one slice each, N callers would delay a response by
+   * N slices.
+   */
+  function waitForNextSlice(file: OpenFile): Promise<void> {
     const slice =
-      nextSlices.get(file) ??
+      nextSliceByFile.get(file) ??
       new Promise((resolve) => setImmediate(resolve)).then(() => {
-        nextSlices.delete(file);
-        sliceEnd = performance.now() + sliceMs;
+        nextSliceByFile.delete(file);
+        sliceDeadline = performance.now() + sliceMs;
       });
-    nextSlices.set(file, slice);
+    nextSliceByFile.set(file, slice);
     return slice;
   }
 
@@ -246,8 +266,8 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   async function runInSlices(file: OpenFile, steps: Iterable<void>): Promise<boolean> {
     const { version } = file;
     for (const _ of steps) {
-      if (performance.now() < sliceEnd) continue;
-      await nextSlice(file);
+      if (performance.now() < sliceDeadline) continue;
+      await waitForNextSlice(file);
       if (!Object.is(file.version, version)) return false;
     }
     return true;
@@ -255,36 +275,39 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
 
   function* analyzeInSteps(file: OpenFile): Iterable<void> {
     // Analyze each document right after parsing it. Building the full list first would parse most documents twice.
-    for (const part of file.parts) if (part.lastValidParse === undefined) yield void getDerivedDocument(file, part).analysis.get();
+    for (const document of file.parts)
+      if (document.lastValidParse === undefined) yield void getDerivedDocument(file, document).analysis.get();
     for (const analysis of deriveFile(file).perDocument.get()) if (!analysis.isFresh()) yield void analysis.get();
   }
 
   function* summarizeInSteps(files: readonly OpenFile[]): Iterable<void> {
-    for (const { parts } of files) for (const part of parts) if (part.summary === undefined) yield void documentCache.summary(part);
+    for (const { parts } of files)
+      for (const document of parts) if (document.summary === undefined) yield void documentCache.summary(document);
   }
 
   /** Publishes cross-document results. Returns false if an edit made them obsolete. */
-  async function publish(file: OpenFile): Promise<boolean> {
-    const all = getSharedApplySet(file);
-    if (!all.found.isFresh()) {
-      all.pass ??= runInSlices(file, summarizeInSteps(companions(file))).finally(() => {
-        all.pass = undefined;
+  async function publishSharedResults(file: OpenFile): Promise<boolean> {
+    const sharedApplySet = getSharedApplySet(file);
+    if (!sharedApplySet.computed.isFresh()) {
+      sharedApplySet.pendingScan ??= runInSlices(file, summarizeInSteps(listCompanionFiles(file))).finally(() => {
+        sharedApplySet.pendingScan = undefined;
       });
-      if (!(await all.pass)) return false;
+      if (!(await sharedApplySet.pendingScan)) return false;
     }
-    all.published.set(all.found.get());
+    sharedApplySet.published.set(sharedApplySet.computed.get());
     appliers.countVotes(file);
     return true;
   }
 
   return {
-    objects,
-    snapshots,
-    closed: snapshotCache.clear,
-    getFile: (file) => deriveFile(file).all.get(),
-    getDocument: (file, part) => getDerivedDocument(file, part).analysis.get(),
+    listObjects,
+    getSnapshots,
+    onFileClosed: snapshotCache.clear,
+    getFileAnalysis: (file) => deriveFile(file).allAnalyses.get(),
+    getDocumentAnalysis: (file, part) => getDerivedDocument(file, part).analysis.get(),
     dependencies: (file) => deriveDependencies(file).get(),
-    snapshot: ({ file, part, item, summary }) => (isCompared(summary, file.role) ? snapshots(file, part)[item] : undefined),
+    getSnapshot: ({ file, yamlDocument, objectIndex, summary }) =>
+      isComparedWithLive(summary, file.role) ? getSnapshots(file, yamlDocument)[objectIndex] : undefined,
     async bringUpToDate(file) {
       do {
         if (file.parts.some((part) => part.text.length > longTextLength && part.summary === undefined))
@@ -292,19 +315,19 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
         // Compute findings while each document is still parsed, then redo those that depend on cross-document results.
       } while (
         !(await runInSlices(file, analyzeInSteps(file))) ||
-        !(await publish(file)) ||
+        !(await publishSharedResults(file)) ||
         !(await runInSlices(file, analyzeInSteps(file)))
       );
     },
   };
 }
 
-function toDocumentFinding(finding: Finding, file: OpenFile, item: number, duplicate: DuplicateObject | undefined): DocumentFinding {
-  if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, item };
+function toDocumentFinding(finding: Finding, file: OpenFile, objectIndex: number, duplicate: DuplicateObject | undefined): DocumentFinding {
+  if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, objectIndex };
   const { first } = duplicate;
   return {
     finding,
-    item,
+    objectIndex,
     relatedObjects: [{ location: first, message: "the first one", ...(first.file !== file && { uri: first.file.uri }) }],
   };
 }
@@ -312,8 +335,8 @@ function toDocumentFinding(finding: Finding, file: OpenFile, item: number, dupli
 /** Resolves once the file has not been edited for `debounceMs`. */
 async function waitForDebounce(file: OpenFile, debounceMs: number): Promise<void> {
   for (;;) {
-    const left = file.editedAt + debounceMs - performance.now();
-    if (left <= 0) return;
-    await new Promise((resolve) => setTimeout(resolve, left));
+    const remainingMs = file.editedAt + debounceMs - performance.now();
+    if (remainingMs <= 0) return;
+    await new Promise((resolve) => setTimeout(resolve, remainingMs));
   }
 }

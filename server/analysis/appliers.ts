@@ -1,16 +1,16 @@
 /**
- * Infers which field manager applies each object of the open files. An object's own managedFields decide first. The folder's vote
- * counts those decisions and is used only for undecided objects, so there is no circular dependency.
+ * Infers which field manager applies each object of the open files. An object's own managedFields decide first. Objects that they leave
+ * undecided fall back on a vote among the decided objects of the same folder, so there is no circular dependency.
  */
 
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { chooseApplier } from "../../shared/ownership/applier.ts";
-import { createFolderVotes, type Vote } from "../../shared/ownership/folderVotes.ts";
+import { createFolderVotes, type MajorityApplier } from "../../shared/ownership/folderVotes.ts";
 import { inferApplier, inferFirstApplier } from "../../shared/ownership/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
-import { areSame, type Derived, type Graph } from "../common/graph.ts";
+import { type Derived, type Graph, hasSameElements } from "../common/graph.ts";
 import {
   belongsToOtherCluster,
   findTrackingController,
@@ -20,14 +20,14 @@ import {
 } from "../deployers/deployedBy.ts";
 import { describeController } from "../deployers/deployer.ts";
 import { findUnitApplier, resolveApplier } from "../deployers/policy.ts";
-import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
+import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../documents/openFile.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { Kinds } from "../live/kinds.ts";
 import type { LiveStore } from "../live/liveStore.ts";
 import type { Releases } from "../live/releases.ts";
 
-export interface Appliers {
+export interface ApplierResolver {
   resolve(object: LocatedObject): Applier;
   /** Returns the Flux or Argo CD object that applies the object, if there is exactly one candidate. */
   findDeployer(file: OpenFile, answer: LiveAnswer): DeployerObject | undefined;
@@ -38,14 +38,14 @@ export interface Appliers {
   /** Call on save: drops cached appliers of objects that the file no longer contains. */
   forgetRemovedObjects(file: OpenFile): void;
   /** Call on close. The file's vote is kept while its folder has open files, so that their results don't change. */
-  closed(file: OpenFile, open: readonly OpenFile[]): void;
+  onFileClosed(file: OpenFile, openFiles: readonly OpenFile[]): void;
   /** Removes the vote of a file that no longer exists. */
   removeVote(file: OpenFile): void;
   /** Resets all inferences after a switch to another cluster. */
   reset(): void;
 }
 
-export interface AppliersOptions {
+export interface ApplierResolverOptions {
   readonly live: LiveStore;
   readonly kinds: Kinds;
   readonly releases: Pick<Releases, "complete">;
@@ -54,29 +54,29 @@ export interface AppliersOptions {
 
 interface InferredApplier {
   readonly applier: Applier;
-  /** The live object's managers; undefined while there is none. */
-  readonly managers: string | undefined;
+  /** A cache key for the live object's field managers; undefined while there is no live object. */
+  readonly managersKey: string | undefined;
 }
 
-export function createAppliers(graph: Graph, { live, kinds, releases, documentCache }: AppliersOptions): Appliers {
-  const inferredIn = memoize((_: OpenFile) => new Map<string, Derived<InferredApplier>>());
-  const folders = new Map<string, ReturnType<typeof createFolder>>();
-  const closed = new WeakSet<OpenFile>();
+export function createApplierResolver(graph: Graph, { live, kinds, releases, documentCache }: ApplierResolverOptions): ApplierResolver {
+  const getInferenceCache = memoize((_: OpenFile) => new Map<string, Derived<InferredApplier>>());
+  const voteStateByFolder = new Map<string, ReturnType<typeof createFolderVoteState>>();
+  const closedFiles = new WeakSet<OpenFile>();
 
-  function createFolder() {
+  function createFolderVoteState() {
     // Ignore the vote count: it only appears in a message, and opening any file would otherwise invalidate all others.
-    const isSameVote = (before: Vote | undefined, after: Vote | undefined): boolean =>
+    const isSameVote = (before: MajorityApplier | undefined, after: MajorityApplier | undefined): boolean =>
       before?.manager === after?.manager && before?.with === after?.with && before?.isClear === after?.isClear;
     return {
       votes: createFolderVotes(),
       byFile: new Map<string, readonly Applier[]>(),
-      vote: graph.input<Vote | undefined>(undefined, isSameVote),
+      vote: graph.input<MajorityApplier | undefined>(undefined, isSameVote),
     };
   }
 
-  function getFolder(file: OpenFile) {
-    const folder = folders.get(getFolderKey(file)) ?? createFolder();
-    folders.set(getFolderKey(file), folder);
+  function getFolderVoteState(file: OpenFile) {
+    const folder = voteStateByFolder.get(getFolderKey(file)) ?? createFolderVoteState();
+    voteStateByFolder.set(getFolderKey(file), folder);
     return folder;
   }
 
@@ -85,26 +85,31 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
    * change, so that the result doesn't flicker during typing.
    */
   function inferFromOwnEntries(file: OpenFile, { id, key }: ObjectSummary): Applier {
-    const ofFile = inferredIn(file);
-    const derived =
-      ofFile.get(id) ??
-      graph.derived<InferredApplier>((before) => {
+    const inferenceCache = getInferenceCache(file);
+    const inference =
+      inferenceCache.get(id) ??
+      graph.derived<InferredApplier>((previous) => {
         const answer = live.answer(file.target, key);
-        const managers = getManagersKey(answer);
-        if (before?.applier.decided === true && before.managers === managers) return before;
-        return { applier: infer(file, { id, key }, answer, undefined), managers };
+        const managersKey = getManagersKey(answer);
+        if (previous?.applier.decided === true && previous.managersKey === managersKey) return previous;
+        return { applier: inferObjectApplier(file, { id, key }, answer, undefined), managersKey };
       });
-    ofFile.set(id, derived);
-    return derived.get().applier;
+    inferenceCache.set(id, inference);
+    return inference.get().applier;
   }
 
-  function infer(file: OpenFile, { id, key }: Pick<ObjectSummary, "id" | "key">, answer: LiveAnswer, vote: Vote | undefined): Applier {
+  function inferObjectApplier(
+    file: OpenFile,
+    { id, key }: Pick<ObjectSummary, "id" | "key">,
+    answer: LiveAnswer,
+    vote: MajorityApplier | undefined,
+  ): Applier {
     const isLive = answer.state === "live" || answer.state === "ownersUnknown";
-    // The text is not needed without a live object.
-    const saved = isLive ? documentCache.valuesIn(file.savedParts, id) : [null];
+    // Without a live object, inference does not read the manifest, so skip parsing it.
+    const savedManifests = isLive ? documentCache.findObjectValues(file.savedParts, id) : [null];
     const kind = kinds.info(file.target, key.apiVersion, key.kind);
     return inferApplier({
-      objects: saved.length > 0 ? saved : documentCache.valuesIn(file.parts, id),
+      objects: savedManifests.length > 0 ? savedManifests : documentCache.findObjectValues(file.parts, id),
       live: isLive ? answer.live : undefined,
       kind,
       isNamespaceAssumed: kind.namespaced && (key.namespace ?? file.target.namespace) === undefined,
@@ -114,15 +119,19 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
 
   const deriveVoters = memoize((file: OpenFile) =>
     graph.derived<readonly Applier[]>(() => {
-      const objects = documentCache.listObjects(file).flatMap((ofPart) => ofPart.filter((object) => isCompared(object, file.role)));
-      return [...new Set(objects.filter((object) => !isOfOtherRelease(file, object)).map((object) => inferFromOwnEntries(file, object)))];
-    }, areSame),
+      const objects = documentCache
+        .listObjects(file)
+        .flatMap((documentObjects) => documentObjects.filter((object) => isComparedWithLive(object, file.role)));
+      return [
+        ...new Set(objects.filter((object) => !belongsToOtherRelease(file, object)).map((object) => inferFromOwnEntries(file, object))),
+      ];
+    }, hasSameElements),
   );
 
-  function isOfOtherRelease({ unit, target }: OpenFile, { key }: ObjectSummary): boolean {
+  function belongsToOtherRelease({ unit, target }: OpenFile, { key }: ObjectSummary): boolean {
     if (unit?.source.kind !== "chart") return false;
-    const owner = readReleaseAnnotations(getCurrentObject(live.answer(target, key)));
-    return owner !== undefined && owner.name !== unit.source.release.name;
+    const owningRelease = readReleaseAnnotations(getCurrentObject(live.answer(target, key)));
+    return owningRelease !== undefined && owningRelease.name !== unit.source.release.name;
   }
 
   function appliesToOtherCluster({ target }: OpenFile, deployer: DeployerObject): boolean {
@@ -132,28 +141,28 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
 
   function findDeployer({ deployers, target }: OpenFile, answer: LiveAnswer): DeployerObject | undefined {
     const object = "live" in answer ? answer.live.object : undefined;
-    const isInCluster = (one: DeployerObject): boolean => readLiveController(live, target, one) !== undefined;
-    const tracked = findTrackingController(deployers, object);
-    if (tracked !== undefined) return tracked;
-    // The only one in this cluster applies the object, even if another one applied it last.
-    const running = deployers.filter(isInCluster);
-    return running.length === 1 ? running[0] : findTrackingController(running, object);
+    const isInCluster = (deployer: DeployerObject): boolean => readLiveController(live, target, deployer) !== undefined;
+    const trackingDeployer = findTrackingController(deployers, object);
+    if (trackingDeployer !== undefined) return trackingDeployer;
+    // If only one of the candidate deployers exists in this cluster, it applies the object, even if another deployer applied it last.
+    const deployersInCluster = deployers.filter(isInCluster);
+    return deployersInCluster.length === 1 ? deployersInCluster[0] : findTrackingController(deployersInCluster, object);
   }
 
-  function replaceVotes(file: OpenFile, current: readonly Applier[]): void {
-    const { votes, byFile, vote } = getFolder(file);
-    const before = byFile.get(file.uri) ?? [];
-    if (before === current) return;
-    for (const applier of before) votes.remove(applier);
-    for (const applier of current) votes.add(applier);
-    byFile.set(file.uri, current);
-    vote.set(votes.result());
+  function replaceVotes(file: OpenFile, newAppliers: readonly Applier[]): void {
+    const { votes, byFile, vote } = getFolderVoteState(file);
+    const oldAppliers = byFile.get(file.uri) ?? [];
+    if (oldAppliers === newAppliers) return;
+    for (const applier of oldAppliers) votes.remove(applier);
+    for (const applier of newAppliers) votes.add(applier);
+    byFile.set(file.uri, newAppliers);
+    vote.set(votes.getMajority());
   }
 
   return {
     findDeployer,
     appliesToOtherCluster,
-    resolve({ file, part, item, summary }) {
+    resolve({ file, yamlDocument, objectIndex, summary }) {
       const answer = live.answer(file.target, summary.key);
       const deployer = findDeployer(file, answer);
       if (deployer !== undefined && appliesToOtherCluster(file, deployer))
@@ -163,42 +172,48 @@ export function createAppliers(graph: Graph, { live, kinds, releases, documentCa
           candidates: [],
           evidence: `${describeController(deployer)} applies another folder in this cluster`,
         };
-      const recorded = inferFromOwnEntries(file, summary);
-      const manifest = documentCache.document(part).objects[item]?.value ?? null;
+      const applierFromEntries = inferFromOwnEntries(file, summary);
+      const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
       const config = releases.complete(readDeployerConfig(live, file, deployer), { target: file.target, key: summary.key });
       const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
-      // Helm has no client-side apply in kubectl's sense: that method means `helm template | kubectl apply`.
-      const isPiped = deployer === undefined && file.applier.with === "client-side";
-      const found = (isPiped ? undefined : findUnitApplier(request, recorded, () => getFolder(file).vote.get())) ?? recorded;
-      const vote = found.decided ? undefined : getFolder(file).vote.get();
-      const createdBy = found.decided ? undefined : found.createdBy;
-      const isFirst = !found.decided && (answer.state === "absent" || createdBy !== undefined);
-      const inferred = isFirst ? inferFirstApplier(vote, createdBy) : vote === undefined ? found : infer(file, summary, answer, vote);
+      // Helm has no kubectl-style client-side apply, so a file configured as client-side means `helm template | kubectl apply`.
+      const isPipedToKubectl = deployer === undefined && file.applier.with === "client-side";
+      const detectedApplier =
+        (isPipedToKubectl ? undefined : findUnitApplier(request, applierFromEntries, () => getFolderVoteState(file).vote.get())) ??
+        applierFromEntries;
+      const vote = detectedApplier.decided ? undefined : getFolderVoteState(file).vote.get();
+      const createdBy = detectedApplier.decided ? undefined : detectedApplier.createdBy;
+      const isFirstApply = !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined);
+      const inferredApplier = isFirstApply
+        ? inferFirstApplier(vote, createdBy)
+        : vote === undefined
+          ? detectedApplier
+          : inferObjectApplier(file, summary, answer, vote);
       const directives = { ...file.head, ...summary.directives };
-      const chosen = chooseApplier(directives, file.applier, inferred);
+      const chosenApplier = chooseApplier(directives, file.applier, inferredApplier);
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
-      return resolveApplier(chosen, request, isMethodConfigured);
+      return resolveApplier(chosenApplier, request, isMethodConfigured);
     },
     countVotes(file) {
-      if (!closed.has(file)) replaceVotes(file, deriveVoters(file).get());
+      if (!closedFiles.has(file)) replaceVotes(file, deriveVoters(file).get());
     },
     forgetRemovedObjects(file) {
       const declaredIds = new Set(
         [...file.savedParts, ...file.parts].flatMap((part) => documentCache.summary(part).objects.map(({ id }) => id)),
       );
-      for (const id of inferredIn(file).keys()) if (!declaredIds.has(id)) inferredIn(file).delete(id);
+      for (const id of getInferenceCache(file).keys()) if (!declaredIds.has(id)) getInferenceCache(file).delete(id);
     },
-    closed(file, open) {
-      closed.add(file);
-      if (!open.some((other) => getFolderKey(other) === getFolderKey(file))) folders.delete(getFolderKey(file));
+    onFileClosed(file, openFiles) {
+      closedFiles.add(file);
+      if (!openFiles.some((openFile) => getFolderKey(openFile) === getFolderKey(file))) voteStateByFolder.delete(getFolderKey(file));
     },
     removeVote(file) {
-      closed.add(file);
+      closedFiles.add(file);
       replaceVotes(file, []);
     },
     reset() {
-      for (const { vote } of folders.values()) vote.set(undefined);
-      folders.clear();
+      for (const { vote } of voteStateByFolder.values()) vote.set(undefined);
+      voteStateByFolder.clear();
     },
   };
 }
@@ -210,7 +225,7 @@ function getManagersKey(answer: LiveAnswer): string | undefined {
   return names.sort().join("\n");
 }
 
-/** A file without a path counts as its own folder. */
+/** Returns the key that groups files for the vote: their folder. A file without a path forms a group of its own. */
 function getFolderKey({ path, uri }: OpenFile): string {
   return path === undefined ? uri : path.replace(/[^\\/]*$/, "");
 }

@@ -2,7 +2,7 @@
  * Analyzes a set of objects that are applied together: finds duplicates, and the namespaces and kinds that the set creates. Works
  * from document summaries, so unique objects cost nothing.
  */
-import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
+import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { getObjectId } from "../documents/targets.ts";
 
@@ -16,17 +16,17 @@ export interface ApplySet {
 /** The location of an object in its file. */
 export interface ObjectLocation {
   readonly file: OpenFile;
-  readonly part: YamlDocument;
-  readonly item: number;
+  readonly document: YamlDocument;
+  readonly objectIndex: number;
 }
 
 /** One occurrence of an object that is declared several times, in apply order. */
 export interface DuplicateObject {
   readonly first: ObjectLocation;
   /** The previous occurrence; undefined for the first. */
-  readonly before: ObjectLocation | undefined;
+  readonly previous: ObjectLocation | undefined;
   /** The number of later occurrences. */
-  readonly after: number;
+  readonly laterCount: number;
 }
 
 export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set() };
@@ -37,21 +37,24 @@ export interface ApplySetNames extends Pick<ApplySet, "provided"> {
   readonly duplicateIds: ReadonlySet<string>;
 }
 
-/** `oneCommand`: a single command applies all files, except those listed in a kustomization. */
-export function collectApplySetNames(files: readonly OpenFile[], documentCache: DocumentCache, oneCommand: boolean): ApplySetNames {
-  const provided = new Set<string>();
-  const seen = new Set<string>();
+/**
+ * Collects the duplicate object IDs, and the namespaces and kinds that the files create. `isSingleCommand`: one command applies all files,
+ * except those listed in a kustomization.
+ */
+export function collectApplySetNames(files: readonly OpenFile[], documentCache: DocumentCache, isSingleCommand: boolean): ApplySetNames {
+  const providedIds = new Set<string>();
+  const seenIds = new Set<string>();
   const duplicateIds = new Set<string>();
   for (const file of files) {
     const isManifest = file.role.kind === "manifest";
     for (const summary of documentCache.listObjects(file).flat()) {
-      if (isManifest) for (const id of summary.providedIds) provided.add(id);
-      const id = getIdInApplySet(file, summary, oneCommand);
-      if (seen.has(id) && isCompared(summary, file.role)) duplicateIds.add(id);
-      seen.add(id);
+      if (isManifest) for (const id of summary.providedIds) providedIds.add(id);
+      const id = getIdInApplySet(file, summary, isSingleCommand);
+      if (seenIds.has(id) && isComparedWithLive(summary, file.role)) duplicateIds.add(id);
+      seenIds.add(id);
     }
   }
-  return { provided, duplicateIds };
+  return { provided: providedIds, duplicateIds };
 }
 
 export function isSameNames(a: ApplySetNames, b: ApplySetNames): boolean {
@@ -62,58 +65,66 @@ export function buildApplySet(
   { provided, duplicateIds }: ApplySetNames,
   files: readonly OpenFile[],
   documentCache: DocumentCache,
-  oneCommand: boolean,
+  isSingleCommand: boolean,
 ): ApplySet {
   if (duplicateIds.size === 0) return { provided, duplicates: emptyApplySet.duplicates };
-  const locations = new Map<string, ObjectLocation[]>([...duplicateIds].map((id) => [id, []]));
+  const locationsById = new Map<string, ObjectLocation[]>([...duplicateIds].map((id) => [id, []]));
   for (const file of files) {
-    for (const part of file.parts) {
-      for (const [item, summary] of documentCache.summary(part).objects.entries()) {
-        if (isCompared(summary, file.role)) locations.get(getIdInApplySet(file, summary, oneCommand))?.push({ file, part, item });
+    for (const document of file.parts) {
+      for (const [objectIndex, summary] of documentCache.summary(document).objects.entries()) {
+        if (isComparedWithLive(summary, file.role))
+          locationsById.get(getIdInApplySet(file, summary, isSingleCommand))?.push({ file, document, objectIndex });
       }
     }
   }
-  return { provided, duplicates: indexDuplicates(locations.values(), documentCache) };
+  return { provided, duplicates: indexDuplicates(locationsById.values(), documentCache) };
 }
 
-function indexDuplicates(all: Iterable<readonly ObjectLocation[]>, documentCache: DocumentCache): ApplySet["duplicates"] {
+function indexDuplicates(locationGroups: Iterable<readonly ObjectLocation[]>, documentCache: DocumentCache): ApplySet["duplicates"] {
   const duplicates = new Map<YamlDocument, Map<number, DuplicateObject>>();
-  for (const locations of all) {
+  for (const locations of locationGroups) {
     const [first] = locations;
     if (first === undefined || locations.length < 2) continue;
-    for (const [index, { part, item }] of locations.entries()) {
-      const analyzed = documentCache.getAnalyzed(part);
-      const ofPart = duplicates.get(analyzed) ?? new Map<number, DuplicateObject>();
-      duplicates.set(analyzed, ofPart.set(item, { first, before: locations[index - 1], after: locations.length - 1 - index }));
+    for (const [index, { document, objectIndex }] of locations.entries()) {
+      const analyzedDocument = documentCache.getDocumentToAnalyze(document);
+      const duplicatesByIndex = duplicates.get(analyzedDocument) ?? new Map<number, DuplicateObject>();
+      duplicates.set(
+        analyzedDocument,
+        duplicatesByIndex.set(objectIndex, { first, previous: locations[index - 1], laterCount: locations.length - 1 - index }),
+      );
     }
   }
   return duplicates;
 }
 
 /** An ID that is equal for two declarations of one object within an apply set. */
-function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, oneCommand: boolean): string {
-  const isListed = role.kind === "manifest" && role.listedBy !== undefined;
-  const appliedBy = isListed ? role.listedBy : oneCommand ? "" : uri;
+function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, isSingleCommand: boolean): string {
+  const isInKustomization = role.kind === "manifest" && role.listedBy !== undefined;
+  const applyScope = isInKustomization ? role.listedBy : isSingleCommand ? "" : uri;
   // An object without a namespace gets the namespace of its file's target.
-  const own = key.namespace !== undefined || target.namespace === undefined ? id : getObjectId({ ...key, namespace: target.namespace });
-  return `${appliedBy}\n${own}`;
+  const namespacedId =
+    key.namespace !== undefined || target.namespace === undefined ? id : getObjectId({ ...key, namespace: target.namespace });
+  return `${applyScope}\n${namespacedId}`;
 }
 
 export function isSameApplySet(a: ApplySet, b: ApplySet): boolean {
   if (a.duplicates.size !== b.duplicates.size || !isSameSet(a.provided, b.provided)) return false;
-  return [...a.duplicates].every(([part, items]) => {
-    const others = b.duplicates.get(part);
-    return others?.size === items.size && [...items].every(([item, duplicate]) => isSameDuplicate(duplicate, others.get(item)));
+  return [...a.duplicates].every(([document, duplicatesInA]) => {
+    const duplicatesInB = b.duplicates.get(document);
+    return (
+      duplicatesInB?.size === duplicatesInA.size &&
+      [...duplicatesInA].every(([objectIndex, duplicate]) => isSameDuplicate(duplicate, duplicatesInB.get(objectIndex)))
+    );
   });
 }
 
 export function isSameDuplicate(a: DuplicateObject | undefined, b: DuplicateObject | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
-  return isSameLocation(a.first, b.first) && isSameLocation(a.before, b.before) && a.after > 0 === b.after > 0;
+  return isSameLocation(a.first, b.first) && isSameLocation(a.previous, b.previous) && a.laterCount > 0 === b.laterCount > 0;
 }
 
 function isSameLocation(a: ObjectLocation | undefined, b: ObjectLocation | undefined): boolean {
-  return a?.part === b?.part && a?.item === b?.item;
+  return a?.document === b?.document && a?.objectIndex === b?.objectIndex;
 }
 
 function isSameSet(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {

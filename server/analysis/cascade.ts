@@ -1,80 +1,83 @@
-/** Follows deletions further: a deployer's object may take along all that it deployed, including other such objects. */
+/** Finds cascading deletions: deleting a deployer's object can delete everything that it deployed, including further deployer objects. */
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
-import type { NotChecked } from "../deployers/applyUnit.ts";
+import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { getGroupKind, indexKeys } from "../deployers/inventory.ts";
 import { findCascade, hasCascade } from "../deployers/registry.ts";
 import type { LiveStore } from "../live/liveStore.ts";
 import type { Removal } from "./removalFindings.ts";
 
 export interface CascadedRemovals {
-  /** Each is located at the removal that causes it. */
+  /** The objects deleted by cascade. Each has the source location of the removal that causes it. */
   readonly objects: readonly Removal[];
-  /** The objects that the caller has to read. Their answers may add more. */
+  /** The keys of the objects that the caller must read from the cluster. Their live state may reveal more cascaded objects. */
   readonly keys: readonly ObjectKey[];
-  readonly gap: NotChecked | undefined;
+  readonly gap: NotCheckedReason | undefined;
 }
 
-/** Each object is read from the cluster. */
+/** Limits on following a cascade, since every object in it is read from the cluster. */
 const [maxObjects, maxRounds] = [5_000, 10];
 
-/** `rendered`: the objects of the unit, which it takes over before it prunes. */
+/** Finds the objects that `removals` delete by cascade. `renderedKeys` are the unit's current objects, which it adopts before it prunes. */
 export function followCascades(
   live: Pick<LiveStore, "answer">,
   target: ClusterTarget,
   removals: readonly Removal[],
-  rendered: readonly ObjectKey[],
+  renderedKeys: readonly ObjectKey[],
 ): CascadedRemovals {
-  const deleted = removals.filter(({ keptBecause }) => keptBecause === undefined);
-  const directCount = deleted.length;
-  const seen = new Set(deleted.map(({ key }) => identify(key)));
-  const takenOver = indexKeys(directCount === 0 ? [] : rendered);
-  const keys: ObjectKey[] = [];
-  const incomplete = new Set<string>();
-  for (const { key: ownerKey, live: owner, file, range } of deleted) {
+  const deletions = removals.filter(({ keptBecause }) => keptBecause === undefined);
+  const directCount = deletions.length;
+  const seenIds = new Set(deletions.map(({ key }) => toIdentityKey(key)));
+  const adoptedKeys = indexKeys(directCount === 0 ? [] : renderedKeys);
+  const keysToRead: ObjectKey[] = [];
+  const incompleteOwners = new Set<string>();
+  for (const { key: ownerKey, live: owner, file, range } of deletions) {
     const cascade = findCascade(owner);
     if (cascade === undefined) continue;
-    const name = formatObjectKey(ownerKey);
-    if (cascade.keys === undefined) incomplete.add(name);
+    const ownerName = formatObjectKey(ownerKey);
+    if (cascade.keys === undefined) incompleteOwners.add(ownerName);
     for (const key of cascade.keys ?? []) {
-      if (seen.has(identify(key)) || (!cascade.ignoresTracking && takenOver.has(key))) continue;
-      const answer = keys.length < maxObjects ? live.answer(target, key) : undefined;
-      if (answer !== undefined) keys.push(key);
+      if (seenIds.has(toIdentityKey(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;
+      const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
+      if (answer !== undefined) keysToRead.push(key);
       const object = answer && getCurrentObject(answer);
-      if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind") incomplete.add(name);
+      if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind") incompleteOwners.add(ownerName);
       if (object === undefined || answer === undefined || !("source" in answer)) continue;
-      if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !cascade.deletes(object)) continue;
-      seen.add(identify(key));
-      deleted.push({
+      if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !cascade.deletesObject(object)) continue;
+      seenIds.add(toIdentityKey(key));
+      deletions.push({
         ...cascade.policy,
-        unit: name,
+        unit: ownerName,
         keptBecause: undefined,
-        cause: `it goes with ${name}`,
+        cause: `it goes with ${ownerName}`,
         cascades: hasCascade(object),
         ...{ key, live: object, source: answer.source, successor: undefined, file, ...(range && { range }) },
       });
     }
   }
   const gap = {
-    reason: `not all objects that go with ${formatList([...incomplete])} are known`,
+    reason: `not all objects that go with ${formatList([...incompleteOwners])} are known`,
     nextStep: "Look for volumes and other data among them before you apply",
   };
-  return { objects: deleted.slice(directCount), keys, gap: incomplete.size === 0 ? undefined : gap };
+  return { objects: deletions.slice(directCount), keys: keysToRead, gap: incompleteOwners.size === 0 ? undefined : gap };
 }
 
-/** Reads objects until their answers name no further ones. */
-export async function readInRounds<T>(list: () => readonly T[], read: (objects: readonly T[]) => Promise<unknown>): Promise<void> {
-  const done = new Set<string>();
+/** Alternates between listing objects and reading the new ones, until no more appear or `maxRounds` is reached. */
+export async function readInRounds<T>(
+  listObjects: () => readonly T[],
+  readObjects: (objects: readonly T[]) => Promise<unknown>,
+): Promise<void> {
+  const readIds = new Set<string>();
   for (let round = 0; round < maxRounds; round++) {
-    const added = list().filter((one) => !done.has(JSON.stringify(one)));
-    if (added.length === 0) return;
-    for (const one of added) done.add(JSON.stringify(one));
-    await read(added);
+    const unreadObjects = listObjects().filter((object) => !readIds.has(JSON.stringify(object)));
+    if (unreadObjects.length === 0) return;
+    for (const object of unreadObjects) readIds.add(JSON.stringify(object));
+    await readObjects(unreadObjects);
   }
 }
 
-function identify(key: ObjectKey): string {
+function toIdentityKey(key: ObjectKey): string {
   return [getGroupKind(key), key.namespace, key.name].join("\n");
 }

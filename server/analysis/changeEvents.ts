@@ -9,44 +9,44 @@ export interface ChangeEvents {
   /** Records that the file's current results were delivered. */
   markDelivered(file: OpenFile): void;
   /** Call on edit. No event is needed, since the editor requests fresh results itself. */
-  edited(file: OpenFile): void;
+  onFileEdited(file: OpenFile): void;
   /** Tells the editor to query a file again although its findings are the same, as after a dry run. */
   notify(uri: string): void;
   /** Like `notify`, but after a delay. Does nothing if one is already scheduled for the file. */
-  notifyLater(uri: string, ms: number): void;
+  notifyLater(uri: string, delayMs: number): void;
   dispose(): void;
 }
 
 export interface ChangeEventsOptions {
   readonly analysis: Pick<Analysis, "bringUpToDate" | "dependencies">;
-  readonly files: () => readonly OpenFile[];
+  readonly listFiles: () => readonly OpenFile[];
   /** Resolves when disk reads have finished or timed out. */
-  readonly ready: () => Promise<void>;
+  readonly waitForDiskReads: () => Promise<void>;
 }
 
 /** Changes within this window are batched into one event. */
 const batchMs = 15;
 
-export function createChangeEvents(graph: Graph, { analysis, files, ready }: ChangeEventsOptions): ChangeEvents {
+export function createChangeEvents(graph: Graph, { analysis, listFiles, waitForDiskReads }: ChangeEventsOptions): ChangeEvents {
   const listeners = new Set<(uris: readonly string[]) => void>();
   /** The dependencies of each file's last delivered results. Files that were never queried need no event. */
-  const delivered = new WeakMap<OpenFile, unknown>();
+  const deliveredDependencies = new WeakMap<OpenFile, unknown>();
   const changedUris = new Set<string>();
-  const delayedTimers = new Map<string, ReturnType<typeof setTimeout>>();
-  let timer: ReturnType<typeof setTimeout> | undefined;
+  const delayTimersByUri = new Map<string, ReturnType<typeof setTimeout>>();
+  let batchTimer: ReturnType<typeof setTimeout> | undefined;
   let [isEmitting, isOutdated, isDisposed] = [false, false, false];
 
   async function emitChanges(): Promise<void> {
     isEmitting = true;
     do {
       isOutdated = false;
-      await ready();
-      for (const file of files()) {
+      await waitForDiskReads();
+      for (const file of listFiles()) {
         await analysis.bringUpToDate(file);
-        if (!delivered.has(file)) continue;
+        if (!deliveredDependencies.has(file)) continue;
         const dependencies = analysis.dependencies(file);
-        if (delivered.get(file) !== dependencies) changedUris.add(file.uri);
-        delivered.set(file, dependencies);
+        if (deliveredDependencies.get(file) !== dependencies) changedUris.add(file.uri);
+        deliveredDependencies.set(file, dependencies);
       }
       const uris = [...changedUris];
       changedUris.clear();
@@ -55,47 +55,47 @@ export function createChangeEvents(graph: Graph, { analysis, files, ready }: Cha
     isEmitting = false;
   }
 
-  function schedule(): void {
+  function scheduleEmit(): void {
     isOutdated = true;
     if (listeners.size === 0 || isEmitting || isDisposed) return;
-    timer ??= setTimeout(() => {
-      timer = undefined;
+    batchTimer ??= setTimeout(() => {
+      batchTimer = undefined;
       void emitChanges();
     }, batchMs);
   }
-  const stop = graph.onChange(schedule);
+  const unsubscribe = graph.onChange(scheduleEmit);
 
   function notify(uri: string): void {
     changedUris.add(uri);
-    schedule();
+    scheduleEmit();
   }
 
   return {
     notify,
     listen(listener) {
       listeners.add(listener);
-      schedule();
+      scheduleEmit();
       return () => listeners.delete(listener);
     },
     markDelivered(file) {
       const dependencies = analysis.dependencies(file);
       // Results delivered earlier for this file are now outdated.
-      if (delivered.has(file) && delivered.get(file) !== dependencies) notify(file.uri);
-      delivered.set(file, dependencies);
+      if (deliveredDependencies.has(file) && deliveredDependencies.get(file) !== dependencies) notify(file.uri);
+      deliveredDependencies.set(file, dependencies);
     },
-    edited: (file) => void delivered.delete(file),
-    notifyLater(uri, ms) {
-      if (delayedTimers.has(uri)) return;
-      const waiting = setTimeout(() => {
-        delayedTimers.delete(uri);
+    onFileEdited: (file) => void deliveredDependencies.delete(file),
+    notifyLater(uri, delayMs) {
+      if (delayTimersByUri.has(uri)) return;
+      const delayTimer = setTimeout(() => {
+        delayTimersByUri.delete(uri);
         notify(uri);
-      }, ms);
-      delayedTimers.set(uri, waiting);
+      }, delayMs);
+      delayTimersByUri.set(uri, delayTimer);
     },
     dispose() {
       isDisposed = true;
-      stop();
-      for (const waiting of [timer, ...delayedTimers.values()]) clearTimeout(waiting);
+      unsubscribe();
+      for (const pendingTimer of [batchTimer, ...delayTimersByUri.values()]) clearTimeout(pendingTimer);
       listeners.clear();
     },
   };

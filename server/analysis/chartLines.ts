@@ -1,4 +1,4 @@
-/** Finds the lines that name a unit's charts. A deletion that no value causes is shown at one of them. */
+/** Finds the source lines that name a unit's charts. A deletion that cannot be traced to a Helm value is reported on one of these lines. */
 import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
@@ -7,7 +7,7 @@ import { fieldAt, itemsAt, parseIfValid } from "../deployers/locatedFields.ts";
 import type { Release } from "../render/helm/release.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
-import { followEdit } from "../render/typing.ts";
+import { mapRangeThroughEdit } from "../render/typing.ts";
 
 /** A dependency of an umbrella chart, or an entry of a kustomization's `helmCharts`. */
 export interface IncludedChart extends SourceLocation {
@@ -22,10 +22,10 @@ export interface IncludedChart extends SourceLocation {
 export function locateChartLine({ chart, remote }: Release, files: Rendering["files"]): SourceLocation | undefined {
   if (remote !== undefined) {
     const { file, range, text } = remote.declaredAt;
-    return { file, range: followEdit(range, text, files.get(file) ?? text) };
+    return { file, range: mapRangeThroughEdit(range, text, files.get(file) ?? text) };
   }
-  const name = fieldAt(parseFile(files, path.join(chart, "Chart.yaml")), "name");
-  return name && toLocation(name);
+  const nameField = fieldAt(parseFile(files, path.join(chart, "Chart.yaml")), "name");
+  return nameField && toLocation(nameField);
 }
 
 export function listIncludedCharts({ release, rendering }: RenderedUnit): readonly IncludedChart[] {
@@ -36,26 +36,28 @@ export function listIncludedCharts({ release, rendering }: RenderedUnit): readon
       .map((entry) => toIncludedChart(entry, false));
   }
   if (release.remote !== undefined) return [];
-  const entries = ["Chart.yaml", "requirements.yaml"].flatMap((name) =>
+  const dependencies = ["Chart.yaml", "requirements.yaml"].flatMap((name) =>
     itemsAt(parseFile(files, path.join(release.chart, name)), "dependencies"),
   );
-  const templates = path.join(release.chart, "templates") + path.sep;
-  const hasOwnObjects = [...files.keys()].some((file) => file.startsWith(templates) && /\.ya?ml$/.test(file));
-  return entries.map((entry) => toIncludedChart(entry, entries.length === 1 && !hasOwnObjects));
+  const templatesFolder = path.join(release.chart, "templates") + path.sep;
+  const hasOwnObjects = [...files.keys()].some((file) => file.startsWith(templatesFolder) && /\.ya?ml$/.test(file));
+  return dependencies.map((entry) => toIncludedChart(entry, dependencies.length === 1 && !hasOwnObjects));
 }
 
-/** The chart that rendered a live object, going by Helm's customary labels; undefined if they fit none or several. */
-export function findRenderingChart(charts: readonly IncludedChart[], live: Value): IncludedChart | undefined {
-  const getLabel = (name: string): string | undefined => stringAt(live, "metadata", "labels", name);
-  const label = getLabel("helm.sh/chart") ?? getLabel("chart");
-  const isLabelled = ({ name }: IncludedChart): boolean =>
-    label === undefined
+/** Finds the chart that rendered a live object from Helm's standard labels; undefined if they match no chart or several. */
+export function findRenderingChart(charts: readonly IncludedChart[], liveObject: Value): IncludedChart | undefined {
+  const getLabel = (name: string): string | undefined => stringAt(liveObject, "metadata", "labels", name);
+  const chartLabel = getLabel("helm.sh/chart") ?? getLabel("chart");
+  const matchesLabels = ({ name }: IncludedChart): boolean =>
+    chartLabel === undefined
       ? getLabel("app.kubernetes.io/name") === name
-      : label.startsWith(name) && /^-v?\d+\./.test(label.slice(name.length));
-  const named = charts.filter((chart) => chart.isOnlySource || isLabelled(chart));
-  const [chart, other] =
-    named.length > 1 ? named.filter(({ releaseName }) => releaseName === getLabel("app.kubernetes.io/instance")) : named;
-  return other === undefined ? chart : undefined;
+      : chartLabel.startsWith(name) && /^-v?\d+\./.test(chartLabel.slice(name.length));
+  const matchingCharts = charts.filter((chart) => chart.isOnlySource || matchesLabels(chart));
+  const [chart, secondChart] =
+    matchingCharts.length > 1
+      ? matchingCharts.filter(({ releaseName }) => releaseName === getLabel("app.kubernetes.io/instance"))
+      : matchingCharts;
+  return secondChart === undefined ? chart : undefined;
 }
 
 function toIncludedChart(entry: LocatedValue, isOnlySource: boolean): IncludedChart {
@@ -67,8 +69,8 @@ function toIncludedChart(entry: LocatedValue, isOnlySource: boolean): IncludedCh
   };
 }
 
-function toLocation(part: LocatedValue): SourceLocation {
-  const { file, key, value } = locateValue(part);
+function toLocation(locatedValue: LocatedValue): SourceLocation {
+  const { file, key, value } = locateValue(locatedValue);
   return { file, range: key ?? value };
 }
 

@@ -6,19 +6,22 @@ import type { Analysis } from "./analysis.ts";
 import { locateDocumentFindings } from "./locations.ts";
 
 export function listObjects(analysis: Analysis, file: OpenFile): readonly LocatedObject[] {
-  return file.parts.flatMap((part) => analysis.objects(file, part));
+  return file.parts.flatMap((document) => analysis.listObjects(file, document));
 }
 
 /** Returns the object at an offset. In a single-object document, any offset matches. */
 export function findObjectAt(analysis: Analysis, file: OpenFile, offset: number): LocatedObject | undefined {
-  const part = findDocumentAt(file, offset);
-  if (part === undefined) return undefined;
-  const objects = analysis.objects(file, part);
-  const within = offset - part.start;
-  return objects.find(({ range }) => range.start <= within && within <= range.end) ?? (objects.length === 1 ? objects[0] : undefined);
+  const document = findDocumentAt(file, offset);
+  if (document === undefined) return undefined;
+  const objects = analysis.listObjects(file, document);
+  const offsetInDocument = offset - document.start;
+  return (
+    objects.find(({ range }) => range.start <= offsetInDocument && offsetInDocument <= range.end) ??
+    (objects.length === 1 ? objects[0] : undefined)
+  );
 }
 
 export function listObjectFindings(analysis: Analysis, file: OpenFile): readonly LocatedFinding[] {
-  const found = analysis.getFile(file);
-  return file.parts.flatMap((part, index) => locateDocumentFindings(found[index], part, index));
+  const documentAnalyses = analysis.getFileAnalysis(file);
+  return file.parts.flatMap((document, index) => locateDocumentFindings(documentAnalyses[index], document, index));
 }

@@ -9,23 +9,29 @@ import type { DocumentAnalysis } from "./analysis.ts";
 import type { ObjectLocation } from "./applySet.ts";
 
 /** Returns a document's findings with file offsets. `index` is the document's position in the file. */
-export function locateDocumentFindings(found: DocumentAnalysis | undefined, part: YamlDocument, index: number): readonly LocatedFinding[] {
-  const toFileRange = (range: Range): Range => shiftRange(mapRangeToCurrentText(part.lastValidParse, range), part.start);
-  return (found?.findings ?? []).flatMap(({ finding, item, relatedObjects = [] }) => {
-    const object = part.summary?.objects[item]?.key;
-    if (object === undefined) return [];
-    const related: LocatedNote[] = finding.related.map(({ message, range }) => ({ message, range: toFileRange(range) }));
+export function locateDocumentFindings(
+  analysis: DocumentAnalysis | undefined,
+  document: YamlDocument,
+  index: number,
+): readonly LocatedFinding[] {
+  const toFileRange = (range: Range): Range => shiftRange(mapRangeToCurrentText(document.lastValidParse, range), document.start);
+  return (analysis?.findings ?? []).flatMap(({ finding, objectIndex, relatedObjects = [] }) => {
+    const objectKey = document.summary?.objects[objectIndex]?.key;
+    if (objectKey === undefined) return [];
+    const relatedNotes: LocatedNote[] = finding.related.map(({ message, range }) => ({ message, range: toFileRange(range) }));
     for (const { location, message, uri } of relatedObjects)
-      related.push({ message, range: locateFirstLine(location), ...(uri !== undefined && { uri }) });
-    return [{ ...finding, object, document: index, item, range: toFileRange(finding.range), related }];
+      relatedNotes.push({ message, range: locateFirstLine(location), ...(uri !== undefined && { uri }) });
+    return [
+      { ...finding, object: objectKey, document: index, item: objectIndex, range: toFileRange(finding.range), related: relatedNotes },
+    ];
   });
 }
 
 /** Returns the range of an object's first line at its document's current position. */
-function locateFirstLine({ part, item }: ObjectLocation): Range {
-  const start = part.summary?.ranges[item]?.start ?? 0;
-  const length = part.text.slice(start).search(/\r?\n|$/);
-  return shiftRange({ start, end: start + length }, part.start);
+function locateFirstLine({ document, objectIndex }: ObjectLocation): Range {
+  const start = document.summary?.ranges[objectIndex]?.start ?? 0;
+  const length = document.text.slice(start).search(/\r?\n|$/);
+  return shiftRange({ start, end: start + length }, document.start);
 }
 
 /** Indexes a document's findings by the key that fixes use to refer to them. */
@@ -36,7 +42,7 @@ export function indexFindings(findings: readonly LocatedFinding[]): ReadonlyMap<
 /** Converts a fix to file offsets. `findingsByKey`: the document's findings. */
 export function locateFix(
   file: OpenFile,
-  part: YamlDocument,
+  document: YamlDocument,
   offer: Offer,
   findingsByKey: ReadonlyMap<string, LocatedFinding>,
 ): LocatedFix {
@@ -52,7 +58,7 @@ export function locateFix(
     ...(offer.shortTitle !== undefined && { shortTitle: offer.shortTitle }),
     preferred: offer.preferred,
     findings,
-    edits: offer.edits.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText })),
+    edits: offer.edits.map(({ range, newText }) => ({ range: shiftRange(range, document.start), newText })),
     ...(offer.copies !== undefined && { copies: offer.copies }),
     version: file.version,
   };
@@ -66,6 +72,6 @@ export function shiftRange({ start, end }: Range, delta: number): Range {
   return { start: start + delta, end: end + delta };
 }
 
-export function touches(a: Range, b: Range): boolean {
+export function rangesTouch(a: Range, b: Range): boolean {
   return a.start <= b.end && b.start <= a.end;
 }

@@ -9,14 +9,14 @@ import { resolveNamespace } from "../../shared/ownership/sentObject.ts";
 import type { Applier, LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatAge } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { areSame, isSameText } from "../common/graph.ts";
+import { hasSameElements, isSameJson } from "../common/graph.ts";
 import { isSameConfig, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { DeployerConfig } from "../deployers/deployer.ts";
 import { optsOutOfVariables } from "../deployers/flux/substitution.ts";
 import { findOtherUnit } from "../deployers/otherUnit.ts";
 import { resolvePolicy, resolveRemovals } from "../deployers/policy.ts";
-import { type DocumentCache, isCompared, kindId, namespaceId } from "../documents/documentCache.ts";
-import type { History } from "../documents/history.ts";
+import { type DocumentCache, isComparedWithLive, toKindId, toNamespaceId } from "../documents/documentCache.ts";
+import type { ObjectHistory } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { getObjectId } from "../documents/targets.ts";
 import type { CrdLookup } from "../live/crds.ts";
@@ -26,7 +26,7 @@ import type { AnswerWithObject } from "../live/liveAnswers.ts";
 import type { LiveStore, StoredAnswer } from "../live/liveStore.ts";
 import type { Namespaces } from "../live/namespaces.ts";
 import type { Releases } from "../live/releases.ts";
-import type { Appliers } from "./appliers.ts";
+import type { ApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, isSameDuplicate } from "./applySet.ts";
 import type { Pruning } from "./pruning.ts";
 
@@ -34,10 +34,10 @@ export interface SnapshotSources {
   readonly live: LiveStore;
   readonly kinds: Kinds;
   readonly documentCache: DocumentCache;
-  readonly appliers: Appliers;
+  readonly appliers: ApplierResolver;
   readonly namespaces: Namespaces;
   readonly crds: CrdLookup;
-  readonly history: History;
+  readonly history: ObjectHistory;
   readonly pruning: Pruning;
   /** See `Snapshot.namespaceFlag`. */
   readonly namespaceFlag: string | undefined;
@@ -50,22 +50,22 @@ export interface SnapshotSources {
 export interface ResolvedApplier {
   readonly applier: Applier;
   /** Index into the file's `deployers`; -1 if none is known to apply the object. */
-  readonly deployer: number;
-  readonly times: readonly (string | number)[];
+  readonly deployerIndex: number;
+  readonly timestamps: readonly (string | number)[];
 }
 
 export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "definesKind"> {
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
-  /** The cluster lacks the kind, and the apply first creates its CRD from a chart's `crds/`. */
+  /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD from a chart's `crds/`. */
   readonly createsKind?: true;
-  readonly stored: StoredAnswer;
+  readonly storedAnswer: StoredAnswer;
   readonly duplicate: DuplicateObject | undefined;
   /** When these facts were computed. */
   readonly now: number;
   /** The timestamps formatted as ages. Elapsed time invalidates the facts only when this text changes. */
-  readonly ages: string;
+  readonly formattedAges: string;
 }
 
 /**
@@ -75,18 +75,18 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
 export function resolveObjectApplier({ live, appliers }: SnapshotSources, object: LocatedObject): ResolvedApplier | undefined {
   const { file, summary } = object;
   if (isReadOnlyView(live, file, summary)) return undefined;
-  if (isCompared(summary, file.role)) {
+  if (isComparedWithLive(summary, file.role)) {
     const answer = live.answer(file.target, summary.key);
     const deployer = appliers.findDeployer(file, answer);
     return {
       applier: appliers.resolve(object),
-      deployer: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
-      times: "live" in answer ? listShownTimestamps(answer) : [],
+      deployerIndex: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
+      timestamps: "live" in answer ? listShownTimestamps(answer) : [],
     };
   }
   const { namelessReason } = summary;
   if (file.role.kind !== "manifest" || namelessReason === undefined) return undefined;
-  return { applier: { decided: false, ask: false, candidates: [], evidence: namelessReason }, deployer: -1, times: [] };
+  return { applier: { decided: false, ask: false, candidates: [], evidence: namelessReason }, deployerIndex: -1, timestamps: [] };
 }
 
 /** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
@@ -98,34 +98,34 @@ function listShownTimestamps({ live, readAt, ...answer }: AnswerWithObject): rea
 export function collectSnapshotFacts(
   sources: SnapshotSources,
   object: LocatedObject,
-  { applier, deployer, times }: ResolvedApplier,
+  { applier, deployerIndex, timestamps }: ResolvedApplier,
   { duplicates, provided }: ApplySet,
 ): SnapshotFacts {
   const { live, crds, namespaces, pruning } = sources;
   const now = sources.clock();
-  const { file, part, item, summary } = object;
+  const { file, yamlDocument, objectIndex, summary } = object;
   const { key, namelessReason } = summary;
   // An object whose name is not yet known can be validated, but has no live object to compare with.
   if (namelessReason !== undefined)
-    return { applier, config: {}, stored: { state: "off", message: namelessReason }, duplicate: undefined, now, ages: "" };
-  const stored = live.stored(file.target, key);
-  const replaces = pruning.replacedBy(file, key);
-  const state = "state" in stored ? stored.state : "live";
+    return { applier, config: {}, storedAnswer: { state: "off", message: namelessReason }, duplicate: undefined, now, formattedAges: "" };
+  const storedAnswer = live.stored(file.target, key);
+  const replacedObjects = pruning.listReplacedObjects(file, key);
+  const liveState = "state" in storedAnswer ? storedAnswer.state : "live";
   // Don't report a missing namespace while it is unknown whether the workspace creates it.
-  const isProvided = (name: string): boolean => provided.has(namespaceId(name)) || crds.hasNamespace(name) !== false;
-  const namespaceProblem = state === "absent" ? namespaces.findProblem({ target: file.target, key }, isProvided) : undefined;
-  const isDefined = (): boolean => provided.has(kindId(key.apiVersion, key.kind)) || crds.hasKind(key.apiVersion, key.kind) !== false;
+  const isNamespaceProvided = (name: string): boolean => provided.has(toNamespaceId(name)) || crds.hasNamespace(name) !== false;
+  const namespaceProblem = liveState === "absent" ? namespaces.findProblem({ target: file.target, key }, isNamespaceProvided) : undefined;
+  const isKindDefined = (): boolean => provided.has(toKindId(key.apiVersion, key.kind)) || crds.hasKind(key.apiVersion, key.kind) !== false;
   return {
     applier,
-    stored,
-    duplicate: duplicates.get(part)?.get(item),
+    storedAnswer,
+    duplicate: duplicates.get(yamlDocument)?.get(objectIndex),
     now,
-    ages: times.map((time) => formatAge(time, now)).join(),
-    config: sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployer]), { target: file.target, key }),
-    ...(replaces.length > 0 && { replaces }),
+    formattedAges: timestamps.map((time) => formatAge(time, now)).join(),
+    config: sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployerIndex]), { target: file.target, key }),
+    ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
     ...(namespaceProblem !== undefined && { namespaceProblem }),
-    ...(state === "noSuchKind" && isDefined() && !skipsCrd(sources, object) && { definesKind: true }),
-    ...(state === "noSuchKind" && createsCrd(sources, object) && isDefined() && { createsKind: true }),
+    ...(liveState === "noSuchKind" && isKindDefined() && !skipsCrd(sources, object) && { definesKind: true }),
+    ...(liveState === "noSuchKind" && createsCrd(sources, object) && isKindDefined() && { createsKind: true }),
   };
 }
 
@@ -146,11 +146,12 @@ function hasLiveObjects({ live, documentCache }: SnapshotSources, file: OpenFile
 export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return (
-    (a.stored === b.stored || ("state" in a.stored && a.stored.state === "off" && isSameText(a.stored, b.stored))) &&
+    (a.storedAnswer === b.storedAnswer ||
+      ("state" in a.storedAnswer && a.storedAnswer.state === "off" && isSameJson(a.storedAnswer, b.storedAnswer))) &&
     a.applier === b.applier &&
     isSameConfig(a.config, b.config) &&
-    areSame(a.replaces ?? [], b.replaces ?? []) &&
-    a.ages === b.ages &&
+    hasSameElements(a.replaces ?? [], b.replaces ?? []) &&
+    a.formattedAges === b.formattedAges &&
     a.namespaceProblem === b.namespaceProblem &&
     a.definesKind === b.definesKind &&
     a.createsKind === b.createsKind &&
@@ -160,25 +161,27 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
 
 export function buildSnapshot(
   sources: SnapshotSources,
-  { file, part, item, summary }: LocatedObject,
+  { file, yamlDocument, objectIndex, summary }: LocatedObject,
   facts: SnapshotFacts,
 ): Snapshot | undefined {
   const { live, kinds, documentCache, history, namespaceFlag } = sources;
-  const document = documentCache.document(part);
-  const written = document.objects[item];
-  if (written === undefined) return undefined;
+  const document = documentCache.document(yamlDocument);
+  const manifestObject = document.objects[objectIndex];
+  if (manifestObject === undefined) return undefined;
   const { levels, ignores, names, target, rendered } = file;
-  const { applier, duplicate, stored, now, definesKind } = facts;
-  const answer = "state" in stored && stored.state === "off" ? stored : live.answer(target, summary.key);
+  const { applier, duplicate, storedAnswer, now, definesKind } = facts;
+  const answer = "state" in storedAnswer && storedAnswer.state === "off" ? storedAnswer : live.answer(target, summary.key);
   const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
-  const compared: LiveAnswer =
+  const effectiveAnswer: LiveAnswer =
     facts.createsKind && answer.state === "noSuchKind" ? { state: "absent", source: answer.source } : chooseLiveAnswer(answer, applier);
   return {
     document,
     object:
-      renderFacts?.unsetVariables !== undefined || isSubstituted(sources, file, written) ? { ...written, substituted: true } : written,
-    kind: kinds.info(target, written.apiVersion, written.kind),
-    live: compared,
+      renderFacts?.unsetVariables !== undefined || isSubstituted(sources, file, manifestObject)
+        ? { ...manifestObject, substituted: true }
+        : manifestObject,
+    kind: kinds.info(target, manifestObject.apiVersion, manifestObject.kind),
+    live: effectiveAnswer,
     applier,
     earlier: () => history.getEarlierValues(file, summary),
     levels,
@@ -186,13 +189,13 @@ export function buildSnapshot(
     names,
     now,
     ...(definesKind && { definesKind }),
-    ...resolveDeployment(facts, written.value, compared),
+    ...resolveDeployment(facts, manifestObject.value, effectiveAnswer),
     ...(rendered !== undefined && { rendered }),
     ...(renderFacts !== undefined && { renderFacts }),
     ...(duplicate !== undefined && { duplicates: findDuplicates(documentCache, file, duplicate) }),
     ...(namespaceFlag !== undefined && { namespaceFlag }),
-    ...findInLastRelease(facts.config, summary.key, written.value),
-    sharedWith: "live" in compared ? findOtherUnit(restrictToController(live, file, facts.config), compared.live) : undefined,
+    ...findInLastRelease(facts.config, summary.key, manifestObject.value),
+    sharedWith: "live" in effectiveAnswer ? findOtherUnit(restrictToController(live, file, facts.config), effectiveAnswer.live) : undefined,
   };
 }
 
@@ -201,13 +204,17 @@ function findInLastRelease(
   key: ObjectKey,
   manifest: Value,
 ): Pick<Snapshot, "released" | "isInLastRelease"> {
-  const released = lastRelease?.find(key);
-  if (released !== undefined) return { released, isInLastRelease: true };
-  // Helm compares an object that it adopts with the manifest itself. A manifest that the user gave may be that of another release.
+  const releasedManifest = lastRelease?.find(key);
+  if (releasedManifest !== undefined) return { released: releasedManifest, isInLastRelease: true };
+  // For an object that is not in the last release, Helm adopts it and uses the new manifest as the old one. Do not assume this if the user
+  // supplied the release manifest, which may be from another release.
   return lastRelease?.method === undefined ? {} : { released: manifest, isInLastRelease: false };
 }
 
-/** A file's controller is not taken for the deployer of an object that another one tracks, yet that is how a shared object looks. */
+/**
+ * Falls back on the file's only controller if the config names none. A controller is not chosen as the deployer of an object that another
+ * controller tracks, but that is exactly the case of an object shared between units.
+ */
 function restrictToController(live: LiveStore, file: OpenFile, config: DeployerConfig): DeployerConfig {
   return config.controller === undefined && file.deployers.length === 1 ? readDeployerConfig(live, file, file.deployers[0]) : config;
 }
@@ -220,23 +227,24 @@ function resolveDeployment(
 ): Pick<Snapshot, "policy" | "possiblePolicies" | "replaces" | "namespaceProblem"> {
   const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
   const policy = resolvePolicy(applier, request);
-  const isCreated =
+  const createsNamespace =
     namespaceProblem === "missing" && answer.state === "absent" && policy?.createdNamespace === resolveNamespace(answer.source);
   return {
     policy,
-    ...(!applier.decided && applier.possible && { possiblePolicies: applier.possible.map((one) => resolvePolicy(one, request)) }),
+    ...(!applier.decided &&
+      applier.possible && { possiblePolicies: applier.possible.map((possibleApplier) => resolvePolicy(possibleApplier, request)) }),
     ...(replaces !== undefined && { replaces: resolveRemovals(config, replaces) }),
-    ...(namespaceProblem !== undefined && !isCreated && { namespaceProblem }),
+    ...(namespaceProblem !== undefined && !createsNamespace && { namespaceProblem }),
   };
 }
 
 /** Client-side apply ignores ownership, so a saved object without managedFields is sufficient. */
 function chooseLiveAnswer(answer: LiveAnswer, applier: Applier): LiveAnswer {
-  const isEnough = answer.state === "ownersUnknown" && applier.decided && applier.with !== "server-side";
-  return isEnough ? { ...answer, state: "live" } : answer;
+  const canIgnoreOwners = answer.state === "ownersUnknown" && applier.decided && applier.with !== "server-side";
+  return canIgnoreOwners ? { ...answer, state: "live" } : answer;
 }
 
-/** Whether Flux substitutes variables in the object, which can opt out. */
+/** Whether Flux post-build substitution replaces `${...}` variables in the object. An object can opt out of it. */
 function isSubstituted({ crds }: SnapshotSources, { path }: OpenFile, { source: { text, root }, value }: ManifestObject): boolean {
   if (path === undefined || !text.slice(root.start, root.end).includes("${")) return false;
   return !optsOutOfVariables(value) && crds.hasVariables(path);
@@ -245,9 +253,9 @@ function isSubstituted({ crds }: SnapshotSources, { path }: OpenFile, { source: 
 function findDuplicates(
   documentCache: DocumentCache,
   file: OpenFile,
-  { before, after }: DuplicateObject,
+  { previous, laterCount }: DuplicateObject,
 ): NonNullable<Snapshot["duplicates"]> {
-  if (before === undefined) return { before: undefined, after };
-  const value: Value = documentCache.document(before.part).objects[before.item]?.value ?? null;
-  return { before: value, after, ...(before.file !== file && { beforeIn: before.file.uri }) };
+  if (previous === undefined) return { before: undefined, after: laterCount };
+  const value: Value = documentCache.document(previous.document).objects[previous.objectIndex]?.value ?? null;
+  return { before: value, after: laterCount, ...(previous.file !== file && { beforeIn: previous.file.uri }) };
 }

@@ -1,7 +1,7 @@
 /** Finds the apply units of a workspace and renders them. */
 import { discoveries } from "../deployers/registry.ts";
 import type { Files } from "../files/files.ts";
-import { findWrittenObjects } from "../files/indexedFile.ts";
+import { findIndexedObjects } from "../files/indexedFile.ts";
 import type { SourceResolver } from "../sources/model.ts";
 import { createFileRenderings } from "./fileRenderings.ts";
 import { createIndirectUnits } from "./indirectUnits.ts";
@@ -12,19 +12,19 @@ import { createUnitRenderer } from "./unitRenderer.ts";
 import { createUnindexedUnit } from "./units.ts";
 
 export interface CatalogOptions extends OverlayChoice {
-  /** The environment in which kubectl and helm are looked for; default the process's. */
+  /** The environment used to find kubectl and helm. Defaults to the process's environment. */
   readonly env?: NodeJS.ProcessEnv;
   /** Finds remote charts and bases. Without it they are not checked. */
   readonly sources?: SourceResolver;
 }
 
-/** Registers the deployers with `files`, so it must come before their first refresh. */
+/** Creates the catalog and registers the deployers with `files`. Call it before the first refresh of `files`. */
 export function createCatalog(files: Files, options: CatalogOptions = {}): UnitCatalog & Renderings {
   files.configure({ deployers: discoveries });
-  const finder = createUnitFinder(files, options);
+  const unitFinder = createUnitFinder(files, options);
   let chartTargets: ChartTargets | undefined;
-  const render = createUnitRenderer(files, finder, options, () => chartTargets);
-  const { discover, findChildUnits, withLiveUnits, withMissingSource } = createIndirectUnits(files, finder, render);
+  const render = createUnitRenderer(files, unitFinder, options, () => chartTargets);
+  const { discover, findChildUnits, withLiveUnits, withMissingSource } = createIndirectUnits(files, unitFinder, render);
   const catalog: UnitCatalog = {
     discover,
     findChildUnits,
@@ -32,19 +32,20 @@ export function createCatalog(files: Files, options: CatalogOptions = {}): UnitC
     useChartTargets(targets) {
       chartTargets = targets;
     },
-    findUnitsUsing: (file) => finder.findUnitsUsing(file).map(withMissingSource),
-    findUnitsReferringTo: (file) => files.index.findReferringTo(file).flatMap(finder.findInstances),
+    findUnitsUsing: (file) => unitFinder.findUnitsUsing(file).map(withMissingSource),
+    findUnitsReferringTo: (file) => files.index.findReferringTo(file).flatMap(unitFinder.findInstances),
     async findUnitsListedIn(file, text) {
       const units = /^kind:/m.test(text) ? [] : await catalog.findUnitsDeclaredIn(file, text);
       return units.filter(({ declaration }) => declaration?.isManifest === false);
     },
     async findUnitsDeclaredIn(file, text) {
-      const objects = findWrittenObjects(text, file, discoveries);
+      const objects = findIndexedObjects(text, file, discoveries);
       if (objects.length === 0 || files.index.isFragment(file) || ["template", "savedLive"].includes(files.getRole(file).kind)) return [];
-      const declared = await Promise.all(objects.map((object) => files.index.declare(object, file)));
-      return withLiveUnits(declared.flat().flatMap(finder.findEditedInstances));
+      const declarations = await Promise.all(objects.map((object) => files.index.declare(object, file)));
+      return withLiveUnits(declarations.flat().flatMap(unitFinder.findEditedInstances));
     },
-    findUnindexed: () => files.listTruncated().map((place) => createUnindexedUnit(place, files.getScope().repositoryRoots)),
+    findUnindexedUnits: () =>
+      files.listTruncated().map((truncatedPath) => createUnindexedUnit(truncatedPath, files.getScope().repositoryRoots)),
   };
-  return { ...catalog, ...createFileRenderings(files, finder, catalog) };
+  return { ...catalog, ...createFileRenderings(files, unitFinder, catalog) };
 }

@@ -1,21 +1,27 @@
 /** Finds the units that a file configures without declaring them or being one of their manifests. */
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { kindAndName } from "../files/indexedFile.ts";
+import { formatKindAndName } from "../files/indexedFile.ts";
 import type { RenderedObject } from "../render/model.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
 import type { UnitCatalog } from "./model.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
-/** The releases of a parent whose object, values or source the file contributes to. `parent` needs its fields traced. */
+/**
+ * Finds the Helm releases declared by `parent` whose object, values or source `file` contributes to. `parent` must be rendered with field
+ * tracing.
+ */
 export async function findReleasesEditedBy(
   file: string,
   parent: RenderedUnit,
   catalog: Pick<UnitCatalog, "findChildUnits">,
 ): Promise<readonly ApplyUnit[]> {
   if (listBuiltObjects(parent.rendering).length === 0) return [];
-  const edited = new Set(parent.rendering.objects.filter((one) => setsContent(one, file)).map(({ value }) => kindAndName(value)));
+  const editedObjectNames = new Set(
+    parent.rendering.objects.filter((object) => setsContent(object, file)).map(({ value }) => formatKindAndName(value)),
+  );
   const isEdited = ({ source, declaration }: ApplyUnit): boolean =>
-    source.kind === "chart" && [kindAndName(declaration?.value), ...(declaration?.references ?? [])].some((name) => edited.has(name));
+    source.kind === "chart" &&
+    [formatKindAndName(declaration?.value), ...(declaration?.references ?? [])].some((name) => editedObjectNames.has(name));
   return (await catalog.findChildUnits(parent)).filter(isEdited);
 }
 

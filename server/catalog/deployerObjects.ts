@@ -1,8 +1,10 @@
-/** Lists the deployers' own objects among what a unit applies, with the place where each is written. */
+/**
+ * Lists the deployer objects (such as Flux Kustomizations or Argo CD Applications) that a unit applies, with the source location of each.
+ */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { discoveries } from "../deployers/registry.ts";
-import { findWrittenObjects } from "../files/indexedFile.ts";
+import { findIndexedObjects } from "../files/indexedFile.ts";
 import type { Rendering } from "../render/model.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
 
@@ -16,14 +18,18 @@ export interface DeployerObjectInFile {
   readonly text: string;
 }
 
-/** `rendering`: undefined where the inputs are applied as they are written. */
+/** Lists the deployer objects in `rendering`, or in `inputs` if there is no rendering because they are applied as written. */
 export function listDeployerObjects(
   rendering: Rendering | undefined,
   inputs: readonly { readonly name: string; readonly path: string | undefined; readonly text: string }[],
 ): readonly DeployerObjectInFile[] {
   if (rendering === undefined)
     return inputs.flatMap(({ name, path: file = name, text }) =>
-      findWrittenObjects(text, file, discoveries).map((one) => ({ ...one, file, text })),
+      findIndexedObjects(text, file, discoveries).map((sourceObject) => ({ ...sourceObject, file, text })),
     );
-  return listBuiltObjects(rendering).map((one) => ({ ...one, value: one.object.value, text: rendering.files.get(one.file) ?? "" }));
+  return listBuiltObjects(rendering).map((builtObject) => ({
+    ...builtObject,
+    value: builtObject.object.value,
+    text: rendering.files.get(builtObject.file) ?? "",
+  }));
 }

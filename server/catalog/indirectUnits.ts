@@ -1,4 +1,7 @@
-/** Finds the units that the index cannot see: a chart makes their objects, an overlay sets their folders, or only the cluster has them. */
+/**
+ * Finds the apply units that the file index cannot see: a chart generates their deployer objects, an overlay sets their folders, or they
+ * exist only in the cluster.
+ */
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
@@ -10,137 +13,160 @@ import { discoveries } from "../deployers/registry.ts";
 import type { Declaration } from "../files/declarations.ts";
 import type { Files } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
-import { getIndexKey, kindAndName } from "../files/indexedFile.ts";
+import { formatKindAndName, getIndexKey } from "../files/indexedFile.ts";
 import { listDeclaredPaths } from "../files/repositoryIndex.ts";
 import type { Refusal } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { listBuiltObjects } from "./builtObjects.ts";
 import type { DiscoveryContext, ListLiveObjects } from "./model.ts";
 import type { RenderedUnit } from "./renderings.ts";
-import { findSelfApplying } from "./selfApplying.ts";
+import { findSelfApplyingUnit } from "./selfApplying.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
 import type { RenderUnit } from "./unitRenderer.ts";
 import { createDeclaredUnit } from "./units.ts";
 
 export interface IndirectUnits {
-  /** True where the index has changed. */
+  /** Searches builds and the cluster for units and adds them to the index. Resolves to true if the index changed. */
   discover(context: DiscoveryContext): Promise<boolean>;
   findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
-  /** Replaces the units of objects that generate others by what the cluster shows of them. */
+  /** Replaces the unit of each generator object, such as an ApplicationSet, with the units that it has generated in the cluster. */
   withLiveUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[];
-  /** For a chart without a known release, names the fetch that may reveal one. */
+  /**
+   * If a chart has no known release and an unfetched remote source may declare one, gives that source as the reason why the unit is
+   * unavailable.
+   */
   withMissingSource(unit: ApplyUnit): ApplyUnit;
 }
 
-const maxBuildsAtOnce = 2 * availableParallelism();
+const maxConcurrentBuilds = 2 * availableParallelism();
 
 export function createIndirectUnits(files: Files, finder: UnitFinder, render: RenderUnit): IndirectUnits {
   const { index } = files;
-  /** What the last search read: the index, and the texts of the builds. */
-  let searched: { readonly searches: number; readonly texts: ReadonlyMap<string, string> } | undefined;
-  let built: readonly ApplyUnit[] = [];
-  let live: readonly ApplyUnit[] = [];
-  let published = "";
-  /** For each unit that may apply itself, by id, the unfetched source that would show whether it does. */
-  let unfetched: ReadonlyMap<string, Refusal> = new Map();
+  /** The inputs of the last build search, to detect when it is stale: the index's search count and the texts that the builds read. */
+  let lastSearch: { readonly searches: number; readonly texts: ReadonlyMap<string, string> } | undefined;
+  let unitsFromBuilds: readonly ApplyUnit[] = [];
+  let unitsFromCluster: readonly ApplyUnit[] = [];
+  let publishedFingerprint = "";
+  /** By unit ID: the unfetched remote source that is needed to tell whether the unit applies itself. */
+  let unfetchedSourceByUnit: ReadonlyMap<string, Refusal> = new Map();
 
   const findWrittenDeclaration = ({ declaration }: ApplyUnit): Declaration | undefined => declaration && finder.findWritten(declaration);
 
   async function findChildUnits({ unit, rendering }: RenderedUnit): Promise<readonly ApplyUnit[]> {
-    const declared = await Promise.all(
-      listBuiltObjects(rendering).map((one) => index.declare({ ...one, value: one.object.value }, one.file)),
+    const declarations = await Promise.all(
+      listBuiltObjects(rendering).map((builtObject) =>
+        index.declare({ ...builtObject, value: builtObject.object.value }, builtObject.file),
+      ),
     );
-    return declared.flat().flatMap((declaration) => finder.adoptChild(declaration, unit) ?? []);
+    return declarations.flat().flatMap((declaration) => finder.resolveChildUnit(declaration, unit) ?? []);
   }
 
   function differsFromIndex(child: ApplyUnit): boolean {
-    const written = findWrittenDeclaration(child);
+    const writtenDeclaration = findWrittenDeclaration(child);
     return (
-      written === undefined ||
-      (child.parent !== undefined && (written.isIncomplete === true || describe(written) !== describe(child.declaration)))
+      writtenDeclaration === undefined ||
+      (child.parent !== undefined &&
+        (writtenDeclaration.isIncomplete === true || serializeSources(writtenDeclaration) !== serializeSources(child.declaration)))
     );
   }
 
-  function publish(units: readonly ApplyUnit[]): void {
+  function publishToIndex(units: readonly ApplyUnit[]): void {
     const ids = new Set(units.map(({ id }) => id));
-    const replaced = new Set(units.flatMap((unit) => findWrittenDeclaration(unit) ?? []));
-    // Other overlays still build a replaced object as it is written.
-    const unchanged = [...replaced].flatMap((one) => (one.isIncomplete ? [] : finder.findInstances(one))).filter(({ id }) => !ids.has(id));
-    const declarations = [...units, ...unchanged].flatMap((unit) => {
-      const copy = unit.declaration && { ...unit.declaration };
-      if (copy !== undefined) finder.bind(copy, unit);
-      return copy ?? [];
+    const replacedDeclarations = new Set(units.flatMap((unit) => findWrittenDeclaration(unit) ?? []));
+    // Keep the instances of a replaced declaration that other overlays build unchanged.
+    const unchangedUnits = [...replacedDeclarations]
+      .flatMap((declaration) => (declaration.isIncomplete ? [] : finder.findInstances(declaration)))
+      .filter(({ id }) => !ids.has(id));
+    const declarations = [...units, ...unchangedUnits].flatMap((unit) => {
+      const declarationCopy = unit.declaration && { ...unit.declaration };
+      if (declarationCopy !== undefined) finder.bindDeclaration(declarationCopy, unit);
+      return declarationCopy ?? [];
     });
-    files.setBuiltDeclarations(declarations, replaced);
+    files.setBuiltDeclarations(declarations, replacedDeclarations);
   }
 
-  /** The releases in a file whose chart is known to make a deployer's objects. */
+  /** Finds the releases declared in a file whose chart is known to generate deployer objects. */
   function findGeneratingReleases(file: string): readonly ApplyUnit[] {
     const releases = index.findDeclaredIn(file).filter(({ sources }) => sources.some(({ reads }) => reads === "chart"));
-    return releases.filter(({ value }) => discoveries.some((one) => one.needsBuild?.(printJson(value)))).flatMap(finder.findInstances);
+    return releases
+      .filter(({ value }) => discoveries.some((discovery) => discovery.needsBuild?.(printJson(value))))
+      .flatMap(finder.findInstances);
   }
 
-  /** Repeats, since a unit that is found may install the chart that makes the next. */
+  /**
+   * Renders candidate units to discover the units that they declare. Repeats until no more appear, since a discovered unit may install a
+   * chart that generates another.
+   */
   async function searchBuilds(context: RenderContext): Promise<void> {
-    const [searches, texts, seen] = [index.countSearches(), new Map<string, string>(), new Set<string>()];
-    const waiting = new Map<string, Refusal>();
+    const [searches, texts, seenUnitIds] = [index.countSearches(), new Map<string, string>(), new Set<string>()];
+    const missingSourceByUnit = new Map<string, Refusal>();
     async function renderAndRecord(unit: ApplyUnit): Promise<RenderedUnit> {
-      const rendered = await render(unit, { ...context, trace: unit.isBootstrap ? "fields" : "objects" });
-      for (const [file, text] of rendered.rendering.files) texts.set(file, text);
-      return rendered;
+      const renderedUnit = await render(unit, { ...context, trace: unit.isBootstrap ? "fields" : "objects" });
+      for (const [file, text] of renderedUnit.rendering.files) texts.set(file, text);
+      return renderedUnit;
     }
-    async function searchBelow(parent: ApplyUnit): Promise<readonly ApplyUnit[]> {
-      const isUndeployed = parent.declaration === undefined && parent.source.kind !== "chart";
-      const { unit, missing } = isUndeployed ? await findSelfApplying(parent, { render: renderAndRecord, findChildUnits }) : {};
+    async function findIndirectChildren(parent: ApplyUnit): Promise<readonly ApplyUnit[]> {
+      const hasNoDeployer = parent.declaration === undefined && parent.source.kind !== "chart";
+      const { unit, missing } = hasNoDeployer ? await findSelfApplyingUnit(parent, { render: renderAndRecord, findChildUnits }) : {};
       if (unit !== undefined) return [unit];
-      if (missing !== undefined) waiting.set(parent.id, missing);
+      if (missing !== undefined) missingSourceByUnit.set(parent.id, missing);
       return (await findChildUnits(await renderAndRecord(parent))).filter(differsFromIndex);
     }
-    const found: ApplyUnit[] = [];
-    for (let count = -1; count < found.length; ) {
-      count = found.length;
-      const users = index.listIndirectFiles().flatMap((file) => [...finder.findUnitsUsing(file), ...findGeneratingReleases(file)]);
-      const parents = users.filter(({ id }) => !seen.has(id) && seen.add(id));
-      for await (const units of mapConcurrently(parents, maxBuildsAtOnce, searchBelow)) found.push(...units);
-      if (count < found.length) publish([...found, ...live]);
+    const discoveredUnits: ApplyUnit[] = [];
+    for (let previousCount = -1; previousCount < discoveredUnits.length; ) {
+      previousCount = discoveredUnits.length;
+      const candidateUnits = index.listIndirectFiles().flatMap((file) => [...finder.findUnitsUsing(file), ...findGeneratingReleases(file)]);
+      const parents = candidateUnits.filter(({ id }) => !seenUnitIds.has(id) && seenUnitIds.add(id));
+      for await (const units of mapConcurrently(parents, maxConcurrentBuilds, findIndirectChildren)) discoveredUnits.push(...units);
+      if (previousCount < discoveredUnits.length) publishToIndex([...discoveredUnits, ...unitsFromCluster]);
     }
-    [built, unfetched, searched] = [found, waiting, { searches, texts }];
+    [unitsFromBuilds, unfetchedSourceByUnit, lastSearch] = [discoveredUnits, missingSourceByUnit, { searches, texts }];
   }
 
-  /** An object of the cluster may install a chart that makes others. Those then come from the repository, which has the user's edits. */
-  async function searchBelowLive(context: RenderContext): Promise<void> {
-    publish(live);
+  /**
+   * Searches the builds of units found in the cluster, whose charts may generate more deployer objects. A unit found both ways is taken
+   * from the build, which includes the user's edits.
+   */
+  async function searchBuildsOfLiveUnits(context: RenderContext): Promise<void> {
+    publishToIndex(unitsFromCluster);
     await searchBuilds(context);
-    const builtNames = new Set(built.map(({ declaration }) => kindAndName(declaration?.value)));
-    live = live.filter(({ declaration }) => !builtNames.has(kindAndName(declaration?.value)));
+    const builtNames = new Set(unitsFromBuilds.map(({ declaration }) => formatKindAndName(declaration?.value)));
+    unitsFromCluster = unitsFromCluster.filter(({ declaration }) => !builtNames.has(formatKindAndName(declaration?.value)));
   }
 
-  /** Whether the repository leaves open how a file is deployed. A manifest that names its namespace needs no deployer to be checked. */
-  function isUnexplained([file, text]: readonly [string, string]): boolean {
+  /**
+   * Whether the repository does not show how a file is deployed. A manifest that sets its namespace can be checked without knowing its
+   * deployer.
+   */
+  function hasUnknownDeployer([file, text]: readonly [string, string]): boolean {
     if (index.findDeclaredIn(file).some(({ unavailable }) => unavailable !== undefined)) return true;
-    const isComplete = files.getRole(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
-    const isKnown = (unit: ApplyUnit): boolean =>
+    const isSelfContained = files.getRole(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
+    const hasKnownDeployer = (unit: ApplyUnit): boolean =>
       unit.tool !== "kubectl" && unit.source.kind !== "unavailable" && !listAncestors(unit).some(({ declaration }) => declaration?.isLive);
-    return !isComplete && !finder.findUnitsUsing(file).some(isKnown);
+    return !isSelfContained && !finder.findUnitsUsing(file).some(hasKnownDeployer);
   }
 
-  async function searchCluster(list: ListLiveObjects, open: RenderContext["open"]): Promise<readonly ApplyUnit[]> {
+  async function searchCluster(listLiveObjects: ListLiveObjects, openTexts: RenderContext["open"]): Promise<readonly ApplyUnit[]> {
     const { repositoryRoots } = files.getScope();
-    const declared = [...index.listWritten(), ...built.flatMap(({ declaration }) => declaration ?? [])];
-    const names = new Set(declared.filter(({ unavailable }) => unavailable === undefined).map(({ value }) => kindAndName(value)));
+    const declarations = [...index.listWritten(), ...unitsFromBuilds.flatMap(({ declaration }) => declaration ?? [])];
+    const declaredNames = new Set(
+      declarations.filter(({ unavailable }) => unavailable === undefined).map(({ value }) => formatKindAndName(value)),
+    );
     const units: ApplyUnit[] = [];
     for (const root of repositoryRoots) {
       const repository = await index.getRepository(path.join(root, ".git"));
-      const generators = declared.filter(({ unavailable, file }) => unavailable !== undefined && isWithin(file, root));
+      const generators = declarations.filter(({ unavailable, file }) => unavailable !== undefined && isWithin(file, root));
       if (repository.remotes.length === 0 && generators.length === 0) continue;
-      const [file] = [...(open ?? [])].find((entry) => isWithin(entry[0], root) && isUnexplained(entry)) ?? [];
+      const [file] = [...(openTexts ?? [])].find((entry) => isWithin(entry[0], root) && hasUnknownDeployer(entry)) ?? [];
       if (file === undefined) continue;
       for (const kind of discoveries.flatMap((discovery) => discovery.live ?? [])) {
-        for (const object of await list(file, kind)) {
+        for (const object of await listLiveObjects(file, kind)) {
           const owner = generators.find(({ value }) => isOwnedBy(object, value));
-          const isNew = !names.has(`${kind.kind} ${stringAt(object, "metadata", "name")}`);
+          const isNew = !declaredNames.has(`${kind.kind} ${stringAt(object, "metadata", "name")}`);
           const declaration =
-            isNew && (owner !== undefined || kind.pointsAt(object, repository)) ? await declareLive(object, owner, root) : undefined;
+            isNew && (owner !== undefined || kind.deploysFromRepository(object, repository))
+              ? await declareLiveObject(object, owner, root)
+              : undefined;
           if (declaration !== undefined) units.push(createDeclaredUnit(declaration, repositoryRoots));
         }
       }
@@ -149,14 +175,14 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   }
 
   /**
-   * Declares a cluster object. It is located at the object that generates it, or else at the first file that it
-   * applies.
+   * Creates the declaration for a deployer object found only in the cluster. Its source location is the object that generates it, or else
+   * the first file that it applies.
    */
-  async function declareLive(value: Value, owner: Declaration | undefined, root: string): Promise<Declaration | undefined> {
+  async function declareLiveObject(value: Value, owner: Declaration | undefined, root: string): Promise<Declaration | undefined> {
     const declareIn = async (file: string): Promise<Declaration | undefined> =>
       (await index.declare({ value, key: getIndexKey(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
-    const atRoot = await declareIn(path.join(root, ".git"));
-    const [firstPath] = atRoot === undefined ? [] : listDeclaredPaths(atRoot);
+    const rootDeclaration = await declareIn(path.join(root, ".git"));
+    const [firstPath] = rootDeclaration === undefined ? [] : listDeclaredPaths(rootDeclaration);
     const file = owner?.file ?? (firstPath && index.findFirstFile(firstPath));
     const declaration = file ? await declareIn(file) : undefined;
     return declaration && { ...declaration, isLive: true };
@@ -165,38 +191,38 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   function withLiveUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
     return units.flatMap((unit) => {
       const generator = unit.declaration?.unavailable && unit.declaration.value;
-      const generated = generator ? live.filter(({ declaration }) => isOwnedBy(declaration?.value, generator)) : [];
-      return generated.length > 0 ? generated : unit;
+      const generatedUnits = generator ? unitsFromCluster.filter(({ declaration }) => isOwnedBy(declaration?.value, generator)) : [];
+      return generatedUnits.length > 0 ? generatedUnits : unit;
     });
   }
 
   return {
     withLiveUnits,
     withMissingSource(unit) {
-      const missing = unit.source.kind === "unavailable" ? unfetched.get(unit.id) : undefined;
-      if (missing === undefined) return unit;
-      const { message: reason, nextStep } = missing;
+      const missingSource = unit.source.kind === "unavailable" ? unfetchedSourceByUnit.get(unit.id) : undefined;
+      if (missingSource === undefined) return unit;
+      const { message: reason, nextStep } = missingSource;
       return { ...unit, source: { kind: "unavailable", reason, ...(nextStep !== undefined && { nextStep }) } };
     },
     findChildUnits: (parent) => findChildUnits(parent).then(withLiveUnits),
     async discover({ listLiveObjects, ...context }) {
-      const isEdited = [...(context.open ?? [])].some(([file, text]) => (searched?.texts.get(file) ?? text) !== text);
-      if (searched?.searches !== index.countSearches() || isEdited) await searchBuilds(context);
-      const liveBefore = describeAll(live);
-      live = listLiveObjects === undefined ? [] : await searchCluster(listLiveObjects, context.open);
-      if (describeAll(live) !== liveBefore) await searchBelowLive(context);
-      const before = published;
-      published = describeAll([...built, ...live]);
-      if (published !== "" || before !== "") publish([...built, ...live]);
-      return published !== before;
+      const isEdited = [...(context.open ?? [])].some(([file, text]) => (lastSearch?.texts.get(file) ?? text) !== text);
+      if (lastSearch?.searches !== index.countSearches() || isEdited) await searchBuilds(context);
+      const oldClusterFingerprint = fingerprintUnits(unitsFromCluster);
+      unitsFromCluster = listLiveObjects === undefined ? [] : await searchCluster(listLiveObjects, context.open);
+      if (fingerprintUnits(unitsFromCluster) !== oldClusterFingerprint) await searchBuildsOfLiveUnits(context);
+      const oldFingerprint = publishedFingerprint;
+      publishedFingerprint = fingerprintUnits([...unitsFromBuilds, ...unitsFromCluster]);
+      if (publishedFingerprint !== "" || oldFingerprint !== "") publishToIndex([...unitsFromBuilds, ...unitsFromCluster]);
+      return publishedFingerprint !== oldFingerprint;
     },
   };
 }
 
-function describe(declaration: Declaration | undefined): string {
+function serializeSources(declaration: Declaration | undefined): string {
   return JSON.stringify(declaration?.sources);
 }
 
-function describeAll(units: readonly ApplyUnit[]): string {
-  return units.map(({ id, declaration }) => `${id} ${describe(declaration)}`).join("\n");
+function fingerprintUnits(units: readonly ApplyUnit[]): string {
+  return units.map(({ id, declaration }) => `${id} ${serializeSources(declaration)}`).join("\n");
 }

@@ -5,7 +5,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { ChartTargetConsumer, RenderedUnit } from "./renderings.ts";
 
-/** All objects of a kind in the cluster that a file is compared with; none where they cannot be read. */
+/** Lists all objects of a kind in the file's target cluster. Resolves to an empty list if they cannot be read. */
 export type ListLiveObjects = (file: string, resource: ListedResource) => Promise<readonly Value[]>;
 
 export interface DiscoveryContext extends RenderContext {
@@ -13,10 +13,13 @@ export interface DiscoveryContext extends RenderContext {
 }
 
 export interface UnitCatalog extends ChartTargetConsumer {
-  /** Adds the units that only a build or the cluster shows to the index; true where that changed it. Call it after a refresh. */
+  /**
+   * Adds to the index the units that are visible only in a build or in the cluster, and resolves to true if the index changed. Call it
+   * after refreshing the index.
+   */
   discover(context: DiscoveryContext): Promise<boolean>;
   /** Returns one unavailable unit for each path at which the index stopped at a limit. */
-  findUnindexed(): readonly ApplyUnit[];
+  findUnindexedUnits(): readonly ApplyUnit[];
   /**
    * The units that take a file as input, narrowed by `.field-ownership.yaml`; none for a manifest that kubectl applies as written.
    * Reads only the index, so that it is cheap for thousands of files.
@@ -30,6 +33,9 @@ export interface UnitCatalog extends ChartTargetConsumer {
   findUnitsListedIn(file: string, text: string): Promise<readonly ApplyUnit[]>;
   /** The units that the objects of a rendered unit declare. */
   findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
-  /** Never rejects for bad input: `rendering.refusal` says why there are no objects. Calls with the same `open` map share their parents. */
+  /**
+   * Renders a unit. Bad input never rejects: `rendering.refusal` says why there are no objects. Calls with the same `open` map share the
+   * renderings of parent units.
+   */
   render(unit: ApplyUnit, context: RenderContext): Promise<RenderedUnit>;
 }

@@ -17,8 +17,8 @@ export interface ChartTargets {
 
 export interface ChartTargetConsumer {
   /**
-   * Sets where charts get their cluster's details. A setter, since the catalog exists before the session or service
-   * that provides them.
+   * Sets the provider of cluster capabilities and namespaces for chart rendering. It is a setter because the catalog is created before the
+   * session or service that provides them.
    */
   useChartTargets(targets: ChartTargets): void;
 }
@@ -27,11 +27,11 @@ export interface Renderings extends Partial<ChartTargetConsumer> {
   /** Whether a file may be a source of a rendered unit. */
   isUnitInput(file: string, role: FileRole["kind"]): boolean;
   /** Returns the unit of each file that belongs to one, keyed by path. The given texts override the disk. */
-  findUnits(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, UnitLookup>>;
+  findUnits(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, UnitLookup>>;
   /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
-  findConfiguredBy?(files: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
+  findConfiguredBy?(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
   /** Renders everything that a deployer object applies, using these texts; undefined if the result is incomplete. */
-  appliedBy?(deployer: DeployerObject, files: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
+  appliedBy?(deployer: DeployerObject, textsByPath: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
 }
 
 /** The unit that a file belongs to, or why that is unknown. */
@@ -40,7 +40,7 @@ export type UnitLookup = RenderedUnit | UnresolvedUnit;
 interface UnresolvedUnit {
   readonly problem: string;
   readonly folders: RenderedUnit["folders"];
-  /** The units that could be meant, where none is chosen. */
+  /** The units that the file may belong to, if there are several and none is chosen. */
   readonly candidates?: readonly RenderedUnit[];
 }
 
@@ -50,14 +50,14 @@ export interface RenderedUnit {
   readonly name: string;
   /** The path of the kustomization file. It need not exist if Flux or Argo CD applies the folder. */
   readonly path: string;
-  /** The deployer's object as it is built. */
+  /** The Flux or Argo CD object that applies the unit, as rendered by its parent unit. */
   readonly deployer: DeployerObject | undefined;
-  /** The release, where it renders a chart. */
+  /** The Helm release, if the unit renders a chart. */
   readonly release?: Release;
   readonly rendering: Rendering;
   /** How many of the unit's objects `Renderings.findConfiguredBy` removed from the rendering. */
   readonly omittedObjects?: number;
-  /** The names of the other units that take one of its files. */
+  /** Returns the names of the other units that also use `file`, one of this unit's inputs. */
   findOtherUnits(file: string): readonly string[];
   /** The file's candidate units: folders, or the files of Flux and Argo CD objects that apply the same folder. */
   readonly folders: readonly string[];
@@ -68,10 +68,10 @@ export interface RenderedUnit {
 /** Lists a kustomization's file and all files that it references, or returns why it can't be read. */
 export async function listKustomizationFiles(
   folder: string,
-  top: string,
+  rootFolder: string,
 ): Promise<{ readonly files: readonly string[] } | { readonly problem: string; readonly code: Refusal["code"] }> {
   try {
-    const { root, files, leftOut } = await readLayers(folder, { top });
+    const { root, files, leftOut } = await readLayers(folder, { top: rootFolder });
     return leftOut === undefined || canRenderLocalPart(root)
       ? { files: [...files.keys()] }
       : { problem: leftOut.refusal.message, code: "remote" };

@@ -1,6 +1,6 @@
 /**
- * Finds the deployer of a folder or chart that nothing else deploys, among its own objects. It was installed by hand once, and has
- * applied itself since. Invariant: what such a first install would make counts only if it applies the same folder.
+ * Finds self-managed deployers: a folder or chart that nothing else deploys may contain the deployer object that applies it, after one
+ * manual install. Invariant: a deployer object from that simulated install counts only if it applies the same folder.
  */
 import path from "node:path";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
@@ -13,27 +13,35 @@ export interface UnitBuilder {
   findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
 }
 
-export interface SelfApplying {
+export interface SelfApplyingResult {
   readonly unit?: ApplyUnit | undefined;
-  /** The source that has to be fetched before the answer is known. */
+  /** The remote source that must be fetched to tell whether the unit applies itself. */
   readonly missing?: Refusal | undefined;
 }
 
-/** `undeployed`: a kustomization that kubectl would apply, or a chart without a known release. */
-export async function findSelfApplying(undeployed: ApplyUnit, builder: UnitBuilder): Promise<SelfApplying> {
-  const { source, declaredAt } = undeployed;
+/**
+ * Looks among a unit's own objects for the deployer that applies it. `undeployedUnit` is a kustomization that kubectl would apply, or a
+ * chart without a known release.
+ */
+export async function findSelfApplyingUnit(undeployedUnit: ApplyUnit, builder: UnitBuilder): Promise<SelfApplyingResult> {
+  const { source, declaredAt } = undeployedUnit;
   const folder = path.dirname(declaredAt.file);
-  async function bootstrap(step: string, from: ApplyUnit["source"]): Promise<SelfApplying> {
-    const rendered = await builder.render({ ...undeployed, id: `${step}:${undeployed.name}`, source: from, isBootstrap: true });
-    const { refusal, leftOut = [] } = rendered.rendering;
-    const children = await builder.findChildUnits(rendered);
-    const unit = children.find(({ declaration }) => declaration?.sources.some((one) => one.folder === folder));
-    return { unit, missing: [refusal, ...leftOut].find((one) => one?.code === "remote") };
+  async function simulateBootstrap(idPrefix: string, unitSource: ApplyUnit["source"]): Promise<SelfApplyingResult> {
+    const renderedUnit = await builder.render({
+      ...undeployedUnit,
+      id: `${idPrefix}:${undeployedUnit.name}`,
+      source: unitSource,
+      isBootstrap: true,
+    });
+    const { refusal, leftOut = [] } = renderedUnit.rendering;
+    const children = await builder.findChildUnits(renderedUnit);
+    const unit = children.find(({ declaration }) => declaration?.sources.some((declaredSource) => declaredSource.folder === folder));
+    return { unit, missing: [refusal, ...leftOut].find((problem) => problem?.code === "remote") };
   }
-  if (source.kind === "kustomization") return bootstrap("bootstrap", source);
-  const defaults: ReleaseRequest = { chart: folder, name: path.basename(folder), namespace: undefined, values: [], flags: [] };
-  const guessed = await bootstrap("defaults", { kind: "chart", release: defaults });
-  // The deployer names the real release, whose namespace and values files may change the deployer in turn.
-  const release = guessed.unit && (await builder.render(guessed.unit)).release;
-  return release === undefined ? guessed : bootstrap("bootstrap", toChartSource(release));
+  if (source.kind === "kustomization") return simulateBootstrap("bootstrap", source);
+  const defaultRelease: ReleaseRequest = { chart: folder, name: path.basename(folder), namespace: undefined, values: [], flags: [] };
+  const resultWithDefaults = await simulateBootstrap("defaults", { kind: "chart", release: defaultRelease });
+  // Render again with the release that the deployer names, since its namespace and values files may change the deployer object itself.
+  const release = resultWithDefaults.unit && (await builder.render(resultWithDefaults.unit)).release;
+  return release === undefined ? resultWithDefaults : simulateBootstrap("bootstrap", toChartSource(release));
 }

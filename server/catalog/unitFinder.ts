@@ -11,122 +11,140 @@ import { isWithin } from "../files/findFiles.ts";
 import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
 
 export interface OverlayChoice {
-  /** The folder of one kustomization that kubectl applies. Every file is taken to belong to it, whatever else lists the file. */
+  /**
+   * The folder of a kustomization that kubectl applies. If set, every file is treated as belonging to it, even if other units use the file.
+   */
   readonly only?: string | undefined;
-  /** The overlay that is meant where a file is part of several, whatever `.field-ownership.yaml` says. */
+  /** The overlay to use for a file that belongs to several. Overrides `.field-ownership.yaml`. */
   readonly chosen?: string | undefined;
 }
 
 export interface UnitFinder {
-  /** The releases that take the file, or else the folders that apply it; narrowed by the choice of overlay. */
+  /** Returns the units of the Helm releases that use the file, or else of the folders that apply it, narrowed to the chosen overlay. */
   findUnitsUsing(file: string): readonly ApplyUnit[];
-  /** Like `findUnitsUsing`, but not narrowed. */
+  /** Like `findUnitsUsing`, but ignores the choice of overlay. */
   findAllUnitsUsing(file: string): readonly ApplyUnit[];
   findReleasesUsing(file: string): readonly ApplyUnit[];
   /** Returns one unit for each build of the declaring object. */
   findInstances(declaration: Declaration): readonly ApplyUnit[];
   /** Like `findInstances`, for a declaration in an unsaved text. */
   findEditedInstances(declaration: Declaration): readonly ApplyUnit[];
-  /** The indexed declaration that a built or edited one comes from. */
+  /** Returns the indexed declaration, as written in its file, that a rendered or edited declaration comes from. */
   findWritten(declaration: Declaration): Declaration | undefined;
-  /** The unit for an object in a parent's build, with the id that the index gives it. Undefined where it applies that parent. */
-  adoptChild(built: Declaration, parent: ApplyUnit): ApplyUnit | undefined;
-  /** Ties a declaration that is written nowhere to its one unit. */
-  bind(declaration: Declaration, unit: ApplyUnit): void;
+  /**
+   * Returns the unit for a deployer object in a parent's rendering, with the ID that the index gives it. Undefined if the object declares
+   * that parent or one of its ancestors.
+   */
+  resolveChildUnit(builtDeclaration: Declaration, parent: ApplyUnit): ApplyUnit | undefined;
+  /** Associates a declaration that is not written in any file with its single unit. */
+  bindDeclaration(declaration: Declaration, unit: ApplyUnit): void;
 }
 
-/** Deployer objects that apply each other multiply. */
+/** Limits on the number and nesting of units, which multiply when deployer objects apply each other. */
 const [maxInstances, maxDepth] = [5_000, 8];
-const tooNested = {
+const nestingTooDeep = {
   reason: "the objects that apply it are nested too deeply",
   nextStep: "Look for objects that apply each other's folders",
 };
 
 export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice): UnitFinder {
-  const bound = new WeakMap<Declaration, ApplyUnit>();
+  const boundUnits = new WeakMap<Declaration, ApplyUnit>();
   const getCaches = memoize((_revision: object) => ({
     instances: new Map<Declaration, readonly ApplyUnit[]>(),
     users: new Map<string, readonly ApplyUnit[]>(),
     allUsers: new Map<string, readonly ApplyUnit[]>(),
   }));
-  const roots = (): readonly string[] => files.getScope().repositoryRoots;
-  const findWritten: UnitFinder["findWritten"] = (other) =>
-    files.index.findDeclaredIn(other.file).find((one) => isSameDeclaration(one, other));
+  const getRepositoryRoots = (): readonly string[] => files.getScope().repositoryRoots;
+  const findWritten: UnitFinder["findWritten"] = (declaration) =>
+    files.index.findDeclaredIn(declaration.file).find((candidate) => isSameDeclaration(candidate, declaration));
   const listUnits = ({ folder, declaration }: AppliedFolder): readonly ApplyUnit[] =>
-    declaration === undefined ? [createKustomizationUnit(folder, roots())] : findInstances(declaration);
+    declaration === undefined ? [createKustomizationUnit(folder, getRepositoryRoots())] : findInstances(declaration);
 
   function findReleasesUsing(file: string): readonly ApplyUnit[] {
-    const configured = findConfiguredUnits(file, files);
-    return configured.length > 0 ? configured : findChartDeclarations(file, files.index).flatMap(findInstances);
+    const configuredUnits = findConfiguredUnits(file, files);
+    return configuredUnits.length > 0 ? configuredUnits : findChartDeclarations(file, files.index).flatMap(findInstances);
   }
 
-  function findUsers(file: string, narrows: boolean): readonly ApplyUnit[] {
-    const rules = narrows ? files.getRules(file) : undefined;
-    const choice = narrows ? (chosen ?? (rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay))) : undefined;
+  function computeUnitsUsing(file: string, narrowsToOverlay: boolean): readonly ApplyUnit[] {
+    const rules = narrowsToOverlay ? files.getRules(file) : undefined;
+    const chosenOverlay = narrowsToOverlay
+      ? (chosen ?? (rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay)))
+      : undefined;
     const releases = findReleasesUsing(file);
     const folders = releases.length > 0 ? [] : files.listAppliedFolders(file);
-    if (narrows && only !== undefined && releases.length === 0) return [createKustomizationUnit(only, roots())];
-    const all = [...releases, ...folders.flatMap(listUnits)];
-    const preferred = choice ? all.filter((unit) => isChosen(unit, choice)) : [];
-    // Where a deployer applies a file, kubectl does not.
-    return [preferred, all.filter(({ tool }) => tool !== "kubectl")].find(({ length }) => length > 0) ?? all;
+    if (narrowsToOverlay && only !== undefined && releases.length === 0) return [createKustomizationUnit(only, getRepositoryRoots())];
+    const allUnits = [...releases, ...folders.flatMap(listUnits)];
+    const chosenUnits = chosenOverlay ? allUnits.filter((unit) => matchesOverlay(unit, chosenOverlay)) : [];
+    // Prefer the chosen overlay, then units with a deployer: a file that a deployer applies is not also applied with kubectl.
+    return [chosenUnits, allUnits.filter(({ tool }) => tool !== "kubectl")].find(({ length }) => length > 0) ?? allUnits;
   }
 
   function findInstances(declaration: Declaration): readonly ApplyUnit[] {
     const { instances } = getCaches(files.revision());
-    const boundUnit = bound.get(declaration);
+    const boundUnit = boundUnits.get(declaration);
     if (boundUnit !== undefined) return [boundUnit];
     return getOrCompute(instances, declaration, () => {
-      // Ends the recursion where objects apply each other.
+      // Cache an empty result first, to end the recursion when deployer objects apply each other.
       instances.set(declaration, []);
-      const appliesItself = files.listAppliedFolders(declaration.file).some((one) => one.declaration === declaration);
+      const appliesItself = files.listAppliedFolders(declaration.file).some((appliedFolder) => appliedFolder.declaration === declaration);
       const parents =
-        declaration.isManifest && !appliesItself && files.isChanged(declaration.file) ? findUsers(declaration.file, true) : [];
-      if (parents.length > maxInstances) return [createDeclaredUnit({ ...declaration, unavailable: tooNested }, roots())];
-      if (parents.length === 0) return [createDeclaredUnit(declaration, roots())];
-      return parents.map((parent) => createDeclaredUnit(declaration, roots(), parent, parents.length > 1));
+        declaration.isManifest && !appliesItself && files.isChanged(declaration.file) ? computeUnitsUsing(declaration.file, true) : [];
+      if (parents.length > maxInstances) return [createDeclaredUnit({ ...declaration, unavailable: nestingTooDeep }, getRepositoryRoots())];
+      if (parents.length === 0) return [createDeclaredUnit(declaration, getRepositoryRoots())];
+      return parents.map((parent) => createDeclaredUnit(declaration, getRepositoryRoots(), parent, parents.length > 1));
     });
   }
 
   return {
     findUnitsUsing: (file) =>
       getOrCompute(getCaches(files.revision()).users, file, () => {
-        const users = findUsers(file, true);
-        const chart = users.length > 0 ? [] : findUnreleasedChart(file, files);
+        const units = computeUnitsUsing(file, true);
+        const unreleasedCharts = units.length > 0 ? [] : findUnreleasedChart(file, files);
         // A kustomization that inflates a chart is indexed under its Chart.yaml.
-        const inflating = chart.flatMap(({ declaredAt }) =>
-          files.index.isFragment(declaredAt.file) ? findUsers(declaredAt.file, true) : [],
+        const inflatingUnits = unreleasedCharts.flatMap(({ declaredAt }) =>
+          files.index.isFragment(declaredAt.file) ? computeUnitsUsing(declaredAt.file, true) : [],
         );
-        const isReleased = chart.some(({ declaredAt }) => findReleasesUsing(declaredAt.file).length > 0);
-        return [users, inflating].find(({ length }) => length > 0) ?? (isReleased ? [createUnusedValuesUnit(file, roots())] : chart);
+        const hasRelease = unreleasedCharts.some(({ declaredAt }) => findReleasesUsing(declaredAt.file).length > 0);
+        return (
+          [units, inflatingUnits].find(({ length }) => length > 0) ??
+          (hasRelease ? [createUnusedValuesUnit(file, getRepositoryRoots())] : unreleasedCharts)
+        );
       }),
-    findAllUnitsUsing: (file) => getOrCompute(getCaches(files.revision()).allUsers, file, () => findUsers(file, false)),
+    findAllUnitsUsing: (file) => getOrCompute(getCaches(files.revision()).allUsers, file, () => computeUnitsUsing(file, false)),
     findReleasesUsing,
     findInstances,
     findWritten,
-    findEditedInstances: (edited) => findInstances(findWritten(edited) ?? edited).map((unit) => withDeclaration(unit, edited)),
-    adoptChild(built, parent) {
+    findEditedInstances: (editedDeclaration) =>
+      findInstances(findWritten(editedDeclaration) ?? editedDeclaration).map((unit) => withDeclaration(unit, editedDeclaration)),
+    resolveChildUnit(builtDeclaration, parent) {
       const ancestors = listAncestors(parent);
-      if (ancestors.some(({ declaration }) => declaration !== undefined && isSameDeclaration(declaration, built))) return undefined;
-      const written = findWritten(built);
-      const [first, second] = written === undefined ? [] : findInstances(written);
-      if (first !== undefined && first.parent === undefined) return first;
-      const isShared = second !== undefined || first?.parent?.id !== parent.id;
-      return createDeclaredUnit(ancestors.length > maxDepth ? { ...built, unavailable: tooNested } : built, roots(), parent, isShared);
+      if (ancestors.some(({ declaration }) => declaration !== undefined && isSameDeclaration(declaration, builtDeclaration)))
+        return undefined;
+      const writtenDeclaration = findWritten(builtDeclaration);
+      const [firstInstance, secondInstance] = writtenDeclaration === undefined ? [] : findInstances(writtenDeclaration);
+      if (firstInstance !== undefined && firstInstance.parent === undefined) return firstInstance;
+      const isShared = secondInstance !== undefined || firstInstance?.parent?.id !== parent.id;
+      return createDeclaredUnit(
+        ancestors.length > maxDepth ? { ...builtDeclaration, unavailable: nestingTooDeep } : builtDeclaration,
+        getRepositoryRoots(),
+        parent,
+        isShared,
+      );
     },
-    bind: (declaration, unit) => void bound.set(declaration, unit),
+    bindDeclaration: (declaration, unit) => void boundUnits.set(declaration, unit),
   };
 }
 
-/** The unit itself comes first. */
+/** Returns the unit followed by its ancestors, nearest first. */
 export function listAncestors(unit: ApplyUnit | undefined): readonly ApplyUnit[] {
   return unit === undefined ? [] : [unit, ...listAncestors(unit.parent)];
 }
 
-/** A choice names the folder that a unit or a unit above it builds, or a path around the object that declares it. */
-function isChosen(unit: ApplyUnit, choice: string): boolean {
+/** Whether `overlayPath` is the folder that the unit or an ancestor builds, or contains the file that declares one of them. */
+function matchesOverlay(unit: ApplyUnit, overlayPath: string): boolean {
   return listAncestors(unit).some(
     ({ source, declaration }) =>
-      (source.kind === "kustomization" && source.folder === choice) || (declaration !== undefined && isWithin(declaration.file, choice)),
+      (source.kind === "kustomization" && source.folder === overlayPath) ||
+      (declaration !== undefined && isWithin(declaration.file, overlayPath)),
   );
 }

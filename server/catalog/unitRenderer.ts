@@ -1,4 +1,7 @@
-/** Renders units. A deployer's object is taken from the build of the unit above it, which is rendered once for all its children. */
+/**
+ * Renders apply units. A unit's deployer object is taken from the rendering of its parent unit, which is rendered once for all its
+ * children.
+ */
 import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
@@ -23,26 +26,29 @@ import type { ChartTargets, RenderedUnit } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
 import { getEntryPath, toChartSource, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
-import { createObjectReader, locateUnwritten } from "./writtenObjects.ts";
+import { createObjectReader, locateClusterOnlyObject } from "./writtenObjects.ts";
 
 export type RenderUnit = (unit: ApplyUnit, context: RenderContext) => Promise<RenderedUnit>;
 
-interface Outcome extends DeployedRendering {
+interface RenderOutcome extends DeployedRendering {
   /** The unit, with its deployer object as built. */
   readonly unit: ApplyUnit;
 }
 
-/** `defaults`: what holds for every render, such as the source cache and the environment of the tools. */
+/**
+ * Creates the function that renders units. `defaults` apply to every render, such as the source cache and the environment for kubectl and
+ * helm.
+ */
 export function createUnitRenderer(
   files: Files,
   finder: UnitFinder,
   defaults: RenderContext & { readonly env?: NodeJS.ProcessEnv },
-  chartTargets: () => ChartTargets | undefined,
+  getChartTargets: () => ChartTargets | undefined,
 ): RenderUnit {
-  const [kustomize, helm] = [createRenderer(), createChartRenderer()];
+  const [kustomizeRenderer, helmRenderer] = [createRenderer(), createChartRenderer()];
   const reader = createObjectReader();
-  /** A run is identified by its map of unsaved texts. */
-  const getRunCache = memoize((_open: object) => ({
+  /** Returns the caches of one rendering run. Renders that pass the same map of unsaved texts belong to the same run. */
+  const getRunCache = memoize((_openTexts: object) => ({
     parents: new Map<string, Promise<RenderedUnit>>(),
     declared: new Map<LocatedValue, Promise<readonly Declaration[]>>(),
   }));
@@ -52,25 +58,25 @@ export function createUnitRenderer(
     ...context,
     roots: files.getScope().repositoryRoots,
     trusted: files.getScope().trusted,
-    capabilities: async () => (await chartTargets()?.findCapabilities(unit)) ?? {},
+    capabilities: async () => (await getChartTargets()?.findCapabilities(unit)) ?? {},
   });
 
-  function bindChartRenderer(unit: ApplyUnit, context: RenderContext, top?: string): UnitWorkspace["renderChart"] {
+  function bindChartRenderer(unit: ApplyUnit, context: RenderContext, rootFolder?: string): UnitWorkspace["renderChart"] {
     const { deployer, declaredAt } = unit;
     return async (request) => {
-      const entry = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
-      const isCommand = unit.declaration === undefined && unit.source.kind === "chart" && !unit.isBootstrap;
-      const targeted = isCommand ? await chartTargets()?.findNamespace(unit, request.name) : undefined;
+      const entryFile = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
+      const isHelmCliRelease = unit.declaration === undefined && unit.source.kind === "chart" && !unit.isBootstrap;
+      const targetNamespace = isHelmCliRelease ? await getChartTargets()?.findNamespace(unit, request.name) : undefined;
       const release = {
         ...request,
-        namespace: targeted ?? request.namespace ?? files.getRules(entry)?.namespace ?? "default",
+        namespace: targetNamespace ?? request.namespace ?? files.getRules(entryFile)?.namespace ?? "default",
         ...(deployer && { deployer }),
       };
       return {
         release,
-        rendering: await helm.render(release, {
+        rendering: await helmRenderer.render(release, {
           ...buildRenderOptions(unit, context),
-          top: top ?? findRoot(path.dirname(entry)),
+          top: rootFolder ?? findRoot(path.dirname(entryFile)),
         }),
       };
     };
@@ -78,23 +84,25 @@ export function createUnitRenderer(
 
   async function renderDeclared(
     unit: ApplyUnit,
-    written: Declaration,
+    writtenDeclaration: Declaration,
     context: RenderContext,
     texts: Map<string, string>,
-  ): Promise<Outcome> {
-    const { file, objectKey: key, range } = written;
-    const run = getRunCache(context.open ?? context);
+  ): Promise<RenderOutcome> {
+    const { file, objectKey: key, range } = writtenDeclaration;
+    const runCache = getRunCache(context.open ?? context);
     const ancestors = await Promise.all(
-      listAncestors(unit.parent).map((above) => getOrCompute(run.parents, above.id, () => render(above, { ...context, trace: "fields" }))),
+      listAncestors(unit.parent).map((ancestor) =>
+        getOrCompute(runCache.parents, ancestor.id, () => render(ancestor, { ...context, trace: "fields" })),
+      ),
     );
     const repository = await files.index.getRepository(file);
     const notes: string[] = [];
-    const createWorkspace = (one: ApplyUnit): UnitWorkspace =>
+    const createWorkspace = (workspaceUnit: ApplyUnit): UnitWorkspace =>
       createUnitWorkspace({
         ...{ files, file, repository, context, ancestors, texts, notes, parse: reader.parse },
-        renderChart: bindChartRenderer(one, context, repository.top),
+        renderChart: bindChartRenderer(workspaceUnit, context, repository.top),
         buildKustomization: ({ folder, top }, overrides, generated) =>
-          kustomize.render(folder, {
+          kustomizeRenderer.render(folder, {
             ...buildRenderOptions(unit, context),
             top,
             overrides,
@@ -103,44 +111,51 @@ export function createUnitRenderer(
             ...(generated && { open: generated, trace: "fields" }),
           }),
       });
-    const isOwn = (built: BuiltObject): boolean => built.file === file && built.key === key;
+    const isDeclaringObject = (builtObject: BuiltObject): boolean => builtObject.file === file && builtObject.key === key;
 
-    async function renderObject(object: LocatedValue | undefined): Promise<Outcome> {
-      const declared =
-        object && (await getOrCompute(run.declared, object, () => files.index.declare({ value: object.value, key, range }, file)));
-      const declaration = declared?.find(({ variant }) => variant === written.variant);
-      const discovery = declaration && discoveries.find((one) => one.accepts(declaration));
+    async function renderObject(object: LocatedValue | undefined): Promise<RenderOutcome> {
+      const declarations =
+        object && (await getOrCompute(runCache.declared, object, () => files.index.declare({ value: object.value, key, range }, file)));
+      const declaration = declarations?.find(({ variant }) => variant === writtenDeclaration.variant);
+      const discovery = declaration && discoveries.find((candidate) => candidate.accepts(declaration));
       // An overlay deletes the object, so it applies nothing.
       if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
-      const built = withDeclaration(unit, { ...written, ...declaration });
-      refuseUnavailable(built);
-      const { rendering, ...rest } = await discovery.render(declaration, object, createWorkspace(built));
-      return { ...rest, unit: built, rendering: { ...rendering, notes: [...new Set([...notes, ...(rendering.notes ?? [])])] } };
+      const builtUnit = withDeclaration(unit, { ...writtenDeclaration, ...declaration });
+      throwIfUnavailable(builtUnit);
+      const { rendering, ...deployedResult } = await discovery.render(declaration, object, createWorkspace(builtUnit));
+      return {
+        ...deployedResult,
+        unit: builtUnit,
+        rendering: { ...rendering, notes: [...new Set([...notes, ...(rendering.notes ?? [])])] },
+      };
     }
 
-    const above = ancestors[0]?.rendering;
-    if (above !== undefined) {
-      const built = listBuiltObjects(above).find(isOwn);
-      const refusal = above.refusal ?? (built === undefined ? above.leftOut?.[0] : undefined);
+    const parentRendering = ancestors[0]?.rendering;
+    if (parentRendering !== undefined) {
+      const builtObject = listBuiltObjects(parentRendering).find(isDeclaringObject);
+      const refusal = parentRendering.refusal ?? (builtObject === undefined ? parentRendering.leftOut?.[0] : undefined);
       if (refusal !== undefined) throwRefusal(refusal);
-      if (built !== undefined) recordSourceTexts(built.object, above, texts);
-      return renderObject(built?.locate());
+      if (builtObject !== undefined) recordSourceTexts(builtObject.object, parentRendering, texts);
+      return renderObject(builtObject?.locate());
     }
     const text = context.open?.get(file) ?? (await createWorkspace(unit).readText(file, repository.top)) ?? "";
     texts.set(file, text);
-    const object = written.isLive ? locateUnwritten(written, text) : reader.find(written, text);
+    const object = writtenDeclaration.isLive ? locateClusterOnlyObject(writtenDeclaration, text) : reader.find(writtenDeclaration, text);
     const outcome = await renderObject(object);
     // A bootstrap object applies its own folder, whose kustomization may patch it.
-    const patched = listBuiltObjects(outcome.rendering).find(isOwn);
-    if (patched === undefined || equalValues(valueAt(patched.object.value, "spec") ?? null, valueAt(object.value, "spec") ?? null))
+    const patchedObject = listBuiltObjects(outcome.rendering).find(isDeclaringObject);
+    if (
+      patchedObject === undefined ||
+      equalValues(valueAt(patchedObject.object.value, "spec") ?? null, valueAt(object.value, "spec") ?? null)
+    )
       return outcome;
-    recordSourceTexts(patched.object, outcome.rendering, texts);
-    return renderObject(patched.locate());
+    recordSourceTexts(patchedObject.object, outcome.rendering, texts);
+    return renderObject(patchedObject.locate());
   }
 
-  async function renderSource(unit: ApplyUnit, context: RenderContext, texts: Map<string, string>): Promise<Outcome> {
+  async function renderSource(unit: ApplyUnit, context: RenderContext, texts: Map<string, string>): Promise<RenderOutcome> {
     const { source, declaration } = unit;
-    refuseUnavailable(unit);
+    throwIfUnavailable(unit);
     if (declaration !== undefined) return renderDeclared(unit, declaration, context, texts);
     if (source.kind === "chart") return { unit, ...(await bindChartRenderer(unit, context)(source.release)) };
     if (source.kind !== "kustomization") throw new Error(`${unit.id} needs no rendering`);
@@ -149,37 +164,43 @@ export function createUnitRenderer(
       top: findRoot(source.folder),
       ...(unit.isBootstrap && { loadsOutsideRoot: true }),
     };
-    return { unit, rendering: await kustomize.render(source.folder, options) };
+    return { unit, rendering: await kustomizeRenderer.render(source.folder, options) };
   }
 
-  async function render(requested: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
+  async function render(requestedUnit: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
     const texts = new Map<string, string>();
-    const { unit, release, rendering } = await renderSource(requested, context, texts).catch(
-      (error: unknown): Outcome => ({
-        unit: requested,
+    const { unit, release, rendering } = await renderSource(requestedUnit, context, texts).catch(
+      (error: unknown): RenderOutcome => ({
+        unit: requestedUnit,
         rendering: {
           objects: [],
           files: new Map(),
-          refusal: error instanceof Refused ? error.refusal : describeCrash(error, requested.declaredAt),
+          refusal: error instanceof Refused ? error.refusal : describeCrash(error, requestedUnit.declaredAt),
         },
       }),
     );
-    const outside = new Set([...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)));
-    // A patch that sets a release's values is where the user changes them.
-    for (const { sources } of release === undefined ? [] : rendering.objects) for (const { file } of sources.values()) outside.delete(file);
+    const outsideFiles = new Set([...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)));
+    // A file that rendered fields come from, such as a patch that sets the release's values, is where the user edits them, so it is not an
+    // outside file.
+    for (const { sources } of release === undefined ? [] : rendering.objects)
+      for (const { file } of sources.values()) outsideFiles.delete(file);
     return {
       unit: release === undefined ? unit : { ...unit, source: unit.declaration ? toChartSource(release) : { kind: "chart", release } },
       name: unit.name,
       path: getEntryPath(unit),
       deployer: unit.deployer,
       ...(release && { release }),
-      rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside },
+      rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
       findOtherUnits(file) {
-        const users = finder.findAllUnitsUsing(file);
-        const sameName = groupBy(users, ({ name }) => name);
-        const others = users.filter(({ id }) => !listAncestors(unit).some((own) => own.id === id));
-        const qualify = (one: ApplyUnit): string => qualifyName(one, files.getScope().repositoryRoots);
-        return [...new Set(others.map((one) => (sameName.get(one.name)?.length === 1 ? one.name : qualify(one))))];
+        const unitsUsingFile = finder.findAllUnitsUsing(file);
+        const unitsByName = groupBy(unitsUsingFile, ({ name }) => name);
+        const otherUnits = unitsUsingFile.filter(({ id }) => !listAncestors(unit).some((ancestor) => ancestor.id === id));
+        const getQualifiedName = (otherUnit: ApplyUnit): string => qualifyName(otherUnit, files.getScope().repositoryRoots);
+        return [
+          ...new Set(
+            otherUnits.map((otherUnit) => (unitsByName.get(otherUnit.name)?.length === 1 ? otherUnit.name : getQualifiedName(otherUnit))),
+          ),
+        ];
       },
       folders: [],
     };
@@ -187,18 +208,21 @@ export function createUnitRenderer(
 
   return async (unit, context) => {
     const { parents } = getRunCache(context.open ?? context);
-    const rendered = await (parents.get(unit.id) ?? render(unit, { ...defaults, ...context }));
-    const isParent = context.trace !== "objects" && listBuiltObjects(rendered.rendering).length > 0;
-    if (isParent) parents.set(unit.id, Promise.resolve(rendered));
-    return rendered;
+    const renderedUnit = await (parents.get(unit.id) ?? render(unit, { ...defaults, ...context }));
+    const isParent = context.trace !== "objects" && listBuiltObjects(renderedUnit.rendering).length > 0;
+    if (isParent) parents.set(unit.id, Promise.resolve(renderedUnit));
+    return renderedUnit;
   };
 }
 
-function refuseUnavailable({ source, declaredAt }: ApplyUnit): void {
+function throwIfUnavailable({ source, declaredAt }: ApplyUnit): void {
   if (source.kind === "unavailable") throw new Refused("remote", source.reason, declaredAt.file, declaredAt.range, source.nextStep);
 }
 
-/** Units of one name belong to different clusters, which the outermost unit tells apart: "apps (clusters/prod)". */
+/**
+ * Adds the outermost ancestor's folder to a unit's name, as in "apps (clusters/prod)", to tell apart same-named units of different
+ * clusters.
+ */
 function qualifyName(unit: ApplyUnit, repositoryRoots: readonly string[]): string {
   const { declaredAt } = listAncestors(unit).at(-1) ?? unit;
   return `${unit.name} (${relativeName(path.dirname(declaredAt.file), repositoryRoots)})`;

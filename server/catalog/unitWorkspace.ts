@@ -21,57 +21,65 @@ export interface WorkspaceInputs extends Pick<UnitWorkspace, "buildKustomization
   /** The file that declares the unit. */
   readonly file: string;
   readonly context: RenderContext;
-  /** The builds above the unit, the nearest first. */
+  /** The rendered ancestors of the unit, nearest first. */
   readonly ancestors: readonly RenderedUnit[];
   /** Receives the text of each file that is read. */
   readonly texts: Map<string, string>;
-  /** Receives what each branch or range resolved to. */
+  /** Receives a note on what each remote Git branch or version range resolved to. */
   readonly notes: string[];
   /** `parseObjects`, shared by the units of a run. */
   parse(file: string, text: string): readonly LocatedValue[];
 }
 
-/** For all files that the deployer itself reads for one unit. */
-const maxBytes = 32 * 1024 * 1024;
+/** The limit on the total size of the files that a deployer reads for one unit. */
+const maxBytesPerUnit = 32 * 1024 * 1024;
 
 export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
   const { files, repository, context, ancestors, texts } = inputs;
   const { open = new Map<string, string>(), sources, signal } = context;
   const hasUnknownVariables = ancestors[0]?.unit.declaration?.substitutes === true;
-  let bytes = 0;
+  let bytesRead = 0;
 
-  async function readText(file: string, top: string): Promise<string | undefined> {
+  async function readText(file: string, rootFolder: string): Promise<string | undefined> {
     const name = path.basename(file);
     let text: string | undefined;
     try {
-      text = isWithin(file, top) ? (open.get(file) ?? (await readTextWithin(file, top, maxBytes - bytes))) : undefined;
+      text = isWithin(file, rootFolder)
+        ? (open.get(file) ?? (await readTextWithin(file, rootFolder, maxBytesPerUnit - bytesRead)))
+        : undefined;
     } catch (error) {
       if (["ENOENT", "ENOTDIR", "ENOTFILE"].includes(getErrorCode(error))) return undefined;
       throw new Refused("broken", `${name} ${describeReadError(error)}`, inputs.file);
     }
     if (text === undefined) throw new Refused("outside", `${name} lies outside of the repository`, inputs.file);
-    bytes += text.length;
+    bytesRead += text.length;
     texts.set(file, text);
     return text;
   }
 
-  /** Undefined where a patch may change the object, or the nearest ones differ. */
-  async function findWritten(candidates: readonly string[], matches: (object: Value) => boolean): Promise<LocatedValue | undefined> {
+  /**
+   * Finds the matching object in the files nearest to the declaring file. Undefined if a patch may change the object, or if equally near
+   * matches differ.
+   */
+  async function findNearestObject(
+    candidateFiles: readonly string[],
+    matches: (object: Value) => boolean,
+  ): Promise<LocatedValue | undefined> {
     const getDistance = (file: string): number => (file === inputs.file ? -1 : countLevelsBetween(inputs.file, file));
-    const byDistance = candidates.map((file) => ({ file, distance: getDistance(file) })).sort((a, b) => a.distance - b.distance);
-    const found: LocatedValue[] = [];
-    let nearest = Number.POSITIVE_INFINITY;
-    for (const { file, distance } of byDistance) {
-      if (distance > nearest) break;
+    const filesByDistance = candidateFiles.map((file) => ({ file, distance: getDistance(file) })).sort((a, b) => a.distance - b.distance);
+    const matchingObjects: LocatedValue[] = [];
+    let nearestDistance = Number.POSITIVE_INFINITY;
+    for (const { file, distance } of filesByDistance) {
+      if (distance > nearestDistance) break;
       if (files.index.isFragment(file)) return undefined;
       const text = texts.get(file) ?? (await readText(file, repository.top)) ?? "";
-      found.push(...inputs.parse(file, text).filter(({ value }) => matches(value)));
-      if (found.length > 0) nearest = distance;
+      matchingObjects.push(...inputs.parse(file, text).filter(({ value }) => matches(value)));
+      if (matchingObjects.length > 0) nearestDistance = distance;
     }
-    return findUniqueDeclaration(found);
+    return findUniqueDeclaration(matchingObjects);
   }
 
-  function accept(rendering: Rendering): Rendering {
+  function throwIfRefused(rendering: Rendering): Rendering {
     if (rendering.refusal === undefined) return rendering;
     for (const [file, text] of rendering.files) texts.set(file, text);
     return throwRefusal(rendering.refusal);
@@ -82,36 +90,38 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
     unsavedTexts: open,
     hasUnknownVariables,
     readText,
-    getFileText: (part) => texts.get(part.text.file) ?? "",
+    getFileText: (locatedValue) => texts.get(locatedValue.text.file) ?? "",
     async findObject(kind, name, namespace) {
-      const isNamed = (object: Value): boolean => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
+      const hasKindAndName = (object: Value): boolean => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
       const matches = (object: Value): boolean =>
-        isNamed(object) && (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
+        hasKindAndName(object) && (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
       for (const { rendering } of ancestors) {
-        const built = rendering.objects.find(({ value }) => matches(value));
-        if (built === undefined) continue;
-        recordSourceTexts(built, rendering, texts);
-        return toLocatedValue(built, rendering.files);
+        const builtObject = rendering.objects.find(({ value }) => matches(value));
+        if (builtObject === undefined) continue;
+        recordSourceTexts(builtObject, rendering, texts);
+        return toLocatedValue(builtObject, rendering.files);
       }
-      const indexed = files.index.findFilesWith(kind, name).filter((file) => isWithin(file, repository.top));
-      const candidates = new Set([...(ancestors.length === 0 ? [inputs.file] : []), ...indexed]);
-      // An overlay may move the object to another namespace than the written one.
-      const found = findWritten([...candidates], matches).then((exact) => exact ?? findWritten([...candidates], isNamed));
-      // A file that is broken belongs to another unit, which reports it.
-      return found.catch((error: unknown) => void toRefusal(error));
+      const indexedFiles = files.index.findFilesWith(kind, name).filter((file) => isWithin(file, repository.top));
+      const candidateFiles = new Set([...(ancestors.length === 0 ? [inputs.file] : []), ...indexedFiles]);
+      // If no object matches the namespace, match by kind and name only: an overlay may change the namespace.
+      const objectLookup = findNearestObject([...candidateFiles], matches).then(
+        (exactMatch) => exactMatch ?? findNearestObject([...candidateFiles], hasKindAndName),
+      );
+      // Ignore a candidate file that cannot be read or parsed: the unit that it belongs to reports the error.
+      return objectLookup.catch((error: unknown) => void toRefusal(error));
     },
-    async resolveRemote(source, at) {
-      const found =
+    async resolveRemote(source, declaringField) {
+      const resolution =
         (await sources?.resolve(source, signal)) ??
-        refuseAt(at, "its source is in another repository", "Run the check with --fetch", "remote");
-      if (found.state === "missing") refuseAt(at, found.reason, found.nextStep, "remote");
-      if (found.note !== undefined) inputs.notes.push(found.note);
-      return found.path;
+        refuseAt(declaringField, "its source is in another repository", "Run the check with --fetch", "remote");
+      if (resolution.state === "missing") refuseAt(declaringField, resolution.reason, resolution.nextStep, "remote");
+      if (resolution.note !== undefined) inputs.notes.push(resolution.note);
+      return resolution.path;
     },
-    buildKustomization: (...request) => inputs.buildKustomization(...request).then(accept),
+    buildKustomization: (...request) => inputs.buildKustomization(...request).then(throwIfRefused),
     async renderChart(request) {
       const { release, rendering } = await inputs.renderChart(request);
-      return { release, rendering: markUnresolvedValues(accept(rendering), hasUnknownVariables) };
+      return { release, rendering: markUnresolvedValues(throwIfRefused(rendering), hasUnknownVariables) };
     },
   };
 }
@@ -124,9 +134,9 @@ export function recordSourceTexts({ sources }: RenderedObject, { files }: Render
   }
 }
 
-/** Copies for several clusters count as one where they have the same content. */
-function findUniqueDeclaration([first, ...others]: readonly LocatedValue[]): LocatedValue | undefined {
+/** Returns the first object if all have the same spec and data, as copies for several clusters may. Otherwise undefined. */
+function findUniqueDeclaration([firstObject, ...otherObjects]: readonly LocatedValue[]): LocatedValue | undefined {
   const getContent = (object: LocatedValue | undefined): Value =>
     ["spec", "data", "stringData"].map((key) => valueAt(object?.value, key) ?? null);
-  return others.every((other) => equalValues(getContent(other), getContent(first))) ? first : undefined;
+  return otherObjects.every((otherObject) => equalValues(getContent(otherObject), getContent(firstObject))) ? firstObject : undefined;
 }

@@ -1,4 +1,4 @@
-/** Constructors of apply units. They alone make ids, so that a unit has the same id however it was found. */
+/** Constructors of apply units. Unit IDs are created only here, so that a unit has the same ID however it was found. */
 import path from "node:path";
 import { type ApplyUnit, locateFileStart, type ReleaseRequest, relativeName, type UnitSource } from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
@@ -11,7 +11,7 @@ export function createKustomizationUnit(folder: string, repositoryRoots: readonl
   return { id: `kustomize:${name}`, name, tool: "kubectl", source: { kind: "kustomization", folder }, declaredAt };
 }
 
-/** For a values file that lies in a chart whose known releases all leave it out. */
+/** Creates an unavailable unit for a values file in a chart that none of the chart's known releases uses. */
 export function createUnusedValuesUnit(file: string, repositoryRoots: readonly string[]): ApplyUnit {
   return createUnavailableUnit("helm", "helm", file, repositoryRoots, {
     reason: "no known release of its chart takes this values file",
@@ -32,13 +32,16 @@ function createUnavailableUnit(
   tool: ApplyUnit["tool"],
   target: string,
   repositoryRoots: readonly string[],
-  why: { readonly reason: string; readonly nextStep: string },
+  explanation: { readonly reason: string; readonly nextStep: string },
 ): ApplyUnit {
   const name = relativeName(target, repositoryRoots);
-  return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...why }, declaredAt: locateFileStart(target) };
+  return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...explanation }, declaredAt: locateFileStart(target) };
 }
 
-/** `parent` builds the declaring object. `isShared`: other units build it too, so the id names the parent. */
+/**
+ * Creates the unit for a declaration. `parent` is the unit that renders the declaring object. If other units render it too (`isShared`),
+ * the ID includes the parent's.
+ */
 export function createDeclaredUnit(
   declaration: Declaration,
   repositoryRoots: readonly string[],
@@ -64,23 +67,32 @@ export function withDeclaration({ id, parent }: Pick<ApplyUnit, "id" | "parent">
   };
 }
 
-/** Whether both come from the same object of the same file, as written or as built. */
+/** Whether two declarations, as written or as rendered, come from the same object in the same file. */
 export function isSameDeclaration(a: Declaration, b: Declaration): boolean {
   return a.file === b.file && a.objectKey === b.objectKey && a.variant === b.variant;
 }
 
 function toUnitSource({ name, sources, unavailable }: Declaration): UnitSource {
   if (unavailable !== undefined) return { kind: "unavailable", ...unavailable };
-  const chart = sources.find(({ reads }) => reads === "chart");
-  if (chart !== undefined)
-    return { kind: "chart", release: { chart: chart.folder ?? "", name, values: chart.inputs, flags: [], namespace: undefined } };
+  const chartSource = sources.find(({ reads }) => reads === "chart");
+  if (chartSource !== undefined)
+    return {
+      kind: "chart",
+      release: { chart: chartSource.folder ?? "", name, values: chartSource.inputs, flags: [], namespace: undefined },
+    };
   const folder = sources.find((source) => source.folder !== undefined)?.folder;
   return folder === undefined ? { kind: "remote" } : { kind: "kustomization", folder };
 }
 
-/** A unit is plain data that sessions compare as text. Inline values are syntax trees, which an alias makes cyclic, so they are left out. */
+/**
+ * Converts a release to a unit source without its inline values. Sessions compare units as serialized text, and inline values are syntax
+ * trees that a YAML alias makes cyclic.
+ */
 export function toChartSource(release: ReleaseRequest): UnitSource {
-  return { kind: "chart", release: { ...release, values: release.values.filter((one) => typeof one === "string" || !("part" in one)) } };
+  return {
+    kind: "chart",
+    release: { ...release, values: release.values.filter((valuesSource) => typeof valuesSource === "string" || !("part" in valuesSource)) },
+  };
 }
 
 /** The path by which `.field-ownership.yaml` configures the unit. */

@@ -5,11 +5,11 @@ import { createLruCache } from "../common/lruCache.ts";
 import { parseObjects } from "../deployers/locatedFields.ts";
 import { discoveries } from "../deployers/registry.ts";
 import type { Declaration } from "../files/declarations.ts";
-import { findWrittenObjects, type WrittenObject } from "../files/indexedFile.ts";
+import { findIndexedObjects, type IndexedObject } from "../files/indexedFile.ts";
 import { type LocatedValue, locateWholeFile, parseLocatedDocuments } from "../render/locatedValues.ts";
 import { Refused } from "../render/model.ts";
 
-/** Both methods throw `Refused`. */
+/** Parses files and finds a declaration's object in them, with a cache. Both methods throw `Refused` on failure. */
 export interface ObjectReader {
   parse(file: string, text: string): readonly LocatedValue[];
   find(declaration: Declaration, text: string): LocatedValue;
@@ -18,36 +18,41 @@ export interface ObjectReader {
 interface ParsedText {
   readonly text: string;
   readonly objects: readonly LocatedValue[];
-  readonly written: readonly WrittenObject[];
+  readonly deployerObjects: readonly IndexedObject[];
 }
 
-const maxFiles = 32;
+const maxCachedFiles = 32;
 
 export function createObjectReader(): ObjectReader {
-  const cache = createLruCache<string, ParsedText>(maxFiles);
-  function read(file: string, text: string): ParsedText {
+  const cache = createLruCache<string, ParsedText>(maxCachedFiles);
+  function parseCached(file: string, text: string): ParsedText {
     const cached = cache.get(file);
-    const parsed =
-      cached?.text === text ? cached : { text, objects: parseObjects(file, text), written: findWrittenObjects(text, file, discoveries) };
-    cache.set(file, parsed);
-    return parsed;
+    const parsedText =
+      cached?.text === text
+        ? cached
+        : { text, objects: parseObjects(file, text), deployerObjects: findIndexedObjects(text, file, discoveries) };
+    cache.set(file, parsedText);
+    return parsedText;
   }
   return {
-    parse: (file, text) => read(file, text).objects,
+    parse: (file, text) => parseCached(file, text).objects,
     find(declaration, text) {
-      const { objects, written } = read(declaration.file, text);
-      const own = written.find(({ key }) => key === declaration.objectKey);
-      return objects.find(({ value }) => own !== undefined && equalValues(value, own.value)) ?? refuseMissing(declaration);
+      const { objects, deployerObjects } = parseCached(declaration.file, text);
+      const declaredObject = deployerObjects.find(({ key }) => key === declaration.objectKey);
+      return (
+        objects.find(({ value }) => declaredObject !== undefined && equalValues(value, declaredObject.value)) ??
+        throwDeclarationMissing(declaration)
+      );
     },
   };
 }
 
-/** An object that exists in the cluster only: all its fields are located at its declaration. */
-export function locateUnwritten(declaration: Declaration, text: string): LocatedValue {
+/** Builds a located value for an object that exists only in the cluster. All its fields map to the range of its declaration. */
+export function locateClusterOnlyObject(declaration: Declaration, text: string): LocatedValue {
   const textLocation = { ...locateWholeFile(declaration.file, text), isSingleRange: true, toFileRange: () => declaration.range };
-  return parseLocatedDocuments(printJson(declaration.value), textLocation)[0] ?? refuseMissing(declaration);
+  return parseLocatedDocuments(printJson(declaration.value), textLocation)[0] ?? throwDeclarationMissing(declaration);
 }
 
-function refuseMissing({ name, file }: Declaration): never {
+function throwDeclarationMissing({ name, file }: Declaration): never {
   throw new Refused("broken", `${name} was renamed or removed`, file, undefined, "Save the file");
 }

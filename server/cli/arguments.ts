@@ -1,4 +1,4 @@
-/** The options that the shared flags stand for. */
+/** The option types that the flags shared by the CLI commands are parsed into. */
 
 import type { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
@@ -30,16 +30,16 @@ export interface CheckOptions extends ClusterOptions {
   readonly kustomize: string | undefined;
   /** The Helm chart to render and check. */
   readonly chart: ChartFlags | undefined;
-  /** For every chart that is rendered. */
+  /** The cluster capabilities with which every Helm chart is rendered. */
   readonly capabilities?: Capabilities;
   /** A helmfile, or `-` for the output of `helmfile build`. */
   readonly helmfile?: string;
-  /** Absent: nothing is downloaded. */
+  /** Which remote charts and bases may be downloaded. If absent, nothing is. */
   readonly fetch?: FetchPolicy;
   readonly fieldManager: string | undefined;
   /** The apply method; undefined to infer it per object. */
   readonly applyWith: (typeof applyMethods)[number] | undefined;
-  /** The file with what Helm released last. */
+  /** The path of a file with the manifest of the last Helm release. */
   readonly released: string | undefined;
   /** Reads the last release's manifest from Helm's release Secrets. */
   readonly readRelease: boolean;
@@ -59,11 +59,11 @@ export interface CheckOptions extends ClusterOptions {
 
 /** The flags that describe a Helm release. */
 export interface ChartFlags {
-  /** A folder, a `.tgz`, `REPO/NAME` or an address. */
+  /** The chart: a folder, a `.tgz`, `REPO/NAME` or a URL. */
   readonly folder: string;
   readonly version?: string | undefined;
   readonly valuesPolicy?: Release["valuesPolicy"];
-  /** The live objects tell whether Helm applies the chart, or kubectl the output of `helm template`. */
+  /** If true, infers from the live objects whether Helm applies the chart or kubectl applies the output of `helm template`. */
   readonly detectsTool?: boolean;
   readonly values: readonly string[];
   /** The release name; undefined to infer it. */

@@ -1,11 +1,8 @@
-/**
- * `--helm`: the release that the flags name. Where they leave something open, `.field-ownership.yaml` and the live
- * objects decide.
- */
+/** Resolves the Helm release for `--helm`. Whatever the flags do not specify is taken from `.field-ownership.yaml` and the live objects. */
 
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { kubectlClientSide } from "../../shared/ownership/managers.ts";
+import { kubectlClientSideManager } from "../../shared/ownership/managers.ts";
 import type { ReleaseRequest } from "../deployers/applyUnit.ts";
 import { createReleaseUnit, findChartFile } from "../deployers/helm/discovery.ts";
 import { parseChartReference } from "../files/configuredReleases.ts";
@@ -18,7 +15,7 @@ import { type Input, readInputs } from "./inputs.ts";
 import type { CheckSubject, Environment } from "./model.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
-export async function readRelease(flags: ChartFlags, options: CheckOptions, environment: Environment): Promise<CheckSubject> {
+export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckOptions, environment: Environment): Promise<CheckSubject> {
   const { cwd } = environment;
   const { inputs, problems } = await readInputs(flags.values, { ...environment, recursive: false });
   if (problems.length > 0) return { inputs: [], problems };
@@ -26,67 +23,74 @@ export async function readRelease(flags: ChartFlags, options: CheckOptions, envi
   if (chart.remote === undefined && flags.version !== undefined)
     return { inputs: [], problems: [`--chart-version is for a chart in a repository, and ${flags.folder} is a local one`] };
 
-  const given = inputs.map(({ name, path: file = name }) => file);
-  const anchor = path.resolve(cwd, chart.remote?.declaredAt.file ?? findChartFile(chart.chart));
-  const roots = findRepositoryRoots([anchor], cwd);
-  const configs = createProjectConfigs(() => undefined);
-  await configs.refresh([path.dirname(anchor)], roots, undefined);
-  // The values of one release say nothing about another.
-  const named = configs.listReleasesOf(anchor, roots).filter(({ name }) => name === (flags.release ?? name));
-  const configured = chooseConfigured(named, given, options);
-  // A configured release keeps its id. The namespace that it is rendered for is resolved later, and there the flag wins.
-  const namespace = configured === undefined ? options.namespace : configured.rules.namespace;
-  const name = flags.release ?? configured?.name;
+  const valuesFiles = inputs.map(({ name, path: file = name }) => file);
+  const entryFile = path.resolve(cwd, chart.remote?.declaredAt.file ?? findChartFile(chart.chart));
+  const roots = findRepositoryRoots([entryFile], cwd);
+  const projectConfigs = createProjectConfigs(() => undefined);
+  await projectConfigs.refresh([path.dirname(entryFile)], roots, undefined);
+  // If `--release` is given, ignore configured releases with other names: their values do not apply.
+  const matchingReleases = projectConfigs.listReleasesOf(entryFile, roots).filter(({ name }) => name === (flags.release ?? name));
+  const configuredRelease = chooseConfiguredRelease(matchingReleases, valuesFiles, options);
+  // Use a configured release's own namespace, so that its unit ID stays the same. The namespace for rendering is resolved later, where the
+  // flag takes precedence.
+  const namespace = configuredRelease === undefined ? options.namespace : configuredRelease.rules.namespace;
+  const name = flags.release ?? configuredRelease?.name;
   const release: ReleaseRequest = {
     ...chart,
     name: name ?? chart.name,
     namespace,
-    values: given.length > 0 ? given : (configured?.values ?? []),
+    values: valuesFiles.length > 0 ? valuesFiles : (configuredRelease?.values ?? []),
     flags: flags.passed,
-    ...(configured && { rules: configured.rules }),
+    ...(configuredRelease && { rules: configuredRelease.rules }),
     ...(flags.valuesPolicy && { valuesPolicy: flags.valuesPolicy }),
   };
   const unit = createReleaseUnit(release, roots);
   return { inputs, problems, unit: flags.detectsTool ? { ...unit, tool: "kubectl" } : unit, isReleaseGuessed: name === undefined };
 }
 
-/** The returned `name` is a guess at the release name. */
-function resolveChart({ folder, version }: ChartFlags, values: readonly Input[], cwd: string): Pick<Release, "chart" | "remote" | "name"> {
+/** Resolves the `--helm` argument to a local or remote chart. The returned `name` is a guess at the release name. */
+function resolveChart(
+  { folder, version }: ChartFlags,
+  valuesInputs: readonly Input[],
+  cwd: string,
+): Pick<Release, "chart" | "remote" | "name"> {
   const reference = parseChartReference(folder, cwd);
   const chart = path.resolve(cwd, folder);
   if (reference === undefined) return { chart, name: path.basename(chart).replace(/(?:-v?\d+\.\d+\.\d[\w.+-]{0,99})?\.tgz$/, "") };
-  // No line names the chart, so its findings are shown at the top of the file in which its values can be
+  // No file declares a remote chart given by flag, so its findings are shown at the top of the last values file, where its values can be
   // overridden.
-  const { name = folder, path: file = name, text = "" } = values.at(-1) ?? {};
+  const { name = folder, path: file = name, text = "" } = valuesInputs.at(-1) ?? {};
   const source = { kind: "chart", ...reference, ...(version !== undefined && { version }) } as const;
   return { chart: "", name: reference.chart, remote: { source, declaredAt: { file, text, range: { start: 0, end: 0 } } } };
 }
 
-/** Of several releases of the chart, the last of those that best match the flags. */
-function chooseConfigured(
+/** Picks the configured release that best matches the namespace, context and values flags. The last one wins a tie. */
+function chooseConfiguredRelease(
   releases: readonly ConfiguredRelease[],
-  values: readonly string[],
+  valuesFiles: readonly string[],
   { namespace, context }: CheckOptions,
 ): ConfiguredRelease | undefined {
-  const countMatches = ({ rules, values: own }: ConfiguredRelease): number =>
-    [namespace && rules.namespace === namespace, context && rules.context === context, ...values.map((file) => own.includes(file))].filter(
-      Boolean,
-    ).length;
+  const countMatches = ({ rules, values: configuredValues }: ConfiguredRelease): number =>
+    [
+      namespace && rules.namespace === namespace,
+      context && rules.context === context,
+      ...valuesFiles.map((file) => configuredValues.includes(file)),
+    ].filter(Boolean).length;
   return releases.toSorted((a, b) => countMatches(a) - countMatches(b)).at(-1);
 }
 
-/** Better flags for a release whose name was guessed, if the live objects contradict the guess. The plan must have states. */
+/** Returns corrected flags if the live objects contradict a guessed release name or tool. The plan must include object states. */
 export function correctGuessedRelease(flags: ChartFlags, { unit, objects }: Plan): ChartFlags | undefined {
-  const existing = objects.flatMap(({ states }) => states?.before ?? []);
-  const names = existing.flatMap(({ object }) => stringAt(object, "metadata", "annotations", "meta.helm.sh/release-name") ?? []);
-  if (names.length > 0) return names.includes(unit.name) ? undefined : { ...flags, release: names[0] };
-  const isApplied = existing.every(({ managedFields }) =>
-    managedFields.some(({ manager, operation }) => operation === "Apply" || manager === kubectlClientSide),
+  const liveObjects = objects.flatMap(({ states }) => states?.before ?? []);
+  const releaseNames = liveObjects.flatMap(({ object }) => stringAt(object, "metadata", "annotations", "meta.helm.sh/release-name") ?? []);
+  if (releaseNames.length > 0) return releaseNames.includes(unit.name) ? undefined : { ...flags, release: releaseNames[0] };
+  const areAllApplied = liveObjects.every(({ managedFields }) =>
+    managedFields.some(({ manager, operation }) => operation === "Apply" || manager === kubectlClientSideManager),
   );
-  return isApplied && 2 * existing.length > objects.length && !flags.detectsTool ? { ...flags, detectsTool: true } : undefined;
+  return areAllApplied && 2 * liveObjects.length > objects.length && !flags.detectsTool ? { ...flags, detectsTool: true } : undefined;
 }
 
-/** A guessed release of which nothing exists may be installed under another name. */
+/** Returns a hint to pass `--release` if no object of a guessed release is in the cluster, since it may be installed under another name. */
 export function noteMissingRelease(plan: Plan): readonly string[] {
   const objects = listSentObjects([plan]);
   if (objects.length === 0 || objects.some(({ live }) => live.state !== "absent")) return [];

@@ -9,10 +9,10 @@ const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "shard" | "failOn">
     { name: "shard", value: "I/N", description: "only the I-th of N shares of the units, counted from 1" },
     { name: "fail-on", value: "SEVERITY", description: "error, warning, information, hint, never (default: error)" },
   ],
-  read: (given) => ({
-    changedSince: given.string("changed-since"),
-    shard: given.list("shard").map(parseShard).at(-1),
-    failOn: given.choice("fail-on", ["error", "warning", "information", "hint", "never"]),
+  read: (parsedFlags) => ({
+    changedSince: parsedFlags.string("changed-since"),
+    shard: parsedFlags.list("shard").map(parseShard).at(-1),
+    failOn: parsedFlags.choice("fail-on", ["error", "warning", "information", "hint", "never"]),
   }),
 };
 

@@ -11,32 +11,34 @@ export interface FrameStyle {
 /** Longer lines are cut to this many UTF-16 units, around the squiggle. */
 const maxWidth = 120;
 
-/** The frame's lines; a range over several lines is marked on its first. */
+/** Returns the lines of a code frame. A multi-line range is underlined only on its first line. */
 export function formatCodeFrame(lines: LineIndex, range: Range, style: FrameStyle): string[] {
   const start = lines.positionAt(range.start);
   const end = lines.positionAt(range.end);
-  const first = Math.max(start.line - 1, 0);
-  const last = Math.min(start.line + 1, lines.lineCount - 1);
-  const numberWidth = String(last + 1).length;
-  const gutter = (number: string, marker: string): string => style.gutter(`${marker} ${number.padStart(numberWidth)} |`);
+  const firstLine = Math.max(start.line - 1, 0);
+  const lastLine = Math.min(start.line + 1, lines.lineCount - 1);
+  const numberWidth = String(lastLine + 1).length;
+  const formatGutter = (lineNumber: string, marker: string): string => style.gutter(`${marker} ${lineNumber.padStart(numberWidth)} |`);
 
   const frame: string[] = [];
-  for (let line = first; line <= last; line++) {
+  for (let line = firstLine; line <= lastLine; line++) {
     const text = lines.lineText(line);
     if (line !== start.line) {
       // Skip blank context lines.
-      if (text.trim() !== "") frame.push(`${gutter(String(line + 1), " ")} ${sanitizeLine(sliceByCodePoints(text, 0, maxWidth))}`);
+      if (text.trim() !== "") frame.push(`${formatGutter(String(line + 1), " ")} ${sanitizeLine(sliceByCodePoints(text, 0, maxWidth))}`);
       continue;
     }
-    const to = end.line === start.line ? end.column : text.length;
-    const from = text.length <= maxWidth ? 0 : Math.max(0, Math.min(start.column - 40, text.length - maxWidth));
-    const before = sanitizeLine(sliceByCodePoints(text, from, start.column));
-    const marked = sanitizeLine(sliceByCodePoints(text, start.column, Math.min(to, from + maxWidth)));
-    const lead = from > 0 ? "…" : "";
-    const trail = from + maxWidth < text.length ? "…" : "";
-    frame.push(`${gutter(String(line + 1), ">")} ${lead}${sanitizeLine(sliceByCodePoints(text, from, from + maxWidth))}${trail}`);
+    const underlineEnd = end.line === start.line ? end.column : text.length;
+    const windowStart = text.length <= maxWidth ? 0 : Math.max(0, Math.min(start.column - 40, text.length - maxWidth));
+    const textBefore = sanitizeLine(sliceByCodePoints(text, windowStart, start.column));
+    const underlinedText = sanitizeLine(sliceByCodePoints(text, start.column, Math.min(underlineEnd, windowStart + maxWidth)));
+    const leadingEllipsis = windowStart > 0 ? "…" : "";
+    const trailingEllipsis = windowStart + maxWidth < text.length ? "…" : "";
     frame.push(
-      `${gutter("", " ")} ${" ".repeat(countColumns(lead + before))}${style.squiggle("^".repeat(Math.max(countColumns(marked), 1)))}`,
+      `${formatGutter(String(line + 1), ">")} ${leadingEllipsis}${sanitizeLine(sliceByCodePoints(text, windowStart, windowStart + maxWidth))}${trailingEllipsis}`,
+    );
+    frame.push(
+      `${formatGutter("", " ")} ${" ".repeat(countColumns(leadingEllipsis + textBefore))}${style.squiggle("^".repeat(Math.max(countColumns(underlinedText), 1)))}`,
     );
   }
   return frame;
@@ -44,6 +46,6 @@ export function formatCodeFrame(lines: LineIndex, range: Range, style: FrameStyl
 
 /** `slice` that never splits a character outside the BMP in two. */
 function sliceByCodePoints(text: string, from: number, to: number): string {
-  const inPair = (at: number): boolean => /^[\ud800-\udbff][\udc00-\udfff]$/.test(text.slice(at - 1, at + 1));
-  return text.slice(inPair(from) ? from + 1 : from, inPair(to) ? to - 1 : to);
+  const splitsSurrogatePair = (index: number): boolean => /^[\ud800-\udbff][\udc00-\udfff]$/.test(text.slice(index - 1, index + 1));
+  return text.slice(splitsSurrogatePair(from) ? from + 1 : from, splitsSurrogatePair(to) ? to - 1 : to);
 }

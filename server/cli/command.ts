@@ -8,13 +8,13 @@ export interface CliCommand<Options = unknown> {
   readonly summary: string;
   /** What follows the command's name in the usage line. */
   readonly usage: string;
-  /** Arguments after the command's name, by what they achieve. */
+  /** Usage examples: each key describes a task, and its value is the arguments after the command's name. */
   readonly examples: Readonly<Record<string, string>>;
   /** Printed below the flags, for example the exit codes. */
   readonly notes?: string;
   readonly flags: readonly Flag[];
-  /** Throws a `UsageError` if the command line is wrong. */
-  read(given: ParsedFlags): Options;
+  /** Converts the parsed flags to the command's options. Throws a `UsageError` if they are invalid. */
+  read(parsedFlags: ParsedFlags): Options;
   /** Resolves to the exit code. */
   run(options: Options, environment: Environment): Promise<number>;
 }

@@ -4,28 +4,33 @@ import { countActions, listFindings, listSentObjects } from "../plan/summary.ts"
 import type { CheckOptions } from "./arguments.ts";
 import { exitCodes, type PlanRun } from "./model.ts";
 
-/** `fails`: the apply, or whatever else the command predicts, will fail. */
+/**
+ * Chooses the exit code for a run. `willFail` says whether the predicted operation fails; by default, whether an apply fails or a finding
+ * reaches `--fail-on`.
+ */
 export function chooseExitCode(
   { plans, isComplete }: PlanRun,
   options: Pick<CheckOptions, "strict" | "live" | "failOn">,
-  fails: boolean = reachesSeverity(plans, options.failOn ?? "error"),
+  willFail: boolean = reachesSeverity(plans, options.failOn ?? "error"),
 ): number {
   if (!isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken))) return exitCodes.usage;
-  if (fails || (options.strict && countActions(plans).notChecked > 0)) return exitCodes.findings;
+  if (willFail || (options.strict && countActions(plans).notChecked > 0)) return exitCodes.findings;
   const objects = listSentObjects(plans);
-  const verified = objects.flatMap((object) => object.verified ?? []);
-  if (verified.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined))) return exitCodes.findings;
-  // With saved objects no cluster was to be asked. Without them, a missing kubeconfig counts as unreachable too.
-  const unanswered = options.live === undefined && objects.some(({ live }) => isUnanswered(live));
-  return unanswered || verified.some(({ unreachable }) => unreachable) ? exitCodes.unreachable : exitCodes.clean;
+  const dryRunReports = objects.flatMap((object) => object.verified ?? []);
+  if (dryRunReports.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined))) return exitCodes.findings;
+  // With `--live`, no cluster is contacted, so none can be unreachable. Without it, a missing kubeconfig also counts as unreachable.
+  const hasUnansweredRead = options.live === undefined && objects.some(({ live }) => isUnanswered(live));
+  return hasUnansweredRead || dryRunReports.some(({ unreachable }) => unreachable) ? exitCodes.unreachable : exitCodes.clean;
 }
 
 const severities = ["error", "warning", "information", "hint"];
 
-function reachesSeverity(plans: readonly Plan[], lowest: NonNullable<CheckOptions["failOn"]>): boolean {
-  if (lowest === "never") return false;
-  const fails = plans.some(({ objects }) => objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived));
-  return fails || listFindings(plans).some(({ severity }) => severities.indexOf(severity) <= severities.indexOf(lowest));
+function reachesSeverity(plans: readonly Plan[], minSeverity: NonNullable<CheckOptions["failOn"]>): boolean {
+  if (minSeverity === "never") return false;
+  const hasFailingObject = plans.some(({ objects }) =>
+    objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived),
+  );
+  return hasFailingObject || listFindings(plans).some(({ severity }) => severities.indexOf(severity) <= severities.indexOf(minSeverity));
 }
 
 function isUnanswered({ state }: LiveStatus): boolean {

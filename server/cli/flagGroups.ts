@@ -6,8 +6,8 @@ import { parseTimeout } from "./duration.ts";
 import { fetchFlags } from "./fetchFlags.ts";
 import { type Flag, type FlagGroup, UsageError } from "./flags.ts";
 
-/** Passed on to `helm template` unchanged. */
-const helmFlags: readonly Flag[] = [
+/** The `--set` flags, which are passed to `helm template` unchanged. */
+const helmSetFlags: readonly Flag[] = [
   { name: "set", value: "KEY=VALUE", description: "set a chart value, as in Helm" },
   { name: "set-string", value: "KEY=VALUE", description: "set a string value" },
   { name: "set-json", value: "KEY=JSON", description: "set a JSON value" },
@@ -27,10 +27,10 @@ const chartFlags: readonly Flag[] = [
   { name: "reset-values", description: "the upgrade uses --reset-values" },
   { name: "reuse-values", description: "the upgrade uses --reuse-values" },
   { name: "reset-then-reuse-values", description: "the upgrade uses --reset-then-reuse-values" },
-  ...helmFlags,
+  ...helmSetFlags,
 ];
 
-/** What is applied: files, a kustomization or a chart. */
+/** The flags that select what is applied: files, a kustomization, a chart or a helmfile. */
 export const inputFlags: FlagGroup<
   Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "helmfile" | "chart" | "capabilities" | "fetch">
 > = {
@@ -43,50 +43,54 @@ export const inputFlags: FlagGroup<
     { name: "helmfile", value: "FILE", description: "a plain helmfile, or - for the output of helmfile build --embed-values" },
     ...fetchFlags.flags,
   ],
-  read(given) {
-    const inputs = [...given.positionals, ...given.list("filename")];
-    const kustomize = given.string("kustomize");
-    const folder = given.string("helm");
-    const helmfile = given.string("helmfile");
-    const forms = [
+  read(parsedFlags) {
+    const inputs = [...parsedFlags.positionals, ...parsedFlags.list("filename")];
+    const kustomize = parsedFlags.string("kustomize");
+    const folder = parsedFlags.string("helm");
+    const helmfile = parsedFlags.string("helmfile");
+    const usedInputFlags = [
       inputs.length > 0 ? "-f" : [],
       kustomize === undefined ? [] : "-k",
       folder === undefined ? [] : "--helm",
       helmfile === undefined ? [] : "--helmfile",
     ].flat();
-    if (forms.length > 1) throw new UsageError(`use ${forms.join(" or ")}: each is an apply of its own`);
-    if (forms.length === 0) throw new UsageError("nothing to check: pass -f FILE, -f FOLDER, -k FOLDER, --helm CHART or -f - for stdin");
-    const misplaced = folder === undefined ? chartFlags.find(({ name }) => given.list(name).length > 0) : undefined;
-    if (misplaced !== undefined) throw new UsageError(`--${misplaced.name} is for a chart: pass --helm CHART`);
-    const passed = helmFlags.flatMap(({ name }) => given.list(name).map((value) => `--${name}=${value}`));
-    // As in Helm, the first of these wins.
-    const valuesPolicy = (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => given.boolean(`${policy}-values`));
+    if (usedInputFlags.length > 1) throw new UsageError(`use ${usedInputFlags.join(" or ")}: each is an apply of its own`);
+    if (usedInputFlags.length === 0)
+      throw new UsageError("nothing to check: pass -f FILE, -f FOLDER, -k FOLDER, --helm CHART or -f - for stdin");
+    const misplacedFlag = folder === undefined ? chartFlags.find(({ name }) => parsedFlags.list(name).length > 0) : undefined;
+    if (misplacedFlag !== undefined) throw new UsageError(`--${misplacedFlag.name} is for a chart: pass --helm CHART`);
+    const passthroughArgs = helmSetFlags.flatMap(({ name }) => parsedFlags.list(name).map((value) => `--${name}=${value}`));
+    // As in Helm, `--reset-values` overrides `--reuse-values`, which overrides `--reset-then-reuse-values`.
+    const valuesPolicy = (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => parsedFlags.boolean(`${policy}-values`));
     const chart =
       folder === undefined
         ? undefined
         : {
             folder,
-            values: given.list("values"),
-            release: given.string("release"),
-            passed,
-            version: given.string("chart-version"),
+            values: parsedFlags.list("values"),
+            release: parsedFlags.string("release"),
+            passed: passthroughArgs,
+            version: parsedFlags.string("chart-version"),
             ...(valuesPolicy && { valuesPolicy }),
           };
-    const [kubeVersion, apiVersions] = [given.string("kube-version"), given.list("api-versions").flatMap((list) => list.split(","))];
+    const [kubeVersion, apiVersions] = [
+      parsedFlags.string("kube-version"),
+      parsedFlags.list("api-versions").flatMap((list) => list.split(",")),
+    ];
     const capabilities = { ...(kubeVersion !== undefined && { kubeVersion }), ...(apiVersions.length > 0 && { apiVersions }) };
     return {
       inputs,
-      recursive: given.boolean("recursive"),
+      recursive: parsedFlags.boolean("recursive"),
       ...(Object.keys(capabilities).length > 0 && { capabilities }),
       kustomize,
       chart,
       ...(helmfile !== undefined && { helmfile }),
-      ...fetchFlags.read(given),
+      ...fetchFlags.read(parsedFlags),
     };
   },
 };
 
-/** Where live objects and schemas come from. */
+/** The flags that select where live objects and schemas come from. */
 export const clusterFlags: FlagGroup<ClusterOptions> = {
   flags: [
     { name: "namespace", short: "n", value: "NAME", description: "the namespace of objects that name none" },
@@ -97,30 +101,30 @@ export const clusterFlags: FlagGroup<ClusterOptions> = {
     { name: "live", value: "PATH", description: "use saved live objects (kubectl get -o yaml --show-managed-fields), not a cluster" },
     { name: "crds", value: "PATH", description: "CRDs of kinds that the cluster does not have (repeatable)" },
   ],
-  read: (given) => ({
-    live: given.string("live"),
-    crds: given.list("crds"),
-    context: given.string("context"),
-    useFileContext: given.boolean("use-file-context"),
-    namespace: given.string("namespace"),
-    kubeconfig: given.string("kubeconfig"),
-    requestTimeoutMs: given
+  read: (parsedFlags) => ({
+    live: parsedFlags.string("live"),
+    crds: parsedFlags.list("crds"),
+    context: parsedFlags.string("context"),
+    useFileContext: parsedFlags.boolean("use-file-context"),
+    namespace: parsedFlags.string("namespace"),
+    kubeconfig: parsedFlags.string("kubeconfig"),
+    requestTimeoutMs: parsedFlags
       .list("request-timeout")
       .map((text) => parseTimeout(text, "--request-timeout"))
       .at(-1),
   }),
 };
 
-/** Who applies. */
+/** The flags for the request's field manager and whether it forces conflicts. */
 export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceConflicts">> = {
   flags: [
     { name: "field-manager", value: "NAME", description: "the field manager of the request (default: detected)" },
     { name: "force-conflicts", description: "the apply uses --force-conflicts" },
   ],
-  read: (given) => ({ fieldManager: given.string("field-manager"), forceConflicts: given.boolean("force-conflicts") }),
+  read: (parsedFlags) => ({ fieldManager: parsedFlags.string("field-manager"), forceConflicts: parsedFlags.boolean("force-conflicts") }),
 };
 
-/** How it is applied. */
+/** The flags for the apply method (server-side, client-side or Helm 3) and for Helm upgrades. */
 export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "upgradeFlags">> = {
   flags: [
     { name: "server-side", description: "the apply uses --server-side" },
@@ -130,41 +134,46 @@ export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "relea
     { name: "take-ownership", description: "the Helm upgrade uses --take-ownership" },
     { name: "create-namespace", description: "the Helm upgrade uses --create-namespace" },
   ],
-  read(given) {
-    const released = given.string("released");
-    const readRelease = given.boolean("read-release");
-    if (readRelease && given.string("live") !== undefined)
+  read(parsedFlags) {
+    const releaseManifestFile = parsedFlags.string("released");
+    const readRelease = parsedFlags.boolean("read-release");
+    if (readRelease && parsedFlags.string("live") !== undefined)
       throw new UsageError("--read-release asks the cluster, --live compares with saved objects: give --released FILE with it");
-    const explicit = given.choice("apply-with", applyMethods);
-    const serverSide = given.string("server-side") === undefined ? undefined : given.boolean("server-side");
-    if (explicit !== undefined && serverSide !== undefined && serverSide !== (explicit === "server-side"))
-      throw new UsageError(`--server-side=${serverSide} contradicts --apply-with ${explicit}: use one of them`);
-    const hasRelease = released !== undefined || readRelease;
-    // Helm 4 has the same flag, and without server-side apply it patches as Helm 3 does.
-    const clientSide = hasRelease || given.string("helm") !== undefined ? "helm3" : "client-side";
-    const implied = serverSide ? "server-side" : serverSide === false ? clientSide : undefined;
+    const explicitMethod = parsedFlags.choice("apply-with", applyMethods);
+    const serverSide = parsedFlags.string("server-side") === undefined ? undefined : parsedFlags.boolean("server-side");
+    if (explicitMethod !== undefined && serverSide !== undefined && serverSide !== (explicitMethod === "server-side"))
+      throw new UsageError(`--server-side=${serverSide} contradicts --apply-with ${explicitMethod}: use one of them`);
+    const hasRelease = releaseManifestFile !== undefined || readRelease;
+    // For a Helm release, `--server-side=false` means the Helm 3 method: Helm 4 has the same flag, and then patches as Helm 3 does.
+    const clientSideMethod = hasRelease || parsedFlags.string("helm") !== undefined ? "helm3" : "client-side";
+    const impliedMethod = serverSide ? "server-side" : serverSide === false ? clientSideMethod : undefined;
     const upgradeFlags = {
-      ...(given.boolean("take-ownership") && { takeOwnership: true }),
-      ...(given.boolean("create-namespace") && { createNamespace: true }),
+      ...(parsedFlags.boolean("take-ownership") && { takeOwnership: true }),
+      ...(parsedFlags.boolean("create-namespace") && { createNamespace: true }),
     };
-    return { applyWith: explicit ?? implied, released, readRelease, ...(Object.keys(upgradeFlags).length > 0 && { upgradeFlags }) };
+    return {
+      applyWith: explicitMethod ?? impliedMethod,
+      released: releaseManifestFile,
+      readRelease,
+      ...(Object.keys(upgradeFlags).length > 0 && { upgradeFlags }),
+    };
   },
 };
 
 export const colorFlags: FlagGroup<Pick<CheckOptions, "color">> = {
   flags: [{ name: "color", value: "WHEN", description: "auto, always, never (default: auto)" }],
-  read: (given) => ({ color: given.choice("color", ["auto", "always", "never"]) ?? "auto" }),
+  read: (parsedFlags) => ({ color: parsedFlags.choice("color", ["auto", "always", "never"]) ?? "auto" }),
 };
 
 export const strictFlags: FlagGroup<Pick<CheckOptions, "strict">> = {
   flags: [{ name: "strict", description: "also fail if an object could not be checked" }],
-  read: (given) => ({ strict: given.boolean("strict") }),
+  read: (parsedFlags) => ({ strict: parsedFlags.boolean("strict") }),
 };
 
 /** `-o` with a command's formats. The first is the default. */
 export function createOutputFlags<Format extends string>(...formats: [Format, ...Format[]]): FlagGroup<{ readonly output: Format }> {
   return {
     flags: [{ name: "output", short: "o", value: "FORMAT", description: `${formats.join(", ")} (default: ${formats[0]})` }],
-    read: (given) => ({ output: given.choice("output", formats) ?? formats[0] }),
+    read: (parsedFlags) => ({ output: parsedFlags.choice("output", formats) ?? formats[0] }),
   };
 }

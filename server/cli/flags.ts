@@ -14,11 +14,11 @@ export interface Flag {
 /** Flags that several commands share, and the options that they stand for. */
 export interface FlagGroup<Options> {
   readonly flags: readonly Flag[];
-  /** Throws a `UsageError` for values that contradict each other. */
-  read(given: ParsedFlags): Options;
+  /** Converts the parsed flags to options. Throws a `UsageError` for values that contradict each other. */
+  read(parsedFlags: ParsedFlags): Options;
 }
 
-/** A wrong command line: printed with a pointer to the help, exit code 2. */
+/** An invalid command line. It is printed with a pointer to the help, and the exit code is 2. */
 export class UsageError extends Error {}
 
 /** The flags and positional arguments of one command line. As in kubectl, a flag that is not a list keeps its last value. */
@@ -61,6 +61,6 @@ type CombinedOptions<Groups> = Groups extends readonly [FlagGroup<infer First>, 
 export function combineFlags<Groups extends readonly FlagGroup<object>[]>(...groups: Groups): FlagGroup<CombinedOptions<Groups>> {
   return {
     flags: groups.flatMap(({ flags }) => flags),
-    read: (given) => Object.assign({}, ...groups.map((group) => group.read(given))),
+    read: (parsedFlags) => Object.assign({}, ...groups.map((group) => group.read(parsedFlags))),
   };
 }

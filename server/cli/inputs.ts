@@ -16,7 +16,7 @@ import { decodeText } from "../files/textEncoding.ts";
 export interface Input {
   /** The display path, based on the argument as typed. */
   readonly name: string;
-  /** Absolute; undefined for stdin. */
+  /** The absolute path; undefined for stdin. */
   readonly path: string | undefined;
   /** True if the file was named explicitly rather than found in a folder. */
   readonly isNamed: boolean;
@@ -30,9 +30,9 @@ export interface Inputs {
 }
 
 /** The extensions that are looked for in folders, as kubectl does. */
-export const extensions: readonly string[] = [".yaml", ".yml", ".json"];
+export const manifestExtensions: readonly string[] = [".yaml", ".yml", ".json"];
 
-/** Larger than any manifest and most cluster dumps, yet small enough for memory. */
+/** The size limit of one input: larger than any manifest and most cluster dumps, yet small enough to hold in memory. */
 const maxMegabytes = 100;
 const maxBytes = maxMegabytes * 1024 * 1024;
 /** The number of concurrent reads, which are I/O-bound. */
@@ -44,66 +44,71 @@ export interface ReadOptions {
   readonly stdin: () => Promise<Uint8Array>;
 }
 
-type InputName = Omit<Input, "text">;
+type InputLocation = Omit<Input, "text">;
 
 /** Reads every name: a file, a folder, or `-` for stdin. A file named twice is read once. */
-export async function readInputs(names: readonly string[], reading: ReadOptions): Promise<Inputs> {
-  const listed: (InputName | { readonly problem: string })[] = [];
-  const seen = new Set<string | undefined>();
-  for (const name of names.flatMap((one) => splitAtCommas(one, reading.cwd))) {
-    for (const found of await listFiles(name, reading)) {
-      if (!("problem" in found)) {
-        if (seen.has(found.path)) continue;
-        seen.add(found.path);
+export async function readInputs(names: readonly string[], readOptions: ReadOptions): Promise<Inputs> {
+  const listedFiles: (InputLocation | { readonly problem: string })[] = [];
+  const seenPaths = new Set<string | undefined>();
+  for (const name of names.flatMap((argument) => splitAtCommas(argument, readOptions.cwd))) {
+    for (const listedFile of await listFiles(name, readOptions)) {
+      if (!("problem" in listedFile)) {
+        if (seenPaths.has(listedFile.path)) continue;
+        seenPaths.add(listedFile.path);
       }
-      listed.push(found);
+      listedFiles.push(listedFile);
     }
   }
 
   const inputs: Input[] = [];
   const problems: string[] = [];
-  for (let at = 0; at < listed.length; at += maxConcurrentReads) {
-    const some = await Promise.all(
-      listed.slice(at, at + maxConcurrentReads).map((one) => ("problem" in one ? one : readOne(one, reading))),
+  for (let batchStart = 0; batchStart < listedFiles.length; batchStart += maxConcurrentReads) {
+    const batchResults = await Promise.all(
+      listedFiles
+        .slice(batchStart, batchStart + maxConcurrentReads)
+        .map((listedFile) => ("problem" in listedFile ? listedFile : readInput(listedFile, readOptions))),
     );
-    for (const one of some) {
-      if ("problem" in one) problems.push(one.problem);
-      else inputs.push(one);
+    for (const readResult of batchResults) {
+      if ("problem" in readResult) problems.push(readResult.problem);
+      else inputs.push(readResult);
     }
   }
   return { inputs, problems };
 }
 
-/** kubectl and Helm take `a.yaml,b.yaml` as two files. */
+/** Splits `a.yaml,b.yaml` into two paths, as kubectl and Helm do, unless a file with that exact name exists. */
 function splitAtCommas(name: string, cwd: string): readonly string[] {
   return name.includes(",") && !existsSync(path.resolve(cwd, name)) ? name.split(",").filter(Boolean) : [name];
 }
 
-interface GivenDefinitions {
+interface CrdReadResult {
   readonly definitions: readonly Crd[];
   /** One message for each input that is unreadable or contains no CRD. */
   readonly problems: readonly string[];
 }
 
 /** Reads the CRDs in these files and folders. */
-export async function readCrdFiles(names: readonly string[], reading: ReadOptions): Promise<GivenDefinitions> {
+export async function readCrdFiles(names: readonly string[], readOptions: ReadOptions): Promise<CrdReadResult> {
   const definitions: Crd[] = [];
   const problems: string[] = [];
   for (const name of names) {
-    const { inputs, problems: unread } = await readInputs([name], reading);
-    const found = inputs.map((input) => ({ ...parseCrds(input.text, undefined), file: input.name }));
-    const broken = found.flatMap(({ file, problem }) => (problem === undefined ? [] : [describePartlyUnreadable(file, problem)]));
-    const own = found.flatMap((one) => one.definitions);
-    const inputProblems = [...unread, ...broken];
-    if (own.length + inputProblems.length === 0) inputProblems.push(`no CustomResourceDefinition (apiextensions.k8s.io/v1) in ${name}`);
-    definitions.push(...own);
+    const { inputs, problems: readProblems } = await readInputs([name], readOptions);
+    const parsedFiles = inputs.map((input) => ({ ...parseCrds(input.text, undefined), file: input.name }));
+    const parseProblems = parsedFiles.flatMap(({ file, problem }) =>
+      problem === undefined ? [] : [describePartlyUnreadable(file, problem)],
+    );
+    const inputCrds = parsedFiles.flatMap((parsedFile) => parsedFile.definitions);
+    const inputProblems = [...readProblems, ...parseProblems];
+    if (inputCrds.length + inputProblems.length === 0)
+      inputProblems.push(`no CustomResourceDefinition (apiextensions.k8s.io/v1) in ${name}`);
+    definitions.push(...inputCrds);
     problems.push(...inputProblems);
   }
   return { definitions, problems };
 }
 
-async function readOne(named: InputName, { stdin }: ReadOptions): Promise<Input | { readonly problem: string }> {
-  const { name, path: file, isNamed } = named;
+async function readInput(inputLocation: InputLocation, { stdin }: ReadOptions): Promise<Input | { readonly problem: string }> {
+  const { name, path: file, isNamed } = inputLocation;
   try {
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
     const text = decodeText(bytes, { fatal: true });
@@ -111,7 +116,7 @@ async function readOne(named: InputName, { stdin }: ReadOptions): Promise<Input 
     if (file === undefined && text.trim() === "")
       return { problem: describeUnreadable(name, "it is empty; did the previous command fail?") };
     // UTF-16 without a BOM decodes as UTF-8 full of NUL characters, which is not YAML.
-    return text.includes("\0") ? { problem: describeUnreadable(name, notUtf8) } : { ...named, text };
+    return text.includes("\0") ? { problem: describeUnreadable(name, notUtf8Message) } : { ...inputLocation, text };
   } catch (error) {
     return { problem: describeUnreadable(name, describeReadError(error)) };
   }
@@ -120,18 +125,18 @@ async function readOne(named: InputName, { stdin }: ReadOptions): Promise<Input 
 async function readFile(file: string, isNamed: boolean): Promise<Uint8Array> {
   if (!isNamed || !(await stat(file)).isFIFO()) return readRegularFile(file, maxBytes);
   const fd = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
-  const begin = Buffer.alloc(4096);
-  const length = readNow(fd, begin);
+  const firstChunk = Buffer.alloc(4096);
+  const bytesRead = readWithoutBlocking(fd, firstChunk);
   // The pipe has no writer, so waiting would block forever.
-  if (length === 0) return begin.subarray(0, 0);
-  const rest = await readStream(new Socket({ fd, readable: true, writable: false }));
-  return Buffer.concat([begin.subarray(0, length ?? 0), rest]);
+  if (bytesRead === 0) return firstChunk.subarray(0, 0);
+  const remainingBytes = await readStream(new Socket({ fd, readable: true, writable: false }));
+  return Buffer.concat([firstChunk.subarray(0, bytesRead ?? 0), remainingBytes]);
 }
 
 /** Reads from a pipe without blocking. Returns the byte count, or undefined if no data is available yet. */
-function readNow(fd: number, into: Buffer): number | undefined {
+function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
   try {
-    return readSync(fd, into);
+    return readSync(fd, buffer);
   } catch (error) {
     if (getErrorCode(error) === "EAGAIN") return undefined;
     throw error;
@@ -150,32 +155,35 @@ export async function readStream(stream: Readable): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-async function listFiles(name: string, { cwd, recursive }: ReadOptions): Promise<readonly (InputName | { readonly problem: string })[]> {
+async function listFiles(
+  name: string,
+  { cwd, recursive }: ReadOptions,
+): Promise<readonly (InputLocation | { readonly problem: string })[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
-  const given = path.resolve(cwd, name);
+  const absolutePath = path.resolve(cwd, name);
   try {
-    if (!(await stat(given)).isDirectory()) return [{ name, path: given, isNamed: true }];
-    const entries = await listEntries(given, recursive);
+    if (!(await stat(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
+    const entries = await listEntries(absolutePath, recursive);
     const files = entries
       .filter(
         (entry) =>
           !entry.isDirectory() &&
-          (extensions.includes(path.extname(entry.name)) || kustomizationNames.includes(entry.name) || isHelmfileTemplate(entry)),
+          (manifestExtensions.includes(path.extname(entry.name)) || kustomizationNames.includes(entry.name) || isHelmfileTemplate(entry)),
       )
-      .map((entry) => path.join(name, path.relative(given, path.join(entry.parentPath, entry.name))))
+      .map((entry) => path.join(name, path.relative(absolutePath, path.join(entry.parentPath, entry.name))))
       .sort();
     if (files.length > 0) return files.map((file) => ({ name: file, path: path.resolve(cwd, file), isNamed: false }));
     const hint = recursive ? "" : "; add -R to include subfolders";
-    return [{ problem: describeUnreadable(name, `no ${extensions.join(", ")} file in this folder${hint}`) }];
+    return [{ problem: describeUnreadable(name, `no ${manifestExtensions.join(", ")} file in this folder${hint}`) }];
   } catch (error) {
     return [{ problem: describeUnreadable(name, describeReadError(error)) }];
   }
 }
 
-/** Like kubectl, follows no link to a folder. */
-async function listEntries(top: string, recursive: boolean): Promise<readonly Dirent[]> {
+/** Lists a folder's entries. Like kubectl, does not follow symlinks to folders. */
+async function listEntries(rootFolder: string, recursive: boolean): Promise<readonly Dirent[]> {
   const entries: Dirent[] = [];
-  const folders = [top];
+  const folders = [rootFolder];
   for (const folder of folders) {
     for (const entry of await listFolder(folder)) {
       entries.push(entry);
@@ -189,7 +197,7 @@ function describeReadError(error: unknown): string {
   const code = getErrorCode(error);
   switch (code) {
     case "ENOENT":
-      return noSuchFile;
+      return noSuchFileMessage;
     case "ENOTFILE":
       return "not a regular file";
     case "EACCES":
@@ -200,20 +208,20 @@ function describeReadError(error: unknown): string {
     case "ETIMEDOUT":
       return "the disk does not answer";
     case "ERR_ENCODING_INVALID_ENCODED_DATA":
-      return notUtf8;
+      return notUtf8Message;
     default:
       return error instanceof Error ? error.message : String(error);
   }
 }
 
-export const noSuchFile = "no such file or folder";
-const notUtf8 = "not UTF-8 text";
+export const noSuchFileMessage = "no such file or folder";
+const notUtf8Message = "not UTF-8 text";
 
 export const describeUnreadable = (name: string, reason: string): string => `cannot read ${name}: ${reason}`;
 
 export const describePartlyUnreadable = (name: string, reason: string): string => `cannot read all of ${name}: ${reason}`;
 
-/** kubectl skips such a file, but it deploys releases, which must not go unmentioned. */
+/** Whether a file is a helmfile Go template. kubectl skips such files, but they deploy releases, so the check must mention them. */
 function isHelmfileTemplate({ name, parentPath }: { readonly name: string; readonly parentPath: string }): boolean {
   return name.endsWith(".gotmpl") && (name.startsWith("helmfile") || path.basename(parentPath) === "helmfile.d");
 }

@@ -5,9 +5,9 @@
 import type { Certainty, ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import type { Applier, ApplyWith, LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import type { Applier, ApplyMethod, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { ApplyUnit, NotChecked, SourceLocation } from "../deployers/applyUnit.ts";
+import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { DecidingRelease, Plan, PlanAction, PlannedFinding, VerifyReport } from "../model/plan.ts";
 import { type ActionCounts, countActions, listFindings, listSentObjects, listSkipped, type SentObject } from "../plan/summary.ts";
 import { countRun, type PlanRun, type RunCounts } from "./model.ts";
@@ -25,9 +25,9 @@ export interface JsonReport {
 /** One apply and what it does to each object. */
 export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonLocation {
   readonly source: ApplyUnit["source"]["kind"];
-  readonly objects: readonly (JsonLocation & Partial<NotChecked> & { readonly object: ObjectKey; readonly action: PlanAction })[];
-  /** What the apply does beyond `objects` and was not looked at. */
-  readonly notChecked: readonly (JsonLocation & NotChecked)[];
+  readonly objects: readonly (JsonLocation & Partial<NotCheckedReason> & { readonly object: ObjectKey; readonly action: PlanAction })[];
+  /** Effects of the apply beyond `objects` that were not checked. */
+  readonly notChecked: readonly (JsonLocation & NotCheckedReason)[];
   readonly summary: ActionCounts;
 }
 
@@ -73,7 +73,7 @@ export interface JsonObjectReport {
   readonly file: string;
   readonly as: {
     readonly manager: string | null;
-    readonly with: ApplyWith | null;
+    readonly with: ApplyMethod | null;
     readonly force: boolean | null;
     readonly inferred: boolean;
     readonly evidence: string;
@@ -84,7 +84,7 @@ export interface JsonObjectReport {
   readonly message: string | null;
   /** Why the apply could not be predicted; absent if the verdict is conclusive. */
   readonly notJudged?: readonly string[];
-  /** The release of Helm 3 whose last manifest decides what is removed. */
+  /** The Helm 3 release whose last manifest determines which fields are removed. */
   readonly release?: DecidingRelease;
   /** The dry-run result; absent without `--verify`. */
   readonly verified?: VerifyReport;
@@ -96,7 +96,9 @@ export function buildJsonReport(run: PlanRun): JsonReport {
   return {
     findings: plans.flatMap((plan) => listFindings([plan]).map((finding) => toJsonFinding(run, plan, finding))),
     objects: listSentObjects(plans).map((object) => toJsonObject(getFileName(object.file), object)),
-    leftOut: plans.flatMap((plan) => listSkipped(plan).map((one) => ({ ...toJsonLocation(run, plan, one), reason: one.reason }))),
+    leftOut: plans.flatMap((plan) =>
+      listSkipped(plan).map((skippedDocument) => ({ ...toJsonLocation(run, plan, skippedDocument), reason: skippedDocument.reason })),
+    ),
     units: plans.map((plan) => toJsonUnit(run, plan)),
     summary: countRun(run),
   };
@@ -110,13 +112,16 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     tool,
     source: source.kind,
     ...toJsonLocation(run, plan, declaredAt),
-    objects: plan.objects.map((one) => ({
-      object: toJsonKey(one.object),
-      action: one.action,
-      ...toJsonLocation(run, plan, one),
-      ...one.notChecked,
+    objects: plan.objects.map((plannedObject) => ({
+      object: toJsonKey(plannedObject.object),
+      action: plannedObject.action,
+      ...toJsonLocation(run, plan, plannedObject),
+      ...plannedObject.notChecked,
     })),
-    notChecked: plan.gaps.map(({ file, range, ...why }) => ({ ...toJsonLocation(run, plan, { file, range }), ...why })),
+    notChecked: plan.gaps.map(({ file, range, ...gapExplanation }) => ({
+      ...toJsonLocation(run, plan, { file, range }),
+      ...gapExplanation,
+    })),
     summary: countActions([plan]),
   };
 }
@@ -150,8 +155,8 @@ function toJsonPosition({ texts }: Plan, file: string, offset: number): JsonPosi
   return { line: line + 1, column: column + 1 };
 }
 
-function toJsonObject(file: string, report: SentObject): JsonObjectReport {
-  const { object, applier, live, verdict, serverMessage, notJudged, release, verified } = report;
+function toJsonObject(file: string, sentObject: SentObject): JsonObjectReport {
+  const { object, applier, live, verdict, serverMessage, notJudged, release, verified } = sentObject;
   return {
     object: toJsonKey(object),
     file,
@@ -165,9 +170,9 @@ function toJsonObject(file: string, report: SentObject): JsonObjectReport {
   };
 }
 
-function toJsonApplier(as: Applier): JsonObjectReport["as"] {
-  if (!as.decided) return { manager: null, with: null, force: null, inferred: true, evidence: as.evidence };
-  return { manager: as.manager, with: as.with, force: as.force, inferred: as.inferred, evidence: as.evidence };
+function toJsonApplier(applier: Applier): JsonObjectReport["as"] {
+  if (!applier.decided) return { manager: null, with: null, force: null, inferred: true, evidence: applier.evidence };
+  return { manager: applier.manager, with: applier.with, force: applier.force, inferred: applier.inferred, evidence: applier.evidence };
 }
 
 function toJsonKey({ apiVersion, kind, namespace, name }: ObjectKey): ObjectKey {

@@ -9,16 +9,16 @@ export function findPositionals(args: readonly string[], flags: readonly Flag[])
   return tokenize(args, flags).flatMap((token) => (token.kind === "positional" ? [token.value] : []));
 }
 
-/** Every known flag as `--name=value`. Unknown flags are passed on for commander to report. */
+/** Rewrites every known flag as `--name=value`. Unknown flags are passed on for commander to report. */
 export function normalizeFlags(args: readonly string[], flags: readonly Flag[]): readonly string[] {
   return tokenize(args, flags).flatMap((token) => {
     if (token.kind !== "option") return [];
     const flag = flags.find(({ name }) => name === token.name);
-    return flag === undefined ? token.rawName : `--${flag.name}=${readValue(token, flag)}`;
+    return flag === undefined ? token.rawName : `--${flag.name}=${readFlagValue(token, flag)}`;
   });
 }
 
-function readValue({ rawName, value, inlineValue }: Extract<Token, { kind: "option" }>, flag: Flag): string {
+function readFlagValue({ rawName, value, inlineValue }: Extract<Token, { kind: "option" }>, flag: Flag): string {
   if (flag.value === undefined) return requireChoice(rawName, value ?? "true", ["true", "false"]);
   if (flag.isValueOptional && value === undefined) return "";
   const text = inlineValue && !rawName.startsWith("--") ? value.replace(/^=/, "") : value;

@@ -1,4 +1,6 @@
-/** The installed executable. It is a bundle of its own, so that it can load the bundle of `main.ts` from the code cache. */
+/**
+ * The entry point of the installed executable. It is bundled separately, so that it can load the bundle of `main.ts` from V8's code cache.
+ */
 import path from "node:path";
 import { runWithCodeCache } from "./codeCache.ts";
 

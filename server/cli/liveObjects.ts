@@ -1,4 +1,7 @@
-/** The live objects that `blame` and `extract` are about: named as TYPE/NAME, by manifests, or given with their managedFields. */
+/**
+ * Reads the live objects for `blame` and `extract`. They are identified by TYPE/NAME or by manifests, or passed as saved objects with
+ * managedFields.
+ */
 import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
@@ -29,65 +32,65 @@ export const objectFlags: FlagGroup<ObjectOptions> = {
     { name: "filename", short: "f", value: "PATH", description: "manifests, or objects saved with --show-managed-fields; - for stdin" },
     ...clusterFlags.flags,
   ],
-  read(given) {
-    const [inputs, reference] = [given.list("filename"), given.positionals.join("/") || undefined];
+  read(parsedFlags) {
+    const [inputs, reference] = [parsedFlags.list("filename"), parsedFlags.positionals.join("/") || undefined];
     if ((reference === undefined) === (inputs.length === 0)) throw new UsageError("give either TYPE/NAME or -f FILE");
-    return { ...clusterFlags.read(given), inputs, reference };
+    return { ...clusterFlags.read(parsedFlags), inputs, reference };
   },
 };
 
-/** For commands that plan their inputs without flags about the apply. */
-export const detectedApply: Omit<CheckOptions, keyof ClusterOptions | "inputs"> = {
+/** Default check options for commands that plan their inputs but have no apply flags. The field manager and apply method are detected. */
+export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterOptions | "inputs"> = {
   ...{ recursive: false, kustomize: undefined, chart: undefined, fieldManager: undefined, applyWith: undefined, released: undefined },
   ...{ readRelease: false, forceConflicts: false, verify: false, strict: false, output: "text", color: "never" },
 };
 
-interface LiveObjects {
+interface LiveObjectsResult {
   readonly objects: readonly DescribedLiveObject[];
   readonly exitCode: number;
 }
 
-/** Reports on stderr each object that could not be read. */
-export async function readLiveObjects(options: ObjectOptions, original: Environment): Promise<LiveObjects> {
-  let stdin: Promise<Uint8Array> | undefined;
-  const environment = { ...original, stdin: () => (stdin ??= original.stdin()) };
-  const fail = (problem: string): LiveObjects => {
+/** Reads the live objects that the options select, and reports on stderr each one that could not be read. */
+export async function readLiveObjects(options: ObjectOptions, baseEnvironment: Environment): Promise<LiveObjectsResult> {
+  let cachedStdin: Promise<Uint8Array> | undefined;
+  const environment = { ...baseEnvironment, stdin: () => (cachedStdin ??= baseEnvironment.stdin()) };
+  const fail = (problem: string): LiveObjectsResult => {
     printLine(environment.stderr, `error: ${problem}`);
     return { objects: [], exitCode: exitCodes.usage };
   };
   const { inputs, problems } = await readInputs(options.inputs, { ...environment, recursive: false });
   if (problems[0] !== undefined) return fail(problems[0]);
-  const documents = inputs.flatMap(({ name, text }) => splitDocuments(text).map((part) => ({ name, ...parseDocument(part.text) })));
-  const broken = documents.find(({ kind }) => kind === "broken");
-  if (broken !== undefined) return fail(`${broken.name} does not parse`);
-  const written = documents.flatMap(({ name, objects }) => objects.map(({ value }) => ({ name, value })));
-  const areSaved =
-    written.length > 0 &&
-    written.every(({ value }) => valueAt(value, "metadata", "managedFields") !== undefined && stringAt(value, "metadata", "name"));
+  const documents = inputs.flatMap(({ name, text }) => splitDocuments(text).map((document) => ({ name, ...parseDocument(document.text) })));
+  const brokenDocument = documents.find(({ kind }) => kind === "broken");
+  if (brokenDocument !== undefined) return fail(`${brokenDocument.name} does not parse`);
+  const inputObjects = documents.flatMap(({ name, objects }) => objects.map(({ value }) => ({ name, value })));
+  const areSavedLiveObjects =
+    inputObjects.length > 0 &&
+    inputObjects.every(({ value }) => valueAt(value, "metadata", "managedFields") !== undefined && stringAt(value, "metadata", "name"));
 
-  if (options.reference === undefined && !areSaved) {
-    const run = await planInputs({ ...options, ...detectedApply }, environment, { snapshots: true });
-    if (run === undefined) return { objects: [], exitCode: exitCodes.usage };
-    return run.plans.some(({ objects }) => objects.length > 0)
-      ? collect(run.plans, options, environment)
+  if (options.reference === undefined && !areSavedLiveObjects) {
+    const planRun = await planInputs({ ...options, ...defaultCheckOptions }, environment, { snapshots: true });
+    if (planRun === undefined) return { objects: [], exitCode: exitCodes.usage };
+    return planRun.plans.some(({ objects }) => objects.length > 0)
+      ? collectLiveObjects(planRun.plans, options, environment)
       : fail("no Kubernetes object was found");
   }
   const session = await openNamedObjects(
-    options.reference ?? written.map(({ value }) => value),
-    { ...options, isOffline: areSaved },
+    options.reference ?? inputObjects.map(({ value }) => value),
+    { ...options, isOffline: areSavedLiveObjects },
     environment,
   );
   if ("problem" in session) return fail(session.problem);
   const plans = await session.getPlans(stubUri, { snapshots: true }).finally(() => session.dispose());
-  if (!areSaved) return collect(plans, options, environment);
-  const objects = written.flatMap(({ name, value }, index) => {
+  if (!areSavedLiveObjects) return collectLiveObjects(plans, options, environment);
+  const objects = inputObjects.flatMap(({ name, value }, index) => {
     const snapshot = plans[0]?.objects[index]?.snapshot;
     return snapshot === undefined ? [] : { ...snapshot, live: toSavedAnswer(maskSecret(value, processDigest), name, Number.NaN) };
   });
   return { objects, exitCode: exitCodes.clean };
 }
 
-function collect(plans: readonly Plan[], options: ObjectOptions, { stderr }: Environment): LiveObjects {
+function collectLiveObjects(plans: readonly Plan[], options: ObjectOptions, { stderr }: Environment): LiveObjectsResult {
   const objects: DescribedLiveObject[] = [];
   let exitCode: number = exitCodes.clean;
   for (const { snapshot, object } of plans.flatMap((plan) => plan.objects)) {

@@ -9,7 +9,7 @@ import { setFlagsFromString } from "node:v8";
 import type { Cluster } from "../cluster/ports.ts";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
 import { allowBlockingReads } from "../files/regularFile.ts";
-import { describeUnreadable, noSuchFile, readStream } from "./inputs.ts";
+import { describeUnreadable, noSuchFileMessage, readStream } from "./inputs.ts";
 import { type Environment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
 import { run } from "./run.ts";
@@ -22,7 +22,7 @@ setTimeout(limitHeapGrowth, 2_000).unref();
 cleanUpOnSignals();
 allowBlockingReads();
 
-// A closed pipe (`… | head`) or a full disk: part of the output is lost.
+// Exit if output cannot be written, as with a closed pipe (`… | head`) or a full disk.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => process.exit(exitCodes.unwritten));
 
 const environment: Omit<Environment, "cwd"> = {
@@ -38,24 +38,24 @@ const environment: Omit<Environment, "cwd"> = {
   version: () => findPackageVersion(realpathSync(process.argv[1] ?? ".")),
 };
 
-start().then(
-  (code) => {
-    process.exitCode = code;
+runCli().then(
+  (exitCode) => {
+    process.exitCode = exitCode;
     // Exit once output is flushed, so that abandoned work, such as a silent proxy connection, can't keep the process alive.
     process.stdout.write("", () => setTimeout(() => process.exit(), 500).unref());
   },
   (error: unknown) => {
     const lines = error instanceof Error ? (error.stack ?? error.message).split("\n") : [String(error)];
-    const head = "error: this is a bug in kubectl-ownership. Please report it with these lines:";
-    for (const line of [head, ...lines]) printLine(environment.stderr, line);
+    const headline = "error: this is a bug in kubectl-ownership. Please report it with these lines:";
+    for (const line of [headline, ...lines]) printLine(environment.stderr, line);
     process.exitCode = exitCodes.bug;
   },
 );
 
-async function start(): Promise<number> {
+async function runCli(): Promise<number> {
   const cwd = getWorkingDirectory();
   if (cwd !== undefined) return run(process.argv.slice(2), { ...environment, cwd });
-  printLine(environment.stderr, `error: ${describeUnreadable(".", noSuchFile)}`);
+  printLine(environment.stderr, `error: ${describeUnreadable(".", noSuchFileMessage)}`);
   return exitCodes.usage;
 }
 

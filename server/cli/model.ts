@@ -9,7 +9,10 @@ import type { Inputs } from "./inputs.ts";
 
 /** A command's access to the outside world. Tests substitute their own. */
 export interface Environment {
-  /** Trades speed for memory. Called before a large run, which may block timers until its heap has grown. */
+  /**
+   * Makes V8 collect garbage more often, trading speed for memory. Called directly before a large run, which may block timers until the
+   * heap has already grown.
+   */
   readonly limitHeapGrowth?: () => void;
   readonly cwd: string;
   readonly variables: Readonly<Record<string, string | undefined>>;
@@ -33,10 +36,7 @@ export const exitCodes = {
   usage: 2,
   /** The cluster gave no answer for some object. */
   unreachable: 3,
-  /**
-   * Only for `diff`, where 1 means differences: the apply will fail, or no difference was found and not all was
-   * checked.
-   */
+  /** Only for `diff`, where 1 means differences: the apply will fail, or no difference was found but some objects were not checked. */
   diffTrouble: 4,
   /** An internal error, which must be distinct from findings (EX_SOFTWARE in sysexits). */
   bug: 70,
@@ -48,11 +48,11 @@ export const exitCodes = {
 export interface CheckSubject extends Inputs {
   /** The unit that `-k` or `--helm` names. */
   readonly unit?: ApplyUnit;
-  /** Only rendering shows whether the kustomization can be read: it needs charts or remote bases. */
+  /** True if the kustomization needs charts or remote bases, so that only rendering it shows whether it can be read. */
   readonly mustRender?: boolean;
-  /** A path in the repository that stdin refers to. */
+  /** A path in the repository that the input from stdin refers to. */
   readonly anchor?: string;
-  /** The release is named after its chart's folder, for lack of a flag or a configuration. */
+  /** True if the release name was guessed from the chart's folder, because no flag or configuration gives one. */
   readonly isReleaseGuessed?: boolean;
 }
 
@@ -84,15 +84,15 @@ export interface RunCounts {
 export function countRun({ plans, fileCount }: PlanRun): RunCounts {
   const objects = listSentObjects(plans);
   const findings = listFindings(plans);
-  const count = (severity: Severity): number => findings.filter((finding) => finding.severity === severity).length;
+  const countBySeverity = (severity: Severity): number => findings.filter((finding) => finding.severity === severity).length;
   return {
     files: fileCount,
     objects: objects.length,
     compared: objects.filter(({ live }) => live.state === "live" || live.state === "absent").length,
     notJudged: listReasonsNotChecked(plans).length,
-    errors: count("error"),
-    warnings: count("warning"),
-    information: count("information"),
-    hints: count("hint"),
+    errors: countBySeverity("error"),
+    warnings: countBySeverity("warning"),
+    information: countBySeverity("information"),
+    hints: countBySeverity("hint"),
   };
 }

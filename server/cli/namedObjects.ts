@@ -1,8 +1,8 @@
-/** Opens a session on objects that are known only by name, as a manifest that holds just their identities. */
+/** Opens a session for objects known only by name, using a stub manifest that holds just their apiVersion, kind, name and namespace. */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
-import { findBundledKindByName, isCalled, type NamedKind } from "../../shared/schema/kindNames.ts";
+import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../shared/schema/kindNames.ts";
 import type { KindName } from "../cluster/ports.ts";
 import type { Session } from "../model/session.ts";
 import { openSession } from "../service/factory.ts";
@@ -15,42 +15,43 @@ export const stubUri = "object";
 
 type Problem = { readonly problem: string };
 
-/** `named`: TYPE/NAME, or objects that name themselves. The caller disposes of the session. */
+/** Opens a session for a TYPE/NAME reference, or for objects that carry their own kind and name. The caller must dispose of the session. */
 export async function openNamedObjects(
-  named: string | readonly Value[],
+  referenceOrObjects: string | readonly Value[],
   options: ClusterOptions & { readonly isOffline?: boolean },
   environment: Environment,
 ): Promise<Session | Problem> {
-  const reading = { ...environment, recursive: false };
-  const saved = await readInputs(options.live === undefined ? [] : [options.live], reading);
-  const { definitions, problems } = await readCrdFiles(options.crds, reading);
-  const [problem] = [...saved.problems, ...problems];
+  const readOptions = { ...environment, recursive: false };
+  const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], readOptions);
+  const { definitions, problems } = await readCrdFiles(options.crds, readOptions);
+  const [problem] = [...savedLiveFiles.problems, ...problems];
   if (problem !== undefined) return { problem };
-  const offline: readonly NamedKind[] = [
+  const offlineKinds: readonly NamedKind[] = [
     ...definitions.flatMap(({ crd }) => readCrdKinds(crd)),
-    ...saved.inputs.flatMap((input) => readDocumentsAsKubectl(input.text).documents.map(resolveKind)),
+    ...savedLiveFiles.inputs.flatMap((input) => readDocumentsAsKubectl(input.text).documents.map(readKindName)),
   ];
   const sessionFlags = { ...options, recursive: false, fieldManager: undefined, applyWith: undefined, forceConflicts: false };
-  const workspace = toWorkspaceOptions(
+  const workspaceOptions = toWorkspaceOptions(
     sessionFlags,
     { ...(await toSavedFilesOptions(sessionFlags, environment.cwd)), definitions },
     environment,
   );
   const session = openSession(
-    options.isOffline ? { ...workspace, settings: { ...workspace.settings, "cluster.connect": "off" } } : workspace,
+    options.isOffline ? { ...workspaceOptions, settings: { ...workspaceOptions.settings, "cluster.connect": "off" } } : workspaceOptions,
   );
-  const open = (text: string): void => session.open({ uri: stubUri, path: undefined, text, version: 1 });
-  open("");
+  const openStubDocument = (text: string): void => session.open({ uri: stubUri, path: undefined, text, version: 1 });
+  openStubDocument("");
   const findKind = async (type: string): Promise<KindName | undefined> =>
-    findBundledKindByName(type) ?? offline.find((kind) => isCalled(type, kind)) ?? session.findKind(stubUri, type);
-  const stubs = typeof named === "string" ? [await resolveReference(named, findKind)] : named.map(toStub);
-  const failed = stubs.find((stub): stub is Problem => "problem" in stub);
-  if (failed !== undefined) {
+    findBundledKindByName(type) ?? offlineKinds.find((kind) => isNameOfKind(type, kind)) ?? session.findKind(stubUri, type);
+  const stubs =
+    typeof referenceOrObjects === "string" ? [await resolveReference(referenceOrObjects, findKind)] : referenceOrObjects.map(toStub);
+  const stubProblem = stubs.find((stub): stub is Problem => "problem" in stub);
+  if (stubProblem !== undefined) {
     session.dispose();
-    return failed;
+    return stubProblem;
   }
   session.close(stubUri);
-  open(
+  openStubDocument(
     stubs
       .map((stub) => `---\n${JSON.stringify(stub)}\n`)
       .join("")
@@ -61,21 +62,21 @@ export async function openNamedObjects(
 }
 
 function toStub(object: Value): object | Problem {
-  const { apiVersion, kind } = resolveKind(object);
+  const { apiVersion, kind } = readKindName(object);
   const [name, namespace] = ["name", "namespace"].map((key) => stringAt(object, "metadata", key));
   if (apiVersion === "" || kind === "" || name === undefined) return { problem: "name the object as TYPE/NAME" };
   return { apiVersion, kind, metadata: { name, namespace } };
 }
 
 async function resolveReference(reference: string, findKind: (type: string) => Promise<KindName | undefined>): Promise<object | Problem> {
-  const [type = "", name = "", ...rest] = reference.split("/");
-  if (type === "" || name === "" || rest.length > 0) return { problem: `"${reference}" is not of the form TYPE/NAME` };
-  const found = await findKind(type);
-  return found === undefined
+  const [type = "", name = "", ...extraSegments] = reference.split("/");
+  if (type === "" || name === "" || extraSegments.length > 0) return { problem: `"${reference}" is not of the form TYPE/NAME` };
+  const resolvedKind = await findKind(type);
+  return resolvedKind === undefined
     ? { problem: `no kind is called "${type}"` }
-    : { apiVersion: found.apiVersion, kind: found.kind, metadata: { name } };
+    : { apiVersion: resolvedKind.apiVersion, kind: resolvedKind.kind, metadata: { name } };
 }
 
-function resolveKind(object: Value): KindName {
+function readKindName(object: Value): KindName {
   return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "" };
 }

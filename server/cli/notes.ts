@@ -8,20 +8,20 @@ import type { LiveStatus, Plan } from "../model/plan.ts";
 import { listSentObjects, listSkipped, type SentObject } from "../plan/summary.ts";
 import type { PlanRun } from "./model.ts";
 
-/** All notes, in the order of the files. `saved`: where the live objects were looked for, if not in a cluster. */
-export function listNotes({ plans, getFileName }: PlanRun, saved: string | undefined): string[] {
-  const reports = listSentObjects(plans);
-  const broken = plans.flatMap(({ leftOut }) => leftOut.filter((one) => one.broken));
+/** Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather than a cluster. */
+export function listNotes({ plans, getFileName }: PlanRun, savedLivePath: string | undefined): string[] {
+  const sentObjects = listSentObjects(plans);
+  const brokenDocuments = plans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
   return [
-    ...new Set(broken.map(({ file, reason }) => `error: ${getFileName(file)}: ${reason}`)),
+    ...new Set(brokenDocuments.map(({ file, reason }) => `error: ${getFileName(file)}: ${reason}`)),
     ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
     ...new Set(plans.flatMap((plan) => plan.notes ?? []).map((text) => `note: ${text}`)),
     ...groupNotes(
-      reports.flatMap(({ object, applier, live }) => (live.state === "live" ? noteApplier(formatObjectKey(object), applier) : [])),
+      sentObjects.flatMap(({ object, applier, live }) => (live.state === "live" ? noteApplier(formatObjectKey(object), applier) : [])),
     ),
-    ...groupNotes(reports.flatMap(noteUnreadRelease)),
-    ...groupNotes(reports.flatMap(noteMissingSchema)),
-    ...groupNotes(reports.flatMap(({ object, live }) => noteMissingLiveObject(formatObjectKey(object), live, saved))),
+    ...groupNotes(sentObjects.flatMap(noteUnreadRelease)),
+    ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
+    ...groupNotes(sentObjects.flatMap(({ object, live }) => noteMissingLiveObject(formatObjectKey(object), live, savedLivePath))),
     ...groupNotes(plans.flatMap((plan) => noteSkipped(plan, getFileName))),
   ];
 }
@@ -33,9 +33,11 @@ interface Note {
   readonly text: (subject: string) => string;
 }
 
-function groupNotes(all: readonly Note[]): string[] {
-  const groups = [...groupBy(all, ({ group }) => group).values()];
-  return groups.map(([{ subject, text }, ...others]) => text(others.length === 0 ? subject : `${subject} and ${others.length} more`));
+function groupNotes(notes: readonly Note[]): string[] {
+  const groups = [...groupBy(notes, ({ group }) => group).values()];
+  return groups.map(([{ subject, text }, ...otherNotes]) =>
+    text(otherNotes.length === 0 ? subject : `${subject} and ${otherNotes.length} more`),
+  );
 }
 
 /** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */
@@ -49,13 +51,13 @@ function noteApplier(subject: string, applier: Applier): Note[] {
     return [{ group: applier.evidence, subject, text: (subjectText) => `not applied: ${subjectText}; ${applier.evidence}` }];
   if (!applier.ask)
     return [{ group: applier.evidence, subject, text: (subjectText) => `not checked: ${subjectText}; ${applier.evidence}` }];
-  const [likely] = applier.candidates;
-  const because = likely === undefined ? applier.evidence : describeLikelyApplier(likely);
+  const [likelyApplier] = applier.candidates;
+  const reason = likelyApplier === undefined ? applier.evidence : describeLikelyApplier(likelyApplier);
   return [
     {
-      group: because,
+      group: reason,
       subject,
-      text: (subjectText) => `not checked: ${subjectText}; name the tool that applies it with --field-manager=NAME (${because})`,
+      text: (subjectText) => `not checked: ${subjectText}; name the tool that applies it with --field-manager=NAME (${reason})`,
     },
   ];
 }
@@ -64,27 +66,27 @@ function noteApplier(subject: string, applier: Applier): Note[] {
 function noteUnreadRelease({ object, release }: SentObject): Note[] {
   if (release === undefined || release.isKnown) return [];
   const { mayReset } = release;
-  const text = (subjectText: string): string =>
+  const format = (subjectText: string): string =>
     mayReset === undefined
       ? `removed fields are estimated: ${subjectText}; for exact results, pass --read-release or --released FILE`
       : `may also ${mayReset}: ${subjectText}; Helm 3 does so if its last release set them. To find out, pass --read-release or --released FILE`;
-  return [{ group: mayReset ?? "release", subject: formatObjectKey(object), text }];
+  return [{ group: mayReset ?? "release", subject: formatObjectKey(object), text: format }];
 }
 
 /** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */
 function noteMissingSchema({ object, live, schemaSource }: SentObject): Note[] {
   if (live.state !== "live" || schemaSource !== "deduced") return [];
-  const text = (subjectText: string): string =>
+  const format = (subjectText: string): string =>
     `lists not checked: ${subjectText}; no schema found, give the CustomResourceDefinition with --crds FILE`;
-  return [{ group: "schema", subject: formatObjectKey(object), text }];
+  return [{ group: "schema", subject: formatObjectKey(object), text: format }];
 }
 
-function noteMissingLiveObject(subject: string, live: LiveStatus, saved: string | undefined): Note[] {
-  const reason = describeNotChecked(live, saved);
+function noteMissingLiveObject(subject: string, live: LiveStatus, savedLivePath: string | undefined): Note[] {
+  const reason = describeNotChecked(live, savedLivePath);
   return reason === undefined ? [] : [{ group: reason, subject, text: (subjectText) => `not checked: ${subjectText}; ${reason}` }];
 }
 
-function describeNotChecked(live: LiveStatus, saved: string | undefined): string | undefined {
+function describeNotChecked(live: LiveStatus, savedLivePath: string | undefined): string | undefined {
   switch (live.state) {
     case "live":
     case "absent":
@@ -94,7 +96,7 @@ function describeNotChecked(live: LiveStatus, saved: string | undefined): string
     case "pending":
       return "the cluster did not answer in time; try again";
     case "off":
-      return saved === undefined ? live.message : `it is not among the live objects saved in ${saved}`;
+      return savedLivePath === undefined ? live.message : `it is not among the live objects saved in ${savedLivePath}`;
     default:
       return live.message;
   }

@@ -1,7 +1,10 @@
 import { sanitizeText } from "../../shared/ownership/words.ts";
 import { escapeInvisible } from "../common/invisible.ts";
 
-/** Text that came from outside, made fit for a line of a terminal. CI runners take `##[` anywhere, and a leading `::`, for a command. */
+/**
+ * Sanitizes untrusted text for one line of terminal output. Also defuses `##[` anywhere and a leading `::`, which CI runners interpret as
+ * commands.
+ */
 export function sanitizeLine(text: string): string {
   return sanitizeText(text.replaceAll("\t", "  "))
     .replaceAll("##[", "#\ufffd[")
@@ -21,10 +24,10 @@ export function printSafeJson(value: unknown): string {
 /** How many columns of a terminal a printable text takes. */
 export function countColumns(text: string): number {
   let width = 0;
-  for (const character of text) width += zeroWidth.test(character) ? 0 : doubleWidth.test(character) ? 2 : 1;
+  for (const character of text) width += zeroWidthPattern.test(character) ? 0 : doubleWidthPattern.test(character) ? 2 : 1;
   return width;
 }
 
-const zeroWidth = /^[\p{M}\p{Cf}]$/u;
-const doubleWidth =
+const zeroWidthPattern = /^[\p{M}\p{Cf}]$/u;
+const doubleWidthPattern =
   /^[\p{Emoji_Presentation}\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\u3000-\u303f\uff01-\uff60\uffe0-\uffe6]$/u;

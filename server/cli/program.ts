@@ -20,19 +20,19 @@ const globalFlags: readonly Flag[] = [
 /** Parses the arguments after the program's name. */
 export function parseCommandLine(args: readonly string[], commands: readonly CliCommand[]): Invocation {
   const allFlags = [...commands.flatMap(({ flags }) => flags), ...globalFlags];
-  const [name, topic] = findPositionals(args, allFlags);
-  const command = commands.find((candidate) => candidate.name === (name === "help" ? topic : name));
+  const [commandName, helpTopic] = findPositionals(args, allFlags);
+  const command = commands.find((candidate) => candidate.name === (commandName === "help" ? helpTopic : commandName));
   try {
-    const names = commands.map((candidate) => candidate.name);
-    const available = names.join(", ");
-    if (command === undefined && name !== undefined && name !== "help")
-      throw new UsageError(`unknown command "${name}": try ${findNearestName(name, names) ?? available}`);
-    const given = parseFlags(args, command === undefined ? allFlags : [...command.flags, ...globalFlags], commands);
-    if (given.boolean("version")) return { kind: "version" };
-    if (given.boolean("help") || name === "help" || args.length === 0)
+    const commandNames = commands.map((candidate) => candidate.name);
+    const commandList = commandNames.join(", ");
+    if (command === undefined && commandName !== undefined && commandName !== "help")
+      throw new UsageError(`unknown command "${commandName}": try ${findNearestName(commandName, commandNames) ?? commandList}`);
+    const parsedFlags = parseFlags(args, command === undefined ? allFlags : [...command.flags, ...globalFlags], commands);
+    if (parsedFlags.boolean("version")) return { kind: "version" };
+    if (parsedFlags.boolean("help") || commandName === "help" || args.length === 0)
       return { kind: "help", text: command === undefined ? formatOverview(commands) : formatHelp(command) };
-    if (command === undefined) throw new UsageError(`no command given: try ${available}`);
-    return { kind: "run", command, options: command.read(given) };
+    if (command === undefined) throw new UsageError(`no command given: try ${commandList}`);
+    return { kind: "run", command, options: command.read(parsedFlags) };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return { kind: "usageError", message: error.message, helpCommand: [programName, command?.name ?? [], "--help"].flat().join(" ") };
@@ -40,28 +40,29 @@ export function parseCommandLine(args: readonly string[], commands: readonly Cli
 }
 
 function parseFlags(args: readonly string[], flags: readonly Flag[], commands: readonly CliCommand[]): ParsedFlags {
-  const values = new Map<string, string[]>(flags.map(({ name }) => [name, []]));
+  const valuesByFlag = new Map<string, string[]>(flags.map(({ name }) => [name, []]));
   const parser = new Command().helpOption(false).exitOverride();
   parser.configureOutput({ outputError: () => undefined });
-  for (const [name, list] of values) parser.option(`--${name} <value>`).on(`option:${name}`, (value: string) => list.push(value));
+  for (const [name, flagValues] of valuesByFlag)
+    parser.option(`--${name} <value>`).on(`option:${name}`, (value: string) => flagValues.push(value));
   try {
     parser.parse(normalizeFlags(args, flags), { from: "user" });
   } catch (error) {
     throw error instanceof CommanderError ? new UsageError(describeParseError(error, commands)) : error;
   }
-  return new ParsedFlags(findPositionals(args, flags).slice(1), values);
+  return new ParsedFlags(findPositionals(args, flags).slice(1), valuesByFlag);
 }
 
 /** Rewords commander's error as kubectl's, and names the command that an unknown flag belongs to. */
 function describeParseError({ message }: CommanderError, commands: readonly CliCommand[]): string {
   const flag = message.slice(message.indexOf("'") + 1, message.lastIndexOf("'"));
-  const owner = commands.find(({ flags }) => flags.some(({ name, short }) => flag === `--${name}` || flag === `-${short}`));
-  if (owner !== undefined) return `${flag} is a flag of "${owner.name}"`;
+  const owningCommand = commands.find(({ flags }) => flags.some(({ name, short }) => flag === `--${name}` || flag === `-${short}`));
+  if (owningCommand !== undefined) return `${flag} is a flag of "${owningCommand.name}"`;
   return `unknown flag: ${flag}${message.slice(message.lastIndexOf("'") + 1).replace("\n(Did", " (did")}`;
 }
 
 function formatOverview(commands: readonly CliCommand[]): string {
-  const program = describeCommand(programName, globalFlags)
+  const program = createHelpCommand(programName, globalFlags)
     .usage("COMMAND [flags]")
     .description("Shows who owns each field of a manifest and what an apply will do. Never writes to the cluster.")
     .helpCommand(false);
@@ -70,16 +71,16 @@ function formatOverview(commands: readonly CliCommand[]): string {
 }
 
 function formatHelp({ name, summary, usage, examples, notes, flags }: CliCommand): string {
-  const lines = Object.entries(examples).map(([purpose, args]) => `  # ${purpose}\n  kubectl ownership ${name} ${args}\n`);
-  const help = describeCommand(`${programName} ${name}`, flags).usage(usage).description(summary).helpInformation();
-  return [help, `Examples:\n${lines.join("\n")}`, ...(notes === undefined ? [] : [`${notes}\n`])].join("\n");
+  const exampleTexts = Object.entries(examples).map(([purpose, args]) => `  # ${purpose}\n  kubectl ownership ${name} ${args}\n`);
+  const help = createHelpCommand(`${programName} ${name}`, flags).usage(usage).description(summary).helpInformation();
+  return [help, `Examples:\n${exampleTexts.join("\n")}`, ...(notes === undefined ? [] : [`${notes}\n`])].join("\n");
 }
 
-function describeCommand(name: string, flags: readonly Flag[]): Command {
+function createHelpCommand(name: string, flags: readonly Flag[]): Command {
   const command = new Command(name).helpOption(false);
-  const terms = new Map(flags.map((flag) => [new Option(`--${flag.name}`, flag.description), formatFlag(flag)]));
-  for (const option of terms.keys()) command.addOption(option);
-  return command.configureHelp({ helpWidth: 120, optionTerm: (option) => terms.get(option) ?? option.flags });
+  const helpTermByOption = new Map(flags.map((flag) => [new Option(`--${flag.name}`, flag.description), formatFlag(flag)]));
+  for (const option of helpTermByOption.keys()) command.addOption(option);
+  return command.configureHelp({ helpWidth: 120, optionTerm: (option) => helpTermByOption.get(option) ?? option.flags });
 }
 
 function formatFlag({ name, short, value, isValueOptional }: Flag): string {

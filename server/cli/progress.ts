@@ -7,7 +7,7 @@ export interface Progress {
   clear(): void;
 }
 
-const eraseLine = "\r\u001b[K";
+const eraseLineSequence = "\r\u001b[K";
 
 export function createProgress({
   stderr,
@@ -18,11 +18,11 @@ export function createProgress({
   return {
     show(done, total) {
       if (stderrTerminal !== true || variables.TERM === "dumb" || total < 2) return;
-      stderr(`${eraseLine}Checked ${done} of ${total} apply units`);
+      stderr(`${eraseLineSequence}Checked ${done} of ${total} apply units`);
       isShown = true;
     },
     clear() {
-      if (isShown) stderr(eraseLine);
+      if (isShown) stderr(eraseLineSequence);
       isShown = false;
     },
   };

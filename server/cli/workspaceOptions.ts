@@ -12,25 +12,29 @@ import { toolVariables } from "../files/findTool.ts";
 import type { WorkspaceOptions } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { createCliResolver } from "./fetchFlags.ts";
-import { extensions } from "./inputs.ts";
+import { manifestExtensions } from "./inputs.ts";
 import type { Environment } from "./model.ts";
 
-/** With saved live objects no cluster is asked; without, `saved` holds no globs. */
+/**
+ * Builds session or service options from the flags. With `--live`, no cluster is contacted; without it, `filesOptions` has no globs for
+ * saved live objects.
+ */
 export function toWorkspaceOptions(
   options: Omit<
     CheckOptions,
     "inputs" | "kustomize" | "chart" | "output" | "color" | "crds" | "verify" | "strict" | "released" | "readRelease"
   > &
     Partial<Pick<CheckOptions, "chart">>,
-  saved: FilesOptions,
+  filesOptions: FilesOptions,
   environment: Pick<Environment, "cluster" | "now" | "variables">,
 ): WorkspaceOptions {
-  const cluster = async (): Promise<Cluster> => {
+  const loadCluster = async (): Promise<Cluster> => {
     const client = await environment.cluster(options.requestTimeoutMs);
     return options.useFileContext ? client : refuseRepositoryContexts(client);
   };
   const env = { ...process.env, ...environment.variables };
-  // `--helm` asks for the user's helm, wherever their PATH has it. A chart that is merely found never runs one from the repository.
+  // With an explicit `--helm`, use the helm on the user's PATH wherever it is. For a chart that was only discovered, a helm binary inside
+  // the repository is never run.
   if (options.chart !== undefined) env[toolVariables.helm] ||= findProgramOutside("helm", [], env);
   return {
     settings: {
@@ -38,7 +42,7 @@ export function toWorkspaceOptions(
       "apply.manager": options.fieldManager ?? settings["apply.manager"].default,
       "apply.with": options.applyWith ?? settings["apply.with"].default,
       "apply.force": options.forceConflicts ? "on" : settings["apply.force"].default,
-      "live.files": saved.liveGlobs,
+      "live.files": filesOptions.liveGlobs,
       // Running the CLI counts as consent to contact the cluster.
       "cluster.connect": options.live === undefined ? "auto" : "off",
       "cluster.kubeconfig": options.kubeconfig ?? "",
@@ -51,9 +55,9 @@ export function toWorkspaceOptions(
     capabilities: options.capabilities,
     together: options.recursive ? "found" : "applied",
     trusted: true,
-    disk: saved,
-    catalog: { env, sources: createCliResolver(options.fetch, saved.repositoryRoots ?? saved.roots, env) },
-    ...(options.live === undefined ? { cluster } : {}),
+    disk: filesOptions,
+    catalog: { env, sources: createCliResolver(options.fetch, filesOptions.repositoryRoots ?? filesOptions.roots, env) },
+    ...(options.live === undefined ? { cluster: loadCluster } : {}),
     now: environment.now,
     debounceMs: 0,
     objectsPerFile: Number.POSITIVE_INFINITY,
@@ -69,19 +73,19 @@ function refuseRepositoryContexts(cluster: Cluster): Cluster {
   return { ...cluster, describe };
 }
 
-/** `--live` as globs: a file, or the manifests' extensions in a folder. */
+/** Converts `--live` to globs: the file itself, or one glob per manifest extension for a folder. */
 export async function toSavedFilesOptions(
   { live, recursive }: Pick<CheckOptions, "live" | "recursive">,
   cwd: string,
 ): Promise<FilesOptions> {
   if (live === undefined) return { roots: [cwd], liveGlobs: [] };
-  const given = path.resolve(cwd, live);
-  const isFolder = await stat(given).then(
+  const livePath = path.resolve(cwd, live);
+  const isFolder = await stat(livePath).then(
     (stats) => stats.isDirectory(),
     () => false,
   );
-  if (!isFolder) return { roots: [path.dirname(given)], liveGlobs: [path.basename(given)] };
-  return { roots: [given], liveGlobs: extensions.map((extension) => `${recursive ? "**/" : ""}*${extension}`) };
+  if (!isFolder) return { roots: [path.dirname(livePath)], liveGlobs: [path.basename(livePath)] };
+  return { roots: [livePath], liveGlobs: manifestExtensions.map((extension) => `${recursive ? "**/" : ""}*${extension}`) };
 }
 
 /**
@@ -94,8 +98,8 @@ export function findRepositoryRoots(files: readonly (string | undefined)[], cwd:
 }
 
 function findRepositoryRoot(folder: string): string | undefined {
-  for (let at = folder; ; at = path.dirname(at)) {
-    if (existsSync(path.join(at, ".git"))) return at;
-    if (at === path.dirname(at)) return undefined;
+  for (let currentFolder = folder; ; currentFolder = path.dirname(currentFolder)) {
+    if (existsSync(path.join(currentFolder, ".git"))) return currentFolder;
+    if (currentFolder === path.dirname(currentFolder)) return undefined;
   }
 }

@@ -31,20 +31,25 @@ export interface JsonWriteReport {
     readonly setBefore: readonly JsonManager[];
     readonly setAfter: readonly JsonManager[];
   }[];
-  /** One sentence for each thing that happens next. */
+  /** The predicted consequences of the write, one sentence each. */
   readonly next: readonly string[];
 }
 
-export function writeReport(explained: PredictedWrite, { output }: Pick<CheckOptions, "output">): string {
+export function formatWriteReport(predictedWrite: PredictedWrite, { output }: Pick<CheckOptions, "output">): string {
   return output === "json"
-    ? `${printSafeJson(toJsonWriteReport(explained))}\n`
-    : `${formatWriteLines(explained).map(sanitizeLine).join("\n")}\n`;
+    ? `${printSafeJson(toJsonWriteReport(predictedWrite))}\n`
+    : `${formatWriteLines(predictedWrite).map(sanitizeLine).join("\n")}\n`;
 }
 
 function formatWriteLines({ snapshot, explanation }: PredictedWrite): readonly string[] {
   const { summary, refusal, fields, next } = explanation;
-  const message = refusal === undefined ? [] : refusal.message.split("\n");
-  return [summary, ...message.map((line) => `  ${line}`), ...describeChangedFields(snapshot, fields).map((line) => `  ${line}`), ...next];
+  const refusalLines = refusal === undefined ? [] : refusal.message.split("\n");
+  return [
+    summary,
+    ...refusalLines.map((line) => `  ${line}`),
+    ...describeChangedFields(snapshot, fields).map((line) => `  ${line}`),
+    ...next,
+  ];
 }
 
 function toJsonWriteReport({ snapshot, explanation }: PredictedWrite): JsonWriteReport {
@@ -54,12 +59,12 @@ function toJsonWriteReport({ snapshot, explanation }: PredictedWrite): JsonWrite
     object: { apiVersion, kind, namespace, name },
     verdict,
     ...(refusal !== undefined && { code: refusal.code, message: refusal.message }),
-    fields: fields.map(({ path, before, after, setBefore, setAfter }) => ({
+    fields: fields.map(({ path, before, after, ownersBefore, ownersAfter }) => ({
       path: printPath(path),
       ...(before !== undefined && { before: toPlainJson(before) }),
       ...(after !== undefined && { after: toPlainJson(after) }),
-      setBefore: setBefore.map(toJsonManager),
-      setAfter: setAfter.map(toJsonManager),
+      setBefore: ownersBefore.map(toJsonManager),
+      setAfter: ownersAfter.map(toJsonManager),
     })),
     next,
   };

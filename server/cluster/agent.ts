@@ -19,26 +19,26 @@ export interface Certificates {
   readonly key: string;
 }
 
-/** Idle connections are dropped before load balancers drop them. */
+/** Keep-alive options. The timeout closes idle connections before load balancers do. */
 const keepAliveOptions = { keepAlive: true, keepAliveMsecs: 30_000, timeout: 50_000 };
-/** Longer than any request waits for its connection. */
+/** The timeout for opening a proxy tunnel. It is longer than any request waits for its connection. */
 const maxTunnelMs = 50_000;
 
 /** TLS verification options for the server and, as in Go, for an HTTPS proxy. */
-type Trust = Pick<https.AgentOptions, "secureContext" | "rejectUnauthorized">;
+type TlsTrustOptions = Pick<https.AgentOptions, "secureContext" | "rejectUnauthorized">;
 
-/** Throws where the certificates cannot be used. */
+/** Creates the HTTP agent for a route. Throws if the certificates are invalid. */
 export function createAgent(route: Route, certificates: Certificates): http.Agent {
   const { server, proxy, cluster } = route;
-  const secure = server.protocol === "https:";
-  const trust = secure ? { secureContext: buildSecureContext(route, certificates), rejectUnauthorized: !cluster.insecure } : {};
+  const isHttps = server.protocol === "https:";
+  const trustOptions = isHttps ? { secureContext: buildSecureContext(route, certificates), rejectUnauthorized: !cluster.insecure } : {};
   const servername = cluster.tlsServerName || getServerName(server);
-  const agent = secure ? new https.Agent({ ...keepAliveOptions, ...trust, servername }) : new http.Agent(keepAliveOptions);
+  const agent = isHttps ? new https.Agent({ ...keepAliveOptions, ...trustOptions, servername }) : new http.Agent(keepAliveOptions);
   if (proxy === undefined) return agent;
-  // Node asks the agent for each new connection.
+  // Node calls `agent.createConnection` for each new connection, so override it to tunnel through the proxy.
   const connect = callbackify(async (): Promise<Duplex> => {
-    const socket = await openTunnel(proxy, server, trust);
-    return secure ? tls.connect({ socket, host: getBareHost(server), servername, ...trust }) : socket;
+    const socket = await openTunnel(proxy, server, trustOptions);
+    return isHttps ? tls.connect({ socket, host: getBareHost(server), servername, ...trustOptions }) : socket;
   });
   agent.createConnection = (_, callback = () => undefined) => void connect(callback);
   return agent;
@@ -52,8 +52,8 @@ function getServerName(url: URL): string {
 
 /** Drops the connections that no request uses now. */
 export function dropIdleSockets({ freeSockets }: http.Agent): void {
-  const idle = Object.values(freeSockets).flatMap((sockets) => sockets ?? []);
-  for (const socket of idle) socket.destroy();
+  const idleSockets = Object.values(freeSockets).flatMap((sockets) => sockets ?? []);
+  for (const socket of idleSockets) socket.destroy();
 }
 
 /** Thrown when a proxy rejects the CONNECT request. */
@@ -67,7 +67,7 @@ export class TunnelRefused extends Error {
 }
 
 /** Opens a tunnel through the proxy, which resolves the server's host name. */
-async function openTunnel(proxy: URL, server: URL, trust: Trust): Promise<Duplex> {
+async function openTunnel(proxy: URL, server: URL, trustOptions: TlsTrustOptions): Promise<Duplex> {
   const port = Number(server.port) || (server.protocol === "https:" ? 443 : 80);
   const [userId = "", password = ""] = [proxy.username, proxy.password].map(decodeURIComponent);
   if (proxy.protocol.startsWith("socks")) {
@@ -91,7 +91,7 @@ async function openTunnel(proxy: URL, server: URL, trust: Trust): Promise<Duplex
       auth: null,
       agent: false,
       signal: AbortSignal.timeout(maxTunnelMs),
-      ...trust,
+      ...trustOptions,
       // Otherwise Node would verify the proxy's certificate against the Host header.
       servername: getServerName(proxy),
     });

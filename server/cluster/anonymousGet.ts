@@ -5,7 +5,7 @@ import { sendRequest } from "./http.ts";
 import { parseClusterEntry } from "./kubeconfigFile.ts";
 import { resolveRoute } from "./route.ts";
 
-/** Does not follow redirects. The caller reads or destroys the response. */
+/** Sends a GET without credentials and does not follow redirects. The caller must consume or destroy the response. */
 export async function getAnonymously(url: URL, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<IncomingMessage> {
   const route = resolveRoute({ cluster: parseClusterEntry(url.host, new Map([["server", url.origin]]), "", []), user: undefined }, env);
   if ("problem" in route) throw new Error(route.problem);

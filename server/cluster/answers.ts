@@ -2,17 +2,20 @@
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import { isIP } from "node:net";
 import { parseJson } from "../../shared/fieldpath/json.ts";
-import { tooManyValues } from "../../shared/fieldpath/jsonReader.ts";
+import { tooManyValuesMessage } from "../../shared/fieldpath/jsonReader.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { TunnelRefused } from "./agent.ts";
 import type { ApiAnswer, BodyParser } from "./model.ts";
 import type { Route } from "./route.ts";
 
-/** Long enough for a server's error message or list of conflicts. */
-const maxMessage = 4_000;
+/** The length limit of a message from the API server. It is enough for an error message or a list of conflicts. */
+const maxMessageLength = 4_000;
 
-/** `serverName` names the server and the cluster entry in messages. */
-export function readAnswer(
+/**
+ * Converts an HTTP response and its body to an `ApiAnswer`. `serverName` identifies the server and its kubeconfig cluster entry in
+ * messages.
+ */
+export function parseApiResponse(
   response: Pick<IncomingMessage, "statusCode" | "headers">,
   text: string,
   serverName: string,
@@ -22,27 +25,28 @@ export function readAnswer(
   const status = response.statusCode ?? 0;
   const isSuccess = status >= 200 && status < 300;
   const { value, problem } = isSuccess && parse !== undefined ? parse(text, maxValues) : parseJson(text, "copies", maxValues);
-  if (problem === tooManyValues) return { state: "unreachable", message: `${serverName} sent more than ${maxValues} values`, status };
+  if (problem === tooManyValuesMessage)
+    return { state: "unreachable", message: `${serverName} sent more than ${maxValues} values`, status };
   if (isSuccess) {
     if (problem === undefined) return { state: "ok", body: value };
     return { state: "unreachable", message: `${serverName} sent no valid JSON${describeNonJson(response)}`, status };
   }
-  const serverMessage = stringAt(value, "message")?.slice(0, maxMessage) ?? extractPlainError(response, text);
-  const failed = problem === undefined ? { status, body: value } : { status };
+  const serverMessage = stringAt(value, "message")?.slice(0, maxMessageLength) ?? extractPlainError(response, text);
+  const failureFields = problem === undefined ? { status, body: value } : { status };
   if (status === 401) {
     const message = `${serverName} does not accept the credentials (401${serverMessage ? ` ${serverMessage}` : ""}): they are wrong, expired or of another cluster`;
-    return { state: "signedOut", message, ...failed };
+    return { state: "signedOut", message, ...failureFields };
   }
-  if (status === 403) return { state: "denied", message: serverMessage ?? `${serverName} answered HTTP 403`, ...failed };
+  if (status === 403) return { state: "denied", message: serverMessage ?? `${serverName} answered HTTP 403`, ...failureFields };
   if (status === 404) return { state: "notFound", name: stringAt(value, "details", "name"), message: serverMessage ?? "HTTP 404" };
   return {
     state: "unreachable",
-    message: `${serverName} answered HTTP ${status}${serverMessage ? `: ${serverMessage}` : describeForeignResponse(response)}`,
-    ...failed,
+    message: `${serverName} answered HTTP ${status}${serverMessage ? `: ${serverMessage}` : describeRedirect(response)}`,
+    ...failureFields,
   };
 }
 
-/** How long the server asks to wait, at most ten minutes; undefined where it does not. */
+/** Returns the `Retry-After` delay of a 429 or 5xx response, capped at ten minutes; undefined if there is none. */
 export function readRetryAfterMs({ headers, statusCode = 0 }: Pick<IncomingMessage, "statusCode" | "headers">): number | undefined {
   const seconds = headers["retry-after"];
   if ((statusCode !== 429 && statusCode < 500) || seconds === undefined || !/^\d{1,9}$/.test(seconds)) return undefined;
@@ -50,8 +54,10 @@ export function readRetryAfterMs({ headers, statusCode = 0 }: Pick<IncomingMessa
 }
 
 function describeNonJson({ headers }: Pick<IncomingMessage, "headers">): string {
-  const type = headers["content-type"] ?? "";
-  return type.includes("json") || type === "" ? "" : ` but ${type.split(";", 1)[0]}: is this the address of an API server?`;
+  const contentType = headers["content-type"] ?? "";
+  return contentType.includes("json") || contentType === ""
+    ? ""
+    : ` but ${contentType.split(";", 1)[0]}: is this the address of an API server?`;
 }
 
 /** Extracts a plain-text error, as sent by load balancers and Go's HTTP server. */
@@ -61,10 +67,10 @@ function extractPlainError({ headers }: Pick<IncomingMessage, "headers">, text: 
 }
 
 /** Describes a response that came from a sign-in page or proxy instead of the API server. */
-function describeForeignResponse({ statusCode = 0, headers }: Pick<IncomingMessage, "statusCode" | "headers">): string {
-  const to = headers.location;
-  if (statusCode < 300 || statusCode >= 400 || to === undefined || !URL.canParse(to)) return "";
-  return ` and sends to ${new URL(to).host}: is this the address of an API server?`;
+function describeRedirect({ statusCode = 0, headers }: Pick<IncomingMessage, "statusCode" | "headers">): string {
+  const redirectUrl = headers.location;
+  if (statusCode < 300 || statusCode >= 400 || redirectUrl === undefined || !URL.canParse(redirectUrl)) return "";
+  return ` and sends to ${new URL(redirectUrl).host}: is this the address of an API server?`;
 }
 
 /** Explains why a server is unreachable and what to do, without exposing Node or OpenSSL error codes. */
@@ -78,7 +84,7 @@ export function describeNetworkError(error: unknown, route: Route): string {
 interface NodeError {
   readonly code?: string;
   readonly message?: string;
-  /** The name that a certificate was expected to hold. */
+  /** The host name that the TLS certificate was expected to match. */
   readonly host?: string;
   readonly cert?: { readonly subjectaltname?: string };
 }
@@ -98,8 +104,8 @@ function describeProxyError(error: NodeError, { host }: URL): string | undefined
     return `the proxy ${host} answered ${status} ${STATUS_CODES[status] ?? ""}${advice}`;
   }
   const { code = "", message = "" } = error;
-  const serverMessage = proxyMessages.find(([part]) => code === part || message.includes(part));
-  return serverMessage && `the proxy ${host} ${serverMessage[1]}`;
+  const matchingEntry = proxyMessages.find(([errorPattern]) => code === errorPattern || message.includes(errorPattern));
+  return matchingEntry && `the proxy ${host} ${matchingEntry[1]}`;
 }
 
 /** With a proxy, DNS and connection errors always concern the proxy's own address. */
@@ -124,7 +130,7 @@ const proxyMessages: readonly (readonly [part: string, words: string])[] = [
 ];
 
 function describeErrorCode({ code, message = "", host, cert }: NodeError, { server, proxy, cluster, user }: Route): string | undefined {
-  const its = proxy?.protocol === "https:" ? "its or its proxy's" : "its";
+  const possessive = proxy?.protocol === "https:" ? "its or its proxy's" : "its";
   switch (code) {
     case "ECONNREFUSED":
       return "connection refused: is the cluster running, and its address right?";
@@ -148,13 +154,13 @@ function describeErrorCode({ code, message = "", host, cert }: NodeError, { serv
     case "UNABLE_TO_GET_ISSUER_CERT_LOCALLY":
     case "CERT_SIGNATURE_FAILURE":
     case "INVALID_CA":
-      return `${its} certificate is signed by an unknown authority: check certificate-authority of cluster "${cluster.name}"`;
+      return `${possessive} certificate is signed by an unknown authority: check certificate-authority of cluster "${cluster.name}"`;
     case "ERR_TLS_CERT_ALTNAME_INVALID":
-      return `${its} certificate is not for ${host ?? server.hostname} but for ${listCertificateNames(cert?.subjectaltname)}: check server and tls-server-name of cluster "${cluster.name}"`;
+      return `${possessive} certificate is not for ${host ?? server.hostname} but for ${listCertificateNames(cert?.subjectaltname)}: check server and tls-server-name of cluster "${cluster.name}"`;
     case "CERT_HAS_EXPIRED":
-      return `${its} certificate expired: renew it, or check this computer's clock`;
+      return `${possessive} certificate expired: renew it, or check this computer's clock`;
     case "CERT_NOT_YET_VALID":
-      return `${its} certificate is not valid yet: check this computer's clock`;
+      return `${possessive} certificate is not valid yet: check this computer's clock`;
   }
   // Match OpenSSL's message, since the error code differs between Node versions.
   if (/wrong version number|packet length too long|http request/.test(message)) {
@@ -164,12 +170,12 @@ function describeErrorCode({ code, message = "", host, cert }: NodeError, { serv
   return alert && `it refused the TLS connection (${alert}): check client-certificate of user "${user?.name ?? ""}"`;
 }
 
-function listCertificateNames(list: string | undefined): string {
-  const names = (list ?? "")
+function listCertificateNames(subjectAltNames: string | undefined): string {
+  const names = (subjectAltNames ?? "")
     .split(", ")
     .map((name) => name.replace(/^(DNS|IP Address):/, ""))
     .filter((name) => name !== "");
   if (names.length === 0) return "no name";
-  const preferred = names.filter((name) => isIP(name) === 0 || names.length < 4);
-  return (preferred.length > 0 ? preferred : names).slice(0, 5).join(", ");
+  const preferredNames = names.filter((name) => isIP(name) === 0 || names.length < 4);
+  return (preferredNames.length > 0 ? preferredNames : names).slice(0, 5).join(", ");
 }

@@ -12,17 +12,17 @@ export function isGroupVersion(text: string): boolean {
 }
 
 /** Whether a text is a valid path segment, which the API server requires of all names. */
-export function isSegment(text: string): boolean {
+export function isValidPathSegment(text: string): boolean {
   return text !== "" && text !== "." && text !== ".." && text.length <= 1_000 && !/[/%\\]/.test(text);
 }
 
 /** `/api/v1` for the core group, `/apis/GROUP/VERSION` for the others. */
-export function groupVersionPath(apiVersion: string): string {
+export function toGroupVersionPath(apiVersion: string): string {
   return `${apiVersion.includes("/") ? "/apis" : "/api"}/${apiVersion}`;
 }
 
 /** Whether a path is absolute and free of `.` and `..` segments, including percent-encoded ones. */
 export function isFreeOfTraversal(path: string): boolean {
-  const [before = ""] = path.split(/[?#]/, 1);
-  return before.startsWith("/") && !/(?:^|[/\\])(?:\.|%2e){1,2}(?:[/\\]|$)/i.test(before);
+  const [pathname = ""] = path.split(/[?#]/, 1);
+  return pathname.startsWith("/") && !/(?:^|[/\\])(?:\.|%2e){1,2}(?:[/\\]|$)/i.test(pathname);
 }

@@ -1,4 +1,7 @@
-/** The server's version and everything that it serves, as Helm gives them to a chart. Counterpart in Go: Helm's action.GetVersionSet. */
+/**
+ * Reads the API server's version and the API versions that it serves, which Helm passes to a chart as `.Capabilities`.
+ * Counterpart in Go: Helm's action.GetVersionSet.
+ */
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { Connection } from "./connection.ts";
 import type { Discovery } from "./discovery.ts";
@@ -9,7 +12,7 @@ const ttlMs = 600_000;
 const failureTtlMs = 5_000;
 
 export function createCapabilityReader(connection: Connection, discovery: Discovery): (signal: AbortSignal) => Promise<Capabilities> {
-  const versions = createSingleFlightCache<Capabilities>(({ kubeVersion }) => (kubeVersion === undefined ? failureTtlMs : ttlMs), 1);
+  const versionCache = createSingleFlightCache<Capabilities>(({ kubeVersion }) => (kubeVersion === undefined ? failureTtlMs : ttlMs), 1);
 
   async function readVersion(signal: AbortSignal): Promise<Capabilities> {
     const response = await connection.get("/version", signal);
@@ -18,7 +21,7 @@ export function createCapabilityReader(connection: Connection, discovery: Discov
   }
 
   return async (signal) => {
-    const [version, apiVersions] = await Promise.all([versions.get("", signal, readVersion), discovery.listApiVersions(signal)]);
+    const [version, apiVersions] = await Promise.all([versionCache.get("", signal, readVersion), discovery.listApiVersions(signal)]);
     return { ...version, ...(apiVersions !== undefined && { apiVersions }) };
   };
 }

@@ -5,199 +5,220 @@ import { createLruCache } from "../common/lruCache.ts";
 import { createSemaphore, type Semaphore } from "../common/semaphore.ts";
 import { createCapabilityReader } from "./capabilities.ts";
 import { type Connection, connect } from "./connection.ts";
-import { createDiscovery, type Discovery, type FoundResource } from "./discovery.ts";
-import { createDryRuns, type DryRuns } from "./dryRun.ts";
+import { createDiscovery, type Discovery, type ResourceLookup } from "./discovery.ts";
+import { createDryRunClient, type DryRunClient } from "./dryRun.ts";
 import { resolveEndpoint } from "./endpoint.ts";
-import { listHelmReleases, releasedManifest } from "./helmReleases.ts";
-import { createKubeconfigs, type KubeconfigEnvironment, type UsableTarget } from "./kubeconfig.ts";
+import { listHelmReleases, readStoredRelease } from "./helmReleases.ts";
+import { createKubeconfigResolver, type KubeconfigEnvironment, type UsableTarget } from "./kubeconfig.ts";
 import { listObjects } from "./listObjects.ts";
-import { createLiveObjects, type LiveObjects } from "./liveObjects.ts";
-import { defaultLimits, type Limits, type OrProblem } from "./model.ts";
-import { createOpenApi, type OpenApi } from "./openapi.ts";
+import { createLiveObjectReader, type LiveObjectReader } from "./liveObjects.ts";
+import { defaultLimits, type OrProblem, type RequestLimits } from "./model.ts";
+import { createOpenApiClient, type OpenApiClient } from "./openapi.ts";
 import type { Cluster, ClusterAnswer, ClusterKind, ClusterTarget, Log, ObjectKey } from "./ports.ts";
 import { createReleaseObjectFinder, type ReleaseObjectFinder } from "./releaseObjects.ts";
 import { withRequestLog } from "./requestLog.ts";
 import { abortedAnswer, type RestLocation, resolveRestLocation } from "./restLocation.ts";
-import type { SchemaFiles } from "./schemaFiles.ts";
+import type { SchemaDiskCache } from "./schemaFiles.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 import { createWatcher, type Watcher } from "./watching.ts";
 
-interface ClusterLink {
+interface ClusterClient {
   readonly connection: Connection;
   readonly discovery: Discovery;
   readonly readCapabilities: ReturnType<typeof createCapabilityReader>;
-  readonly openApi: OpenApi;
-  readonly objects: LiveObjects;
-  readonly watching: Watcher;
-  readonly dryRuns: DryRuns;
+  readonly openApi: OpenApiClient;
+  readonly objects: LiveObjectReader;
+  readonly watcher: Watcher;
+  readonly dryRuns: DryRunClient;
   readonly releaseObjects: ReleaseObjectFinder;
 }
 
 /** Caps cached connections, so that a kubeconfig rewritten with new tokens doesn't accumulate them. */
-const maxLinks = 16;
+const maxCachedClients = 16;
 const maxWatches = 32;
 
 export interface ClusterOptions extends KubeconfigEnvironment {
-  readonly limits: Limits;
+  readonly limits: RequestLimits;
   /** The on-disk schema cache. */
-  readonly schemas?: SchemaFiles;
+  readonly schemas?: SchemaDiskCache;
   readonly log?: Log | undefined;
 }
 
 /** The defaults come from the process environment. */
-const defaults: ClusterOptions = {
+const defaultOptions: ClusterOptions = {
   env: process.env,
   serviceAccount: "/var/run/secrets/kubernetes.io/serviceaccount",
   limits: defaultLimits,
 };
 
 export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster {
-  const options = { ...defaults, ...overrides };
-  const kubeconfigs = createKubeconfigs(options);
-  const links = createLruCache<string, ClusterLink>(maxLinks, close);
+  const options = { ...defaultOptions, ...overrides };
+  const kubeconfigs = createKubeconfigResolver(options);
+  const clientsByKey = createLruCache<string, ClusterClient>(maxCachedClients, closeClient);
   const inFlightReads: SingleFlightCache<ClusterAnswer> = createSingleFlightCache(() => 0, 0);
-  const slots = createSemaphore(maxWatches);
-  const watches = new Set<AbortController>();
+  const watchSlots = createSemaphore(maxWatches);
+  const watchControllers = new Set<AbortController>();
   const neverAborted = new AbortController().signal;
 
-  function open(target: ClusterTarget): OrProblem<{ readonly id: string; readonly resolved: UsableTarget; readonly link: ClusterLink }> {
-    const resolved = kubeconfigs.resolve(target);
-    if ("problem" in resolved) return resolved;
-    if (target.identity !== undefined && target.identity !== resolved.value.identity) {
+  function getClient(
+    target: ClusterTarget,
+  ): OrProblem<{ readonly connectionKey: string; readonly resolvedTarget: UsableTarget; readonly client: ClusterClient }> {
+    const resolvedTarget = kubeconfigs.resolve(target);
+    if ("problem" in resolvedTarget) return resolvedTarget;
+    if (target.identity !== undefined && target.identity !== resolvedTarget.value.identity) {
       return { problem: "The kubeconfig changed a moment ago: refresh to use it as it is now" };
     }
-    const id = getConnectionKey(resolved.value);
-    const cached = links.get(id);
-    const link = cached === undefined ? openLink(resolved.value, options, slots) : { value: cached };
-    if ("problem" in link) return link;
-    links.set(id, link.value);
-    return { value: { id, resolved: resolved.value, link: link.value } };
+    const connectionKey = getConnectionKey(resolvedTarget.value);
+    const cachedClient = clientsByKey.get(connectionKey);
+    const client = cachedClient === undefined ? createClient(resolvedTarget.value, options, watchSlots) : { value: cachedClient };
+    if ("problem" in client) return client;
+    clientsByKey.set(connectionKey, client.value);
+    return { value: { connectionKey, resolvedTarget: resolvedTarget.value, client: client.value } };
   }
 
-  /** Resolves an object's REST path, or returns why it has none. */
-  async function find(
+  /** Resolves an object's REST path and the client for its cluster. On failure, returns a `ClusterAnswer` that says why. */
+  async function locateObject(
     target: ClusterTarget,
     key: ObjectKey,
     signal: AbortSignal,
-  ): Promise<{ readonly location: RestLocation; readonly link: ClusterLink } | { readonly answer: ClusterAnswer }> {
-    const opened = open(target);
-    if ("problem" in opened) return { answer: { state: "off", message: opened.problem } };
-    const { resolved, link } = opened.value;
-    const location = await resolveRestLocation(link.discovery, resolved, key, signal);
-    return "answer" in location ? location : { location, link };
+  ): Promise<{ readonly location: RestLocation; readonly client: ClusterClient } | { readonly answer: ClusterAnswer }> {
+    const clientResult = getClient(target);
+    if ("problem" in clientResult) return { answer: { state: "off", message: clientResult.problem } };
+    const { resolvedTarget, client } = clientResult.value;
+    const location = await resolveRestLocation(client.discovery, resolvedTarget, key, signal);
+    return "answer" in location ? location : { location, client };
   }
 
   return {
     describe: (target) => kubeconfigs.describe(target),
-    contexts: (kubeconfig) => kubeconfigs.contexts(kubeconfig),
+    listContexts: (kubeconfig) => kubeconfigs.listContexts(kubeconfig),
     async get(target, key, signal) {
-      const opened = open(target);
-      if ("problem" in opened) return { state: "off", message: opened.problem };
-      const { id, resolved, link } = opened.value;
-      const readKey = [id, resolved.context, resolved.namespace, key.apiVersion, key.kind, key.namespace, key.name].join("\n");
-      const answer = await inFlightReads.get(readKey, signal, async (stop) => {
-        const location = await resolveRestLocation(link.discovery, resolved, key, stop);
-        return "answer" in location ? location.answer : link.objects.get(location, stop);
+      const clientResult = getClient(target);
+      if ("problem" in clientResult) return { state: "off", message: clientResult.problem };
+      const { connectionKey, resolvedTarget, client } = clientResult.value;
+      const readKey = [
+        connectionKey,
+        resolvedTarget.context,
+        resolvedTarget.namespace,
+        key.apiVersion,
+        key.kind,
+        key.namespace,
+        key.name,
+      ].join("\n");
+      const answer = await inFlightReads.get(readKey, signal, async (flightSignal) => {
+        const location = await resolveRestLocation(client.discovery, resolvedTarget, key, flightSignal);
+        return "answer" in location ? location.answer : client.objects.get(location, flightSignal);
       });
       return answer ?? abortedAnswer;
     },
     prioritize(target, key) {
-      void find(target, key, neverAborted).then((found) => {
-        if ("location" in found) found.link.objects.prioritize(found.location);
+      void locateObject(target, key, neverAborted).then((locateResult) => {
+        if ("location" in locateResult) locateResult.client.objects.prioritize(locateResult.location);
       });
     },
     watch(target, key, listener) {
-      const stop = new AbortController();
-      watches.add(stop);
-      void find(target, key, stop.signal).then((found) => {
-        if (stop.signal.aborted) return;
-        if ("location" in found) found.link.watching.watch(found.location, listener, stop.signal);
-        else listener.ended();
+      const watchController = new AbortController();
+      watchControllers.add(watchController);
+      void locateObject(target, key, watchController.signal).then((locateResult) => {
+        if (watchController.signal.aborted) return;
+        if ("location" in locateResult) locateResult.client.watcher.watch(locateResult.location, listener, watchController.signal);
+        else listener.onEnded();
       });
       return () => {
-        watches.delete(stop);
-        stop.abort();
+        watchControllers.delete(watchController);
+        watchController.abort();
       };
     },
     async kind(target, apiVersion, kind, signal) {
-      const opened = open(target);
-      if ("problem" in opened) return undefined;
-      return findKind(opened.value.link, apiVersion, kind, signal);
+      const clientResult = getClient(target);
+      if ("problem" in clientResult) return undefined;
+      return findKind(clientResult.value.client, apiVersion, kind, signal);
     },
     async findKindByName(target, name, signal) {
-      const opened = open(target);
-      return "problem" in opened ? undefined : opened.value.link.discovery.findByName(name, signal);
+      const clientResult = getClient(target);
+      return "problem" in clientResult ? undefined : clientResult.value.client.discovery.findByName(name, signal);
     },
-    async capabilities(target, signal) {
-      const opened = open(target);
-      return "problem" in opened ? {} : opened.value.link.readCapabilities(signal);
+    async getCapabilities(target, signal) {
+      const clientResult = getClient(target);
+      return "problem" in clientResult ? {} : clientResult.value.client.readCapabilities(signal);
     },
     async dryRun(target, key, request, signal) {
-      const found = await find(target, key, signal);
-      if ("location" in found) return found.link.dryRuns.run(found.location, request, signal);
-      return "message" in found.answer ? found.answer : { state: "unreachable", message: "The kind of the object is not known" };
+      const locateResult = await locateObject(target, key, signal);
+      if ("location" in locateResult) return locateResult.client.dryRuns.run(locateResult.location, request, signal);
+      return "message" in locateResult.answer
+        ? locateResult.answer
+        : { state: "unreachable", message: "The kind of the object is not known" };
     },
     async listObjects(target, resource, signal) {
-      const opened = open(target);
-      return "problem" in opened ? [] : listObjects(opened.value.link.connection, resource, signal);
+      const clientResult = getClient(target);
+      return "problem" in clientResult ? [] : listObjects(clientResult.value.client.connection, resource, signal);
     },
-    async helmReleases(target, signal) {
-      const opened = open(target);
-      if ("problem" in opened) return [];
-      const { link, resolved } = opened.value;
-      return listHelmReleases(link.connection, resolved.namespace, signal);
+    async listHelmReleases(target, signal) {
+      const clientResult = getClient(target);
+      if ("problem" in clientResult) return [];
+      const { client, resolvedTarget } = clientResult.value;
+      return listHelmReleases(client.connection, resolvedTarget.namespace, signal);
     },
-    async releaseObjects(target, release, namespaces, signal) {
-      const opened = open(target);
-      return "problem" in opened ? opened : opened.value.link.releaseObjects.find(release, namespaces, signal);
+    async findReleaseObjects(target, release, namespaces, signal) {
+      const clientResult = getClient(target);
+      return "problem" in clientResult ? clientResult : clientResult.value.client.releaseObjects.find(release, namespaces, signal);
     },
-    async releasedManifest(target, release, signal) {
-      const opened = open(target);
-      if ("problem" in opened) return opened;
-      return releasedManifest(opened.value.link.connection, release, options.limits.body, signal);
+    async readStoredRelease(target, release, signal) {
+      const clientResult = getClient(target);
+      if ("problem" in clientResult) return clientResult;
+      return readStoredRelease(clientResult.value.client.connection, release, options.limits.body, signal);
     },
     refresh() {
-      for (const link of links.values()) {
-        link.connection.retry();
-        link.discovery.invalidate();
-        link.openApi.refresh();
-        link.releaseObjects.clear();
+      for (const client of clientsByKey.values()) {
+        client.connection.retry();
+        client.discovery.invalidate();
+        client.openApi.refresh();
+        client.releaseObjects.clear();
       }
     },
     dispose() {
-      for (const watch of watches) watch.abort();
-      watches.clear();
+      for (const controller of watchControllers) controller.abort();
+      watchControllers.clear();
       inFlightReads.clear();
-      for (const link of links.values()) close(link);
-      links.clear();
+      for (const client of clientsByKey.values()) closeClient(client);
+      clientsByKey.clear();
     },
   };
 }
 
-function close({ connection }: ClusterLink): void {
+function closeClient({ connection }: ClusterClient): void {
   connection.close();
 }
 
-function openLink(target: UsableTarget, { env, limits, log, schemas }: ClusterOptions, slots: Semaphore): OrProblem<ClusterLink> {
+function createClient(
+  target: UsableTarget,
+  { env, limits, log, schemas }: ClusterOptions,
+  watchSlots: Semaphore,
+): OrProblem<ClusterClient> {
   const endpoint = resolveEndpoint(target, env, limits);
   if ("problem" in endpoint) return endpoint;
   const { serverName } = endpoint.value;
   log?.("info", `Context ${target.context} is read from ${serverName}`);
-  const connected = connect(endpoint.value, limits);
-  const connection = log === undefined ? connected : withRequestLog(connected, serverName, log);
+  const unloggedConnection = connect(endpoint.value, limits);
+  const connection = log === undefined ? unloggedConnection : withRequestLog(unloggedConnection, serverName, log);
   const discovery = createDiscovery(connection);
-  const openApi = createOpenApi(connection, { files: schemas, identity: target.identity, onChange: () => discovery.invalidate(), log });
-  const objects = createLiveObjects(connection);
+  const openApi = createOpenApiClient(connection, {
+    files: schemas,
+    identity: target.identity,
+    onChange: () => discovery.invalidate(),
+    log,
+  });
+  const liveObjects = createLiveObjectReader(connection);
   return {
     value: {
       connection,
       discovery,
       readCapabilities: createCapabilityReader(connection, discovery),
       openApi,
-      objects,
-      watching: createWatcher(connection, objects, slots),
+      objects: liveObjects,
+      watcher: createWatcher(connection, liveObjects, watchSlots),
       releaseObjects: createReleaseObjectFinder(connection, discovery),
-      dryRuns: createDryRuns(connection, openApi),
+      dryRuns: createDryRunClient(connection, openApi),
     },
   };
 }
@@ -207,25 +228,25 @@ function getConnectionKey({ identity, cluster, user }: UsableTarget): string {
   return `${identity}\n${cluster.identity}\n${user?.identity ?? ""}`;
 }
 
-/** Built-in kinds have the same REST paths on every server, so they skip discovery and only fetch their schema. */
+/** The verbs assumed for built-in kinds. Those kinds skip discovery, since their REST paths are the same on every server. */
 const allVerbs = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
-/** Returns undefined if the server doesn't know the kind or is unavailable. */
+/** Looks up a kind's REST resource and schema. Returns undefined if the server doesn't know the kind or is unavailable. */
 async function findKind(
-  link: { readonly discovery: Discovery; readonly openApi: OpenApi },
+  client: { readonly discovery: Discovery; readonly openApi: OpenApiClient },
   apiVersion: string,
   kind: string,
   signal: AbortSignal,
 ): Promise<ClusterKind | undefined> {
-  const bundled = findBundledKind(apiVersion, kind);
-  const [found, type] = await Promise.all([
-    bundled === undefined ? link.discovery.find(apiVersion, kind, signal) : toBuiltInResource(bundled),
-    link.openApi.getType(apiVersion, kind, signal),
+  const bundledKind = findBundledKind(apiVersion, kind);
+  const [resourceLookup, type] = await Promise.all([
+    bundledKind === undefined ? client.discovery.find(apiVersion, kind, signal) : toBuiltInResource(bundledKind),
+    client.openApi.getType(apiVersion, kind, signal),
   ]);
-  if (found?.state !== "found" || type === "unknown") return undefined;
-  return { ...found.resource, type };
+  if (resourceLookup?.state !== "found" || type === "unknown") return undefined;
+  return { ...resourceLookup.resource, type };
 }
 
-function toBuiltInResource({ resource, namespaced, subresources }: NonNullable<ReturnType<typeof findBundledKind>>): FoundResource {
+function toBuiltInResource({ resource, namespaced, subresources }: NonNullable<ReturnType<typeof findBundledKind>>): ResourceLookup {
   return { state: "found", resource: { resource, namespaced, subresources, verbs: allVerbs } };
 }

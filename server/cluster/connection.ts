@@ -10,11 +10,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createBackoff } from "../common/backoff.ts";
 import { raceAbort } from "../common/orAborted.ts";
 import { createSemaphore } from "../common/semaphore.ts";
-import { describeNetworkError, readAnswer, readRetryAfterMs } from "./answers.ts";
+import { describeNetworkError, parseApiResponse, readRetryAfterMs } from "./answers.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Endpoint } from "./endpoint.ts";
-import { readBody, readLines, sendRequest, TooLarge } from "./http.ts";
-import { type ApiAnswer, type ApiRequest, abortedFailure, type Failed, type Limits } from "./model.ts";
+import { ResponseTooLargeError, readBody, readLines, sendRequest } from "./http.ts";
+import { type ApiAnswer, type ApiRequest, abortedFailure, type RequestFailure, type RequestLimits } from "./model.ts";
 import { findRedirect } from "./redirect.ts";
 import { refuseWrites } from "./refuseWrites.ts";
 
@@ -31,59 +31,65 @@ export interface Connection {
 
 interface OpenResponse {
   readonly response: IncomingMessage;
-  readonly used: Credentials;
+  readonly credentials: Credentials;
 }
 
-const maxRequests = 4;
-/** Retries and redirects of one request, as in client-go. */
-const maxRepeats = 10;
+const maxConcurrentRequests = 4;
+/** The limit on retries and redirects of one request, as in client-go. */
+const maxRetriesAndRedirects = 10;
 
-export function connect(endpoint: Endpoint, limits: Limits): Connection {
+export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
   const { server, serverName } = endpoint;
-  const requestSlots = createSemaphore(maxRequests);
-  const health = createHealth(limits);
+  const requestSlots = createSemaphore(maxConcurrentRequests);
+  const health = createConnectionHealth(limits);
 
   /** Sends a request, follows redirects, honours `Retry-After` for up to `retryMs`, and renews refused credentials once. */
-  async function open(request: ApiRequest, encoding: string, stop: AbortSignal, retryMs = 0): Promise<OpenResponse | Failed> {
+  async function openResponse(
+    request: ApiRequest,
+    encoding: string,
+    signal: AbortSignal,
+    retryMs = 0,
+  ): Promise<OpenResponse | RequestFailure> {
     const { method = "GET", path, body, contentType, accept = "application/json" } = request;
     let url = new URL(server.origin + server.pathname.replace(/\/$/, "") + path);
     // The User-Agent identifies us in the audit log.
     const userAgent = { "User-Agent": "kubernetes-field-ownership" };
-    const type = contentType === undefined ? {} : { "Content-Type": contentType };
-    let isRenewed = false;
+    const contentTypeHeader = contentType === undefined ? {} : { "Content-Type": contentType };
+    let hasRenewedCredentials = false;
     let waitedMs = 0;
     for (let repeats = 0; ; repeats++) {
-      const used = await endpoint.credentials();
-      if ("state" in used) return used;
-      const cachedFailure = health.getActiveFailure(used);
+      const credentials = await endpoint.credentials();
+      if ("state" in credentials) return credentials;
+      const cachedFailure = health.getActiveFailure(credentials);
       if (cachedFailure !== undefined) return cachedFailure;
-      const headers = { ...userAgent, Accept: accept, "Accept-Encoding": encoding, ...type, ...used.headers };
-      const response = await sendRequest({ method, url, body, ...used, headers }, stop);
-      if (repeats >= maxRepeats) return { response, used };
-      const redirect = findRedirect(response, url, request);
+      const headers = { ...userAgent, Accept: accept, "Accept-Encoding": encoding, ...contentTypeHeader, ...credentials.headers };
+      const response = await sendRequest({ method, url, body, ...credentials, headers }, signal);
+      if (repeats >= maxRetriesAndRedirects) return { response, credentials };
+      const redirectUrl = findRedirect(response, url, request);
       const waitMs = readRetryAfterMs(response);
-      if (redirect !== undefined) url = redirect;
-      // `Retry-After: 0` uses up the budget too.
+      if (redirectUrl !== undefined) url = redirectUrl;
+      // Count each retry as at least one second, so that `Retry-After: 0` also uses up the `retryMs` budget.
       else if (waitMs !== undefined && waitedMs + waitMs < retryMs) waitedMs += Math.max(waitMs, 1_000);
-      else if (response.statusCode === 401 && !isRenewed && (await endpoint.renew(used))) isRenewed = true;
-      else return { response, used };
+      else if (response.statusCode === 401 && !hasRenewedCredentials && (await endpoint.renew(credentials))) hasRenewedCredentials = true;
+      else return { response, credentials };
       response.destroy();
-      if (waitMs !== undefined) await sleep(waitMs, undefined, { signal: stop });
+      if (waitMs !== undefined) await sleep(waitMs, undefined, { signal });
     }
   }
 
   /** Updates the connection's health from a response. */
-  function onAnswer(answer: ApiAnswer, { response, used }: OpenResponse): ApiAnswer {
+  function updateHealth(answer: ApiAnswer, { response, credentials }: OpenResponse): ApiAnswer {
     if (answer.state === "signedOut")
-      return health.recordRejection({ ...answer, message: `${answer.message}: ${endpoint.signInAdvice}` }, used);
-    const wait = readRetryAfterMs(response);
-    if (answer.state === "unreachable" && (response.statusCode === 429 || wait !== undefined)) return health.recordRetryAfter(answer, wait);
+      return health.recordRejection({ ...answer, message: `${answer.message}: ${endpoint.signInAdvice}` }, credentials);
+    const retryAfterMs = readRetryAfterMs(response);
+    if (answer.state === "unreachable" && (response.statusCode === 429 || retryAfterMs !== undefined))
+      return health.recordRetryAfter(answer, retryAfterMs);
     health.recordSuccess();
     return answer;
   }
 
-  function onFailure(error: unknown, isTimeout: boolean, ms: number): Failed {
-    if (isTimeout) return health.recordTimeout({ state: "slow", message: `${serverName} did not answer within ${ms / 1000} s` });
+  function onFailure(error: unknown, isTimeout: boolean, timeoutMs: number): RequestFailure {
+    if (isTimeout) return health.recordTimeout({ state: "slow", message: `${serverName} did not answer within ${timeoutMs / 1000} s` });
     return health.recordUnreachable({
       state: "unreachable",
       message: `${serverName} cannot be reached: ${describeNetworkError(error, endpoint)}`,
@@ -91,64 +97,70 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
   }
 
   /** A truncated or oversized body fails only this request and starts no backoff. */
-  function toBrokenResponseFailure(error: unknown): Failed {
-    const what = error instanceof TooLarge ? error.message : `the answer broke off (${describeNetworkError(error, endpoint)})`;
-    return { state: "unreachable", message: `${serverName}: ${what}` };
+  function toBrokenResponseFailure(error: unknown): RequestFailure {
+    const reason =
+      error instanceof ResponseTooLargeError ? error.message : `the answer broke off (${describeNetworkError(error, endpoint)})`;
+    return { state: "unreachable", message: `${serverName}: ${reason}` };
   }
 
   async function send(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer> {
     refuseWrites(request);
-    const { answerMs: ms, signInMs = ms } = limits;
-    // Wait for the plugin without holding a request slot. Its credentials may be replaced by the time a slot is free.
-    const signInTimeout = AbortSignal.timeout(signInMs);
-    const ready = await raceAbort(endpoint.credentials(), AbortSignal.any([signal, signInTimeout]));
+    const { responseTimeoutMs: timeoutMs, signInTimeoutMs = timeoutMs } = limits;
+    // Wait for the exec credential plugin before taking a request slot. The credentials may be replaced by the time a slot is free.
+    const signInTimeout = AbortSignal.timeout(signInTimeoutMs);
+    const credentials = await raceAbort(endpoint.credentials(), AbortSignal.any([signal, signInTimeout]));
     if (signal.aborted) return abortedFailure;
-    if (ready === undefined)
-      return { state: "slow", message: `${serverName} was not asked within ${signInMs / 1000} s: ${endpoint.waitsFor}` };
-    if ("state" in ready) return ready;
-    const release = await requestSlots.acquire(signal);
-    if (release === undefined) return abortedFailure;
-    const timeout = AbortSignal.timeout(ms);
-    const stop = AbortSignal.any([signal, timeout]);
-    let opened: OpenResponse | undefined;
+    if (credentials === undefined)
+      return { state: "slow", message: `${serverName} was not asked within ${signInTimeoutMs / 1000} s: ${endpoint.signInDelayReason}` };
+    if ("state" in credentials) return credentials;
+    const releaseSlot = await requestSlots.acquire(signal);
+    if (releaseSlot === undefined) return abortedFailure;
+    const timeoutSignal = AbortSignal.timeout(timeoutMs);
+    const stopSignal = AbortSignal.any([signal, timeoutSignal]);
+    let openedResponse: OpenResponse | undefined;
     try {
-      const answer = await raceAbort(open(request, endpoint.cluster.compress ? "gzip" : "identity", stop, limits.retryMs), stop);
-      if (answer === undefined) throw stop.reason;
+      const answer = await raceAbort(
+        openResponse(request, endpoint.cluster.compress ? "gzip" : "identity", stopSignal, limits.retryBudgetMs),
+        stopSignal,
+      );
+      if (answer === undefined) throw stopSignal.reason;
       if ("state" in answer) return answer;
-      opened = answer;
-      const max = request.answers === "object" ? limits.object : limits.body;
-      const text = await readBody(opened.response, max.bytes);
-      return onAnswer(readAnswer(opened.response, text, serverName, max.values, request.parse), opened);
+      openedResponse = answer;
+      const sizeLimit = request.answers === "object" ? limits.object : limits.body;
+      const text = await readBody(openedResponse.response, sizeLimit.bytes);
+      return updateHealth(parseApiResponse(openedResponse.response, text, serverName, sizeLimit.values, request.parse), openedResponse);
     } catch (error) {
       if (signal.aborted) return abortedFailure;
-      return opened === undefined || timeout.aborted ? onFailure(error, timeout.aborted, ms) : toBrokenResponseFailure(error);
+      return openedResponse === undefined || timeoutSignal.aborted
+        ? onFailure(error, timeoutSignal.aborted, timeoutMs)
+        : toBrokenResponseFailure(error);
     } finally {
-      release();
+      releaseSlot();
     }
   }
 
   async function stream(path: string, onLine: (line: string) => void, signal: AbortSignal): Promise<ApiAnswer> {
     refuseWrites({ path });
-    const silence = new AbortController();
-    const stop = AbortSignal.any([signal, silence.signal]);
-    let timer = setTimeout(() => silence.abort(), limits.answerMs);
-    let opened: OpenResponse | undefined;
+    const idleController = new AbortController();
+    const stopSignal = AbortSignal.any([signal, idleController.signal]);
+    let idleTimer = setTimeout(() => idleController.abort(), limits.responseTimeoutMs);
+    let openedResponse: OpenResponse | undefined;
     try {
-      const ready = await raceAbort(endpoint.credentials(), stop);
-      if (ready === undefined) throw stop.reason;
-      const answer = "state" in ready ? ready : await raceAbort(open({ path }, "identity", stop), stop);
-      if (answer === undefined) throw stop.reason;
+      const credentials = await raceAbort(endpoint.credentials(), stopSignal);
+      if (credentials === undefined) throw stopSignal.reason;
+      const answer = "state" in credentials ? credentials : await raceAbort(openResponse({ path }, "identity", stopSignal), stopSignal);
+      if (answer === undefined) throw stopSignal.reason;
       if ("state" in answer) return answer;
       const { response } = answer;
       if (response.statusCode !== 200) {
         const { bytes, values } = limits.object;
-        return onAnswer(readAnswer(response, await readBody(response, bytes), serverName, values), answer);
+        return updateHealth(parseApiResponse(response, await readBody(response, bytes), serverName, values), answer);
       }
-      opened = answer;
-      onAnswer({ state: "ok", body: null }, opened);
+      openedResponse = answer;
+      updateHealth({ state: "ok", body: null }, openedResponse);
       const resetIdleTimer = (): void => {
-        clearTimeout(timer);
-        timer = setTimeout(() => silence.abort(), limits.watchIdleMs);
+        clearTimeout(idleTimer);
+        idleTimer = setTimeout(() => idleController.abort(), limits.watchIdleMs);
       };
       resetIdleTimer();
       response.on("data", resetIdleTimer);
@@ -156,11 +168,11 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
       return { state: "ok", body: null };
     } catch (error) {
       if (signal.aborted) return abortedFailure;
-      if (opened === undefined) return onFailure(error, silence.signal.aborted, limits.answerMs);
-      if (!silence.signal.aborted) return toBrokenResponseFailure(error);
+      if (openedResponse === undefined) return onFailure(error, idleController.signal.aborted, limits.responseTimeoutMs);
+      if (!idleController.signal.aborted) return toBrokenResponseFailure(error);
       return { state: "slow", message: `${serverName} said nothing for ${limits.watchIdleMs / 1000} s` };
     } finally {
-      clearTimeout(timer);
+      clearTimeout(idleTimer);
     }
   }
 
@@ -176,55 +188,56 @@ export function connect(endpoint: Endpoint, limits: Limits): Connection {
   };
 }
 
-interface Health {
+interface ConnectionHealth {
   /** Returns the cached failure during backoff. Credentials other than the rejected ones get a new attempt. */
-  getActiveFailure(using: Credentials): Failed | undefined;
+  getActiveFailure(credentials: Credentials): RequestFailure | undefined;
   /** Records that the server responded. */
   recordSuccess(): void;
-  /** Records a request from the server to back off. */
-  recordRetryAfter(answer: Failed, ms: number | undefined): Failed;
+  /** Starts a backoff because the server asked for one (HTTP 429 or `Retry-After`). */
+  recordRetryAfter(answer: RequestFailure, retryAfterMs: number | undefined): RequestFailure;
   /** Records that the server rejected these credentials. */
-  recordRejection(answer: Failed, used: Credentials): Failed;
+  recordRejection(answer: RequestFailure, credentials: Credentials): RequestFailure;
   /** Records that the server is unreachable. */
-  recordUnreachable(answer: Failed): Failed;
+  recordUnreachable(answer: RequestFailure): RequestFailure;
   /** Clears failures when the user asks to retry. */
   reset(): void;
-  /** Records a timeout. One may be specific to the object; two in a row are attributed to the server. */
-  recordTimeout(answer: Failed): Failed;
+  /** Records a timeout. A single timeout may be specific to the requested object, so only the second in a row starts a backoff. */
+  recordTimeout(answer: RequestFailure): RequestFailure;
 }
 
-function createHealth(limits: Limits): Health {
+function createConnectionHealth(limits: RequestLimits): ConnectionHealth {
   const backoff = createBackoff(limits.backoffMs, limits.maxBackoffMs);
-  let failure: Failed | undefined;
+  let lastFailure: RequestFailure | undefined;
   let rejectedCredentials: Credentials | undefined;
   let consecutiveTimeouts = 0;
 
-  function startBackoff(answer: Failed, leastMs?: number): Failed {
-    failure = answer;
-    return { ...answer, retryAfterMs: backoff.recordFailure(leastMs) };
+  function startBackoff(answer: RequestFailure, minDelayMs?: number): RequestFailure {
+    lastFailure = answer;
+    return { ...answer, retryAfterMs: backoff.recordFailure(minDelayMs) };
   }
 
   const recordSuccess = (): void => {
     consecutiveTimeouts = 0;
-    failure = undefined;
+    lastFailure = undefined;
     backoff.reset();
   };
 
   return {
-    getActiveFailure(using) {
-      const left = backoff.remainingMs();
-      if (failure === undefined || left === 0 || (failure.state === "signedOut" && using !== rejectedCredentials)) return undefined;
-      return { ...failure, retryAfterMs: left };
+    getActiveFailure(credentials) {
+      const remainingMs = backoff.remainingMs();
+      if (lastFailure === undefined || remainingMs === 0 || (lastFailure.state === "signedOut" && credentials !== rejectedCredentials))
+        return undefined;
+      return { ...lastFailure, retryAfterMs: remainingMs };
     },
     recordSuccess,
     reset: recordSuccess,
-    recordRetryAfter(answer, ms) {
+    recordRetryAfter(answer, retryAfterMs) {
       consecutiveTimeouts = 0;
-      return startBackoff(answer, ms);
+      return startBackoff(answer, retryAfterMs);
     },
-    recordRejection(answer, used) {
+    recordRejection(answer, credentials) {
       consecutiveTimeouts = 0;
-      rejectedCredentials = used;
+      rejectedCredentials = credentials;
       return startBackoff(answer);
     },
     recordUnreachable: (answer) => startBackoff(answer),

@@ -6,7 +6,7 @@
 import type http from "node:http";
 import { type Certificates, createAgent } from "./agent.ts";
 import type { IssuedCredentials } from "./execPlugin.ts";
-import type { FileContents } from "./fileContents.ts";
+import type { CachedFileReader } from "./fileContents.ts";
 import type { UserEntry } from "./kubeconfigFile.ts";
 import type { Route } from "./route.ts";
 
@@ -21,12 +21,12 @@ export interface CredentialData extends Certificates {
   readonly token: string;
 }
 
-/** Throws where a certificate cannot be used. */
+/** Builds the request headers and the HTTP agent from raw credentials. Throws if a certificate is unusable. */
 export function createCredentials(data: CredentialData, route: Route): Credentials {
   const { user } = route;
   // Basic authentication takes precedence over a plugin's token.
-  const basic = user?.username ? `Basic ${Buffer.from(`${user.username}:${user.password}`).toString("base64")}` : undefined;
-  const authorization = basic ?? (data.token && `Bearer ${data.token}`);
+  const basicAuthHeader = user?.username ? `Basic ${Buffer.from(`${user.username}:${user.password}`).toString("base64")}` : undefined;
+  const authorization = basicAuthHeader ?? (data.token && `Bearer ${data.token}`);
   return {
     headers: { ...(authorization && { Authorization: authorization }), ...(user?.as && buildImpersonationHeaders(user)) },
     agent: createAgent(route, data),
@@ -53,29 +53,32 @@ function escapeHeaderKey(key: string): string {
     .join("");
 }
 
-/** Rejects where a file cannot be read or a token cannot be had. */
+/**
+ * Loads the certificates and token from the kubeconfig, its files and the exec plugin's output. Rejects if a file is unreadable or the
+ * token cannot be obtained.
+ */
 export async function readCredentialData(
   { server, cluster, user }: Route,
-  issued: IssuedCredentials | undefined,
-  files: FileContents,
+  pluginCredentials: IssuedCredentials | undefined,
+  files: CachedFileReader,
 ): Promise<CredentialData> {
   if (server.protocol === "http:") return { authority: "", certificate: "", key: "", token: "" };
   return {
     authority: await readPem(cluster.authorityData, cluster.authorityFile, files),
-    certificate: issued?.certificate || (await readPem(user?.certificateData, user?.certificateFile, files)),
-    key: issued?.key || (await readPem(user?.keyData, user?.keyFile, files)),
-    token: (user && (await readToken(user, files))) || issued?.token || "",
+    certificate: pluginCredentials?.certificate || (await readPem(user?.certificateData, user?.certificateFile, files)),
+    key: pluginCredentials?.key || (await readPem(user?.keyData, user?.keyFile, files)),
+    token: (user && (await readToken(user, files))) || pluginCredentials?.token || "",
   };
 }
 
-/** `data` is in base64, as kubeconfigs hold it. */
-async function readPem(data = "", file = "", files: FileContents): Promise<string> {
-  if (data !== "") return Buffer.from(data, "base64").toString("utf8");
+/** Returns PEM text from the kubeconfig's inline base64 data, or else from the file. */
+async function readPem(base64Data = "", file = "", files: CachedFileReader): Promise<string> {
+  if (base64Data !== "") return Buffer.from(base64Data, "base64").toString("utf8");
   return file === "" ? "" : files.text(file);
 }
 
 /** Prefers the token file, which is fresher, and falls back to the inline token if the file is unreadable. */
-async function readToken(user: UserEntry, files: FileContents): Promise<string> {
+async function readToken(user: UserEntry, files: CachedFileReader): Promise<string> {
   if (user.authProvider !== undefined) return readOidcToken(user.name, user.authProvider.config);
   if (user.tokenFile === "") return user.token;
   try {
@@ -89,21 +92,21 @@ async function readToken(user: UserEntry, files: FileContents): Promise<string> 
 }
 
 /**
- * The id-token of the auth-provider "oidc"; throws where there is none that is valid. It is not renewed here: many issuers replace the
- * refresh token at each use, and since a kubeconfig is never written, kubectl would be left with a token that no longer works.
+ * Returns the id-token of the "oidc" auth-provider, and throws if it is missing or invalid. The token is not renewed here: many issuers
+ * replace the refresh token at each use, and since we never write the kubeconfig, kubectl would be left with a token that no longer works.
  * Counterpart in Go: client-go plugin/pkg/client/auth/oidc.
  */
-function readOidcToken(user: string, config: ReadonlyMap<string, string>): string {
+function readOidcToken(userName: string, config: ReadonlyMap<string, string>): string {
   const token = config.get("id-token") ?? "";
-  const renew = "run any kubectl command with this context, which renews it and saves it in the kubeconfig";
-  if (token === "") throw new Error(`user "${user}" has no id-token yet (auth-provider oidc): ${renew}`);
-  const until = readExpiry(token);
-  if (until === undefined) throw new Error(`the id-token of user "${user}" (auth-provider oidc) is no JSON web token`);
-  if (until <= Date.now()) throw new Error(`the id-token of user "${user}" (auth-provider oidc) ran out: ${renew}`);
+  const renewalAdvice = "run any kubectl command with this context, which renews it and saves it in the kubeconfig";
+  if (token === "") throw new Error(`user "${userName}" has no id-token yet (auth-provider oidc): ${renewalAdvice}`);
+  const expiresAt = readJwtExpiry(token);
+  if (expiresAt === undefined) throw new Error(`the id-token of user "${userName}" (auth-provider oidc) is no JSON web token`);
+  if (expiresAt <= Date.now()) throw new Error(`the id-token of user "${userName}" (auth-provider oidc) ran out: ${renewalAdvice}`);
   return token;
 }
 
-function readExpiry(token: string): number | undefined {
+function readJwtExpiry(token: string): number | undefined {
   try {
     const claims: unknown = JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8"));
     const { exp } = claims as { readonly exp?: unknown };

@@ -4,16 +4,16 @@
  * Invariant: a kind is reported missing only from a fresh response, since it may just have been installed.
  * Counterpart in Go: client-go discovery, RESTMapper.
  */
-import { listAt, stringAt, textsAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { isCalled } from "../../shared/schema/kindNames.ts";
-import { groupVersionPath, isGroupVersion, isSegment } from "./apiPaths.ts";
+import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { isNameOfKind } from "../../shared/schema/kindNames.ts";
+import { isGroupVersion, isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
-import type { NotOk } from "./model.ts";
+import type { UnsuccessfulAnswer } from "./model.ts";
 import type { KindName } from "./ports.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 
 export interface Resource {
-  /** Path of the resource, for example "deployments". */
+  /** The plural resource name used in REST paths, for example "deployments". */
   readonly resource: string;
   readonly namespaced: boolean;
   /** The verbs that the resource supports, such as "get", "patch" and "watch". */
@@ -24,46 +24,55 @@ export interface Resource {
   readonly served?: readonly string[];
 }
 
-export type FoundResource = { readonly state: "found"; readonly resource: Resource } | NotOk;
+export type ResourceLookup = { readonly state: "found"; readonly resource: Resource } | UnsuccessfulAnswer;
 
 export type ListableKind = KindName & Resource;
 
 export interface Discovery {
-  find(apiVersion: string, kind: string, signal: AbortSignal): Promise<FoundResource | undefined>;
+  find(apiVersion: string, kind: string, signal: AbortSignal): Promise<ResourceLookup | undefined>;
   /** Resolves a resource name as typed by a user; undefined if there is no match or discovery is incomplete. */
   findByName(name: string, signal: AbortSignal): Promise<KindName | undefined>;
-  /** Each kind that can be listed and deleted, at its preferred version. Undefined where the server has no aggregated discovery. */
+  /** Returns every kind that supports list and delete, at its preferred version. Undefined if the server has no aggregated discovery. */
   listableKinds(signal: AbortSignal): Promise<readonly ListableKind[] | undefined>;
-  /** Each group version, alone and with each of its kinds; undefined where the server does not list them all. */
+  /** Lists all group-versions and their kinds, such as "apps/v1" and "apps/v1/Deployment". Undefined if discovery is incomplete. */
   listApiVersions(signal: AbortSignal): Promise<readonly string[] | undefined>;
   /** Invalidates the cache. */
   invalidate(): void;
 }
 
-/** Resources by kind; "stale" where the server behind an APIService did not answer the API server. */
-type Kinds = ReadonlyMap<string, Resource> | "stale";
+/** The resources of one group-version by kind, or "stale" if its aggregated API server (APIService) is not responding. */
+type ResourcesByKind = ReadonlyMap<string, Resource> | "stale";
 
 /** A discovery result, with kinds keyed by apiVersion. */
-type DiscoveryResult = { readonly state: "ok"; readonly versions: ReadonlyMap<string, Kinds>; readonly readAt: number } | NotOk;
+type DiscoveryResult =
+  | { readonly state: "ok"; readonly versions: ReadonlyMap<string, ResourcesByKind>; readonly readAt: number }
+  | UnsuccessfulAnswer;
 
-/** A long TTL is safe because the OpenAPI index reveals changes much sooner; see `invalidate`. */
+/** A long TTL is safe because a change in the OpenAPI index, which is reread much more often, invalidates the discovery cache. */
 const ttlMs = 600_000;
 const failureTtlMs = 5_000;
 /** The maximum age of a response from which a kind may be reported missing. */
 const maxAgeForMissingMs = 5_000;
-const aggregated = ["v2", "v2beta1"].map((version) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`);
-const accept = [...aggregated, "application/json"].join(",");
+const aggregatedMediaTypes = ["v2", "v2beta1"].map(
+  (version) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`,
+);
+const acceptHeader = [...aggregatedMediaTypes, "application/json"].join(",");
 
 export function createDiscovery(connection: Connection): Discovery {
-  const lists: SingleFlightCache<DiscoveryResult> = createSingleFlightCache((list) => (list.state === "ok" ? ttlMs : failureTtlMs), 200);
+  const discoveryCache: SingleFlightCache<DiscoveryResult> = createSingleFlightCache(
+    (result) => (result.state === "ok" ? ttlMs : failureTtlMs),
+    200,
+  );
 
-  /** All kinds below a root, or of the one group-version. */
-  async function list(apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult | undefined> {
-    const root = apiVersion.includes("/") ? "/apis" : "/api";
-    const all = await lists.get(root, signal, (flightSignal) => listAll(connection, root, flightSignal));
+  /** Discovers all kinds under /api or /apis, or only those of `apiVersion` if aggregated discovery is unavailable. */
+  async function discoverKinds(apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult | undefined> {
+    const apiRoot = apiVersion.includes("/") ? "/apis" : "/api";
+    const aggregatedResult = await discoveryCache.get(apiRoot, signal, (flightSignal) =>
+      fetchAggregatedDiscovery(connection, apiRoot, flightSignal),
+    );
     // If aggregated discovery is unsupported or forbidden, fall back to the single group-version.
-    if (all === undefined || !["denied", "notFound"].includes(all.state)) return all;
-    return lists.get(apiVersion, signal, (flightSignal) => listOne(connection, apiVersion, flightSignal));
+    if (aggregatedResult === undefined || !["denied", "notFound"].includes(aggregatedResult.state)) return aggregatedResult;
+    return discoveryCache.get(apiVersion, signal, (flightSignal) => fetchLegacyDiscovery(connection, apiVersion, flightSignal));
   }
 
   return {
@@ -72,77 +81,87 @@ export function createDiscovery(connection: Connection): Discovery {
         return { state: "notFound", name: undefined, message: `${JSON.stringify(apiVersion.slice(0, 60))} is no GROUP/VERSION` };
       }
       for (;;) {
-        const found = await list(apiVersion, signal);
-        if (found === undefined || (found.state !== "ok" && found.state !== "notFound")) return found;
-        const kinds = found.state === "ok" ? found.versions.get(apiVersion) : undefined;
-        const resource = kinds === "stale" ? undefined : kinds?.get(kind);
+        const discoveryResult = await discoverKinds(apiVersion, signal);
+        if (discoveryResult === undefined || (discoveryResult.state !== "ok" && discoveryResult.state !== "notFound"))
+          return discoveryResult;
+        const resourcesByKind = discoveryResult.state === "ok" ? discoveryResult.versions.get(apiVersion) : undefined;
+        const resource = resourcesByKind === "stale" ? undefined : resourcesByKind?.get(kind);
         if (resource !== undefined) {
-          const served = found.state === "ok" ? listServedVersions(found.versions, apiVersion, kind) : undefined;
-          return { state: "found", resource: served === undefined ? resource : { ...resource, served } };
+          const servedVersions =
+            discoveryResult.state === "ok" ? listServedVersions(discoveryResult.versions, apiVersion, kind) : undefined;
+          return { state: "found", resource: servedVersions === undefined ? resource : { ...resource, served: servedVersions } };
         }
-        if (found.state === "ok" && performance.now() - found.readAt > maxAgeForMissingMs) lists.evict(found);
-        else if (kinds === "stale")
+        if (discoveryResult.state === "ok" && performance.now() - discoveryResult.readAt > maxAgeForMissingMs)
+          discoveryCache.evict(discoveryResult);
+        else if (resourcesByKind === "stale")
           return { state: "unreachable", message: `the server behind ${apiVersion} does not answer the API server` };
-        else return { state: "notFound", name: undefined, message: describeMissingKind(found, apiVersion, kind) };
+        else return { state: "notFound", name: undefined, message: describeMissingKind(discoveryResult, apiVersion, kind) };
       }
     },
     async findByName(name, signal) {
       for (const root of ["/api", "/apis"]) {
-        const all = await lists.get(root, signal, (flightSignal) => listAll(connection, root, flightSignal));
-        for (const [apiVersion, kinds] of all?.state === "ok" ? all.versions : []) {
-          const found = kinds === "stale" ? undefined : [...kinds].find(([kind, own]) => isCalled(name, { apiVersion, kind, ...own }));
-          if (found !== undefined) return { apiVersion, kind: found[0] };
+        const aggregatedResult = await discoveryCache.get(root, signal, (flightSignal) =>
+          fetchAggregatedDiscovery(connection, root, flightSignal),
+        );
+        for (const [apiVersion, kinds] of aggregatedResult?.state === "ok" ? aggregatedResult.versions : []) {
+          const matchingEntry =
+            kinds === "stale" ? undefined : [...kinds].find(([kind, resource]) => isNameOfKind(name, { apiVersion, kind, ...resource }));
+          if (matchingEntry !== undefined) return { apiVersion, kind: matchingEntry[0] };
         }
       }
       return undefined;
     },
     async listableKinds(signal) {
-      const roots = await Promise.all(
-        ["/api", "/apis"].map((root) => lists.get(root, signal, (flightSignal) => listAll(connection, root, flightSignal))),
+      const rootResults = await Promise.all(
+        ["/api", "/apis"].map((root) =>
+          discoveryCache.get(root, signal, (flightSignal) => fetchAggregatedDiscovery(connection, root, flightSignal)),
+        ),
       );
-      if (!roots.every((root) => root?.state === "ok")) return undefined;
-      const found = new Map<string, ListableKind>();
-      for (const [apiVersion, kinds] of roots.flatMap(({ versions }) => [...versions])) {
+      if (!rootResults.every((root) => root?.state === "ok")) return undefined;
+      const kindsByGroupKind = new Map<string, ListableKind>();
+      for (const [apiVersion, kinds] of rootResults.flatMap(({ versions }) => [...versions])) {
         for (const [kind, resource] of kinds === "stale" ? [] : kinds) {
-          const id = `${getGroup(apiVersion)}/${kind}`;
-          if (!found.has(id)) found.set(id, { apiVersion, kind, ...resource });
+          const groupKind = `${getGroup(apiVersion)}/${kind}`;
+          if (!kindsByGroupKind.has(groupKind)) kindsByGroupKind.set(groupKind, { apiVersion, kind, ...resource });
         }
       }
-      return [...found.values()].filter(({ verbs }) => verbs.includes("list") && verbs.includes("delete"));
+      return [...kindsByGroupKind.values()].filter(({ verbs }) => verbs.includes("list") && verbs.includes("delete"));
     },
     async listApiVersions(signal) {
-      const roots = await Promise.all(
-        ["/api", "/apis"].map((root) => lists.get(root, signal, (flightSignal) => listAll(connection, root, flightSignal))),
+      const rootResults = await Promise.all(
+        ["/api", "/apis"].map((root) =>
+          discoveryCache.get(root, signal, (flightSignal) => fetchAggregatedDiscovery(connection, root, flightSignal)),
+        ),
       );
-      if (roots.some((root) => root?.state !== "ok")) return undefined;
-      return roots
+      if (rootResults.some((root) => root?.state !== "ok")) return undefined;
+      return rootResults
         .flatMap((root) => (root?.state === "ok" ? [...root.versions] : []))
         .flatMap(([version, kinds]) => (kinds === "stale" ? [] : [version, ...[...kinds.keys()].map((kind) => `${version}/${kind}`)]));
     },
-    invalidate: lists.evictAll,
+    invalidate: discoveryCache.evictAll,
   };
 }
 
-async function listAll(connection: Connection, root: string, signal: AbortSignal): Promise<DiscoveryResult> {
-  const response = await connection.send({ path: root, accept }, signal);
+async function fetchAggregatedDiscovery(connection: Connection, apiRoot: string, signal: AbortSignal): Promise<DiscoveryResult> {
+  const response = await connection.send({ path: apiRoot, accept: acceptHeader }, signal);
   if (response.state !== "ok") return response;
   if (stringAt(response.body, "kind") !== "APIGroupDiscoveryList") return { state: "notFound", name: undefined, message: "not aggregated" };
-  const versions = new Map<string, Kinds>();
+  const kindsByApiVersion = new Map<string, ResourcesByKind>();
   for (const group of listAt(response.body, "items")) {
-    const name = stringAt(group, "metadata", "name") ?? "";
+    const groupName = stringAt(group, "metadata", "name") ?? "";
     for (const version of listAt(group, "versions")) {
-      const apiVersion = [name, stringAt(version, "version") ?? ""].filter((part) => part !== "").join("/");
+      const apiVersion = [groupName, stringAt(version, "version") ?? ""].filter((part) => part !== "").join("/");
       if (!isGroupVersion(apiVersion)) continue;
       const resources = listAt(version, "resources");
-      const stale = stringAt(version, "freshness") === "Stale" && resources.length === 0;
-      versions.set(apiVersion, stale ? "stale" : indexByKind(resources.map(fromAggregated)));
+      const isStale = stringAt(version, "freshness") === "Stale" && resources.length === 0;
+      kindsByApiVersion.set(apiVersion, isStale ? "stale" : indexByKind(resources.map(parseAggregatedResource)));
     }
   }
-  return { state: "ok", versions, readAt: performance.now() };
+  return { state: "ok", versions: kindsByApiVersion, readAt: performance.now() };
 }
 
-function fromAggregated(item: Value): readonly [kind: string, Resource] {
-  const subresources = listAt(item, "subresources").map((one) => stringAt(one, "subresource") ?? "");
+function parseAggregatedResource(item: Value): readonly [kind: string, Resource] {
+  const subresources = listAt(item, "subresources").map((subresource) => stringAt(subresource, "subresource") ?? "");
   const resource = stringAt(item, "resource") ?? "";
   const namespaced = stringAt(item, "scope") === "Namespaced";
   return [stringAt(item, "responseKind", "kind") ?? "", { resource, ...readResourceFields(item), namespaced, subresources }];
@@ -150,51 +169,62 @@ function fromAggregated(item: Value): readonly [kind: string, Resource] {
 
 /** Reads the fields common to aggregated and legacy discovery. */
 function readResourceFields(item: Value): Pick<Resource, "verbs" | "shortNames"> {
-  const shortNames = textsAt(item, "shortNames");
-  return { verbs: textsAt(item, "verbs"), ...(shortNames.length > 0 && { shortNames }) };
+  const shortNames = stringsAt(item, "shortNames");
+  return { verbs: stringsAt(item, "verbs"), ...(shortNames.length > 0 && { shortNames }) };
 }
 
-async function listOne(connection: Connection, apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult> {
-  const response = await connection.get(groupVersionPath(apiVersion), signal);
+async function fetchLegacyDiscovery(connection: Connection, apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult> {
+  const response = await connection.get(toGroupVersionPath(apiVersion), signal);
   if (response.state !== "ok") return response;
   const items = listAt(response.body, "resources");
-  const names = items.map((item) => stringAt(item, "name") ?? "");
+  const resourceNames = items.map((item) => stringAt(item, "name") ?? "");
   const resources = items.flatMap((item): (readonly [string, Resource])[] => {
     const resource = stringAt(item, "name") ?? "";
     if (resource.includes("/")) return [];
-    const subresources = names.filter((name) => name.startsWith(`${resource}/`)).map((name) => name.slice(resource.length + 1));
+    const subresources = resourceNames.filter((name) => name.startsWith(`${resource}/`)).map((name) => name.slice(resource.length + 1));
     const namespaced = valueAt(item, "namespaced") === true;
     return [[stringAt(item, "kind") ?? "", { resource, ...readResourceFields(item), namespaced, subresources }]];
   });
   return { state: "ok", versions: new Map([[apiVersion, indexByKind(resources)]]), readAt: performance.now() };
 }
 
-/** Keeps the first resource of each kind, since the others are views of it. A resource without verbs only has subresources. */
+/**
+ * Indexes resources by kind. If several share a kind, the first wins, since the others are views of it. Resources without verbs only have
+ * subresources and are skipped.
+ */
 function indexByKind(resources: readonly (readonly [kind: string, Resource])[]): ReadonlyMap<string, Resource> {
-  return new Map(resources.filter(([kind, { resource, verbs }]) => kind !== "" && isSegment(resource) && verbs.length > 0).toReversed());
+  return new Map(
+    resources.filter(([kind, { resource, verbs }]) => kind !== "" && isValidPathSegment(resource) && verbs.length > 0).toReversed(),
+  );
 }
 
-function describeMissingKind(list: DiscoveryResult, apiVersion: string, kind: string): string {
+function describeMissingKind(discoveryResult: DiscoveryResult, apiVersion: string, kind: string): string {
   const group = getGroup(apiVersion);
-  const sameGroup = [...(list.state === "ok" ? list.versions : [])].filter(([other]) => getGroup(other) === group);
-  const versionsWithKind = sameGroup.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([other]) => other);
-  const others = sameGroup.map(([other]) => other).filter((other) => other !== apiVersion);
+  const groupVersions = [...(discoveryResult.state === "ok" ? discoveryResult.versions : [])].filter(
+    ([version]) => getGroup(version) === group,
+  );
+  const versionsWithKind = groupVersions.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([version]) => version);
+  const otherVersions = groupVersions.map(([version]) => version).filter((version) => version !== apiVersion);
   if (versionsWithKind.length > 0)
     return `the server knows no kind ${kind} in ${apiVersion}, only in ${formatFirstVersions(versionsWithKind)}`;
-  const served = others.length > 0 ? ` (of this group it serves ${formatFirstVersions(others)})` : "";
-  return `the server knows no kind ${kind} in ${apiVersion}${served}`;
+  const servedVersionsHint = otherVersions.length > 0 ? ` (of this group it serves ${formatFirstVersions(otherVersions)})` : "";
+  return `the server knows no kind ${kind} in ${apiVersion}${servedVersionsHint}`;
 }
 
 function formatFirstVersions(versions: readonly string[]): string {
   return versions.slice(0, 5).join(", ");
 }
 
-/** Undefined where only a part of the group was listed, or did not answer. */
-function listServedVersions(versions: ReadonlyMap<string, Kinds>, apiVersion: string, kind: string): readonly string[] | undefined {
-  if (versions.size < 2) return undefined;
-  const group = [...versions].filter(([other]) => getGroup(other) === getGroup(apiVersion));
-  if (group.some(([, kinds]) => kinds === "stale")) return undefined;
-  return group.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([version]) => version);
+/** Lists the apiVersions that serve a kind. Undefined if only part of its API group was discovered, or a version is stale. */
+function listServedVersions(
+  kindsByApiVersion: ReadonlyMap<string, ResourcesByKind>,
+  apiVersion: string,
+  kind: string,
+): readonly string[] | undefined {
+  if (kindsByApiVersion.size < 2) return undefined;
+  const groupVersions = [...kindsByApiVersion].filter(([version]) => getGroup(version) === getGroup(apiVersion));
+  if (groupVersions.some(([, kinds]) => kinds === "stale")) return undefined;
+  return groupVersions.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([version]) => version);
 }
 
 function getGroup(apiVersion: string): string {

@@ -6,46 +6,50 @@
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { DryRunOutcome } from "../../shared/ownership/snapshot.ts";
-import { groupVersionPath } from "./apiPaths.ts";
+import { toGroupVersionPath } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
-import { type ApiAnswer, abortedFailure, type Failed } from "./model.ts";
-import type { OpenApi } from "./openapi.ts";
-import type { DryRun, DryRunAnswer } from "./ports.ts";
-import { accessReviews } from "./refuseWrites.ts";
+import { type ApiAnswer, abortedFailure, type RequestFailure } from "./model.ts";
+import type { OpenApiClient } from "./openapi.ts";
+import type { DryRunAnswer, DryRunRequest } from "./ports.ts";
+import { accessReviewPath } from "./refuseWrites.ts";
 import { getObjectPath, type RestLocation } from "./restLocation.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 
-export interface DryRuns {
-  run(location: RestLocation, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
+export interface DryRunClient {
+  run(location: RestLocation, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer>;
 }
 
-/** Cache access reviews: permissions seldom change, and saves come in bursts. */
+/** How long a successful SelfSubjectAccessReview is cached. Permissions seldom change, and file saves come in bursts. */
 const accessTtlMs = 60_000;
 const maxCachedReviews = 100;
 
-export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "supportsDryRun">): DryRuns {
+export function createDryRunClient(connection: Connection, openApi: Pick<OpenApiClient, "supportsDryRun">): DryRunClient {
   const accessCache: SingleFlightCache<"allowed" | ApiAnswer> = createSingleFlightCache(
     (result) => (result === "allowed" ? accessTtlMs : 0),
     maxCachedReviews,
   );
 
-  async function reviewAccess(review: string, signal: AbortSignal): Promise<"allowed" | ApiAnswer> {
-    const response = await connection.send({ method: "POST", path: accessReviews, body: review, contentType: "application/json" }, signal);
+  async function reviewAccess(reviewJson: string, signal: AbortSignal): Promise<"allowed" | ApiAnswer> {
+    const response = await connection.send(
+      { method: "POST", path: accessReviewPath, body: reviewJson, contentType: "application/json" },
+      signal,
+    );
     return response.state === "ok" && valueAt(response.body, "status", "allowed") === true ? "allowed" : response;
   }
 
-  /** Why the request may not be sent; undefined where it may. */
-  async function findRefusal(location: RestLocation, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer | undefined> {
-    const declared = await openApi.supportsDryRun(location.key.apiVersion, getPathTemplate(location), signal);
-    if (declared === false) return { state: "off", message: describeUnsupportedDryRun(location) };
-    if (declared !== true) return declared.state === "notFound" ? { state: "off", message: describeUnsupportedDryRun(location) } : declared;
-    for (const verb of request.creates ? ["patch", "create"] : ["patch"]) {
-      const review = printJson(buildAccessReview(location, verb));
-      const result = await accessCache.get(review, signal, (stop) => reviewAccess(review, stop));
-      if (result === "allowed") continue;
-      if (result === undefined) return abortedFailure;
-      if (result.state === "notFound") return { state: "unreachable", message: result.message };
-      if (result.state !== "ok") return result;
+  /** Checks that the server supports dry runs and that the user has permission. Returns the reason not to send the request, if any. */
+  async function findRefusal(location: RestLocation, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer | undefined> {
+    const dryRunSupport = await openApi.supportsDryRun(location.key.apiVersion, getPathTemplate(location), signal);
+    if (dryRunSupport === false) return { state: "off", message: describeUnsupportedDryRun(location) };
+    if (dryRunSupport !== true)
+      return dryRunSupport.state === "notFound" ? { state: "off", message: describeUnsupportedDryRun(location) } : dryRunSupport;
+    for (const verb of request.createsObject ? ["patch", "create"] : ["patch"]) {
+      const reviewJson = printJson(buildAccessReview(location, verb));
+      const accessResult = await accessCache.get(reviewJson, signal, (flightSignal) => reviewAccess(reviewJson, flightSignal));
+      if (accessResult === "allowed") continue;
+      if (accessResult === undefined) return abortedFailure;
+      if (accessResult.state === "notFound") return { state: "unreachable", message: accessResult.message };
+      if (accessResult.state !== "ok") return accessResult;
       return { state: "denied", message: `A dry run needs the right to ${verb} ${describeObject(location)}: nothing was sent` };
     }
     return undefined;
@@ -53,8 +57,8 @@ export function createDryRuns(connection: Connection, openApi: Pick<OpenApi, "su
 
   return {
     async run(location, request, signal) {
-      const refused = await findRefusal(location, request, signal);
-      if (refused !== undefined) return refused;
+      const refusal = await findRefusal(location, request, signal);
+      if (refusal !== undefined) return refusal;
       const { manager, force, object } = request;
       const query = new URLSearchParams({ dryRun: "All", fieldManager: manager, force: String(force), fieldValidation: "Strict" });
       const path = `${getObjectPath(location)}?${query}`;
@@ -82,7 +86,7 @@ function toDryRunAnswer(response: ApiAnswer): DryRunAnswer {
 }
 
 /** Recognizes a rejection of the object itself, as opposed to overload or an authentication failure. */
-function readRejection({ state, status = 0, body }: Failed): DryRunOutcome | undefined {
+function readRejection({ state, status = 0, body }: RequestFailure): DryRunOutcome | undefined {
   const message = stringAt(body, "message");
   if (message === undefined || state === "signedOut" || status === 429 || status === 503) return undefined;
   const causes = valueAt(body, "details", "causes");
@@ -95,7 +99,7 @@ function readCause(cause: Value): { readonly message: string; readonly field: st
 
 /** Returns the OpenAPI path template for the object's kind. */
 function getPathTemplate({ key, resource, source }: RestLocation): string {
-  return `${groupVersionPath(key.apiVersion)}${source.namespace === undefined ? "" : "/namespaces/{namespace}"}/${resource}/{name}`;
+  return `${toGroupVersionPath(key.apiVersion)}${source.namespace === undefined ? "" : "/namespaces/{namespace}"}/${resource}/{name}`;
 }
 
 function describeUnsupportedDryRun({ resource }: RestLocation): string {
@@ -104,7 +108,7 @@ function describeUnsupportedDryRun({ resource }: RestLocation): string {
 
 function buildAccessReview({ key, resource, source }: RestLocation, verb: string): Value {
   const [version = "", group = ""] = key.apiVersion.split("/").reverse();
-  const attributes = new Map<string, Value>([
+  const resourceAttributes = new Map<string, Value>([
     ["group", group],
     ["name", verb === "create" ? "" : key.name],
     ["namespace", source.namespace ?? ""],
@@ -115,7 +119,7 @@ function buildAccessReview({ key, resource, source }: RestLocation, verb: string
   return new Map<string, Value>([
     ["apiVersion", "authorization.k8s.io/v1"],
     ["kind", "SelfSubjectAccessReview"],
-    ["spec", new Map([["resourceAttributes", attributes]])],
+    ["spec", new Map([["resourceAttributes", resourceAttributes]])],
   ]);
 }
 

@@ -6,10 +6,10 @@
 import { dropIdleSockets } from "./agent.ts";
 import { type Credentials, createCredentials, readCredentialData } from "./credentials.ts";
 import { buildPluginClusterInfo, createPluginCredentials, type IssuedCredentials, type PluginCredentials } from "./execPlugin.ts";
-import { createFileContents } from "./fileContents.ts";
+import { createCachedFileReader } from "./fileContents.ts";
 import type { UsableTarget } from "./kubeconfig.ts";
 import type { ClusterEntry, ExecSpec, UserEntry } from "./kubeconfigFile.ts";
-import type { Failed, Limits, OrProblem } from "./model.ts";
+import type { OrProblem, RequestFailure, RequestLimits } from "./model.ts";
 import { type Route, resolveRoute } from "./route.ts";
 
 /** Where a target's requests go, and with which credentials. */
@@ -18,56 +18,62 @@ export interface Endpoint extends Route {
   readonly serverName: string;
   /** What to do when the server does not accept the credentials. */
   readonly signInAdvice: string;
-  /** Names what is being waited for while credentials are pending. */
-  readonly waitsFor: string;
-  /** May run a plugin. Never rejects. Returns the same object while the credentials are unchanged. */
-  credentials(): Promise<Credentials | Failed>;
+  /** Explains in a timeout message why the credentials are not ready yet. */
+  readonly signInDelayReason: string;
+  /** Returns the current credentials, running the exec plugin if needed. Never rejects. Returns the same object until they change. */
+  credentials(): Promise<Credentials | RequestFailure>;
   /** Tries to replace rejected credentials. Returns whether different ones are now available. */
-  renew(refused: Credentials): Promise<boolean>;
+  renew(rejectedCredentials: Credentials): Promise<boolean>;
   /** Clears cached failures. */
   clearFailures(): void;
   close(): void;
 }
 
-export function resolveEndpoint(target: UsableTarget, env: NodeJS.ProcessEnv, limits: Limits): OrProblem<Endpoint> {
-  const found = resolveRoute(target, env);
-  if ("problem" in found) return found;
-  const route = found.value;
+export function resolveEndpoint(target: UsableTarget, env: NodeJS.ProcessEnv, limits: RequestLimits): OrProblem<Endpoint> {
+  const routeResult = resolveRoute(target, env);
+  if ("problem" in routeResult) return routeResult;
+  const route = routeResult.value;
   const { server, cluster, user } = route;
   const problem = validateEntries(cluster, user);
   if (problem !== undefined) return { problem };
 
-  const files = createFileContents();
-  let plugin: PluginCredentials | undefined;
+  const files = createCachedFileReader();
+  let pluginCredentials: PluginCredentials | undefined;
   /** The current credentials and the plugin output that they include. */
-  let last: { readonly data: string; readonly credentials: Credentials; issued: IssuedCredentials | undefined } | undefined;
+  let credentialCache:
+    | { readonly fingerprint: string; readonly credentials: Credentials; issued: IssuedCredentials | undefined }
+    | undefined;
   const serverName = `${server.host} (cluster "${cluster.name}")`;
 
   /** Gets credentials from the user's exec plugin; undefined if none applies. */
-  async function issue(): Promise<IssuedCredentials | Failed | undefined> {
+  async function getPluginCredentials(): Promise<IssuedCredentials | RequestFailure | undefined> {
     if (user?.exec === undefined || target.program === undefined) return undefined;
-    if (plugin === undefined) {
+    if (pluginCredentials === undefined) {
       const clusterInfo = user.exec.provideClusterInfo ? await buildPluginClusterInfo(cluster, files) : undefined;
       const messagePrefix = `No credentials for ${serverName}: the exec plugin ${user.exec.command} of user "${user.name}"`;
-      plugin ??= createPluginCredentials({ spec: user.exec, program: target.program, cluster: clusterInfo, env }, messagePrefix, limits);
+      pluginCredentials ??= createPluginCredentials(
+        { spec: user.exec, program: target.program, cluster: clusterInfo, env },
+        messagePrefix,
+        limits,
+      );
     }
-    return plugin.get();
+    return pluginCredentials.get();
   }
 
-  async function credentials(): Promise<Credentials | Failed> {
+  async function getCredentials(): Promise<Credentials | RequestFailure> {
     try {
-      const issued = await issue();
-      if (issued !== undefined && "state" in issued) return issued;
-      const read = await readCredentialData(route, issued, files);
-      const data = JSON.stringify(read);
-      if (last?.data !== data) {
-        const old = last?.credentials.agent;
-        last = { data, credentials: createCredentials(read, route), issued };
+      const issuedCredentials = await getPluginCredentials();
+      if (issuedCredentials !== undefined && "state" in issuedCredentials) return issuedCredentials;
+      const credentialData = await readCredentialData(route, issuedCredentials, files);
+      const fingerprint = JSON.stringify(credentialData);
+      if (credentialCache?.fingerprint !== fingerprint) {
+        const previousAgent = credentialCache?.credentials.agent;
+        credentialCache = { fingerprint, credentials: createCredentials(credentialData, route), issued: issuedCredentials };
         // In-flight requests finish on the old connections; idle ones are closed.
-        if (old !== undefined) dropIdleSockets(old);
+        if (previousAgent !== undefined) dropIdleSockets(previousAgent);
       }
-      last.issued = issued;
-      return last.credentials;
+      credentialCache.issued = issuedCredentials;
+      return credentialCache.credentials;
     } catch (error) {
       return { state: "signedOut", message: `No credentials for ${serverName}: ${describeFileProblem(error)}` };
     }
@@ -77,32 +83,33 @@ export function resolveEndpoint(target: UsableTarget, env: NodeJS.ProcessEnv, li
     value: {
       ...route,
       serverName,
-      signInAdvice: user === undefined ? "the kubeconfig names no user" : describeSignIn(user.name, user.exec?.command, user.tokenFile),
-      waitsFor:
+      signInAdvice: user === undefined ? "the kubeconfig names no user" : buildSignInAdvice(user.name, user.exec?.command, user.tokenFile),
+      signInDelayReason:
         user?.exec === undefined
           ? "reading its credentials takes long"
           : `the exec plugin ${user.exec.command} of user "${user.name}" still runs`,
-      credentials,
-      async renew(refused) {
+      credentials: getCredentials,
+      async renew(rejectedCredentials) {
         files.clear();
-        if (last?.credentials === refused && last.issued !== undefined) plugin?.invalidate(last.issued);
-        const next = await credentials();
-        return "state" in next || next !== refused;
+        if (credentialCache?.credentials === rejectedCredentials && credentialCache.issued !== undefined)
+          pluginCredentials?.invalidate(credentialCache.issued);
+        const newCredentials = await getCredentials();
+        return "state" in newCredentials || newCredentials !== rejectedCredentials;
       },
-      clearFailures: () => plugin?.clearFailure(),
+      clearFailures: () => pluginCredentials?.clearFailure(),
       close() {
-        plugin?.stop();
-        last?.credentials.agent.destroy();
+        pluginCredentials?.stop();
+        credentialCache?.credentials.agent.destroy();
       },
     },
   };
 }
 
-function describeSignIn(user: string, command: string | undefined, tokenFile: string): string {
+function buildSignInAdvice(userName: string, command: string | undefined, tokenFile: string): string {
   if (command !== undefined)
-    return `sign in again as the plugin ${command} of user "${user}" wants it, for example by running kubectl in a terminal`;
-  if (tokenFile !== "") return `user "${user}" takes its token from ${tokenFile}`;
-  return `renew the credentials of user "${user}" in the kubeconfig`;
+    return `sign in again as the plugin ${command} of user "${userName}" wants it, for example by running kubectl in a terminal`;
+  if (tokenFile !== "") return `user "${userName}" takes its token from ${tokenFile}`;
+  return `renew the credentials of user "${userName}" in the kubeconfig`;
 }
 
 function describeFileProblem(error: unknown): string {
@@ -116,29 +123,30 @@ function describeFileProblem(error: unknown): string {
  * Counterpart in Go: client-go clientcmd.ConfirmUsable, transport.TLSConfigFor, exec.
  */
 function validateEntries(cluster: ClusterEntry, user: UserEntry | undefined): string | undefined {
-  const inCluster = validateClusterEntry(cluster);
-  if (inCluster !== undefined) return `Cluster "${cluster.name}" of the kubeconfig ${inCluster}`;
-  const inUser = user && validateUserEntry(user);
-  return inUser === undefined ? undefined : `User "${user?.name}" of the kubeconfig ${inUser}`;
+  const clusterProblem = validateClusterEntry(cluster);
+  if (clusterProblem !== undefined) return `Cluster "${cluster.name}" of the kubeconfig ${clusterProblem}`;
+  const userProblem = user && validateUserEntry(user);
+  return userProblem === undefined ? undefined : `User "${user?.name}" of the kubeconfig ${userProblem}`;
 }
 
 function validateClusterEntry({ authorityData, authorityFile, insecure }: ClusterEntry): string | undefined {
-  const authority = authorityData !== "" || authorityFile !== "";
-  if (insecure && authority) return "has insecure-skip-tls-verify and a certificate authority: keep one of both";
+  const hasAuthority = authorityData !== "" || authorityFile !== "";
+  if (insecure && hasAuthority) return "has insecure-skip-tls-verify and a certificate authority: keep one of both";
   if (authorityData !== "" && authorityFile !== "") return "has certificate-authority and certificate-authority-data: keep one of both";
   return undefined;
 }
 
 function validateUserEntry(user: UserEntry): string | undefined {
-  const token = user.token !== "" || user.tokenFile !== "";
-  const basic = user.username !== "" || user.password !== "";
-  if (token && basic) return "has a token and a user name with password: keep one of both";
+  const hasToken = user.token !== "" || user.tokenFile !== "";
+  const hasBasicAuth = user.username !== "" || user.password !== "";
+  if (hasToken && hasBasicAuth) return "has a token and a user name with password: keep one of both";
   if (user.certificateData !== "" && user.certificateFile !== "")
     return "has client-certificate and client-certificate-data: keep one of both";
   if (user.keyData !== "" && user.keyFile !== "") return "has client-key and client-key-data: keep one of both";
-  const certificate = user.certificateData !== "" || user.certificateFile !== "";
-  const key = user.keyData !== "" || user.keyFile !== "";
-  if (certificate !== key) return certificate ? "has a client-certificate but no client-key" : "has a client-key but no client-certificate";
+  const hasCertificate = user.certificateData !== "" || user.certificateFile !== "";
+  const hasKey = user.keyData !== "" || user.keyFile !== "";
+  if (hasCertificate !== hasKey)
+    return hasCertificate ? "has a client-certificate but no client-key" : "has a client-key but no client-certificate";
   if (user.as === "" && (user.asUid !== "" || user.asGroups.length > 0 || user.asExtra.length > 0))
     return "impersonates groups, uid or extra without a user (as)";
   if (user.authProvider !== undefined) return validateAuthProvider(user.authProvider.name, user.exec);
@@ -154,20 +162,21 @@ function validateAuthProvider(name: string, exec: ExecSpec | undefined): string 
   return `uses the auth-provider "${name}", which kubectl does not know`;
 }
 
-const group = "client.authentication.k8s.io";
+const execApiGroup = "client.authentication.k8s.io";
 
-const modes = ["Never", "IfAvailable", "Always"];
+const interactiveModes = ["Never", "IfAvailable", "Always"];
 
 function validateExecSpec({ command, apiVersion, env, interactiveMode }: ExecSpec): string | undefined {
   if (command === "") return "has an exec plugin without command";
   if (apiVersion === "") return "has an exec plugin without apiVersion";
-  if (apiVersion === `${group}/v1alpha1`)
-    return `has an exec plugin of version ${group}/v1alpha1, which kubectl removed: set apiVersion to ${group}/v1 if the plugin can do it`;
-  if (apiVersion !== `${group}/v1` && apiVersion !== `${group}/v1beta1`) return `has an exec plugin of unknown apiVersion "${apiVersion}"`;
+  if (apiVersion === `${execApiGroup}/v1alpha1`)
+    return `has an exec plugin of version ${execApiGroup}/v1alpha1, which kubectl removed: set apiVersion to ${execApiGroup}/v1 if the plugin can do it`;
+  if (apiVersion !== `${execApiGroup}/v1` && apiVersion !== `${execApiGroup}/v1beta1`)
+    return `has an exec plugin of unknown apiVersion "${apiVersion}"`;
   if (env.some(([name]) => name === "")) return "has an exec plugin with an env entry without name";
-  if (interactiveMode === "" && apiVersion === `${group}/v1`)
+  if (interactiveMode === "" && apiVersion === `${execApiGroup}/v1`)
     return "has an exec plugin without interactiveMode: set Never, IfAvailable or Always";
-  if (interactiveMode !== "" && !modes.includes(interactiveMode))
+  if (interactiveMode !== "" && !interactiveModes.includes(interactiveMode))
     return `has an exec plugin with unknown interactiveMode "${interactiveMode}"`;
   if (interactiveMode === "Always")
     return `has the exec plugin ${command} with interactiveMode Always, which needs a terminal and has none here: use a plugin or a mode that needs none`;

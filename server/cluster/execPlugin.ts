@@ -11,12 +11,12 @@ import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../share
 import { createBackoff } from "../common/backoff.ts";
 import { findProgram } from "../files/findProgram.ts";
 import { runProgram } from "../files/runProgram.ts";
-import type { FileContents } from "./fileContents.ts";
+import type { CachedFileReader } from "./fileContents.ts";
 import type { ClusterEntry, ExecSpec } from "./kubeconfigFile.ts";
-import type { Failed, Limits, OrProblem } from "./model.ts";
+import type { OrProblem, RequestFailure, RequestLimits } from "./model.ts";
 import { checkPluginPolicy } from "./pluginPolicy.ts";
 
-export interface Plugin {
+export interface ExecPlugin {
   readonly spec: ExecSpec;
   /** The plugin's absolute path, or why it was not found. */
   readonly program: OrProblem<string>;
@@ -25,20 +25,20 @@ export interface Plugin {
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** Credentials of a plugin. */
+/** The credentials that an exec plugin returned. */
 export interface IssuedCredentials {
   readonly token: string;
   /** The client certificate in PEM format. */
   readonly certificate: string;
   readonly key: string;
-  /** Milliseconds since the epoch; undefined: as long as the process lives. */
-  readonly expires: number | undefined;
+  /** The expiry in milliseconds since the epoch. If undefined, the credentials last as long as this process. */
+  readonly expiresAt: number | undefined;
 }
 
 export interface PluginCredentials {
-  get(): Promise<IssuedCredentials | Failed>;
+  get(): Promise<IssuedCredentials | RequestFailure>;
   /** Invalidates rejected credentials so that the next `get` runs the plugin, unless they were just issued after another rejection. */
-  invalidate(issued: IssuedCredentials): void;
+  invalidate(rejectedCredentials: IssuedCredentials): void;
   /** Clears the cached failure. */
   clearFailure(): void;
   stop(): void;
@@ -47,90 +47,104 @@ export interface PluginCredentials {
 /** The minimum interval between runs of a plugin whose credentials keep being rejected. */
 const minRerunMs = 5_000;
 
-/** `messagePrefix` identifies the program and user. */
-export function createPluginCredentials(plugin: Plugin, messagePrefix: string, limits: Limits): PluginCredentials {
+/** Creates the credential cache of one exec plugin. `messagePrefix` names the program and user in error messages. */
+export function createPluginCredentials(plugin: ExecPlugin, messagePrefix: string, limits: RequestLimits): PluginCredentials {
   const backoff = createBackoff(limits.pluginBackoffMs, limits.maxPluginBackoffMs);
-  const stopping = new AbortController();
-  let cached: IssuedCredentials | undefined;
-  let failure: Failed | undefined;
-  let running: Promise<IssuedCredentials | Failed> | undefined;
-  let refusedAt = Number.NEGATIVE_INFINITY;
+  const stopController = new AbortController();
+  let cachedCredentials: IssuedCredentials | undefined;
+  let lastFailure: RequestFailure | undefined;
+  let pendingRun: Promise<IssuedCredentials | RequestFailure> | undefined;
+  let lastRejectedAt = Number.NEGATIVE_INFINITY;
 
-  async function run(): Promise<IssuedCredentials | Failed> {
+  async function refreshCredentials(): Promise<IssuedCredentials | RequestFailure> {
     const startedAt = performance.now();
-    const result = await runPlugin(plugin, limits.pluginMs, stopping.signal);
-    running = undefined;
+    const result = await runPlugin(plugin, limits.pluginTimeoutMs, stopController.signal);
+    pendingRun = undefined;
     if ("value" in result) {
       backoff.reset();
-      cached = result.value;
-      return cached;
+      cachedCredentials = result.value;
+      return cachedCredentials;
     }
-    failure = { state: "signedOut", message: `${messagePrefix} ${result.problem}` };
+    lastFailure = { state: "signedOut", message: `${messagePrefix} ${result.problem}` };
     // A plugin that timed out may have opened a sign-in page, so back off for the maximum time.
-    const timedOut = performance.now() - startedAt >= limits.pluginMs;
-    return { ...failure, retryAfterMs: backoff.recordFailure(timedOut ? limits.maxPluginBackoffMs : 0) };
+    const timedOut = performance.now() - startedAt >= limits.pluginTimeoutMs;
+    return { ...lastFailure, retryAfterMs: backoff.recordFailure(timedOut ? limits.maxPluginBackoffMs : 0) };
   }
 
   return {
     async get() {
-      if (cached !== undefined && (cached.expires === undefined || cached.expires > Date.now())) return cached;
-      const left = backoff.remainingMs();
-      if (failure !== undefined && left > 0) return { ...failure, retryAfterMs: left };
-      running ??= run();
-      return running;
+      if (cachedCredentials !== undefined && (cachedCredentials.expiresAt === undefined || cachedCredentials.expiresAt > Date.now()))
+        return cachedCredentials;
+      const remainingMs = backoff.remainingMs();
+      if (lastFailure !== undefined && remainingMs > 0) return { ...lastFailure, retryAfterMs: remainingMs };
+      pendingRun ??= refreshCredentials();
+      return pendingRun;
     },
-    invalidate(issued) {
-      if (issued !== cached || performance.now() - refusedAt < minRerunMs) return;
-      refusedAt = performance.now();
-      cached = undefined;
+    invalidate(rejectedCredentials) {
+      if (rejectedCredentials !== cachedCredentials || performance.now() - lastRejectedAt < minRerunMs) return;
+      lastRejectedAt = performance.now();
+      cachedCredentials = undefined;
     },
     clearFailure: () => backoff.reset(),
-    stop: () => stopping.abort(),
+    stop: () => stopController.abort(),
   };
 }
 
 /** The plugin's output limit, far above any real credential. */
-const maxBytes = 1024 * 1024;
+const maxOutputBytes = 1024 * 1024;
 
 /** Runs the plugin. Error messages include none of its output except the end of stderr, with likely secrets redacted. */
 async function runPlugin(
-  { spec, program: resolved, cluster, env }: Plugin,
-  limitMs: number,
+  { spec, program: resolvedProgram, cluster, env }: ExecPlugin,
+  timeoutMs: number,
   signal: AbortSignal,
 ): Promise<OrProblem<IssuedCredentials>> {
-  const program = "value" in resolved ? findProgram(resolved.value, env) : resolved;
+  const program = "value" in resolvedProgram ? findProgram(resolvedProgram.value, env) : resolvedProgram;
   if ("problem" in program)
     return { problem: program.problem + (spec.installHint === "" ? "" : `. Its install hint: ${summarizeOutput(spec.installHint, 300)}`) };
-  const refusal = checkPluginPolicy(program.value, env);
-  if (refusal !== undefined) return { problem: refusal };
-  const info = { apiVersion: spec.apiVersion, kind: "ExecCredential", spec: new Map<string, Value>([["interactive", false]]) };
-  if (cluster !== undefined) info.spec.set("cluster", cluster);
-  const execInfo = { KUBERNETES_EXEC_INFO: printJson(new Map<string, Value>(Object.entries(info))) };
-  const result = await run(program.value, spec.args, { ...env, ...Object.fromEntries(spec.env), ...execInfo }, limitMs, signal);
+  const policyRefusal = checkPluginPolicy(program.value, env);
+  if (policyRefusal !== undefined) return { problem: policyRefusal };
+  const execCredential = { apiVersion: spec.apiVersion, kind: "ExecCredential", spec: new Map<string, Value>([["interactive", false]]) };
+  if (cluster !== undefined) execCredential.spec.set("cluster", cluster);
+  const execInfoEnv = { KUBERNETES_EXEC_INFO: printJson(new Map<string, Value>(Object.entries(execCredential))) };
+  const result = await capturePluginOutput(
+    program.value,
+    spec.args,
+    { ...env, ...Object.fromEntries(spec.env), ...execInfoEnv },
+    timeoutMs,
+    signal,
+  );
   return "problem" in result ? result : parseExecCredential(result.value, spec.apiVersion);
 }
 
-async function run(
+async function capturePluginOutput(
   program: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
-  limitMs: number,
+  timeoutMs: number,
   signal: AbortSignal,
 ): Promise<OrProblem<string>> {
-  // The language server runs in the workspace, from where a Python plugin would import a repository's modules.
+  // Run the plugin in its own folder. In the language server's working directory, the workspace, a Python plugin would import the
+  // repository's modules.
   const cwd = path.dirname(program);
-  const { output, stderr, exitCode, failure } = await runProgram(program, args, { cwd, env, maxMs: limitMs, maxBytes, signal });
-  if (failure === "ETIMEDOUT") return { problem: describeTimeout(limitMs) };
+  const { output, stderr, exitCode, failure } = await runProgram(program, args, {
+    cwd,
+    env,
+    maxMs: timeoutMs,
+    maxBytes: maxOutputBytes,
+    signal,
+  });
+  if (failure === "ETIMEDOUT") return { problem: describeTimeout(timeoutMs) };
   if (failure === "ABORT_ERR") return { problem: "was stopped" };
   if (failure === "EFBIG") return { problem: "printed more than 1 MB" };
   if (failure !== undefined && !failure.startsWith("SIG")) return { problem: `cannot be started (${failure})` };
   if (exitCode === 0) return { value: output.toString("utf8") };
-  const message = summarizeOutput(stderr, 300);
-  return { problem: `ended with ${failure ?? `code ${exitCode}`}${message === "" ? ", saying nothing" : `: ${message}`}` };
+  const stderrSummary = summarizeOutput(stderr, 300);
+  return { problem: `ended with ${failure ?? `code ${exitCode}`}${stderrSummary === "" ? ", saying nothing" : `: ${stderrSummary}`}` };
 }
 
-function describeTimeout(limitMs: number): string {
-  return `did not end within ${limitMs / 1000} s and was stopped. If it waits for a sign-in, sign in from a terminal (run kubectl there once), then try again`;
+function describeTimeout(timeoutMs: number): string {
+  return `did not end within ${timeoutMs / 1000} s and was stopped. If it waits for a sign-in, sign in from a terminal (run kubectl there once), then try again`;
 }
 
 /** Parses a plugin's ExecCredential. Errors never quote the text, which may contain a token. */
@@ -139,21 +153,22 @@ function parseExecCredential(text: string, apiVersion: string): OrProblem<Issued
   if (problem !== undefined) return { problem: "printed no JSON: an ExecCredential was expected" };
   const kind = stringAt(value, "kind") ?? "";
   if (kind !== "ExecCredential") return { problem: `printed ${kind === "" ? "no ExecCredential" : "another kind than ExecCredential"}` };
-  const printed = stringAt(value, "apiVersion") ?? "";
-  if (printed !== apiVersion) return { problem: `printed version ${printed.slice(0, 60)}, but the kubeconfig asks for ${apiVersion}` };
+  const printedApiVersion = stringAt(value, "apiVersion") ?? "";
+  if (printedApiVersion !== apiVersion)
+    return { problem: `printed version ${printedApiVersion.slice(0, 60)}, but the kubeconfig asks for ${apiVersion}` };
   if (!isMap(valueAt(value, "status"))) return { problem: "printed no status: no credentials" };
   const token = stringAt(value, "status", "token") ?? "";
   const certificate = stringAt(value, "status", "clientCertificateData") ?? "";
   const key = stringAt(value, "status", "clientKeyData") ?? "";
   if ((certificate === "") !== (key === "")) return { problem: "printed only one of certificate and key" };
   if (token === "" && certificate === "") return { problem: "printed neither a token nor a certificate" };
-  const until = stringAt(value, "status", "expirationTimestamp");
-  const expires = until === undefined ? undefined : Date.parse(until);
-  if (Number.isNaN(expires)) return { problem: "printed an expirationTimestamp that is no time" };
-  return { value: { token, certificate, key, expires } };
+  const expirationTimestamp = stringAt(value, "status", "expirationTimestamp");
+  const expiresAt = expirationTimestamp === undefined ? undefined : Date.parse(expirationTimestamp);
+  if (Number.isNaN(expiresAt)) return { problem: "printed an expirationTimestamp that is no time" };
+  return { value: { token, certificate, key, expiresAt } };
 }
 
-/** The end of what a program printed as one short line that can be shown: no control characters, nothing that looks like a secret. */
+/** Reduces a program's output to one short line for display: keeps the end, strips control characters and redacts likely secrets. */
 function summarizeOutput(text: string, maxCharacters: number): string {
   const line = stripVTControlCharacters(text)
     .replace(/\p{Cc}+/gu, " ")
@@ -167,14 +182,15 @@ function summarizeOutput(text: string, maxCharacters: number): string {
  * Builds the cluster information for `provideClusterInfo`. Rejects if the CA file is unreadable.
  * Counterpart in Go: client-go rest.ConfigToExecCluster.
  */
-export async function buildPluginClusterInfo(cluster: ClusterEntry, files: FileContents): Promise<ValueMap> {
+export async function buildPluginClusterInfo(cluster: ClusterEntry, files: CachedFileReader): Promise<ValueMap> {
   const { authorityData, authorityFile } = cluster;
-  const file = authorityData === "" && authorityFile !== "" ? Buffer.from(await files.text(authorityFile)).toString("base64") : "";
+  const authorityFileBase64 =
+    authorityData === "" && authorityFile !== "" ? Buffer.from(await files.text(authorityFile)).toString("base64") : "";
   const entries: readonly (readonly [string, Value | undefined])[] = [
     ["server", cluster.server],
     ["tls-server-name", cluster.tlsServerName || undefined],
     ["insecure-skip-tls-verify", cluster.insecure || undefined],
-    ["certificate-authority-data", authorityData || file || undefined],
+    ["certificate-authority-data", authorityData || authorityFileBase64 || undefined],
     ["proxy-url", cluster.proxyUrl || undefined],
     ["disable-compression", !cluster.compress || undefined],
     ["config", cluster.pluginConfig ?? null],

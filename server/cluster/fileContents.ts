@@ -9,31 +9,31 @@ import { stat } from "node:fs/promises";
 import { createErrorWithCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 
-export interface FileContents {
-  /** Rejects as Node does where the file cannot be read. */
+export interface CachedFileReader {
+  /** Returns a file's text, cached until the file changes. Rejects with Node's error if the file is unreadable. */
   text(file: string): Promise<string>;
   /** Clears the cache, which can be stale even if a file's metadata is unchanged. */
   clear(): void;
 }
 
-/** A kubeconfig of a thousand clusters has 4 MB. */
+/** The file size limit. For scale, a kubeconfig with a thousand clusters is about 4 MB. */
 const maxBytes = 8 * 1024 * 1024;
 
-export function createFileContents(): FileContents {
-  const cache = new Map<string, { readonly stamp: string; readonly text: string }>();
+export function createCachedFileReader(): CachedFileReader {
+  const contentsByPath = new Map<string, { readonly fingerprint: string; readonly text: string }>();
   return {
     async text(file) {
-      const stamp = fingerprintFile(await stat(file, { bigint: true }));
-      const last = cache.get(file);
-      if (last?.stamp === stamp) return last.text;
+      const fingerprint = fingerprintFile(await stat(file, { bigint: true }));
+      const cachedFile = contentsByPath.get(file);
+      if (cachedFile?.fingerprint === fingerprint) return cachedFile.text;
       const content = await readRegularFile(file, maxBytes).catch((error: Error) => {
         throw Object.assign(error, { path: file });
       });
       const text = content.toString("utf8");
-      cache.set(file, { stamp, text });
+      contentsByPath.set(file, { fingerprint, text });
       return text;
     },
-    clear: () => cache.clear(),
+    clear: () => contentsByPath.clear(),
   };
 }
 

@@ -9,10 +9,10 @@ export function findHomeFolder(
   exists: (file: string) => boolean = existsSync,
 ): string {
   if (platform !== "win32") return env.HOME || os.homedir();
-  const onHomeDrive = env.HOMEDRIVE && env.HOMEPATH && env.HOMEDRIVE + env.HOMEPATH;
+  const homeDrivePath = env.HOMEDRIVE && env.HOMEPATH && env.HOMEDRIVE + env.HOMEPATH;
   return (
-    [env.HOME, onHomeDrive, env.USERPROFILE].find((home) => home && exists(path.win32.join(home, ".kube", "config"))) ??
-    [env.HOME, env.USERPROFILE, onHomeDrive].find((home) => home && exists(home)) ??
+    [env.HOME, homeDrivePath, env.USERPROFILE].find((home) => home && exists(path.win32.join(home, ".kube", "config"))) ??
+    [env.HOME, env.USERPROFILE, homeDrivePath].find((home) => home && exists(home)) ??
     os.homedir()
   );
 }

@@ -19,38 +19,38 @@ export async function sendRequest(request: HttpRequest, signal: AbortSignal): Pr
   try {
     return await sendOnce(request, signal);
   } catch (error) {
-    if (error instanceof StaleConnection) return sendOnce(request, signal);
+    if (error instanceof StaleConnectionError) return sendOnce(request, signal);
     throw error;
   }
 }
 
 /** Thrown when a reused keep-alive connection fails before any response. */
-class StaleConnection extends Error {}
+class StaleConnectionError extends Error {}
 
 /** Thrown when a response exceeds its size limit. */
-export class TooLarge extends Error {}
+export class ResponseTooLargeError extends Error {}
 
 function sendOnce({ url, body, ...options }: HttpRequest, signal: AbortSignal): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const module = url.protocol === "http:" ? http : https;
-    const request = module.request(url, { ...options, signal }, resolve);
+    const httpModule = url.protocol === "http:" ? http : https;
+    const request = httpModule.request(url, { ...options, signal }, resolve);
     request.on("error", (error) => {
-      const stale =
+      const isStaleConnection =
         request.reusedSocket && !signal.aborted && ["ECONNRESET", "EPIPE"].includes((error as NodeJS.ErrnoException).code ?? "");
-      reject(stale ? new StaleConnection("the connection was closed", { cause: error }) : error);
+      reject(isStaleConnection ? new StaleConnectionError("the connection was closed", { cause: error }) : error);
     });
     request.end(body);
   });
 }
 
-/** The whole body as text. */
+/** Reads the whole response body as text. Rejects if it exceeds `maxBytes`. */
 export async function readBody(response: IncomingMessage, maxBytes: number): Promise<string> {
   const decoder = new StringDecoder("utf8");
   let text = "";
-  let size = 0;
+  let receivedBytes = 0;
   await readChunks(response, (chunk) => {
-    size += chunk.length;
-    if (size > maxBytes) throw new TooLarge(`the answer is larger than ${Math.round(maxBytes / 1024 / 1024)} MB`);
+    receivedBytes += chunk.length;
+    if (receivedBytes > maxBytes) throw new ResponseTooLargeError(`the answer is larger than ${Math.round(maxBytes / 1024 / 1024)} MB`);
     text += decoder.write(chunk);
   });
   return text + decoder.end();
@@ -59,39 +59,40 @@ export async function readBody(response: IncomingMessage, maxBytes: number): Pro
 /** Streams the body line by line, dropping an incomplete last line. */
 export async function readLines(response: IncomingMessage, maxBytes: number, onLine: (line: string) => void): Promise<void> {
   const decoder = new StringDecoder("utf8");
-  let parts: string[] = [];
-  let size = 0;
+  let lineFragments: string[] = [];
+  let lineLength = 0;
   await readChunks(response, (chunk) => {
-    const [first = "", ...rest] = decoder.write(chunk).split("\n");
-    parts.push(first);
-    size += first.length;
-    for (const part of rest) {
-      const line = parts.join("");
+    const [firstFragment = "", ...laterFragments] = decoder.write(chunk).split("\n");
+    lineFragments.push(firstFragment);
+    lineLength += firstFragment.length;
+    for (const fragment of laterFragments) {
+      const line = lineFragments.join("");
       if (line.trim() !== "") onLine(line);
-      parts = [part];
-      size = part.length;
+      lineFragments = [fragment];
+      lineLength = fragment.length;
     }
-    if (size > maxBytes) throw new TooLarge(`a line of the answer is longer than ${Math.round(maxBytes / 1024 / 1024)} MB`);
+    if (lineLength > maxBytes)
+      throw new ResponseTooLargeError(`a line of the answer is longer than ${Math.round(maxBytes / 1024 / 1024)} MB`);
   });
 }
 
 function readChunks(response: IncomingMessage, onChunk: (chunk: Buffer) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const body = response.headers["content-encoding"] === "gzip" ? response.pipe(createGunzip()) : response;
-    const fail = (error: Error): void => {
+    const rejectAndDestroy = (error: Error): void => {
       reject(error);
       response.destroy();
       // Stop decompressing: data already received could still expand a thousandfold.
       body.destroy();
     };
-    response.on("aborted", () => fail(new Error("the answer broke off")));
-    response.on("error", fail);
-    if (body !== response) body.on("error", fail);
+    response.on("aborted", () => rejectAndDestroy(new Error("the answer broke off")));
+    response.on("error", rejectAndDestroy);
+    if (body !== response) body.on("error", rejectAndDestroy);
     body.on("data", (chunk: Buffer) => {
       try {
         onChunk(chunk);
       } catch (error) {
-        fail(error as Error);
+        rejectAndDestroy(error as Error);
       }
     });
     body.on("end", resolve);

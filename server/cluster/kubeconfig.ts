@@ -19,7 +19,7 @@ import {
   type UserEntry,
 } from "./kubeconfigFile.ts";
 import type { OrProblem } from "./model.ts";
-import type { ClusterTarget, NamespaceFrom, TargetDescription } from "./ports.ts";
+import type { ClusterTarget, NamespaceSource, TargetDescription } from "./ports.ts";
 import { type ConsentTerms, collectConsentTerms } from "./reach.ts";
 
 /** The merged content of all kubeconfig files. */
@@ -30,7 +30,7 @@ export interface Kubeconfig {
   readonly currentContext: string | undefined;
   /** The source files; empty if there is no kubeconfig. */
   readonly files: readonly string[];
-  /** Where the namespaces of its contexts come from. */
+  /** The source of the contexts' namespaces: the kubeconfig context, or the pod when running in-cluster. */
   readonly namespaceFrom: "context" | "pod";
 }
 
@@ -41,17 +41,17 @@ export interface ResolvedTarget {
   readonly entry: ContextEntry;
   /** The default namespace for objects without one. */
   readonly namespace: string;
-  readonly namespaceFrom: NamespaceFrom;
+  readonly namespaceFrom: NamespaceSource;
   readonly cluster: ClusterEntry;
   /** Undefined for anonymous access. */
   readonly user: UserEntry | undefined;
 }
 
-interface Kubeconfigs {
+interface KubeconfigResolver {
   resolve(target: ClusterTarget): OrProblem<UsableTarget>;
   describe(target: ClusterTarget): TargetDescription;
   /** Lists a kubeconfig's context names. */
-  contexts(kubeconfig: string | undefined): readonly string[];
+  listContexts(kubeconfig: string | undefined): readonly string[];
 }
 
 /** A resolved target with its identity and plugin path pinned, so that neither is looked up again. */
@@ -60,13 +60,13 @@ export type UsableTarget = ResolvedTarget & Pick<ConsentTerms, "identity" | "pro
 /** The process environment that kubeconfig loading depends on. */
 export interface KubeconfigEnvironment {
   readonly env: NodeJS.ProcessEnv;
-  /** Where a pod finds its service account. */
+  /** The folder in which a pod's service account is mounted. */
   readonly serviceAccount: string;
 }
 
 interface CachedKubeconfig {
-  readonly stamp: string;
-  readonly read: OrProblem<Kubeconfig>;
+  readonly fingerprint: string;
+  readonly loadResult: OrProblem<Kubeconfig>;
 }
 
 /** A generous cap on cached kubeconfigs. */
@@ -75,60 +75,60 @@ const maxCachedKubeconfigs = 16;
 /** How long a plugin's PATH lookup is cached. */
 const consentTermsTtlMs = 1_000;
 
-export function createKubeconfigs(environment: KubeconfigEnvironment): Kubeconfigs {
-  const cache = createLruCache<string, CachedKubeconfig>(maxCachedKubeconfigs);
-  const termsCache = new WeakMap<ContextEntry, { readonly reaching: ConsentTerms; readonly until: number }>();
+export function createKubeconfigResolver(environment: KubeconfigEnvironment): KubeconfigResolver {
+  const kubeconfigCache = createLruCache<string, CachedKubeconfig>(maxCachedKubeconfigs);
+  const consentTermsCache = new WeakMap<ContextEntry, { readonly terms: ConsentTerms; readonly expiresAt: number }>();
 
   /** The context entry is a sufficient cache key, since any change reloads the whole kubeconfig. */
   function getConsentTerms({ entry, cluster, user }: ResolvedTarget): ConsentTerms {
-    const last = termsCache.get(entry);
-    if (last !== undefined && last.until > performance.now()) return last.reaching;
-    const terms = collectConsentTerms({ context: entry, cluster, user }, environment.env);
-    termsCache.set(entry, { reaching: terms, until: performance.now() + consentTermsTtlMs });
-    return terms;
+    const cachedTerms = consentTermsCache.get(entry);
+    if (cachedTerms !== undefined && cachedTerms.expiresAt > performance.now()) return cachedTerms.terms;
+    const consentTerms = collectConsentTerms({ context: entry, cluster, user }, environment.env);
+    consentTermsCache.set(entry, { terms: consentTerms, expiresAt: performance.now() + consentTermsTtlMs });
+    return consentTerms;
   }
 
   function readIfChanged(files: readonly string[]): OrProblem<Kubeconfig> {
-    const id = files.join("\n");
-    const stamp = files.map(fingerprintPath).join("\n");
-    const last = cache.get(id);
-    if (last?.stamp === stamp) return last.read;
-    const fresh = readKubeconfig(files);
-    cache.set(id, { stamp, read: fresh });
-    return fresh;
+    const cacheKey = files.join("\n");
+    const fingerprint = files.map(fingerprintPath).join("\n");
+    const cachedConfig = kubeconfigCache.get(cacheKey);
+    if (cachedConfig?.fingerprint === fingerprint) return cachedConfig.loadResult;
+    const loadResult = readKubeconfig(files);
+    kubeconfigCache.set(cacheKey, { fingerprint, loadResult });
+    return loadResult;
   }
 
-  function find(target: ClusterTarget): OrProblem<{ readonly config: Kubeconfig; readonly resolved: ResolvedTarget }> {
+  function loadAndResolve(target: ClusterTarget): OrProblem<{ readonly config: Kubeconfig; readonly resolved: ResolvedTarget }> {
     const files = listKubeconfigFiles(target.kubeconfig, environment.env);
     // Merely accessing a network path would send the user's Windows credentials to that host.
-    if (target.chosenBy?.of === "kubeconfig" && files.some(isOnOtherMachine)) return { problem: remoteKubeconfigProblem };
-    const read = readIfChanged(files);
-    const hasNoKubeconfig = target.kubeconfig === undefined && "value" in read && isEmpty(read.value);
-    const config = (hasNoKubeconfig ? buildInClusterConfig(environment, target.context) : undefined) ?? read;
+    if (target.chosenBy?.of === "kubeconfig" && files.some(isUncPath)) return { problem: remoteKubeconfigProblem };
+    const loadResult = readIfChanged(files);
+    const hasNoKubeconfig = target.kubeconfig === undefined && "value" in loadResult && isEmpty(loadResult.value);
+    const config = (hasNoKubeconfig ? buildInClusterConfig(environment, target.context) : undefined) ?? loadResult;
     if ("problem" in config) return config;
-    const resolved = resolveTarget(config.value, target, files);
-    return "problem" in resolved ? resolved : { value: { config: config.value, resolved: resolved.value } };
+    const resolvedTarget = resolveTarget(config.value, target, files);
+    return "problem" in resolvedTarget ? resolvedTarget : { value: { config: config.value, resolved: resolvedTarget.value } };
   }
 
   return {
     resolve(target) {
-      const found = find(target);
-      if ("problem" in found) return found;
-      const { identity, program } = getConsentTerms(found.value.resolved);
-      return { value: { ...found.value.resolved, identity, program } };
+      const resolution = loadAndResolve(target);
+      if ("problem" in resolution) return resolution;
+      const { identity, program } = getConsentTerms(resolution.value.resolved);
+      return { value: { ...resolution.value.resolved, identity, program } };
     },
     describe(target) {
-      const found = find(target);
-      if ("problem" in found) return found;
-      const { config, resolved } = found.value;
+      const resolution = loadAndResolve(target);
+      if ("problem" in resolution) return resolution;
+      const { config, resolved } = resolution.value;
       const { context, namespace, namespaceFrom, cluster } = resolved;
-      const { identity, reach: details } = getConsentTerms(resolved);
+      const { identity, reach: connectionDetails } = getConsentTerms(resolved);
       const description = { context, cluster: cluster.name, server: cluster.server, namespace, namespaceFrom };
-      return { ...description, contexts: config.contexts.size, identity, reach: details };
+      return { ...description, contexts: config.contexts.size, identity, reach: connectionDetails };
     },
-    contexts(kubeconfig) {
-      const read = readIfChanged(listKubeconfigFiles(kubeconfig, environment.env));
-      return "value" in read ? [...read.value.contexts.keys()].sort() : [];
+    listContexts(kubeconfig) {
+      const loadResult = readIfChanged(listKubeconfigFiles(kubeconfig, environment.env));
+      return "value" in loadResult ? [...loadResult.value.contexts.keys()].sort() : [];
     },
   };
 }
@@ -136,7 +136,7 @@ export function createKubeconfigs(environment: KubeconfigEnvironment): Kubeconfi
 const remoteKubeconfigProblem = "The kubeconfig that this workspace names lies on another machine: it is not read";
 
 /** Whether this is a Windows UNC path (`\\HOST\SHARE`). */
-function isOnOtherMachine(file: string): boolean {
+function isUncPath(file: string): boolean {
   return /^[\\/]{2}/.test(file);
 }
 
@@ -153,11 +153,11 @@ function fingerprintPath(file: string): string {
   }
 }
 
-/** The kubeconfig files of a target: the setting's, or KUBECONFIG's, or the one in the home folder. */
+/** Lists the kubeconfig files to load: the one from the setting, else those in KUBECONFIG, else ~/.kube/config. */
 export function listKubeconfigFiles(setting: string | undefined, env: NodeJS.ProcessEnv = process.env): readonly string[] {
   if (setting) return [/^~[\\/]/.test(setting) ? path.join(findHomeFolder(env), setting.slice(2)) : setting];
-  const listed = env.KUBECONFIG ?? "";
-  if (listed !== "") return [...new Set(listed.split(path.delimiter).filter((file) => file !== ""))];
+  const kubeconfigVariable = env.KUBECONFIG ?? "";
+  if (kubeconfigVariable !== "") return [...new Set(kubeconfigVariable.split(path.delimiter).filter((file) => file !== ""))];
   return [path.join(findHomeFolder(env), ".kube", "config")];
 }
 
@@ -166,23 +166,23 @@ export function readKubeconfig(files: readonly string[]): OrProblem<Kubeconfig> 
   const clusters = new Map<string, ClusterEntry>();
   const users = new Map<string, UserEntry>();
   const contexts = new Map<string, ContextEntry>();
-  const found: string[] = [];
+  const existingFiles: string[] = [];
   let currentContext: string | undefined;
   for (const file of files) {
-    const read = readKubeconfigFile(file);
-    if ("problem" in read) return { problem: `Kubeconfig ${file} ${read.problem}` };
-    if (read.value === undefined) continue;
-    found.push(file);
-    addNew(clusters, read.value.clusters);
-    addNew(users, read.value.users);
-    addNew(contexts, read.value.contexts);
-    currentContext ??= read.value.currentContext;
+    const fileResult = readKubeconfigFile(file);
+    if ("problem" in fileResult) return { problem: `Kubeconfig ${file} ${fileResult.problem}` };
+    if (fileResult.value === undefined) continue;
+    existingFiles.push(file);
+    addEntriesIfAbsent(clusters, fileResult.value.clusters);
+    addEntriesIfAbsent(users, fileResult.value.users);
+    addEntriesIfAbsent(contexts, fileResult.value.contexts);
+    currentContext ??= fileResult.value.currentContext;
   }
-  return { value: { clusters, users, contexts, currentContext, files: found, namespaceFrom: "context" } };
+  return { value: { clusters, users, contexts, currentContext, files: existingFiles, namespaceFrom: "context" } };
 }
 
-function addNew<T extends { readonly name: string }>(into: Map<string, T>, entries: readonly T[]): void {
-  for (const entry of entries) if (!into.has(entry.name)) into.set(entry.name, entry);
+function addEntriesIfAbsent<T extends { readonly name: string }>(entriesByName: Map<string, T>, entries: readonly T[]): void {
+  for (const entry of entries) if (!entriesByName.has(entry.name)) entriesByName.set(entry.name, entry);
 }
 
 /** Resolves a target's context, namespace, cluster and user. `files`: the paths that were searched. */
@@ -192,21 +192,25 @@ export function resolveTarget(
   files: readonly string[] = config.files,
 ): OrProblem<ResolvedTarget> {
   if (config.files.length === 0) return { problem: describeMissingFiles(files) };
-  const where = `kubeconfig ${config.files.join(", ")}`;
-  const name = target.context || config.currentContext;
-  if (name === undefined) return { problem: `The ${where} sets no current-context: choose one with kubectl config use-context` };
-  const context = config.contexts.get(name);
-  if (context === undefined) return { problem: `The ${where} has no context "${name}"${formatContextNames(config.contexts)}` };
+  const kubeconfigLabel = `kubeconfig ${config.files.join(", ")}`;
+  const contextName = target.context || config.currentContext;
+  if (contextName === undefined)
+    return { problem: `The ${kubeconfigLabel} sets no current-context: choose one with kubectl config use-context` };
+  const context = config.contexts.get(contextName);
+  if (context === undefined)
+    return { problem: `The ${kubeconfigLabel} has no context "${contextName}"${formatContextNames(config.contexts)}` };
   const cluster = config.clusters.get(context.cluster);
   if (cluster === undefined)
     return {
-      problem: `Context "${name}" needs cluster "${context.cluster}", and the ${where} lacks it: add it, or choose another context`,
+      problem: `Context "${contextName}" needs cluster "${context.cluster}", and the ${kubeconfigLabel} lacks it: add it, or choose another context`,
     };
   const user = config.users.get(context.user);
   if (user === undefined && context.user !== "") {
-    return { problem: `Context "${name}" needs user "${context.user}", and the ${where} lacks it: add it, or choose another context` };
+    return {
+      problem: `Context "${contextName}" needs user "${context.user}", and the ${kubeconfigLabel} lacks it: add it, or choose another context`,
+    };
   }
-  return { value: { context: name, entry: context, ...resolveDefaultNamespace(target, context, config), cluster, user } };
+  return { value: { context: contextName, entry: context, ...resolveDefaultNamespace(target, context, config), cluster, user } };
 }
 
 function resolveDefaultNamespace(
@@ -228,7 +232,7 @@ function formatContextNames(contexts: ReadonlyMap<string, unknown>): string {
   return names.length === 0 ? "" : `: it has ${names.slice(0, 5).join(", ")}${names.length > 5 ? ` and ${names.length - 5} more` : ""}`;
 }
 
-const inCluster = "in-cluster";
+const inClusterName = "in-cluster";
 
 /** Builds the in-cluster configuration; undefined outside a pod with a service account. */
 function buildInClusterConfig(
@@ -238,23 +242,25 @@ function buildInClusterConfig(
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env;
   const tokenFile = path.join(serviceAccount, "token");
   if (!host || !port || !isFile(tokenFile)) return undefined;
-  if (context && context !== inCluster) {
+  if (context && context !== inClusterName) {
     return {
       problem: `There is no context "${context}", since this pod has no kubeconfig: leave the context out to use the pod's own cluster`,
     };
   }
-  const authority = path.join(serviceAccount, "ca.crt");
+  const caFile = path.join(serviceAccount, "ca.crt");
   const server = `https://${isIPv6(host) ? `[${host}]` : host}:${port}`;
-  const trusted: [string, string][] = isFile(authority) ? [["certificate-authority", authority]] : [];
-  const cluster = parseClusterEntry(inCluster, new Map([["server", server], ...trusted]), tokenFile, []);
-  const user = parseUserEntry(inCluster, new Map([["tokenFile", tokenFile]]), tokenFile, []);
+  const caEntries: [string, string][] = isFile(caFile) ? [["certificate-authority", caFile]] : [];
+  const cluster = parseClusterEntry(inClusterName, new Map([["server", server], ...caEntries]), tokenFile, []);
+  const user = parseUserEntry(inClusterName, new Map([["tokenFile", tokenFile]]), tokenFile, []);
   const namespace = env.POD_NAMESPACE || readPodNamespace(path.join(serviceAccount, "namespace"));
   return {
     value: {
-      clusters: new Map([[inCluster, cluster]]),
-      users: new Map([[inCluster, user]]),
-      contexts: new Map([[inCluster, { name: inCluster, file: tokenFile, cluster: inCluster, user: inCluster, namespace }]]),
-      currentContext: inCluster,
+      clusters: new Map([[inClusterName, cluster]]),
+      users: new Map([[inClusterName, user]]),
+      contexts: new Map([
+        [inClusterName, { name: inClusterName, file: tokenFile, cluster: inClusterName, user: inClusterName, namespace }],
+      ]),
+      currentContext: inClusterName,
       files: [tokenFile],
       namespaceFrom: "pod",
     },

@@ -18,7 +18,7 @@ export interface KubeconfigFile {
   readonly currentContext: string | undefined;
 }
 
-/** Empty texts mean absent, as in Go. */
+/** An entry of a kubeconfig's `clusters` list. As in Go, an empty string means that the field is absent. */
 export interface ClusterEntry {
   readonly name: string;
   /** The kubeconfig file that defines the entry. */
@@ -90,10 +90,10 @@ export function readKubeconfigFile(file: string): OrProblem<KubeconfigFile | und
   return "problem" in config ? config : parseEntries(config.value, path.resolve(file));
 }
 
-/** The parser's message is not passed on: it may quote the text, which holds tokens. */
+/** Parses the first YAML document of a kubeconfig. The parser's error message is dropped, since it may quote tokens from the file. */
 function parseFirstDocument(text: string): OrProblem<ValueMap> {
-  const [first] = splitDocuments(text);
-  const { documents, error } = readDocumentsAsKubectl(first?.text ?? "");
+  const [firstDocument] = splitDocuments(text);
+  const { documents, error } = readDocumentsAsKubectl(firstDocument?.text ?? "");
   const [config] = documents;
   // Unlike a manifest, a kubeconfig may omit `kind`, so report an error only if nothing was parsed.
   if (config === undefined) return error === undefined ? { value: new Map() } : { problem: "is not valid YAML" };
@@ -115,14 +115,14 @@ function parseEntries(config: ValueMap, file: string): OrProblem<KubeconfigFile>
   return { value: { clusters, users, contexts, currentContext: currentContext || undefined } };
 }
 
-/** The bodies of a list of named entries, such as `clusters`. */
+/** Returns the name and body of each entry in a kubeconfig list such as `clusters`. */
 function readNamedEntries(config: Value, key: string, problems: string[]): readonly (readonly [name: string, body: ValueMap])[] {
   const list = valueAt(config, `${key}s`) ?? [];
   if (!isList(list)) {
     problems.push(`${key}s is not a list`);
     return [];
   }
-  const names = new Set<string>();
+  const seenNames = new Set<string>();
   return list.map((item) => {
     const name = valueAt(item, "name") ?? "";
     const body = valueAt(item, key) ?? new Map<string, Value>();
@@ -130,146 +130,156 @@ function readNamedEntries(config: Value, key: string, problems: string[]): reado
       problems.push(`${key}s holds something else than named entries`);
       return ["", new Map()];
     }
-    if (names.has(name)) problems.push(`${key} "${name}" is defined twice`);
-    names.add(name);
+    if (seenNames.has(name)) problems.push(`${key} "${name}" is defined twice`);
+    seenNames.add(name);
     return [name, body];
   });
 }
 
-/** Adds what is wrong to `problems`. */
+/** Parses a kubeconfig cluster entry, appending any validation errors to `problems`. */
 export function parseClusterEntry(name: string, body: ValueMap, file: string, problems: string[]): ClusterEntry {
   const folder = path.dirname(file);
-  const field = createFieldReaders(body, folder, `cluster "${name}"`, problems);
-  const extensions = field.list("extensions").find((item) => stringAt(item, "name") === "client.authentication.k8s.io/exec");
+  const readers = createFieldReaders(body, folder, `cluster "${name}"`, problems);
+  const execExtension = readers.readList("extensions").find((item) => stringAt(item, "name") === "client.authentication.k8s.io/exec");
   return {
     name,
     file,
     identity: fingerprintEntry(body, folder),
-    server: field.text("server"),
-    tlsServerName: field.text("tls-server-name"),
-    insecure: field.flag("insecure-skip-tls-verify"),
-    authorityFile: field.file("certificate-authority"),
-    authorityData: field.data("certificate-authority-data"),
-    proxyUrl: field.text("proxy-url"),
-    compress: !field.flag("disable-compression"),
-    pluginConfig: valueAt(extensions, "extension"),
+    server: readers.readString("server"),
+    tlsServerName: readers.readString("tls-server-name"),
+    insecure: readers.readBoolean("insecure-skip-tls-verify"),
+    authorityFile: readers.readPath("certificate-authority"),
+    authorityData: readers.readBase64("certificate-authority-data"),
+    proxyUrl: readers.readString("proxy-url"),
+    compress: !readers.readBoolean("disable-compression"),
+    pluginConfig: valueAt(execExtension, "extension"),
   };
 }
 
 export function parseUserEntry(name: string, body: ValueMap, file: string, problems: string[]): UserEntry {
   const folder = path.dirname(file);
-  const field = createFieldReaders(body, folder, `user "${name}"`, problems);
-  const provider = field.map("auth-provider");
-  const providerField = provider && createFieldReaders(provider, folder, `auth-provider of user "${name}"`, problems);
-  const config = providerField?.map("config") ?? new Map<string, Value>();
-  const configField = createFieldReaders(config, folder, `auth-provider of user "${name}"`, problems);
-  const exec = field.map("exec");
+  const readers = createFieldReaders(body, folder, `user "${name}"`, problems);
+  const authProviderBody = readers.readMap("auth-provider");
+  const providerReaders = authProviderBody && createFieldReaders(authProviderBody, folder, `auth-provider of user "${name}"`, problems);
+  const providerConfig = providerReaders?.readMap("config") ?? new Map<string, Value>();
+  const configReaders = createFieldReaders(providerConfig, folder, `auth-provider of user "${name}"`, problems);
+  const execBody = readers.readMap("exec");
   return {
     name,
     file,
     identity: fingerprintEntry(body, folder),
-    certificateFile: field.file("client-certificate"),
-    certificateData: field.data("client-certificate-data"),
-    keyFile: field.file("client-key"),
-    keyData: field.data("client-key-data"),
-    token: field.text("token"),
-    tokenFile: field.file("tokenFile"),
-    username: field.text("username"),
-    password: field.text("password"),
-    as: field.text("as"),
-    asUid: field.text("as-uid"),
-    asGroups: field.texts("as-groups"),
-    asExtra: parseImpersonationExtra(field.map("as-user-extra"), name, problems),
-    authProvider: providerField && {
-      name: providerField.text("name"),
-      config: new Map([...config.keys()].map((key) => [key, configField.text(key)])),
+    certificateFile: readers.readPath("client-certificate"),
+    certificateData: readers.readBase64("client-certificate-data"),
+    keyFile: readers.readPath("client-key"),
+    keyData: readers.readBase64("client-key-data"),
+    token: readers.readString("token"),
+    tokenFile: readers.readPath("tokenFile"),
+    username: readers.readString("username"),
+    password: readers.readString("password"),
+    as: readers.readString("as"),
+    asUid: readers.readString("as-uid"),
+    asGroups: readers.readStrings("as-groups"),
+    asExtra: parseImpersonationExtra(readers.readMap("as-user-extra"), name, problems),
+    authProvider: providerReaders && {
+      name: providerReaders.readString("name"),
+      config: new Map([...providerConfig.keys()].map((key) => [key, configReaders.readString(key)])),
     },
-    exec: exec && parseExecSpec(exec, folder, name, problems),
+    exec: execBody && parseExecSpec(execBody, folder, name, problems),
   };
 }
 
 function parseContextEntry(name: string, body: ValueMap, file: string, problems: string[]): ContextEntry {
-  const field = createFieldReaders(body, path.dirname(file), `context "${name}"`, problems);
-  return { name, file, cluster: field.text("cluster"), user: field.text("user"), namespace: field.text("namespace") };
+  const readers = createFieldReaders(body, path.dirname(file), `context "${name}"`, problems);
+  return {
+    name,
+    file,
+    cluster: readers.readString("cluster"),
+    user: readers.readString("user"),
+    namespace: readers.readString("namespace"),
+  };
 }
 
 function fingerprintEntry(body: ValueMap, folder: string): string {
   return `${folder}\n${printJson(body)}`;
 }
 
-function parseExecSpec(body: ValueMap, folder: string, user: string, problems: string[]): ExecSpec {
-  const field = createFieldReaders(body, folder, `exec of user "${user}"`, problems);
-  const command = field.text("command");
-  const env = field.list("env").map((item) => {
-    const variable = createFieldReaders(isMap(item) ? item : new Map(), folder, `exec env of user "${user}"`, problems);
-    return [variable.text("name"), variable.text("value")] as const;
+function parseExecSpec(body: ValueMap, folder: string, userName: string, problems: string[]): ExecSpec {
+  const readers = createFieldReaders(body, folder, `exec of user "${userName}"`, problems);
+  const command = readers.readString("command");
+  const env = readers.readList("env").map((item) => {
+    const variableReaders = createFieldReaders(isMap(item) ? item : new Map(), folder, `exec env of user "${userName}"`, problems);
+    return [variableReaders.readString("name"), variableReaders.readString("value")] as const;
   });
   return {
-    apiVersion: field.text("apiVersion"),
+    apiVersion: readers.readString("apiVersion"),
     command: command.includes(path.sep) || command.includes("/") ? path.resolve(folder, command) : command,
-    args: field.texts("args"),
+    args: readers.readStrings("args"),
     env,
-    installHint: field.text("installHint"),
-    provideClusterInfo: field.flag("provideClusterInfo"),
-    interactiveMode: field.text("interactiveMode"),
+    installHint: readers.readString("installHint"),
+    provideClusterInfo: readers.readBoolean("provideClusterInfo"),
+    interactiveMode: readers.readString("interactiveMode"),
   };
 }
 
-function parseImpersonationExtra(body: ValueMap | undefined, user: string, problems: string[]): UserEntry["asExtra"] {
+function parseImpersonationExtra(body: ValueMap | undefined, userName: string, problems: string[]): UserEntry["asExtra"] {
   if (body === undefined) return [];
-  const field = createFieldReaders(body, "", `as-user-extra of user "${user}"`, problems);
-  return [...body.keys()].map((key) => [key, field.texts(key)]);
+  const readers = createFieldReaders(body, "", `as-user-extra of user "${userName}"`, problems);
+  return [...body.keys()].map((key) => [key, readers.readStrings(key)]);
 }
 
 /** Creates typed field readers. A field of the wrong type reads as absent and adds an error that never quotes the value. */
 function createFieldReaders(
   body: ValueMap,
   folder: string,
-  where: string,
+  entryLabel: string,
   problems: string[],
 ): {
-  readonly text: (key: string) => string;
-  readonly flag: (key: string) => boolean;
-  readonly list: (key: string) => readonly Value[];
-  readonly map: (key: string) => ValueMap | undefined;
-  readonly texts: (key: string) => readonly string[];
-  readonly file: (key: string) => string;
-  readonly data: (key: string) => string;
+  readonly readString: (key: string) => string;
+  readonly readBoolean: (key: string) => boolean;
+  readonly readList: (key: string) => readonly Value[];
+  readonly readMap: (key: string) => ValueMap | undefined;
+  readonly readStrings: (key: string) => readonly string[];
+  readonly readPath: (key: string) => string;
+  readonly readBase64: (key: string) => string;
 } {
-  function readTyped<T extends Value>(key: string, is: (value: Value | undefined) => value is T, what: string): T | undefined {
+  function readTyped<T extends Value>(
+    key: string,
+    hasExpectedType: (value: Value | undefined) => value is T,
+    expectedType: string,
+  ): T | undefined {
     const value = valueAt(body, key);
-    if (is(value)) return value;
-    if (value !== undefined && value !== null) problems.push(`${key} of ${where} is not ${what}`);
+    if (hasExpectedType(value)) return value;
+    if (value !== undefined && value !== null) problems.push(`${key} of ${entryLabel} is not ${expectedType}`);
     return undefined;
   }
-  const text = (key: string): string => readTyped(key, isText, "a string") ?? "";
-  const list = (key: string): readonly Value[] => readTyped(key, isList, "a list") ?? [];
+  const readString = (key: string): string => readTyped(key, isString, "a string") ?? "";
+  const readList = (key: string): readonly Value[] => readTyped(key, isList, "a list") ?? [];
   return {
-    text,
-    list,
-    flag: (key) => readTyped(key, isFlag, "true or false") ?? false,
-    map: (key) => readTyped(key, isMap, "a map"),
-    texts: (key) =>
-      list(key).map((item) => {
-        if (typeof item !== "string" && item !== null) problems.push(`${key} of ${where} holds something else than strings`);
+    readString,
+    readList,
+    readBoolean: (key) => readTyped(key, isBoolean, "true or false") ?? false,
+    readMap: (key) => readTyped(key, isMap, "a map"),
+    readStrings: (key) =>
+      readList(key).map((item) => {
+        if (typeof item !== "string" && item !== null) problems.push(`${key} of ${entryLabel} holds something else than strings`);
         return typeof item === "string" ? item : "";
       }),
-    file: (key) => {
-      const file = text(key);
+    readPath: (key) => {
+      const file = readString(key);
       return file === "" ? "" : path.resolve(folder, file);
     },
-    data: (key) => {
-      const data = text(key).replace(/[\r\n]/g, "");
-      if (data.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(data)) problems.push(`${key} of ${where} is not base64`);
-      return data;
+    readBase64: (key) => {
+      const base64Text = readString(key).replace(/[\r\n]/g, "");
+      if (base64Text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(base64Text)) problems.push(`${key} of ${entryLabel} is not base64`);
+      return base64Text;
     },
   };
 }
 
-function isText(value: Value | undefined): value is string {
+function isString(value: Value | undefined): value is string {
   return typeof value === "string";
 }
 
-function isFlag(value: Value | undefined): value is boolean {
+function isBoolean(value: Value | undefined): value is boolean {
   return typeof value === "boolean";
 }

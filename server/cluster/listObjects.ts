@@ -5,38 +5,41 @@ import type { ListedResource } from "./ports.ts";
 
 const [pageSize, maxPages] = [100, 50];
 
-/** Empty unless the list is complete. Where the user may not list all namespaces, only the resource's usual one is listed. */
+/**
+ * Lists a resource's objects, or returns none if the list cannot be read completely. If listing all namespaces is forbidden, lists only
+ * `usualNamespace`.
+ */
 export async function listObjects(
   connection: Pick<Connection, "get">,
   { apiVersion, kind, plural, usualNamespace }: ListedResource,
   signal: AbortSignal,
 ): Promise<readonly Value[]> {
   const objects: Value[] = [];
-  let [scope, token] = ["", ""];
+  let [namespacePrefix, continueToken] = ["", ""];
   for (let page = 0; page < maxPages; page++) {
     const response = await connection.get(
-      `/apis/${apiVersion}/${scope}${plural}?limit=${pageSize}${token && `&continue=${encodeURIComponent(token)}`}`,
+      `/apis/${apiVersion}/${namespacePrefix}${plural}?limit=${pageSize}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`,
       signal,
     );
     if (response.state === "denied" && page === 0) {
-      scope = `namespaces/${usualNamespace}/`;
+      namespacePrefix = `namespaces/${usualNamespace}/`;
       continue;
     }
     if (response.state !== "ok") return [];
     for (const item of listAt(response.body, "items").filter(isMap)) {
       const metadata = item.get("metadata");
-      const identity = new Map([...(isMap(metadata) ? metadata : [])].filter(([name]) => name !== "managedFields"));
+      const trimmedMetadata = new Map([...(isMap(metadata) ? metadata : [])].filter(([name]) => name !== "managedFields"));
       objects.push(
         new Map([
           ["apiVersion", apiVersion],
           ["kind", kind],
-          ["metadata", identity],
+          ["metadata", trimmedMetadata],
           ["spec", item.get("spec") ?? null],
         ]),
       );
     }
-    token = stringAt(response.body, "metadata", "continue") ?? "";
-    if (token === "") return objects;
+    continueToken = stringAt(response.body, "metadata", "continue") ?? "";
+    if (continueToken === "") return objects;
   }
   return [];
 }

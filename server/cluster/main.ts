@@ -2,14 +2,14 @@
 import { createCluster as createWith } from "./cluster.ts";
 import { createBatchLimits } from "./model.ts";
 import type { Cluster, Log } from "./ports.ts";
-import { createSchemaFiles, findSchemaCacheFolder } from "./schemaFiles.ts";
+import { createSchemaDiskCache, findSchemaCacheFolder } from "./schemaFiles.ts";
 
-/** The editor's client, with the schemas of earlier runs. */
+/** Creates the cluster client for the editor, using the on-disk schema cache from earlier runs. */
 export function createCluster(log?: Log): Cluster {
-  return createWith({ schemas: createSchemaFiles({ folder: findSchemaCacheFolder(), log }), log });
+  return createWith({ schemas: createSchemaDiskCache({ folder: findSchemaCacheFolder(), log }), log });
 }
 
-/** The command line's client. */
+/** Creates the cluster client for the CLI, which waits longer for sign-ins and throttling. */
 export function createBatchCluster(requestTimeoutMs: number | undefined): Cluster {
-  return createWith({ schemas: createSchemaFiles({ folder: findSchemaCacheFolder() }), limits: createBatchLimits(requestTimeoutMs) });
+  return createWith({ schemas: createSchemaDiskCache({ folder: findSchemaCacheFolder() }), limits: createBatchLimits(requestTimeoutMs) });
 }

@@ -10,11 +10,11 @@ export interface ApiRequest {
   readonly path: string;
   readonly body?: string;
   readonly contentType?: string;
-  /** Defaults to JSON. */
+  /** The Accept header. Defaults to JSON. */
   readonly accept?: string;
   /** Selects the smaller size limit for single-object responses. */
   readonly answers?: "object";
-  /** Reads a successful response, where parsing all of it would be wasteful. */
+  /** A custom parser for a successful response, for when parsing the whole body would be wasteful. */
   readonly parse?: BodyParser;
 }
 
@@ -23,17 +23,17 @@ export type BodyParser = (text: string, maxValues: number) => ParsedJson;
 /** A response body or a failure state. */
 export type ApiAnswer =
   | { readonly state: "ok"; readonly body: Value }
-  /** `name`: the object that the server says is missing; undefined where it does not know the path at all. */
+  /** `name` is the object that the server reports missing; undefined if the server doesn't know the request path at all. */
   | { readonly state: "notFound"; readonly name: string | undefined; readonly message: string }
-  | Failed;
+  | RequestFailure;
 
 /** Any unsuccessful result. */
-export type NotOk = Exclude<ApiAnswer, { readonly state: "ok" }>;
+export type UnsuccessfulAnswer = Exclude<ApiAnswer, { readonly state: "ok" }>;
 
-export interface Failed {
+export interface RequestFailure {
   readonly state: "denied" | "signedOut" | "unreachable" | "slow";
   readonly message: string;
-  /** HTTP status; absent where there was no answer. */
+  /** The HTTP status code; absent if the server did not respond. */
   readonly status?: number;
   /** The Status object that the server sent. */
   readonly body?: Value;
@@ -42,55 +42,58 @@ export interface Failed {
 }
 
 /** The result of an aborted request. */
-export const abortedFailure: Failed = { state: "unreachable", message: "No longer asked for" };
+export const abortedFailure: RequestFailure = { state: "unreachable", message: "No longer asked for" };
 
 /** A value, or a user-facing error message (a sentence or a fragment). */
 export type OrProblem<T> = { readonly value: T } | { readonly problem: string };
 
 /** Time and size limits for requests. */
-export interface Limits {
+export interface RequestLimits {
   /** How long a response may take, retries included. */
-  readonly answerMs: number;
-  /** How long a request waits for the exec plugin. Defaults to `answerMs`; the plugin keeps running for later requests. */
-  readonly signInMs?: number;
+  readonly responseTimeoutMs: number;
+  /** How long a request waits for the exec plugin. Defaults to `responseTimeoutMs`; the plugin keeps running for later requests. */
+  readonly signInTimeoutMs?: number;
   /** How long a request may wait in total for `Retry-After`. */
-  readonly retryMs: number;
+  readonly retryBudgetMs: number;
   /** The idle timeout of a watch. The server sends a bookmark about every minute. */
   readonly watchIdleMs: number;
   /** The limit for one object or watch event. Objects are at most 3 MB; the largest CRDs have 50,000 values. */
-  readonly object: Size;
+  readonly object: SizeLimit;
   /** The limit for other responses. The largest OpenAPI documents and list pages are a few MB. */
-  readonly body: Size;
+  readonly body: SizeLimit;
   /** The initial and maximum backoff after a connection failure. */
   readonly backoffMs: number;
   readonly maxBackoffMs: number;
   /** An exec plugin's timeout, and its initial and maximum backoff after a failure. */
-  readonly pluginMs: number;
+  readonly pluginTimeoutMs: number;
   readonly pluginBackoffMs: number;
   readonly maxPluginBackoffMs: number;
 }
 
 /** Size limits for parsing a response. */
-export interface Size {
+export interface SizeLimit {
   readonly bytes: number;
   /** The maximum number of values. Parsed values can take a hundred times the memory of their text. */
   readonly values: number;
 }
 
-export const defaultLimits: Limits = {
-  answerMs: 30_000,
-  retryMs: 3_000,
+export const defaultLimits: RequestLimits = {
+  responseTimeoutMs: 30_000,
+  retryBudgetMs: 3_000,
   watchIdleMs: 150_000,
   object: { bytes: 8 * 1024 * 1024, values: 150_000 },
   body: { bytes: 32 * 1024 * 1024, values: 1_000_000 },
   backoffMs: 1_000,
   maxBackoffMs: 60_000,
-  pluginMs: 120_000,
+  pluginTimeoutMs: 120_000,
   pluginBackoffMs: 5_000,
   maxPluginBackoffMs: 300_000,
 };
 
-/** The editor shows a delay and retries later. A command has only one attempt, so it waits for sign-ins and throttling. */
-export function createBatchLimits(answerMs: number = defaultLimits.answerMs): Limits {
-  return { ...defaultLimits, answerMs, retryMs: answerMs, signInMs: 2 * defaultLimits.pluginMs };
+/**
+ * Returns the limits for the CLI. Unlike the editor, which retries later, a command has one attempt, so it waits out sign-ins and
+ * throttling.
+ */
+export function createBatchLimits(responseTimeoutMs: number = defaultLimits.responseTimeoutMs): RequestLimits {
+  return { ...defaultLimits, responseTimeoutMs, retryBudgetMs: responseTimeoutMs, signInTimeoutMs: 2 * defaultLimits.pluginTimeoutMs };
 }

@@ -15,41 +15,46 @@ export const splitDefinitions: BodyParser = (text, maxValues) =>
     const definitions = new Map<string, Value>();
     const readObject = (readEntry: (key: string) => void): void => {
       if (!reader.isAtObject()) return void reader.skipValue();
-      for (let key = reader.firstKey(); key !== undefined; key = reader.nextKey()) readEntry(key);
+      for (let key = reader.readFirstKey(); key !== undefined; key = reader.readNextKey()) readEntry(key);
     };
-    const readOnly = (name: string, read: () => void): void => readObject((key) => (key === name ? read() : reader.skipValue()));
-    readOnly("components", () => readOnly("schemas", () => readObject((name) => definitions.set(name, reader.skipValue()))));
+    const readOnlyKey = (name: string, readValue: () => void): void =>
+      readObject((key) => (key === name ? readValue() : reader.skipValue()));
+    readOnlyKey("components", () => readOnlyKey("schemas", () => readObject((name) => definitions.set(name, reader.skipValue()))));
     return definitions;
   });
 
-/** The inverse of `splitDefinitions`: a document with nothing but these definitions. */
+/** The inverse of `splitDefinitions`: prints an OpenAPI document that contains only the given definitions. */
 export function joinDefinitions(definitions: Value): string {
-  return `{"components":{"schemas":${printEntries(listTexts(definitions))}}}`;
+  return `{"components":{"schemas":${printJsonObject(listDefinitionTexts(definitions))}}}`;
 }
 
-/** Converts the definitions that may be of this kind, with all that they refer to. Undefined if those are no valid JSON, or too large. */
-export function convertDefinitionsOf(kind: string, definitions: Value, maxValues: number): OpenApiSchema | undefined {
-  const texts = new Map(listTexts(definitions));
+/**
+ * Builds a schema from the definitions that may describe `kind` and all that they reference. Undefined if those are invalid JSON or too
+ * large.
+ */
+export function convertKindDefinitions(kind: string, definitions: Value, maxValues: number): OpenApiSchema | undefined {
+  const jsonByName = new Map(listDefinitionTexts(definitions));
   const quotedKind = JSON.stringify(kind);
-  const needed = new Set<string>();
-  for (const [name, text] of texts) if (text.includes("x-kubernetes-group-version-kind") && text.includes(quotedKind)) needed.add(name);
-  for (const name of needed) {
-    for (const [, quoted = ""] of texts.get(name)?.matchAll(reference) ?? []) {
-      const { value } = parseJson(quoted);
-      const referred = typeof value === "string" ? getReferenceName(value) : undefined;
-      if (referred !== undefined && texts.has(referred)) needed.add(referred);
+  const neededNames = new Set<string>();
+  for (const [name, text] of jsonByName)
+    if (text.includes("x-kubernetes-group-version-kind") && text.includes(quotedKind)) neededNames.add(name);
+  for (const name of neededNames) {
+    for (const [, quotedRef = ""] of jsonByName.get(name)?.matchAll(refPattern) ?? []) {
+      const { value } = parseJson(quotedRef);
+      const referencedName = typeof value === "string" ? getReferenceName(value) : undefined;
+      if (referencedName !== undefined && jsonByName.has(referencedName)) neededNames.add(referencedName);
     }
   }
-  const { value, problem } = parseJson(printEntries([...texts].filter(([name]) => needed.has(name))), "copies", maxValues);
+  const { value, problem } = parseJson(printJsonObject([...jsonByName].filter(([name]) => neededNames.has(name))), "copies", maxValues);
   return problem === undefined ? schemaFromDefinitions(value, false) : undefined;
 }
 
-const reference = /"\$ref"\s*:\s*("[^"]*")/g;
+const refPattern = /"\$ref"\s*:\s*("[^"]*")/g;
 
-function listTexts(definitions: Value): readonly (readonly [name: string, text: string])[] {
+function listDefinitionTexts(definitions: Value): readonly (readonly [name: string, text: string])[] {
   return isMap(definitions) ? Array.from(definitions, ([name, text]) => [name, String(text)]) : [];
 }
 
-function printEntries(entries: readonly (readonly [name: string, text: string])[]): string {
+function printJsonObject(entries: readonly (readonly [name: string, text: string])[]): string {
   return `{${entries.map(([name, text]) => `${JSON.stringify(name)}:${text}`).join()}}`;
 }

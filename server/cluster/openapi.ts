@@ -7,29 +7,32 @@
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
-import { kindKey, type OpenApiSchema } from "../../shared/schema/fromOpenApi.ts";
+import { type OpenApiSchema, toKindKey } from "../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { equalTypes } from "../../shared/schema/sameType.ts";
-import { groupVersionPath, isFreeOfTraversal } from "./apiPaths.ts";
+import { isFreeOfTraversal, toGroupVersionPath } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
-import { type ApiAnswer, abortedFailure, defaultLimits, type NotOk } from "./model.ts";
-import { convertDefinitionsOf, joinDefinitions, splitDefinitions } from "./openApiDocument.ts";
+import { type ApiAnswer, abortedFailure, defaultLimits, type UnsuccessfulAnswer } from "./model.ts";
+import { convertKindDefinitions, joinDefinitions, splitDefinitions } from "./openApiDocument.ts";
 import type { Log } from "./ports.ts";
-import type { SchemaFiles } from "./schemaFiles.ts";
+import type { SchemaDiskCache } from "./schemaFiles.ts";
 import { createSingleFlightCache } from "./singleFlightCache.ts";
 
-export interface OpenApi {
+export interface OpenApiClient {
   /** Returns a kind's schema; undefined if none is published. If the server is unavailable, returns the last result or "unknown". */
-  getType(apiVersion: string, kind: string, signal: AbortSignal): Promise<KnownType>;
-  /** Whether the server says that a PATCH of `path`, such as `/api/v1/nodes/{name}`, can be a dry run; or why that is not known. */
-  supportsDryRun(apiVersion: string, path: string, signal: AbortSignal): Promise<boolean | NotOk>;
+  getType(apiVersion: string, kind: string, signal: AbortSignal): Promise<SchemaLookup>;
+  /**
+   * Returns whether the server declares dry-run support for a PATCH of `path`, such as `/api/v1/nodes/{name}`, or the failure that
+   * prevented the check.
+   */
+  supportsDryRun(apiVersion: string, path: string, signal: AbortSignal): Promise<boolean | UnsuccessfulAnswer>;
   /** Invalidates the cached index. */
   refresh(): void;
 }
 
 export interface OpenApiOptions {
   /** The on-disk document cache. */
-  readonly files: SchemaFiles | undefined;
+  readonly files: SchemaDiskCache | undefined;
   /** The target's identity digest (`reach.ts`), so that a server that imitates another's address can't poison its cache. */
   readonly identity: string;
   /** Called when the index changes, since kinds may have been added, removed or modified. */
@@ -38,7 +41,7 @@ export interface OpenApiOptions {
 }
 
 const indexPath = "/openapi/v3";
-/** Short enough to notice a changed CRD within a minute. */
+/** The TTL of the OpenAPI index, short enough to notice a changed CRD within a minute. */
 const indexTtlMs = 25_000;
 /** The TTL of a document whose URL has no content hash. */
 const unhashedTtlMs = 55_000;
@@ -50,133 +53,153 @@ const maxAgeForMissingMs = 1_000;
 const maxDocuments = 8;
 const maxValues = defaultLimits.body.values;
 
-export function createOpenApi(connection: Connection, { files, identity, onChange, log }: OpenApiOptions): OpenApi {
-  const indexes = createSingleFlightCache<Index>(({ got }) => (got.state === "ok" ? indexTtlMs : failureTtlMs), 1);
-  const documents = createSingleFlightCache<Document>(
-    ({ definitions, address }) => (definitions === undefined ? failureTtlMs : getCacheTtl(address)),
+export function createOpenApiClient(connection: Connection, { files, identity, onChange, log }: OpenApiOptions): OpenApiClient {
+  const indexCache = createSingleFlightCache<OpenApiIndex>(({ response }) => (response.state === "ok" ? indexTtlMs : failureTtlMs), 1);
+  const documentCache = createSingleFlightCache<OpenApiDocument>(
+    ({ definitions, documentUrl }) => (definitions === undefined ? failureTtlMs : getCacheTtl(documentUrl)),
     maxDocuments,
   );
-  const dryRuns = createSingleFlightCache<DryRunPaths>(({ got, address }) => (got.state === "ok" ? getCacheTtl(address) : 0), maxDocuments);
-  const types = new Map<string, { readonly address: string | undefined; readonly type: SchemaType | undefined }>();
-  let lastIndex: string | undefined;
+  const dryRunPathsCache = createSingleFlightCache<DryRunPaths>(
+    ({ response, documentUrl }) => (response.state === "ok" ? getCacheTtl(documentUrl) : 0),
+    maxDocuments,
+  );
+  const typesByKindKey = new Map<string, { readonly address: string | undefined; readonly type: SchemaType | undefined }>();
+  let lastIndexJson: string | undefined;
 
-  async function readIndex(signal: AbortSignal): Promise<Index> {
-    const got = await connection.get(indexPath, signal);
-    if (got.state === "ok") {
-      const index = printJson(got.body);
-      if (lastIndex !== undefined && index !== lastIndex) onChange();
-      lastIndex = index;
+  async function readIndex(signal: AbortSignal): Promise<OpenApiIndex> {
+    const response = await connection.get(indexPath, signal);
+    if (response.state === "ok") {
+      const indexJson = printJson(response.body);
+      if (lastIndexJson !== undefined && indexJson !== lastIndexJson) onChange();
+      lastIndexJson = indexJson;
     }
-    return { got, readAt: performance.now() };
+    return { response, readAt: performance.now() };
   }
 
-  async function readDocument(address: string, signal: AbortSignal): Promise<Document> {
-    const key = `${identity}\n${address}`;
-    const isHashed = hasContentHash(address);
-    const cached = splitDefinitions((isHashed ? await files?.read(key) : undefined) ?? "", maxValues);
-    if (cached.problem === undefined) return { address, definitions: cached.value };
-    const got = await connection.send({ path: address, parse: splitDefinitions }, signal);
-    if (got.state !== "ok") return { address, definitions: undefined };
-    if (isHashed) void files?.write(key, joinDefinitions(got.body));
-    return { address, definitions: got.body };
+  async function readDocument(documentUrl: string, signal: AbortSignal): Promise<OpenApiDocument> {
+    const cacheKey = `${identity}\n${documentUrl}`;
+    const isHashed = hasContentHash(documentUrl);
+    const cachedDefinitions = splitDefinitions((isHashed ? await files?.read(cacheKey) : undefined) ?? "", maxValues);
+    if (cachedDefinitions.problem === undefined) return { documentUrl, definitions: cachedDefinitions.value };
+    const response = await connection.send({ path: documentUrl, parse: splitDefinitions }, signal);
+    if (response.state !== "ok") return { documentUrl, definitions: undefined };
+    if (isHashed) void files?.write(cacheKey, joinDefinitions(response.body));
+    return { documentUrl, definitions: response.body };
   }
 
   /** Looks up a kind's schema through the given index. */
-  async function lookUpType(index: ApiAnswer, apiVersion: string, kind: string, signal: AbortSignal): Promise<KnownType> {
-    const key = kindKey(apiVersion, kind);
-    const previous = types.get(key);
-    const last = previous === undefined ? "unknown" : previous.type;
+  async function lookUpType(indexResponse: ApiAnswer, apiVersion: string, kind: string, signal: AbortSignal): Promise<SchemaLookup> {
+    const key = toKindKey(apiVersion, kind);
+    const previousEntry = typesByKindKey.get(key);
+    const fallbackType = previousEntry === undefined ? "unknown" : previousEntry.type;
     // Treat a missing or forbidden index as publishing no schema.
-    if (index.state === "notFound" || index.state === "denied") return previous?.type;
-    if (index.state !== "ok") return last;
-    const address = readDocumentAddress(index, apiVersion);
-    if (previous !== undefined && previous.address === address && (address === undefined || hasContentHash(address))) return previous.type;
+    if (indexResponse.state === "notFound" || indexResponse.state === "denied") return previousEntry?.type;
+    if (indexResponse.state !== "ok") return fallbackType;
+    const documentUrl = readDocumentUrl(indexResponse, apiVersion);
+    if (previousEntry !== undefined && previousEntry.address === documentUrl && (documentUrl === undefined || hasContentHash(documentUrl)))
+      return previousEntry.type;
     const document =
-      address === undefined ? undefined : await documents.get(address, signal, (flightSignal) => readDocument(address, flightSignal));
-    const schema = document?.definitions === undefined ? undefined : convertDefinitionsOf(kind, document.definitions, maxValues);
-    if (address !== undefined && schema === undefined) return last;
-    const fresh = schema && discardUnusableSchema(schema, key, log);
-    const type = fresh && ([previous?.type, findBundledKind(apiVersion, kind)?.type].find((one) => one && equalTypes(one, fresh)) ?? fresh);
-    types.set(key, { address, type });
+      documentUrl === undefined
+        ? undefined
+        : await documentCache.get(documentUrl, signal, (flightSignal) => readDocument(documentUrl, flightSignal));
+    const schema = document?.definitions === undefined ? undefined : convertKindDefinitions(kind, document.definitions, maxValues);
+    if (documentUrl !== undefined && schema === undefined) return fallbackType;
+    const fetchedType = schema && discardUnusableSchema(schema, key, log);
+    const type =
+      fetchedType &&
+      ([previousEntry?.type, findBundledKind(apiVersion, kind)?.type].find(
+        (candidate) => candidate && equalTypes(candidate, fetchedType),
+      ) ??
+        fetchedType);
+    typesByKindKey.set(key, { address: documentUrl, type });
     return type;
   }
 
   return {
     async getType(apiVersion, kind, signal) {
-      const index = await indexes.get(indexPath, signal, readIndex);
-      const result = await lookUpType(index?.got ?? abortedFailure, apiVersion, kind, signal);
+      const index = await indexCache.get(indexPath, signal, readIndex);
+      const schemaType = await lookUpType(index?.response ?? abortedFailure, apiVersion, kind, signal);
       // The kind's CRD may be newer than the cached index.
-      if (result !== undefined || index?.got.state !== "ok" || performance.now() - index.readAt < maxAgeForMissingMs) return result;
-      indexes.evict(index);
-      const newer = await indexes.get(indexPath, signal, readIndex);
-      return lookUpType(newer?.got ?? abortedFailure, apiVersion, kind, signal);
+      if (schemaType !== undefined || index?.response.state !== "ok" || performance.now() - index.readAt < maxAgeForMissingMs)
+        return schemaType;
+      indexCache.evict(index);
+      const refreshedIndex = await indexCache.get(indexPath, signal, readIndex);
+      return lookUpType(refreshedIndex?.response ?? abortedFailure, apiVersion, kind, signal);
     },
     async supportsDryRun(apiVersion, path, signal) {
-      const index = await indexes.get(indexPath, signal, readIndex);
-      const result = index?.got ?? abortedFailure;
-      if (result.state !== "ok") return result;
-      const address = readDocumentAddress(result, apiVersion);
-      if (address === undefined) return false;
+      const index = await indexCache.get(indexPath, signal, readIndex);
+      const indexResponse = index?.response ?? abortedFailure;
+      if (indexResponse.state !== "ok") return indexResponse;
+      const documentUrl = readDocumentUrl(indexResponse, apiVersion);
+      if (documentUrl === undefined) return false;
       // Fetch from the server, since the disk cache holds only schemas, not paths.
-      const found = await dryRuns.get(address, signal, async (flightSignal) => {
-        const got = await connection.get(address, flightSignal);
-        return { address, got: got.state === "ok" ? { state: "ok", paths: listDryRunPaths(got.body) } : got };
+      const dryRunPaths = await dryRunPathsCache.get(documentUrl, signal, async (flightSignal) => {
+        const response = await connection.get(documentUrl, flightSignal);
+        return { documentUrl, response: response.state === "ok" ? { state: "ok", paths: listDryRunPaths(response.body) } : response };
       });
-      if (found === undefined) return abortedFailure;
-      return found.got.state === "ok" ? found.got.paths.has(path) : found.got;
+      if (dryRunPaths === undefined) return abortedFailure;
+      return dryRunPaths.response.state === "ok" ? dryRunPaths.response.paths.has(path) : dryRunPaths.response;
     },
-    refresh: indexes.evictAll,
+    refresh: indexCache.evictAll,
   };
 }
 
 interface DryRunPaths {
-  readonly address: string;
-  readonly got: { readonly state: "ok"; readonly paths: ReadonlySet<string> } | NotOk;
+  readonly documentUrl: string;
+  readonly response: { readonly state: "ok"; readonly paths: ReadonlySet<string> } | UnsuccessfulAnswer;
 }
 
 /** The paths whose PATCH has the parameter `dryRun`. */
 function listDryRunPaths(document: Value): ReadonlySet<string> {
   const paths = valueAt(document, "paths");
-  const declares = ([, item]: readonly [string, Value]): boolean => {
-    const parameters = valueAt(item, "patch", "parameters");
-    return isList(parameters) && parameters.some((one) => stringAt(one, "name") === "dryRun" && stringAt(one, "in") === "query");
+  const hasDryRunParameter = ([, pathItem]: readonly [string, Value]): boolean => {
+    const parameters = valueAt(pathItem, "patch", "parameters");
+    return (
+      isList(parameters) &&
+      parameters.some((parameter) => stringAt(parameter, "name") === "dryRun" && stringAt(parameter, "in") === "query")
+    );
   };
-  return new Set(isMap(paths) ? [...paths].filter(declares).map(([path]) => path) : []);
+  return new Set(isMap(paths) ? [...paths].filter(hasDryRunParameter).map(([path]) => path) : []);
 }
 
-type KnownType = SchemaType | undefined | "unknown";
+type SchemaLookup = SchemaType | undefined | "unknown";
 
-interface Index {
-  readonly got: ApiAnswer;
+interface OpenApiIndex {
+  readonly response: ApiAnswer;
   readonly readAt: number;
 }
 
-interface Document {
-  readonly address: string;
-  /** The result of `splitDefinitions`; undefined where the document could not be read. */
+interface OpenApiDocument {
+  readonly documentUrl: string;
+  /** The result of `splitDefinitions`; undefined if the document could not be read. */
   readonly definitions: Value | undefined;
 }
 
-/** Only an address of this server, below the index, is followed. A proxy's prefix is trimmed, since the connection adds it again. */
-function readDocumentAddress(index: Extract<ApiAnswer, { readonly state: "ok" }>, apiVersion: string): string | undefined {
-  const address = stringAt(index.body, "paths", groupVersionPath(apiVersion).slice(1), "serverRelativeURL");
-  const start = address?.indexOf(`${indexPath}/`) ?? -1;
-  return address !== undefined && start >= 0 && !address.startsWith("//") && isFreeOfTraversal(address) ? address.slice(start) : undefined;
+/**
+ * Returns the URL of a group-version's OpenAPI document, accepting only paths under /openapi/v3 on this server. A proxy's path prefix is
+ * trimmed, since the connection adds it again.
+ */
+function readDocumentUrl(index: Extract<ApiAnswer, { readonly state: "ok" }>, apiVersion: string): string | undefined {
+  const documentUrl = stringAt(index.body, "paths", toGroupVersionPath(apiVersion).slice(1), "serverRelativeURL");
+  const pathStart = documentUrl?.indexOf(`${indexPath}/`) ?? -1;
+  return documentUrl !== undefined && pathStart >= 0 && !documentUrl.startsWith("//") && isFreeOfTraversal(documentUrl)
+    ? documentUrl.slice(pathStart)
+    : undefined;
 }
 
-function hasContentHash(address: string): boolean {
-  return /[?&]hash=./.test(address);
+function hasContentHash(documentUrl: string): boolean {
+  return /[?&]hash=./.test(documentUrl);
 }
 
-function getCacheTtl(address: string): number {
-  return hasContentHash(address) ? documentTtlMs : unhashedTtlMs;
+function getCacheTtl(documentUrl: string): number {
+  return hasContentHash(documentUrl) ? documentTtlMs : unhashedTtlMs;
 }
 
 /** Discards a schema that the server can't use either, since the server then deduces the kind's types. */
 function discardUnusableSchema({ kinds, problems }: OpenApiSchema, key: string, log: Log | undefined): SchemaType | undefined {
   const type = kinds.get(key);
   const name = type?.type.named;
-  const problem = problems.find((one) => one.startsWith(`${name}:`) || one.startsWith(`${name}.`));
+  const problem = problems.find((message) => message.startsWith(`${name}:`) || message.startsWith(`${name}.`));
   if (problem === undefined) return type;
   log?.("warn", `The server's schema of a kind cannot be used: ${problem}`);
   return undefined;

@@ -12,22 +12,24 @@ import { findHomeFolder } from "./homeFolder.ts";
 
 /** Returns why the program at this absolute path may not run, if so. An invalid kuberc forbids all plugins. */
 export function checkPluginPolicy(program: string, env: NodeJS.ProcessEnv): string | undefined {
-  const file = env.KUBERC || path.join(findHomeFolder(env), ".kube", "kuberc");
+  const kubercFile = env.KUBERC || path.join(findHomeFolder(env), ".kube", "kuberc");
   if (env.KUBERC === "off" || env.KUBECTL_KUBERC === "false") return undefined;
-  const preference = readPreferences(file);
-  if (preference === "broken") return `was not run: ${file}, which may forbid it, cannot be read`;
+  const preference = readPreferences(kubercFile);
+  if (preference === "broken") return `was not run: ${kubercFile}, which may forbid it, cannot be read`;
   const policy = stringAt(preference, "credentialPluginPolicy") ?? "";
   if (policy === "" || policy === "AllowAll") return undefined;
-  if (policy !== "Allowlist") return `was not run: credentialPluginPolicy in ${file} is ${policy}`;
-  const list = valueAt(preference, "credentialPluginAllowlist") ?? [];
-  const allowed = (isList(list) ? list : []).some((item) => {
-    const found = findProgram(stringAt(item, "name") || stringAt(item, "command") || "", env);
-    return "value" in found && found.value === program;
+  if (policy !== "Allowlist") return `was not run: credentialPluginPolicy in ${kubercFile} is ${policy}`;
+  const allowlist = valueAt(preference, "credentialPluginAllowlist") ?? [];
+  const isAllowed = (isList(allowlist) ? allowlist : []).some((item) => {
+    const allowedProgram = findProgram(stringAt(item, "name") || stringAt(item, "command") || "", env);
+    return "value" in allowedProgram && allowedProgram.value === program;
   });
-  return allowed ? undefined : `was not run: ${program} is not in credentialPluginAllowlist of ${file}`;
+  return isAllowed ? undefined : `was not run: ${program} is not in credentialPluginAllowlist of ${kubercFile}`;
 }
 
-/** The preferences; undefined where there are none. */
+/**
+ * Reads the Preference document of a kuberc file. Returns undefined if there is none, and "broken" if the file is unreadable or invalid.
+ */
 function readPreferences(file: string): Value | undefined | "broken" {
   let text: string;
   try {

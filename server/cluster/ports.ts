@@ -27,12 +27,12 @@ export type ClusterAnswer =
 /** A kind as discovery and OpenAPI describe it. */
 export interface ClusterKind {
   readonly namespaced: boolean;
-  /** Path of the resource, for example "deployments". */
+  /** The plural resource name used in REST paths, for example "deployments". */
   readonly resource: string;
   readonly subresources: readonly string[];
   /** The supported verbs. A kind without "patch" can't be applied. */
   readonly verbs: readonly string[];
-  /** Undefined where the server publishes no schema for it. */
+  /** The kind's schema; undefined if the server publishes none. */
   readonly type: SchemaType | undefined;
   /** All served versions of the kind; absent for built-in kinds or if discovery was incomplete. */
   readonly served?: readonly string[];
@@ -44,9 +44,12 @@ export interface ClusterTarget {
   readonly namespace: string | undefined;
   /** Set if the namespace comes from `.field-ownership.yaml` rather than a setting or flag. */
   readonly namespaceFrom?: "path";
-  /** The workspace chose the kubeconfig or the context, not the user. */
+  /** Set if the kubeconfig or context was chosen by workspace files rather than by the user. */
   readonly chosenBy?: WorkspaceChoice;
-  /** The context that the user overrode in the editor ("" for the current one). If set, saved objects are ignored. */
+  /**
+   * The context that the user overrode in the editor ("" for the current one). If set, objects saved to disk are not used in place of the
+   * cluster.
+   */
   readonly insteadOf?: string;
   /** The identity that the user approved. No request is sent if the kubeconfig no longer matches it. */
   readonly identity?: string;
@@ -61,7 +64,7 @@ export interface WorkspaceChoice {
 }
 
 /** The origin of the default namespace. */
-export type NamespaceFrom = "setting" | "context" | "default" | "pod";
+export type NamespaceSource = "setting" | "context" | "default" | "pod";
 
 /** A target as resolved from its kubeconfig, without any request. */
 export type TargetDescription =
@@ -72,17 +75,17 @@ export type TargetDescription =
       readonly server: string;
       /** The default namespace for objects without one. */
       readonly namespace: string;
-      readonly namespaceFrom: NamespaceFrom;
+      readonly namespaceFrom: NamespaceSource;
       /** How many contexts the kubeconfig has. */
       readonly contexts: number;
-      readonly reach: Reach;
+      readonly reach: ConnectionDetails;
       /** A digest of the programs, files and hosts that a request involves. Signing in again doesn't change it. */
       readonly identity: string;
     }
   | { readonly problem: string };
 
 /** What a request involves besides the server, shown to the user before connecting. */
-export interface Reach {
+export interface ConnectionDetails {
   /** Address of the proxy, without user and password. */
   readonly proxy: string | undefined;
   /** False if TLS verification is off, so that the server could be impersonated. */
@@ -98,21 +101,21 @@ export interface Reach {
 /** Receives a watched object's events. Never called after the watch is stopped. */
 export interface WatchListener {
   /** Called when the object is created, modified or deleted. */
-  answer(answer: ClusterAnswer): void;
+  onAnswer(answer: ClusterAnswer): void;
   /** Reports whether the latest event or read is known to be current. Initially it is not. */
-  fresh(isFresh: boolean): void;
+  onFreshnessChange(isFresh: boolean): void;
   /** Called when the watch is refused or ends permanently. A later attempt may succeed. */
-  ended(): void;
+  onEnded(): void;
 }
 
 /** A server-side apply with `dryRun=All`. */
-export interface DryRun {
+export interface DryRunRequest {
   /** The complete object to send, including Secret values. */
   readonly object: Value;
   readonly manager: string;
   readonly force: boolean;
-  /** There is no live object: the apply would create it. */
-  readonly creates: boolean;
+  /** True if no live object exists, so that the apply would create it. */
+  readonly createsObject: boolean;
 }
 
 /** The result of a dry run. `denied`: the user lacks permission, and the object was not sent. */
@@ -120,11 +123,11 @@ export type DryRunAnswer =
   | { readonly state: "answered"; readonly outcome: DryRunOutcome }
   | { readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "off"; readonly message: string };
 
-/** What a chart can ask about its cluster. An absent part is unknown. */
+/** The cluster facts that a Helm chart reads from `.Capabilities`. An absent property is unknown. */
 export interface Capabilities {
-  /** Such as "v1.34.3". */
+  /** The server's version, such as "v1.34.3". */
   readonly kubeVersion?: string;
-  /** Such as "apps/v1" and "apps/v1/Deployment". */
+  /** The served group-versions and kinds, such as "apps/v1" and "apps/v1/Deployment". */
   readonly apiVersions?: readonly string[];
 }
 
@@ -135,7 +138,7 @@ export interface HelmRelease {
 }
 
 /** A release whose objects are in the cluster. */
-export interface SeenRelease extends HelmRelease {
+export interface DiscoveredRelease extends HelmRelease {
   /** The `helm.sh/chart` label of one of its objects, such as "shop-1.2.0". */
   readonly chart: string | undefined;
 }
@@ -145,9 +148,9 @@ export type ReleaseAnswer = StoredRelease | { readonly problem: string };
 
 export interface StoredRelease {
   readonly manifest: string;
-  /** Its `apply_method` is `ssa`. Helm 3 writes none. */
+  /** Set if the release's `apply_method` is `ssa` (server-side apply). Helm 3 doesn't record an apply method. */
   readonly isServerSide?: true;
-  /** Present only on request. They may be secret. */
+  /** The release's Helm values, which may contain secrets. Present only if the query set `withValues`. */
   readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
 }
 
@@ -175,10 +178,10 @@ export interface ListedResource {
 }
 
 export interface Cluster {
-  /** Reads the kubeconfig; requests nothing and executes nothing. */
+  /** Resolves a target from the kubeconfig alone, without sending a request or running a program. */
   describe(target: ClusterTarget): TargetDescription;
   /** Lists context names alphabetically; undefined selects the default kubeconfig. Sends no request and runs no program. */
-  contexts(kubeconfig: string | undefined): readonly string[];
+  listContexts(kubeconfig: string | undefined): readonly string[];
   /**
    * Reads an object. Concurrent reads of it share one request, and many reads of one collection within a tick use LIST. At most 4
    * requests run at once, newest first.
@@ -188,21 +191,26 @@ export interface Cluster {
   prioritize(target: ClusterTarget, key: ObjectKey): void;
   /** Watches an object, if permitted, until the returned function is called. At most 32 watches run at once. */
   watch(target: ClusterTarget, key: ObjectKey, listener: WatchListener): () => void;
-  /** Scope, subresources and schema of a kind; undefined where the cluster does not know it or cannot be asked. */
+  /** Returns a kind's scope, subresources and schema; undefined if the cluster doesn't know the kind or is unavailable. */
   kind(target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<ClusterKind | undefined>;
   /** Resolves a resource name such as `widgets` or `widgets.shop.example.org` as kubectl does; undefined if there is no match. */
   findKindByName(target: ClusterTarget, name: string, signal: AbortSignal): Promise<KindName | undefined>;
-  /** Empty where the cluster cannot be asked. */
-  capabilities(target: ClusterTarget, signal: AbortSignal): Promise<Capabilities>;
+  /** Returns the server's version and API versions for Helm; empty if the cluster is unavailable. */
+  getCapabilities(target: ClusterTarget, signal: AbortSignal): Promise<Capabilities>;
   /** Sends a dry-run apply. Call only at the user's request. */
-  dryRun(target: ClusterTarget, key: ObjectKey, request: DryRun, signal: AbortSignal): Promise<DryRunAnswer>;
+  dryRun(target: ClusterTarget, key: ObjectKey, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer>;
   /** Lists the releases named on Deployments in all listable namespaces. Call only when the user is choosing a release. */
-  helmReleases(target: ClusterTarget, signal: AbortSignal): Promise<readonly SeenRelease[]>;
-  /** Lists metadata only. `namespaces`: those of the release's objects. */
-  releaseObjects(target: ClusterTarget, release: HelmRelease, namespaces: readonly string[], signal: AbortSignal): Promise<ReleaseObjects>;
-  /** Reads the Secret of a Helm release, in `release.namespace`. Only where a user asks for it. */
-  releasedManifest(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<ReleaseAnswer>;
-  /** The metadata and spec of all its objects; none where they cannot all be listed. */
+  listHelmReleases(target: ClusterTarget, signal: AbortSignal): Promise<readonly DiscoveredRelease[]>;
+  /** Finds the live objects of a Helm release by listing metadata only. `namespaces` are the namespaces that the release deploys to. */
+  findReleaseObjects(
+    target: ClusterTarget,
+    release: HelmRelease,
+    namespaces: readonly string[],
+    signal: AbortSignal,
+  ): Promise<ReleaseObjects>;
+  /** Reads a Helm release from its Secret in `release.namespace`. Call only at the user's request. */
+  readStoredRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<ReleaseAnswer>;
+  /** Returns the metadata and spec of every object of a resource, or nothing if the list cannot be read completely. */
   listObjects(target: ClusterTarget, resource: ListedResource, signal: AbortSignal): Promise<readonly Value[]>;
   /** Invalidates cached discovery and schemas. */
   refresh(): void;

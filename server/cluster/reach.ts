@@ -8,60 +8,61 @@ import { printJson } from "../../shared/fieldpath/json.ts";
 import { findProgram } from "../files/findProgram.ts";
 import type { ClusterEntry, ContextEntry, ExecSpec, UserEntry } from "./kubeconfigFile.ts";
 import type { OrProblem } from "./model.ts";
-import type { Reach } from "./ports.ts";
+import type { ConnectionDetails } from "./ports.ts";
 import { resolveRoute } from "./route.ts";
 
 export interface ConsentTerms {
-  readonly reach: Reach;
+  readonly reach: ConnectionDetails;
   readonly identity: string;
   /** The plugin's path, resolved once so that the approved program is the one that runs. Undefined without a plugin. */
   readonly program: OrProblem<string> | undefined;
 }
 
-interface Entries {
+interface KubeconfigEntries {
   readonly context: ContextEntry;
   readonly cluster: ClusterEntry;
   readonly user: UserEntry | undefined;
 }
 
-export function collectConsentTerms({ context, cluster, user }: Entries, env: NodeJS.ProcessEnv): ConsentTerms {
+export function collectConsentTerms({ context, cluster, user }: KubeconfigEntries, env: NodeJS.ProcessEnv): ConsentTerms {
   const route = resolveRoute({ cluster, user }, env);
   const proxy = "value" in route ? route.value.proxy : undefined;
-  const exec = user?.exec;
+  const execSpec = user?.exec;
   // Don't access an absolute path before consent: on Windows that may send credentials to another machine.
-  const program = exec && (path.isAbsolute(exec.command) ? { value: exec.command } : findProgram(exec.command, env));
-  const command = program !== undefined && "value" in program ? program.value : exec?.command;
-  const kubeconfigs = [...new Set([context, cluster, user].flatMap((entry) => entry?.file ?? []))];
-  const digestInput = [kubeconfigs, selectClusterFields(cluster), user && selectUserFields(user), proxy?.href, command];
+  const program = execSpec && (path.isAbsolute(execSpec.command) ? { value: execSpec.command } : findProgram(execSpec.command, env));
+  const command = program !== undefined && "value" in program ? program.value : execSpec?.command;
+  const kubeconfigFiles = [...new Set([context, cluster, user].flatMap((entry) => entry?.file ?? []))];
+  const digestInput = [kubeconfigFiles, selectClusterFields(cluster), user && selectUserFields(user), proxy?.href, command];
   return {
     program,
     identity: createHash("sha256").update(JSON.stringify(digestInput)).digest("hex"),
     reach: {
       proxy: proxy && `${proxy.protocol}//${proxy.host}`,
       checksCertificate: !cluster.insecure,
-      runs: exec && command !== undefined ? { program: command, args: exec.args, env: exec.env.map(([name]) => name) } : undefined,
+      runs:
+        execSpec && command !== undefined ? { program: command, args: execSpec.args, env: execSpec.env.map(([name]) => name) } : undefined,
       reads: [cluster.authorityFile, user?.certificateFile, user?.keyFile, user?.tokenFile].filter((file): file is string => !!file),
-      kubeconfigs,
+      kubeconfigs: kubeconfigFiles,
     },
   };
 }
 
-/** Digests the whole entry, so that fields added later are covered too. */
-function selectClusterFields({ identity: _identity, pluginConfig, ...rest }: ClusterEntry): object {
-  return { ...rest, pluginConfig: pluginConfig === undefined ? "" : printJson(pluginConfig) };
+/** Selects the cluster entry's fields for the consent digest. Uses a rest spread so that fields added later are covered too. */
+function selectClusterFields({ identity: _identity, pluginConfig, ...otherFields }: ClusterEntry): object {
+  return { ...otherFields, pluginConfig: pluginConfig === undefined ? "" : printJson(pluginConfig) };
 }
 
-/** The entry without its credentials. */
+/** Selects the user entry's fields for the consent digest, leaving out the credentials. */
 function selectUserFields(user: UserEntry): object {
-  const { identity: _identity, token: _token, password: _password, certificateData: _certificate, keyData: _key, ...rest } = user;
+  const { identity: _identity, token: _token, password: _password, certificateData: _certificate, keyData: _key, ...otherFields } = user;
   const { authProvider, exec } = user;
-  const config = [...(authProvider?.config ?? [])].filter(([key]) => !renewedKeys.includes(key));
-  return { ...rest, authProvider: authProvider && [authProvider.name, config], exec: exec && selectExecFields(exec) };
+  const stableProviderConfig = [...(authProvider?.config ?? [])].filter(([key]) => !renewedTokenKeys.includes(key));
+  return { ...otherFields, authProvider: authProvider && [authProvider.name, stableProviderConfig], exec: exec && selectExecFields(exec) };
 }
 
-/** What kubectl writes back into the configuration of an auth-provider. */
-const renewedKeys: readonly string[] = ["id-token", "refresh-token", "access-token", "expiry", "expires-in", "expires-on"];
+/** The auth-provider config keys that kubectl rewrites when it renews a token. */
+const renewedTokenKeys: readonly string[] = ["id-token", "refresh-token", "access-token", "expiry", "expires-in", "expires-on"];
 
-function selectExecFields({ installHint: _hint, ...rest }: ExecSpec): object {
-  return rest;
+function selectExecFields({ installHint: _hint, ...otherFields }: ExecSpec): object {
+  return otherFields;
 }

@@ -1,16 +1,20 @@
 import type { IncomingMessage } from "node:http";
 import type { ApiRequest } from "./model.ts";
 
-/** Where to repeat a redirected request. Credentials never leave the server's origin, and a dry run never becomes another request. */
+/**
+ * Returns the URL of a redirect that is safe to follow. It must have the same origin, to protect the credentials, and must not turn a dry
+ * run into a different request.
+ */
 export function findRedirect(
   { statusCode = 0, headers }: IncomingMessage,
-  from: URL,
+  requestUrl: URL,
   { method = "GET", path }: ApiRequest,
 ): URL | undefined {
-  const codes = method === "GET" ? [301, 302, 303, 307, 308] : [307, 308];
-  if (!codes.includes(statusCode) || headers.location === undefined || !URL.canParse(headers.location, from.href)) return undefined;
-  const to = new URL(headers.location, from);
-  if (to.origin !== from.origin || to.username !== "" || to.password !== "") return undefined;
-  const isSameRequest = to.search === from.search && to.pathname.endsWith(new URL(path, from).pathname);
-  return method === "GET" || isSameRequest ? to : undefined;
+  const redirectCodes = method === "GET" ? [301, 302, 303, 307, 308] : [307, 308];
+  if (!redirectCodes.includes(statusCode) || headers.location === undefined || !URL.canParse(headers.location, requestUrl.href))
+    return undefined;
+  const redirectUrl = new URL(headers.location, requestUrl);
+  if (redirectUrl.origin !== requestUrl.origin || redirectUrl.username !== "" || redirectUrl.password !== "") return undefined;
+  const isSameRequest = redirectUrl.search === requestUrl.search && redirectUrl.pathname.endsWith(new URL(path, requestUrl).pathname);
+  return method === "GET" || isSameRequest ? redirectUrl : undefined;
 }

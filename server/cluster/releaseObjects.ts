@@ -5,94 +5,98 @@
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { findReleaseMembership } from "../../shared/manifest/helmMetadata.ts";
 import { createSemaphore } from "../common/semaphore.ts";
-import { groupVersionPath, isSegment } from "./apiPaths.ts";
+import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
 import type { Discovery, ListableKind } from "./discovery.ts";
 import type { HelmRelease, ObjectKey, ReleaseObjects } from "./ports.ts";
 import { createSingleFlightCache } from "./singleFlightCache.ts";
 
 export interface ReleaseObjectFinder {
-  /** `namespaces`: where to look for kinds that are not listed across all namespaces. */
+  /** Finds a release's live objects. Kinds that are not listed cluster-wide are searched for in `namespaces`. */
   find(release: HelmRelease, namespaces: readonly string[], signal: AbortSignal): Promise<ReleaseObjects>;
   clear(): void;
 }
 
-interface Member {
+interface ReleaseMember {
   readonly key: ObjectKey;
   readonly uid: string | undefined;
   readonly release: HelmRelease;
 }
 
-type Listing = readonly Member[] | "denied" | "failed";
+type MemberListing = readonly ReleaseMember[] | "denied" | "failed";
 
-/** Too numerous or too sensitive to list across all namespaces. */
-const localKinds = new Set(["Secret", "Pod", "ReplicaSet", "ControllerRevision", "Endpoints", "EndpointSlice"]);
-/** No chart creates these. */
+/** Kinds whose objects are too numerous or too sensitive to list across all namespaces. */
+const perNamespaceKinds = new Set(["Secret", "Pod", "ReplicaSet", "ControllerRevision", "Endpoints", "EndpointSlice"]);
+/** Kinds that no Helm chart creates. */
 const skippedKinds = new Set(["Event", "Node", "CSINode", "VolumeAttachment", "IPAddress"]);
-/** Without a fallback to plain JSON, so that no server sends the data of Secrets. */
-const accept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
-const query = `labelSelector=${encodeURIComponent("app.kubernetes.io/managed-by=Helm")}&limit=250`;
-const [maxKinds, maxPages, cacheMs] = [2_000, 100, 60_000];
+/** The Accept header for metadata-only lists. It has no plain JSON fallback, so that no server sends Secret data. */
+const metadataOnlyAccept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+const helmLabelQuery = `labelSelector=${encodeURIComponent("app.kubernetes.io/managed-by=Helm")}&limit=250`;
+const [maxKinds, maxPages, cacheTtlMs] = [2_000, 100, 60_000];
 
 export function createReleaseObjectFinder(
   connection: Pick<Connection, "send">,
   discovery: Pick<Discovery, "listableKinds">,
 ): ReleaseObjectFinder {
-  const listings = createSingleFlightCache<Listing>((listing) => (listing === "failed" ? 0 : cacheMs), 2 * maxKinds);
-  // Leaves one of the connection's slots to the reads that a user is waiting for.
-  const slots = createSemaphore(3);
+  const listingCache = createSingleFlightCache<MemberListing>((listing) => (listing === "failed" ? 0 : cacheTtlMs), 2 * maxKinds);
+  // Use only three of the connection's four request slots, leaving one for reads that a user is waiting for.
+  const requestSlots = createSemaphore(3);
 
-  async function readPages(kind: ListableKind, path: string, signal: AbortSignal): Promise<Listing> {
-    let members: readonly Member[] = [];
-    let next = "";
+  async function readPages(kind: ListableKind, path: string, signal: AbortSignal): Promise<MemberListing> {
+    let members: readonly ReleaseMember[] = [];
+    let continueParameter = "";
     for (let page = 0; page < maxPages; page++) {
-      const answer = await connection.send({ path: `${path}?${query}${next}`, accept }, signal);
-      if (answer.state === "notFound") return [];
-      if (answer.state !== "ok") return answer.state === "denied" ? "denied" : "failed";
-      members = members.concat(listAt(answer.body, "items").flatMap((item) => toMember(kind, item) ?? []));
-      const token = stringAt(answer.body, "metadata", "continue");
-      if (!token) return members;
-      next = `&${new URLSearchParams({ continue: token })}`;
+      const response = await connection.send({ path: `${path}?${helmLabelQuery}${continueParameter}`, accept: metadataOnlyAccept }, signal);
+      if (response.state === "notFound") return [];
+      if (response.state !== "ok") return response.state === "denied" ? "denied" : "failed";
+      members = members.concat(listAt(response.body, "items").flatMap((item) => toReleaseMember(kind, item) ?? []));
+      const continueToken = stringAt(response.body, "metadata", "continue");
+      if (!continueToken) return members;
+      continueParameter = `&${new URLSearchParams({ continue: continueToken })}`;
     }
     return "failed";
   }
 
-  async function list(kind: ListableKind, namespace: string | undefined, signal: AbortSignal): Promise<Listing> {
-    if (namespace !== undefined && !isSegment(namespace)) return [];
-    const scope = namespace === undefined ? "" : `/namespaces/${encodeURIComponent(namespace)}`;
-    const path = `${groupVersionPath(kind.apiVersion)}${scope}/${encodeURIComponent(kind.resource)}`;
-    return (await listings.get(path, signal, (flight) => slots.run(() => readPages(kind, path, flight)))) ?? "failed";
+  async function listCollection(kind: ListableKind, namespace: string | undefined, signal: AbortSignal): Promise<MemberListing> {
+    if (namespace !== undefined && !isValidPathSegment(namespace)) return [];
+    const namespacePath = namespace === undefined ? "" : `/namespaces/${encodeURIComponent(namespace)}`;
+    const path = `${toGroupVersionPath(kind.apiVersion)}${namespacePath}/${encodeURIComponent(kind.resource)}`;
+    return (
+      (await listingCache.get(path, signal, (flightSignal) => requestSlots.run(() => readPages(kind, path, flightSignal)))) ?? "failed"
+    );
   }
 
-  async function listKind(kind: ListableKind, namespaces: readonly string[], signal: AbortSignal): Promise<readonly Listing[]> {
-    if (!kind.namespaced || !localKinds.has(kind.kind)) {
-      const everywhere = await list(kind, undefined, signal);
-      if (everywhere !== "denied" || !kind.namespaced) return [everywhere];
+  async function listKind(kind: ListableKind, namespaces: readonly string[], signal: AbortSignal): Promise<readonly MemberListing[]> {
+    if (!kind.namespaced || !perNamespaceKinds.has(kind.kind)) {
+      const clusterWideListing = await listCollection(kind, undefined, signal);
+      if (clusterWideListing !== "denied" || !kind.namespaced) return [clusterWideListing];
     }
-    return Promise.all(namespaces.map((namespace) => list(kind, namespace, signal)));
+    return Promise.all(namespaces.map((namespace) => listCollection(kind, namespace, signal)));
   }
 
   return {
-    clear: listings.evictAll,
+    clear: listingCache.evictAll,
     async find({ name, namespace }, namespaces, signal) {
       const kinds = (await discovery.listableKinds(signal))?.filter(({ kind }) => !skippedKinds.has(kind));
       if (kinds === undefined) return { problem: "the cluster does not list its kinds" };
       if (kinds.length > maxKinds) return { problem: `the cluster has more than ${maxKinds} kinds` };
-      const scopes = [...new Set([namespace, ...namespaces])];
-      const results = await Promise.all(kinds.map((kind) => listKind(kind, scopes, signal)));
-      const members = results.flat().flatMap((listing) => (typeof listing === "string" ? [] : listing));
-      const own = members.filter(({ release }) => release.name === name && release.namespace === namespace);
+      const searchNamespaces = [...new Set([namespace, ...namespaces])];
+      const listingsPerKind = await Promise.all(kinds.map((kind) => listKind(kind, searchNamespaces, signal)));
+      const members = listingsPerKind.flat().flatMap((listing) => (typeof listing === "string" ? [] : listing));
+      const releaseMembers = members.filter(({ release }) => release.name === name && release.namespace === namespace);
       // Two API groups may serve the same object, as OpenShift does with roles. The group with the higher priority comes first.
-      const keysByUid = new Map(own.toReversed().map(({ uid, key }) => [uid ?? key, key]));
+      const keysByUid = new Map(releaseMembers.toReversed().map(({ uid, key }) => [uid ?? key, key]));
       return {
         objects: [...keysByUid.values()].reverse(),
-        unlistedKinds: kinds.filter((_, index) => results[index]?.some((listing) => typeof listing === "string")).map(({ kind }) => kind),
+        unlistedKinds: kinds
+          .filter((_, index) => listingsPerKind[index]?.some((listing) => typeof listing === "string"))
+          .map(({ kind }) => kind),
       };
     },
   };
 }
 
-function toMember({ apiVersion, kind }: ListableKind, item: Value): Member | undefined {
+function toReleaseMember({ apiVersion, kind }: ListableKind, item: Value): ReleaseMember | undefined {
   const release = findReleaseMembership(item);
   const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(item, "metadata", key));
   return release && { release, uid: stringAt(item, "metadata", "uid"), key: { apiVersion, kind, namespace, name } };

@@ -8,22 +8,25 @@ import type { ApiAnswer, ApiRequest } from "./model.ts";
 import type { Log } from "./ports.ts";
 
 /** Warnings are deduplicated so that polling doesn't repeat them. */
-const maxWarned = 100;
+const maxRememberedWarnings = 100;
 
-/** `serverName` names the server and the cluster entry of the kubeconfig. */
+/** Wraps a connection so that its requests are logged. `serverName` names the server and its kubeconfig cluster entry. */
 export function withRequestLog(connection: Connection, serverName: string, log: Log): Connection {
-  const warned = createLruCache<string, true>(maxWarned);
+  const loggedWarnings = createLruCache<string, true>(maxRememberedWarnings);
 
-  async function logRequest(method: string, path: string, signal: AbortSignal, answer: Promise<ApiAnswer>): Promise<ApiAnswer> {
-    const start = performance.now();
-    const response = await answer;
+  async function logRequest(method: string, path: string, signal: AbortSignal, pendingResponse: Promise<ApiAnswer>): Promise<ApiAnswer> {
+    const startedAt = performance.now();
+    const response = await pendingResponse;
     // An aborted request says nothing about the cluster, so don't log it.
     if (signal.aborted) return response;
     const outcome = describeOutcome(response, method, serverName);
-    const isNewFailure = response.state !== "ok" && response.state !== "notFound" && warned.get(outcome) === undefined;
-    if (isNewFailure) warned.set(outcome, true);
+    const isNewFailure = response.state !== "ok" && response.state !== "notFound" && loggedWarnings.get(outcome) === undefined;
+    if (isNewFailure) loggedWarnings.set(outcome, true);
     // Omit the query string, since the path identifies the resource.
-    log(isNewFailure ? "warn" : "debug", `${method} ${path.split("?", 1)[0]}: ${outcome} (${Math.round(performance.now() - start)} ms)`);
+    log(
+      isNewFailure ? "warn" : "debug",
+      `${method} ${path.split("?", 1)[0]}: ${outcome} (${Math.round(performance.now() - startedAt)} ms)`,
+    );
     return response;
   }
 
@@ -35,7 +38,7 @@ export function withRequestLog(connection: Connection, serverName: string, log: 
     get: (path, signal, answers) => logRequest("GET", path, signal, connection.get(path, signal, answers)),
     stream: (path, onLine, signal) => logRequest("WATCH", path, signal, connection.stream(path, onLine, signal)),
     retry() {
-      warned.clear();
+      loggedWarnings.clear();
       connection.retry();
     },
   };
@@ -44,7 +47,7 @@ export function withRequestLog(connection: Connection, serverName: string, log: 
 function describeOutcome(response: ApiAnswer, method: string, serverName: string): string {
   if (response.state === "ok") return `answered by ${serverName}`;
   if (response.state === "notFound") return `not found at ${serverName}`;
-  const mayQuote = response.status !== undefined && (method === "PATCH" || response.state === "unreachable");
-  if (mayQuote) return `${serverName} answered HTTP ${response.status}`;
+  const mayQuoteObject = response.status !== undefined && (method === "PATCH" || response.state === "unreachable");
+  if (mayQuoteObject) return `${serverName} answered HTTP ${response.status}`;
   return response.message.includes(serverName) ? response.message : `${serverName}: ${response.message}`;
 }

@@ -2,13 +2,13 @@
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
-import { groupVersionPath, isSegment } from "./apiPaths.ts";
+import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import type { Discovery } from "./discovery.ts";
 import type { ApiAnswer } from "./model.ts";
 import type { ClusterAnswer, ObjectKey } from "./ports.ts";
 
 /** The kubeconfig context, as reported in results. */
-export interface Context {
+export interface KubeContext {
   readonly context: string;
   /** The default namespace for objects without one. */
   readonly namespace: string;
@@ -17,41 +17,42 @@ export interface Context {
 /** An object with its REST location. */
 export interface RestLocation {
   readonly key: ObjectKey;
-  /** Name of the resource, for example "deployments". */
+  /** The plural resource name used in REST paths, for example "deployments". */
   readonly resource: string;
-  /** The path of all objects of its kind and namespace. */
-  readonly collection: string;
+  /** The REST path that lists all objects of this kind in this namespace. */
+  readonly collectionPath: string;
   readonly source: Extract<LiveSource, { readonly from: "cluster" }>;
 }
 
 /** Resolves an object's REST location, or returns why it has none. */
 export async function resolveRestLocation(
   discovery: Discovery,
-  context: Context,
+  context: KubeContext,
   key: ObjectKey,
   signal: AbortSignal,
 ): Promise<RestLocation | { readonly answer: ClusterAnswer }> {
   const { apiVersion, kind } = key;
-  const bundled = findBundledKind(apiVersion, kind);
-  const found = bundled === undefined ? await discovery.find(apiVersion, kind, signal) : { state: "found" as const, resource: bundled };
-  if (found === undefined) return { answer: abortedAnswer };
-  const namespaced = found.state !== "found" || found.resource.namespaced;
+  const bundledKind = findBundledKind(apiVersion, kind);
+  const resourceLookup =
+    bundledKind === undefined ? await discovery.find(apiVersion, kind, signal) : { state: "found" as const, resource: bundledKind };
+  if (resourceLookup === undefined) return { answer: abortedAnswer };
+  const isNamespaced = resourceLookup.state !== "found" || resourceLookup.resource.namespaced;
   const source = {
     from: "cluster" as const,
     context: context.context,
-    namespace: namespaced ? (key.namespace ?? context.namespace) : undefined,
-    namespaceAssumed: namespaced && key.namespace === undefined,
+    namespace: isNamespaced ? (key.namespace ?? context.namespace) : undefined,
+    namespaceAssumed: isNamespaced && key.namespace === undefined,
   };
-  if (found.state !== "found") {
-    const { message } = found;
-    return { answer: { state: found.state === "notFound" ? "noSuchKind" : found.state, source, message } };
+  if (resourceLookup.state !== "found") {
+    const { message } = resourceLookup;
+    return { answer: { state: resourceLookup.state === "notFound" ? "noSuchKind" : resourceLookup.state, source, message } };
   }
-  const invalidName = [source.namespace, key.name].find((name) => name !== undefined && !isSegment(name));
+  const invalidName = [source.namespace, key.name].find((name) => name !== undefined && !isValidPathSegment(name));
   if (invalidName !== undefined)
     return { answer: { state: "off", message: `${JSON.stringify(invalidName.slice(0, 60))} can't be a name in a cluster` } };
-  const within = source.namespace === undefined ? "" : `/namespaces/${encodeURIComponent(source.namespace)}`;
-  const { resource } = found.resource;
-  return { key, resource, source, collection: `${groupVersionPath(apiVersion)}${within}/${resource}` };
+  const namespacePath = source.namespace === undefined ? "" : `/namespaces/${encodeURIComponent(source.namespace)}`;
+  const { resource } = resourceLookup.resource;
+  return { key, resource, source, collectionPath: `${toGroupVersionPath(apiVersion)}${namespacePath}/${resource}` };
 }
 
 /** Interprets the response to a GET of the object. */
@@ -77,8 +78,8 @@ export function toLiveAnswer(object: Value, { key, source }: Pick<RestLocation, 
     stringAt(object, "metadata", "name") === key.name;
   if (!isRequested)
     return { state: "unreachable", source, message: `The server answered with another object than ${key.kind} "${key.name}"` };
-  const entries = valueAt(object, "metadata", "managedFields");
-  if (isList(entries) && entries.length > maxManagedFieldsEntries) {
+  const managedFields = valueAt(object, "metadata", "managedFields");
+  if (isList(managedFields) && managedFields.length > maxManagedFieldsEntries) {
     return {
       state: "unreachable",
       source,
@@ -88,14 +89,14 @@ export function toLiveAnswer(object: Value, { key, source }: Pick<RestLocation, 
   return { state: "live", object, source, readAt: Date.now() };
 }
 
-/** The API server's message names the missing permission, but a proxy's may not. */
+/** Builds the message for a forbidden GET. Adds the missing permission if the message lacks it, as a proxy's may. */
 function describeDenial(message: string, { key, resource, source }: RestLocation): string {
   if (/ cannot \w+ resource /.test(message)) return message;
-  const scope = source.namespace === undefined ? "" : ` in namespace ${source.namespace}`;
-  return `get ${resource} "${key.name}"${scope} is not allowed: ${message}`;
+  const namespaceSuffix = source.namespace === undefined ? "" : ` in namespace ${source.namespace}`;
+  return `get ${resource} "${key.name}"${namespaceSuffix} is not allowed: ${message}`;
 }
 
-/** "HOST answered HTTP 500", without what the server wrote. */
+/** Cuts an error message off after "HOST answered HTTP 500", dropping the text that the server sent. */
 export function describeHttpFailure(message: string): string {
   return /^.* answered HTTP \d+/.exec(message)?.[0] ?? message;
 }
@@ -107,16 +108,16 @@ export const abortedAnswer: ClusterAnswer = { state: "off", message: "No longer 
 export function groupByCollection<T extends { readonly location: RestLocation }>(items: readonly T[]): readonly (readonly T[])[] {
   const groups = new Map<string, T[]>();
   for (const item of items) {
-    const { collection, key } = item.location;
-    const id = `${collection} ${key.kind}`;
-    const group = groups.get(id);
-    if (group === undefined) groups.set(id, [item]);
+    const { collectionPath, key } = item.location;
+    const groupKey = `${collectionPath} ${key.kind}`;
+    const group = groups.get(groupKey);
+    if (group === undefined) groups.set(groupKey, [item]);
     else group.push(item);
   }
   return [...groups.values()];
 }
 
-/** The path of the object itself. */
-export function getObjectPath({ collection, key }: RestLocation): string {
-  return `${collection}/${encodeURIComponent(key.name)}`;
+/** Returns the REST path of a single object. */
+export function getObjectPath({ collectionPath, key }: RestLocation): string {
+  return `${collectionPath}/${encodeURIComponent(key.name)}`;
 }

@@ -11,16 +11,16 @@ import path from "node:path";
 import { findCacheFolder } from "../files/cacheFolder.ts";
 import type { Log } from "./ports.ts";
 
-export interface SchemaFiles {
-  /** The document kept under this key, undefined where there is none or it is damaged. */
+export interface SchemaDiskCache {
+  /** Returns the OpenAPI document cached under this key; undefined if it is missing or corrupt. */
   read(key: string): Promise<string | undefined>;
-  /** Resolves even if the write fails. */
+  /** Stores an OpenAPI document in the cache. Never rejects, even if the write fails. */
   write(key: string, document: string): Promise<void>;
 }
 
-export interface SchemaFilesOptions {
+export interface SchemaDiskCacheOptions {
   readonly folder: string;
-  /** Bytes of all files; default 64 MiB, which dozens of clusters don't fill. */
+  /** The limit on the total size of the cache files. Defaults to 64 MiB, enough for dozens of clusters. */
   readonly maxBytes?: number;
   /** How long an unused file is kept, in ms; default 30 days. */
   readonly keepMs?: number;
@@ -29,21 +29,26 @@ export interface SchemaFilesOptions {
 
 const dayMs = 86_400_000;
 /** Change this suffix when the file format changes. */
-const suffix = ".schema1.json";
+const cacheFileSuffix = ".schema1.json";
 
-export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs = 30 * dayMs, log }: SchemaFilesOptions): SchemaFiles {
-  const getCachePath = (key: string): string => path.join(folder, `${digest(key)}${suffix}`);
-  let cleaning: Promise<void> | undefined;
-  let warned = false;
+export function createSchemaDiskCache({
+  folder,
+  maxBytes = 64 * 1024 * 1024,
+  keepMs = 30 * dayMs,
+  log,
+}: SchemaDiskCacheOptions): SchemaDiskCache {
+  const getCachePath = (key: string): string => path.join(folder, `${computeSha256(key)}${cacheFileSuffix}`);
+  let pendingEviction: Promise<void> | undefined;
+  let hasWarned = false;
 
-  async function write(file: string, text: string): Promise<void> {
+  async function writeAtomically(file: string, text: string): Promise<void> {
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    const draft = `${file}.${randomUUID()}`;
+    const tempFile = `${file}.${randomUUID()}`;
     try {
-      await writeFile(draft, `${digest(text)}\n${text}`, { mode: 0o600, flag: "wx" });
-      await rename(draft, file);
+      await writeFile(tempFile, `${computeSha256(text)}\n${text}`, { mode: 0o600, flag: "wx" });
+      await rename(tempFile, file);
     } catch (error) {
-      await rm(draft, { force: true });
+      await rm(tempFile, { force: true });
       throw error;
     }
   }
@@ -52,9 +57,9 @@ export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs 
     async read(key) {
       const file = getCachePath(key);
       try {
-        const [sum, text = ""] = splitOnce(await readFile(file, "utf8"));
-        if (sum !== digest(text)) return undefined;
-        await touch(file);
+        const [checksum, text = ""] = splitFirstLine(await readFile(file, "utf8"));
+        if (checksum !== computeSha256(text)) return undefined;
+        await markAsUsed(file);
         return text;
       } catch {
         return undefined;
@@ -62,15 +67,15 @@ export function createSchemaFiles({ folder, maxBytes = 64 * 1024 * 1024, keepMs 
     },
     async write(key, document) {
       try {
-        await write(getCachePath(key), document);
-        cleaning ??= evictFiles(folder, maxBytes, keepMs).finally(() => {
-          cleaning = undefined;
+        await writeAtomically(getCachePath(key), document);
+        pendingEviction ??= evictFiles(folder, maxBytes, keepMs).finally(() => {
+          pendingEviction = undefined;
         });
-        await cleaning;
+        await pendingEviction;
       } catch (error) {
         // A full or read-only disk only means that the schema is fetched again next time.
-        if (!warned) log?.("warn", `Schemas cannot be kept in ${folder} (${(error as NodeJS.ErrnoException).code})`);
-        warned = true;
+        if (!hasWarned) log?.("warn", `Schemas cannot be kept in ${folder} (${(error as NodeJS.ErrnoException).code})`);
+        hasWarned = true;
       }
     },
   };
@@ -86,35 +91,35 @@ export function findSchemaCacheFolder(
 }
 
 /** Deletes expired files, then the least recently used until the cache fits. Leaves other programs' files alone. */
-async function evictFiles(folder: string, maxBytes: number, keepMs: number): Promise<void> {
-  const names = (await readdir(folder)).filter((name) => name.includes(suffix));
+async function evictFiles(folder: string, maxBytes: number, maxAgeMs: number): Promise<void> {
+  const fileNames = (await readdir(folder)).filter((name) => name.includes(cacheFileSuffix));
   const files = await Promise.all(
-    names.map(async (name) => {
+    fileNames.map(async (name) => {
       const { size, mtimeMs } = await stat(path.join(folder, name)).catch(() => ({ size: 0, mtimeMs: 0 }));
       return { name, size, mtimeMs };
     }),
   );
-  let bytes = 0;
+  let totalBytes = 0;
   for (const { name, size, mtimeMs } of files.sort((a, b) => b.mtimeMs - a.mtimeMs)) {
-    bytes += size;
+    totalBytes += size;
     // Temporary files left by interrupted writes expire after a day.
-    const keep = name.endsWith(suffix) ? keepMs : Math.min(keepMs, dayMs);
-    if (bytes > maxBytes || Date.now() - mtimeMs > keep) await rm(path.join(folder, name), { force: true });
+    const fileMaxAgeMs = name.endsWith(cacheFileSuffix) ? maxAgeMs : Math.min(maxAgeMs, dayMs);
+    if (totalBytes > maxBytes || Date.now() - mtimeMs > fileMaxAgeMs) await rm(path.join(folder, name), { force: true });
   }
 }
 
 /** Updates a file's mtime, at most daily, to record that it is in use. */
-async function touch(file: string): Promise<void> {
+async function markAsUsed(file: string): Promise<void> {
   const { mtimeMs } = await stat(file);
   const now = new Date();
   if (now.getTime() - mtimeMs > dayMs) await utimes(file, now, now);
 }
 
-function splitOnce(text: string): readonly string[] {
-  const end = text.indexOf("\n");
-  return end < 0 ? [text] : [text.slice(0, end), text.slice(end + 1)];
+function splitFirstLine(text: string): readonly string[] {
+  const newlineIndex = text.indexOf("\n");
+  return newlineIndex < 0 ? [text] : [text.slice(0, newlineIndex), text.slice(newlineIndex + 1)];
 }
 
-function digest(text: string): string {
+function computeSha256(text: string): string {
   return createHash("sha256").update(text).digest("hex");
 }

@@ -9,82 +9,83 @@ export interface SingleFlightCache<T> {
   /** Returns the cached value, or joins or starts a request. Resolves to undefined if `signal` aborts first. */
   get(key: string, signal: AbortSignal, request: (signal: AbortSignal) => Promise<T>): Promise<T | undefined>;
   /** Evicts this value. A request in flight is newer and is kept. */
-  evict(answer: T): void;
+  evict(value: T): void;
   /** Evicts all values. Requests in flight still resolve for their current callers, but for no new ones. */
   evictAll(): void;
   clear(): void;
 }
 
-interface Flight<T> {
-  readonly answer: Promise<T>;
-  readonly abort: AbortController;
-  waiting: number;
+interface InFlightRequest<T> {
+  readonly result: Promise<T>;
+  readonly controller: AbortController;
+  waiterCount: number;
 }
 
-/** `getTtlMs` returns a value's TTL. `max` limits the number of entries. */
-export function createSingleFlightCache<T>(getTtlMs: (answer: T) => number, max: number): SingleFlightCache<T> {
-  const cache = createLruCache<string, { readonly key: string; readonly answer: T; readonly until: number }>(max);
-  const flights = new Map<string, Flight<T>>();
+/** Creates a cache of at most `maxEntries` values. `getTtlMs` returns how long a given value is kept. */
+export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEntries: number): SingleFlightCache<T> {
+  const cache = createLruCache<string, { readonly key: string; readonly value: T; readonly expiresAt: number }>(maxEntries);
+  const inFlightByKey = new Map<string, InFlightRequest<T>>();
 
-  function start(key: string, request: (signal: AbortSignal) => Promise<T>): Flight<T> {
-    const abort = new AbortController();
-    const answer = request(abort.signal).then((value) => {
-      if (flights.get(key) === flight) remember(key, value);
+  function startRequest(key: string, request: (signal: AbortSignal) => Promise<T>): InFlightRequest<T> {
+    const controller = new AbortController();
+    const result = request(controller.signal).then((value) => {
+      if (inFlightByKey.get(key) === inFlightRequest) cacheValue(key, value);
       return value;
     });
-    const flight: Flight<T> = { answer, abort, waiting: 0 };
-    flights.set(key, flight);
-    const onSettled = (): void => detach(key, flight);
-    answer.then(onSettled, onSettled);
-    return flight;
+    const inFlightRequest: InFlightRequest<T> = { result, controller, waiterCount: 0 };
+    inFlightByKey.set(key, inFlightRequest);
+    const onSettled = (): void => detachRequest(key, inFlightRequest);
+    result.then(onSettled, onSettled);
+    return inFlightRequest;
   }
 
   /** Detaches a request so that no further caller joins it. */
-  function detach(key: string, flight: Flight<T>): void {
-    if (flights.get(key) === flight) flights.delete(key);
+  function detachRequest(key: string, inFlightRequest: InFlightRequest<T>): void {
+    if (inFlightByKey.get(key) === inFlightRequest) inFlightByKey.delete(key);
   }
 
-  function remember(key: string, answer: T): void {
-    const ms = getTtlMs(answer);
-    if (ms <= 0) return;
+  function cacheValue(key: string, value: T): void {
+    const ttlMs = getTtlMs(value);
+    if (ttlMs <= 0) return;
     const now = performance.now();
-    for (const old of cache.values()) if (old.until <= now) cache.delete(old.key);
-    cache.set(key, { key, answer, until: now + ms });
+    for (const entry of cache.values()) if (entry.expiresAt <= now) cache.delete(entry.key);
+    cache.set(key, { key, value, expiresAt: now + ttlMs });
   }
 
   return {
     async get(key, signal, request) {
       const entry = cache.get(key);
-      if (entry !== undefined && entry.until > performance.now()) return entry.answer;
+      if (entry !== undefined && entry.expiresAt > performance.now()) return entry.value;
       if (signal.aborted) return undefined;
-      const flight = flights.get(key) ?? start(key, request);
-      flight.waiting++;
-      // One signal may wait for every kind of a cluster, and Node 20 warns of a leak from the eleventh listener on.
+      const inFlightRequest = inFlightByKey.get(key) ?? startRequest(key, request);
+      inFlightRequest.waiterCount++;
+      // Lift the listener limit: one signal may wait on a request for every kind in a cluster, and Node 20 warns of a leak above ten
+      // listeners.
       setMaxListeners(0, signal);
       return new Promise((resolve, reject) => {
         const onAbort = (): void => {
-          flight.waiting--;
-          if (flight.waiting === 0) {
-            detach(key, flight);
-            flight.abort.abort();
+          inFlightRequest.waiterCount--;
+          if (inFlightRequest.waiterCount === 0) {
+            detachRequest(key, inFlightRequest);
+            inFlightRequest.controller.abort();
           }
           resolve(undefined);
         };
         signal.addEventListener("abort", onAbort, { once: true });
-        flight.answer.then(resolve, reject).finally(() => signal.removeEventListener("abort", onAbort));
+        inFlightRequest.result.then(resolve, reject).finally(() => signal.removeEventListener("abort", onAbort));
       });
     },
-    evict(answer) {
-      for (const entry of cache.values()) if (entry.answer === answer) cache.delete(entry.key);
+    evict(value) {
+      for (const entry of cache.values()) if (entry.value === value) cache.delete(entry.key);
     },
     evictAll() {
       cache.clear();
-      flights.clear();
+      inFlightByKey.clear();
     },
     clear() {
       cache.clear();
-      for (const flight of flights.values()) flight.abort.abort();
-      flights.clear();
+      for (const inFlightRequest of inFlightByKey.values()) inFlightRequest.controller.abort();
+      inFlightByKey.clear();
     },
   };
 }

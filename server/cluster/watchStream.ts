@@ -9,7 +9,7 @@ import type { Connection } from "./connection.ts";
 import { type ApiAnswer, defaultLimits } from "./model.ts";
 
 export interface WatchStream {
-  /** Path and query of what is watched. */
+  /** The path and query string of the watch request. */
   readonly path: string;
   /** Whether to restart from the current state after a disconnect instead of resuming. */
   readonly restartsOnDisconnect: boolean;
@@ -17,8 +17,8 @@ export interface WatchStream {
   getStartVersion(): Promise<string | undefined>;
   /** Whether an event line should be parsed. Bookmarks always are. */
   shouldParse(line: string): boolean;
-  onObject(name: string, object: Value, deleted: boolean): void;
-  /** Called on any sign of life from the server: all delivered state is current. */
+  onObject(name: string, object: Value, isDeleted: boolean): void;
+  /** Called on every watch event, including bookmarks. It means that the objects delivered so far are current. */
   onAlive(): void;
   /** Called when the watch is interrupted. `isPermanent`: it won't be retried. */
   onLost(isPermanent: boolean): void;
@@ -28,61 +28,64 @@ export interface WatchStream {
 const minHealthyMs = 1_000;
 /** A watch that lasts this long resets the failure count. A flooding server is cut off sooner, so its backoff keeps growing. */
 const resetFailuresMs = 10_000;
-/** The event budget per ten seconds; a parsed event counts tenfold. Even a busy collection stays below it. */
-const maxEvents = 5_000;
-const readCost = 10;
+/**
+ * The event budget per ten-second window. A skipped event costs 1 and a parsed one costs `parsedEventCost`. Even a busy collection stays
+ * below it.
+ */
+const eventBudget = 5_000;
+const parsedEventCost = 10;
 const budgetWindowMs = 10_000;
-/** Retry a few refusals, since a starting server briefly denies what it allowed before. */
+/** How often a refused watch that worked before is retried. An API server that is starting up briefly denies what it allowed before. */
 const maxRefusals = 5;
 
 /** Runs until `signal` aborts or the watch fails permanently. */
 export async function keepWatching(connection: Connection, stream: WatchStream, signal: AbortSignal): Promise<void> {
-  let version: string | undefined;
-  let worked = false;
-  let failures = 0;
-  let refusals = 0;
+  let resourceVersion: string | undefined;
+  let hasReceivedEvent = false;
+  let failureCount = 0;
+  let refusalCount = 0;
   while (!signal.aborted) {
-    version ??= await stream.getStartVersion();
-    if (version === undefined) return stream.onLost(true);
-    const attempt = new AbortController();
-    const stop = AbortSignal.any([signal, attempt.signal]);
-    let expired = false;
-    const start = performance.now();
-    let events = 0;
-    let windowStart = start;
-    const path = `${stream.path}&allowWatchBookmarks=true${version === "now" ? "" : `&resourceVersion=${encodeURIComponent(version)}`}`;
+    resourceVersion ??= await stream.getStartVersion();
+    if (resourceVersion === undefined) return stream.onLost(true);
+    const attemptController = new AbortController();
+    const stopSignal = AbortSignal.any([signal, attemptController.signal]);
+    let needsRestart = false;
+    const startedAt = performance.now();
+    let spentBudget = 0;
+    let windowStart = startedAt;
+    const path = `${stream.path}&allowWatchBookmarks=true${resourceVersion === "now" ? "" : `&resourceVersion=${encodeURIComponent(resourceVersion)}`}`;
     const response = await connection.stream(
       path,
       (line) => {
-        if (stop.aborted) return;
+        if (stopSignal.aborted) return;
         const now = performance.now();
-        if (now - windowStart > budgetWindowMs) [events, windowStart] = [0, now];
-        const isParsed = !/"type":"(?:ADDED|MODIFIED|DELETED)"/.test(line.slice(0, 40)) || stream.shouldParse(line);
-        events += isParsed ? readCost : 1;
-        const seen = events > maxEvents ? "failed" : onWatchEvent(stream, isParsed ? line : undefined);
-        if (seen === "failed") {
-          expired = true;
-          attempt.abort();
+        if (now - windowStart > budgetWindowMs) [spentBudget, windowStart] = [0, now];
+        const shouldParseLine = !/"type":"(?:ADDED|MODIFIED|DELETED)"/.test(line.slice(0, 40)) || stream.shouldParse(line);
+        spentBudget += shouldParseLine ? parsedEventCost : 1;
+        const eventVersion = spentBudget > eventBudget ? "failed" : dispatchWatchEvent(stream, shouldParseLine ? line : undefined);
+        if (eventVersion === "failed") {
+          needsRestart = true;
+          attemptController.abort();
           return;
         }
-        version = seen ?? version;
-        worked = true;
-        refusals = 0;
+        resourceVersion = eventVersion ?? resourceVersion;
+        hasReceivedEvent = true;
+        refusalCount = 0;
       },
-      stop,
+      stopSignal,
     );
     if (signal.aborted) return;
-    if (expired || ("status" in response && response.status === 410)) version = undefined;
-    else if (isRefusal(response) && ++refusals > (worked ? maxRefusals : 0)) return stream.onLost(true);
+    if (needsRestart || ("status" in response && response.status === 410)) resourceVersion = undefined;
+    else if (isRefusal(response) && ++refusalCount > (hasReceivedEvent ? maxRefusals : 0)) return stream.onLost(true);
     // The server ends every watch after some minutes; that is no failure.
-    const endedNormally = response.state === "ok" && !expired && performance.now() - start > minHealthyMs;
-    if (performance.now() - start > resetFailuresMs) failures = 0;
+    const endedNormally = response.state === "ok" && !needsRestart && performance.now() - startedAt > minHealthyMs;
+    if (performance.now() - startedAt > resetFailuresMs) failureCount = 0;
     if (endedNormally) continue;
     stream.onLost(false);
-    if (stream.restartsOnDisconnect) version = undefined;
+    if (stream.restartsOnDisconnect) resourceVersion = undefined;
     // Wait out the connection's backoff, during which a retry would fail immediately.
     const backoffMs = "retryAfterMs" in response ? (response.retryAfterMs ?? 0) : 0;
-    await pause(backoffMs > 0 ? backoffMs + computeBackoffMs(0) : computeBackoffMs(failures++), signal);
+    await sleepUnlessAborted(backoffMs > 0 ? backoffMs + computeBackoffMs(0) : computeBackoffMs(failureCount++), signal);
   }
 }
 
@@ -97,24 +100,24 @@ function isRefusal(response: ApiAnswer): boolean {
 }
 
 /** Dispatches one watch event. Returns its resourceVersion, or "failed" if the watch can't continue. */
-function onWatchEvent(stream: WatchStream, line: string | undefined): string | undefined | "failed" {
+function dispatchWatchEvent(stream: WatchStream, line: string | undefined): string | undefined | "failed" {
   const { value, problem } = line === undefined ? { value: undefined } : parseJson(line, "copies", defaultLimits.object.values);
-  const type = stringAt(value, "type");
-  if (type === "ERROR" || problem !== undefined) return "failed";
+  const eventType = stringAt(value, "type");
+  if (eventType === "ERROR" || problem !== undefined) return "failed";
   const object = valueAt(value, "object");
   const name = stringAt(object, "metadata", "name");
-  if (object !== undefined && name !== undefined && type !== "BOOKMARK") stream.onObject(name, object, type === "DELETED");
+  if (object !== undefined && name !== undefined && eventType !== "BOOKMARK") stream.onObject(name, object, eventType === "DELETED");
   stream.onAlive();
   return stringAt(object, "metadata", "resourceVersion");
 }
 
-function pause(ms: number, signal: AbortSignal): Promise<void> {
+function sleepUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    const timer = setTimeout(done, ms);
-    signal.addEventListener("abort", done, { once: true });
-    function done(): void {
+    const timer = setTimeout(finishSleep, ms);
+    signal.addEventListener("abort", finishSleep, { once: true });
+    function finishSleep(): void {
       clearTimeout(timer);
-      signal.removeEventListener("abort", done);
+      signal.removeEventListener("abort", finishSleep);
       resolve();
     }
   });

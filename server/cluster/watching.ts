@@ -6,7 +6,7 @@
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Semaphore } from "../common/semaphore.ts";
 import type { Connection } from "./connection.ts";
-import { type LiveObjects, minObjectsForList } from "./liveObjects.ts";
+import { type LiveObjectReader, minObjectsForList } from "./liveObjects.ts";
 import type { WatchListener } from "./ports.ts";
 import { groupByCollection, type RestLocation, toLiveAnswer } from "./restLocation.ts";
 import { keepWatching, type WatchStream } from "./watchStream.ts";
@@ -16,151 +16,153 @@ export interface Watcher {
   watch(location: RestLocation, listener: WatchListener, signal: AbortSignal): void;
 }
 
-interface Watch {
+interface WatchRequest {
   readonly location: RestLocation;
   readonly listener: WatchListener;
   readonly signal: AbortSignal;
 }
 
-const deniedMs = 300_000;
-/** A watch starts with an event if the object exists. After this long without one, check with a read. */
-const firstEventMs = 2_000;
-/** The head start of a collection's first watch over the others. */
-const probeMs = 1_000;
+const watchDeniedTtlMs = 300_000;
+/**
+ * A watch begins with an event if the object exists. If none arrives within this time, the object is reread to see whether it was deleted.
+ */
+const firstEventTimeoutMs = 2_000;
+/** How long a collection's other watches wait for the first one to show whether watching is permitted. */
+const permissionProbeMs = 1_000;
 
-export function createWatcher(connection: Connection, objects: LiveObjects, slots: Semaphore): Watcher {
-  const denied = new Map<string, number>();
-  let queued: Watch[] = [];
+export function createWatcher(connection: Connection, liveObjects: LiveObjectReader, watchSlots: Semaphore): Watcher {
+  const deniedUntilByCollection = new Map<string, number>();
+  let queuedWatches: WatchRequest[] = [];
 
-  async function readAgain(watches: Iterable<Watch>): Promise<void> {
+  async function rereadObjects(watches: Iterable<WatchRequest>): Promise<void> {
     await Promise.all(
       [...watches].map(async ({ location, listener, signal }) => {
-        const answer = await objects.get(location, signal);
-        if (!signal.aborted) listener.answer(answer);
+        const answer = await liveObjects.get(location, signal);
+        if (!signal.aborted) listener.onAnswer(answer);
       }),
     );
   }
 
-  function flush(): void {
-    const all = queued.filter(({ signal }) => !signal.aborted);
-    queued = [];
-    for (const watch of all) if (!mayWatch(watch)) watch.listener.ended();
-    const collections = groupByCollection(all.filter(mayWatch));
-    for (const watches of collections) {
-      const [first] = watches;
-      if (first === undefined) continue;
+  function startQueuedWatches(): void {
+    const activeWatches = queuedWatches.filter(({ signal }) => !signal.aborted);
+    queuedWatches = [];
+    for (const watch of activeWatches) if (!mayWatch(watch)) watch.listener.onEnded();
+    const watchGroups = groupByCollection(activeWatches.filter(mayWatch));
+    for (const watches of watchGroups) {
+      const [firstWatch] = watches;
+      if (firstWatch === undefined) continue;
       const isCollectionWatch =
         watches.length >= minObjectsForList &&
-        first.location.key.kind !== "Secret" &&
-        objects.listedVersion(first.location.collection) !== undefined;
-      if (isCollectionWatch) void run(watches, first.location.collection, true);
-      else void runEach(watches, first.location.collection);
+        firstWatch.location.key.kind !== "Secret" &&
+        liveObjects.getListVersion(firstWatch.location.collectionPath) !== undefined;
+      if (isCollectionWatch) void runWatchStream(watches, firstWatch.location.collectionPath, true);
+      else void watchIndividually(watches, firstWatch.location.collectionPath);
     }
   }
 
   /** Starts one watch first, to find out whether watching is permitted. */
-  async function runEach([first, ...others]: readonly Watch[], collection: string): Promise<void> {
-    if (first === undefined) return;
+  async function watchIndividually([firstWatch, ...otherWatches]: readonly WatchRequest[], collection: string): Promise<void> {
+    if (firstWatch === undefined) return;
     await new Promise<void>((resolve) => {
-      setTimeout(resolve, probeMs).unref();
-      first.signal.addEventListener("abort", () => resolve());
-      void run([first], collection, false, resolve);
+      setTimeout(resolve, permissionProbeMs).unref();
+      firstWatch.signal.addEventListener("abort", () => resolve());
+      void runWatchStream([firstWatch], collection, false, resolve);
     });
-    for (const watch of others) {
-      if (mayWatch(watch)) void run([watch], collection, false);
-      else watch.listener.ended();
+    for (const watch of otherWatches) {
+      if (mayWatch(watch)) void runWatchStream([watch], collection, false);
+      else watch.listener.onEnded();
     }
   }
 
-  function mayWatch({ location }: Watch): boolean {
-    return (denied.get(location.collection) ?? 0) <= performance.now();
+  function mayWatch({ location }: WatchRequest): boolean {
+    return (deniedUntilByCollection.get(location.collectionPath) ?? 0) <= performance.now();
   }
 
-  async function run(
-    requested: readonly Watch[],
+  async function runWatchStream(
+    requestedWatches: readonly WatchRequest[],
     collection: string,
     isCollectionWatch: boolean,
     onResponse: () => void = () => undefined,
   ): Promise<void> {
-    // An already aborted signal would never call its listeners.
-    const all = requested.filter(({ signal }) => !signal.aborted);
-    if (all.length === 0) return onResponse();
-    const watches = new Set(all);
-    const stop = new AbortController();
-    for (const watch of all) {
+    // Drop watches that are already aborted, since their signals will never fire an abort event.
+    const initialWatches = requestedWatches.filter(({ signal }) => !signal.aborted);
+    if (initialWatches.length === 0) return onResponse();
+    const activeWatches = new Set(initialWatches);
+    const stopController = new AbortController();
+    for (const watch of initialWatches) {
       watch.signal.addEventListener("abort", () => {
-        watches.delete(watch);
-        if (watches.size === 0) stop.abort();
+        activeWatches.delete(watch);
+        if (activeWatches.size === 0) stopController.abort();
       });
     }
-    const release = await slots.acquire(stop.signal);
-    if (release === undefined) return onResponse();
-    /** Counts the stream's events. */
+    const releaseSlot = await watchSlots.acquire(stopController.signal);
+    if (releaseSlot === undefined) return onResponse();
+    /** The number of events and interruptions so far, used to detect a silent watch. */
     let eventCount = 0;
     let startVersion: string | undefined;
 
     /** The server first sends the object's current state, but nothing if it was deleted, so silence triggers a read. */
-    async function beginOne(): Promise<string> {
-      const before = eventCount;
+    async function beginObjectWatch(): Promise<string> {
+      const previousEventCount = eventCount;
       setTimeout(() => {
-        if (eventCount === before && !stop.signal.aborted) void readAgain(watches);
-      }, firstEventMs).unref();
+        if (eventCount === previousEventCount && !stopController.signal.aborted) void rereadObjects(activeWatches);
+      }, firstEventTimeoutMs).unref();
       return "now";
     }
 
     /** Starts from the last LIST's resourceVersion, listing again if that has expired. */
-    async function beginAll(): Promise<string | undefined> {
-      if (startVersion !== undefined) await readAgain(watches);
-      const listed = objects.listedVersion(collection);
-      if (listed === startVersion) return undefined;
-      startVersion = listed;
-      return listed;
+    async function beginCollectionWatch(): Promise<string | undefined> {
+      if (startVersion !== undefined) await rereadObjects(activeWatches);
+      const listVersion = liveObjects.getListVersion(collection);
+      if (listVersion === startVersion) return undefined;
+      startVersion = listVersion;
+      return listVersion;
     }
 
-    const [first] = all;
-    const selector = `fieldSelector=${encodeURIComponent(`metadata.name=${first?.location.key.name}`)}&`;
+    const [firstWatch] = initialWatches;
+    const fieldSelector = `fieldSelector=${encodeURIComponent(`metadata.name=${firstWatch?.location.key.name}`)}&`;
     const stream: WatchStream = {
-      path: `${collection}?${isCollectionWatch ? "" : selector}watch=true`,
+      path: `${collection}?${isCollectionWatch ? "" : fieldSelector}watch=true`,
       restartsOnDisconnect: !isCollectionWatch,
-      getStartVersion: isCollectionWatch ? beginAll : beginOne,
-      shouldParse: isCollectionWatch ? (line) => mayConcernWatched(line, watches) : () => true,
-      onObject: (name, object, deleted) => notifyListeners(watches, name, object, deleted),
+      getStartVersion: isCollectionWatch ? beginCollectionWatch : beginObjectWatch,
+      shouldParse: isCollectionWatch ? (line) => mayMentionWatchedObject(line, activeWatches) : () => true,
+      onObject: (name, object, isDeleted) => notifyListeners(activeWatches, name, object, isDeleted),
       onAlive() {
         eventCount++;
         onResponse();
-        for (const { listener } of watches) listener.fresh(true);
+        for (const { listener } of activeWatches) listener.onFreshnessChange(true);
       },
       onLost(isPermanent) {
-        if (isPermanent) denied.set(collection, performance.now() + deniedMs);
+        if (isPermanent) deniedUntilByCollection.set(collection, performance.now() + watchDeniedTtlMs);
         eventCount++;
         onResponse();
-        for (const { listener } of watches) {
-          listener.fresh(false);
-          if (isPermanent) listener.ended();
+        for (const { listener } of activeWatches) {
+          listener.onFreshnessChange(false);
+          if (isPermanent) listener.onEnded();
         }
       },
     };
-    await keepWatching(connection, stream, stop.signal);
-    release();
+    await keepWatching(connection, stream, stopController.signal);
+    releaseSlot();
   }
 
   return {
     watch(location, listener, signal) {
-      if (queued.push({ location, listener, signal }) === 1) setImmediate(flush);
+      if (queuedWatches.push({ location, listener, signal }) === 1) setImmediate(startQueuedWatches);
     },
   };
 }
 
-function notifyListeners(watches: Iterable<Watch>, name: string, object: Value, deleted: boolean): void {
+function notifyListeners(watches: Iterable<WatchRequest>, name: string, object: Value, isDeleted: boolean): void {
   for (const { location, listener } of watches) {
     if (location.key.name !== name) continue;
-    listener.answer(deleted ? { state: "absent", source: location.source } : toLiveAnswer(object, location));
+    listener.onAnswer(isDeleted ? { state: "absent", source: location.source } : toLiveAnswer(object, location));
   }
 }
 
 /** A cheap check whether an event may concern a watched object. Most events in a busy namespace don't and need no parsing. */
-function mayConcernWatched(line: string, watches: Iterable<Watch>): boolean {
-  const named = new Set(Array.from(line.matchAll(/"name":"([^"]*)"/g), ([, name]) => name));
-  for (const { location } of watches) if (named.has(location.key.name)) return true;
+function mayMentionWatchedObject(line: string, watches: Iterable<WatchRequest>): boolean {
+  const namesInEvent = new Set(Array.from(line.matchAll(/"name":"([^"]*)"/g), ([, name]) => name));
+  for (const { location } of watches) if (namesInEvent.has(location.key.name)) return true;
   return false;
 }

@@ -17,39 +17,39 @@ export interface Derived<T> {
   isFresh(): boolean;
 }
 
-/** Tracks state outside the graph, such as the disk. Call `read` on access and `changed` when it may have changed. */
+/** Tracks state outside the graph, such as the disk. Call `trackRead` on access and `markChanged` when it may have changed. */
 export interface ExternalInput {
-  read(): void;
-  changed(): void;
+  trackRead(): void;
+  markChanged(): void;
 }
 
-/** Inputs by key. */
-export interface Table<T> {
+/** A map in which each entry is a separate graph input. */
+export interface InputTable<T> {
   get(key: string): T | undefined;
   set(key: string, value: T): void;
   delete(key: string): void;
   clear(): void;
 }
 
-export type IsSame<T> = (before: T, after: T) => boolean;
+export type EqualityCheck<T> = (oldValue: T, newValue: T) => boolean;
 
 export interface Graph {
   /**
-   * `isVolatile`: the input changes on every keystroke. Values that depend on no such input skip revalidation
-   * during typing.
+   * Creates an input. Set `isVolatile` if it changes on every keystroke: values that depend on no volatile input skip revalidation during
+   * typing.
    */
-  input<T>(initial: T, isSame?: IsSame<T>, isVolatile?: boolean): Input<T>;
+  input<T>(initialValue: T, isSame?: EqualityCheck<T>, isVolatile?: boolean): Input<T>;
   external(): ExternalInput;
-  /** Looking up a missing key allocates nothing, since every keystroke may look up a different name. */
-  table<T>(isSame?: IsSame<T>): Table<T>;
-  /** `compute` receives the previous value. */
-  derived<T>(compute: (before: T | undefined) => T, isSame?: IsSame<T>): Derived<T>;
+  /** Creates a table of inputs. Looking up a missing key allocates nothing, since every keystroke may look up a different name. */
+  table<T>(isSame?: EqualityCheck<T>): InputTable<T>;
+  /** Creates a lazily computed, cached value. `compute` receives the previous value. */
+  derived<T>(compute: (previousValue: T | undefined) => T, isSame?: EqualityCheck<T>): Derived<T>;
   /** Calls the listener whenever an input changes. It should schedule work, not do it. Returns an unsubscribe function. */
   onChange(listener: () => void): () => void;
 }
 
 /** A graph node that derived values can depend on. */
-interface Source {
+interface Dependency {
   /** Whether the node depends on an input that changes on every keystroke. */
   isVolatile: boolean;
   /** The revision in which the value last changed. */
@@ -58,38 +58,38 @@ interface Source {
   refresh(): void;
 }
 
-/** The revisions of a derived value that was never computed, and of one that is being computed. */
+/** Sentinel revisions for a derived value that was never computed, or is being computed now. */
 const neverComputed = 0;
-const computing = -1;
+const beingComputed = -1;
 
 export function createGraph(): Graph {
   /** The dependencies collected so far by the running computation. */
-  let reads: Source[] | undefined;
+  let currentDependencies: Dependency[] | undefined;
   let revision = 1;
   /** The last revision in which a non-volatile input changed. */
   let stableRevision = 1;
   const listeners = new Set<() => void>();
 
-  /** A class, so that the many instances share their methods. */
-  class Cell<T> implements Input<T>, Source {
+  /** A settable input node. It is a class so that the many instances share their methods. */
+  class InputCell<T> implements Input<T>, Dependency {
     changedAt = revision;
     readonly isVolatile: boolean;
     private value: T;
-    private readonly isSame: IsSame<T>;
+    private readonly isSame: EqualityCheck<T>;
 
-    constructor(value: T, isSame: IsSame<T>, isVolatile: boolean) {
+    constructor(value: T, isSame: EqualityCheck<T>, isVolatile: boolean) {
       this.value = value;
       this.isSame = isSame;
       this.isVolatile = isVolatile;
     }
 
     get(): T {
-      reads?.push(this);
+      currentDependencies?.push(this);
       return this.value;
     }
 
     set(value: T): void {
-      if (reads !== undefined) throw new Error("a derived value sets nothing");
+      if (currentDependencies !== undefined) throw new Error("a derived value sets nothing");
       if (this.isSame(this.value, value)) return;
       this.value = value;
       this.changedAt = ++revision;
@@ -100,58 +100,59 @@ export function createGraph(): Graph {
     refresh(): void {}
   }
 
-  const input = <T>(initial: T, isSame: IsSame<T> = Object.is, isVolatile = false): Input<T> => new Cell(initial, isSame, isVolatile);
+  const input = <T>(initialValue: T, isSame: EqualityCheck<T> = Object.is, isVolatile = false): Input<T> =>
+    new InputCell(initialValue, isSame, isVolatile);
 
-  function external(): ExternalInput {
-    const changes = input({});
-    return { read: () => void changes.get(), changed: () => changes.set({}) };
+  function createExternalInput(): ExternalInput {
+    const changeToken = input({});
+    return { trackRead: () => void changeToken.get(), markChanged: () => changeToken.set({}) };
   }
 
-  function table<T>(isSame: IsSame<T> = Object.is): Table<T> {
-    const cells = new Map<string, Input<T | undefined>>();
-    const added = external();
-    const remove = (key: string): void => {
-      const cell = cells.get(key);
-      cells.delete(key);
+  function createInputTable<T>(isSame: EqualityCheck<T> = Object.is): InputTable<T> {
+    const inputsByKey = new Map<string, Input<T | undefined>>();
+    const keyAddedInput = createExternalInput();
+    const removeEntry = (key: string): void => {
+      const cell = inputsByKey.get(key);
+      inputsByKey.delete(key);
       cell?.set(undefined);
     };
-    const isSameEntry = (before: T | undefined, after: T | undefined): boolean =>
-      before === after || (before !== undefined && after !== undefined && isSame(before, after));
+    const isSameEntry = (oldValue: T | undefined, newValue: T | undefined): boolean =>
+      oldValue === newValue || (oldValue !== undefined && newValue !== undefined && isSame(oldValue, newValue));
     return {
       get(key) {
-        const cell = cells.get(key);
+        const cell = inputsByKey.get(key);
         // A value that looked up a missing entry must be recomputed when the entry is added.
-        if (cell === undefined) added.read();
+        if (cell === undefined) keyAddedInput.trackRead();
         return cell?.get();
       },
       set(key, value) {
-        const cell = cells.get(key);
+        const cell = inputsByKey.get(key);
         if (cell !== undefined) return cell.set(value);
-        cells.set(key, input<T | undefined>(value, isSameEntry));
-        added.changed();
+        inputsByKey.set(key, input<T | undefined>(value, isSameEntry));
+        keyAddedInput.markChanged();
       },
-      delete: remove,
-      clear: () => [...cells.keys()].forEach(remove),
+      delete: removeEntry,
+      clear: () => [...inputsByKey.keys()].forEach(removeEntry),
     };
   }
 
-  class Memo<T> implements Derived<T>, Source {
+  class DerivedValue<T> implements Derived<T>, Dependency {
     changedAt = neverComputed;
     isVolatile = false;
     private checkedAt = neverComputed;
     private value: T | undefined;
-    private sources: readonly Source[] = [];
-    private readonly compute: (before: T | undefined) => T;
-    private readonly isSame: IsSame<T>;
+    private dependencies: readonly Dependency[] = [];
+    private readonly compute: (previousValue: T | undefined) => T;
+    private readonly isSame: EqualityCheck<T>;
 
-    constructor(compute: (before: T | undefined) => T, isSame: IsSame<T>) {
+    constructor(compute: (previousValue: T | undefined) => T, isSame: EqualityCheck<T>) {
       this.compute = compute;
       this.isSame = isSame;
     }
 
     get(): T {
       this.refresh();
-      reads?.push(this);
+      currentDependencies?.push(this);
       return this.value as T;
     }
 
@@ -161,48 +162,48 @@ export function createGraph(): Graph {
 
     refresh(): void {
       if (this.isFresh()) return;
-      if (this.checkedAt === computing) throw new Error("a derived value rests on itself");
+      if (this.checkedAt === beingComputed) throw new Error("a derived value rests on itself");
       if (this.changedAt === neverComputed || this.isOutdated()) this.recompute();
       else this.checkedAt = revision;
     }
 
     /** Checks dependencies in read order, since an earlier one may decide whether a later one is read at all. */
     private isOutdated(): boolean {
-      for (const source of this.sources) {
-        source.refresh();
-        if (source.changedAt > this.checkedAt) return true;
-        // The source's dependencies may have changed even though its value did not.
-        this.isVolatile ||= source.isVolatile;
+      for (const dependency of this.dependencies) {
+        dependency.refresh();
+        if (dependency.changedAt > this.checkedAt) return true;
+        // The dependency may have become volatile even though its value did not change.
+        this.isVolatile ||= dependency.isVolatile;
       }
       return false;
     }
 
     private recompute(): void {
-      const [outer, before] = [reads, this.checkedAt];
-      const sources: Source[] = [];
-      reads = sources;
-      this.checkedAt = computing;
+      const [outerDependencies, previousCheckedAt] = [currentDependencies, this.checkedAt];
+      const dependencies: Dependency[] = [];
+      currentDependencies = dependencies;
+      this.checkedAt = beingComputed;
       try {
-        const next = this.compute(this.value);
-        if (this.changedAt === neverComputed || !this.isSame(this.value as T, next)) {
-          this.value = next;
+        const newValue = this.compute(this.value);
+        if (this.changedAt === neverComputed || !this.isSame(this.value as T, newValue)) {
+          this.value = newValue;
           this.changedAt = revision;
         }
-        this.sources = [...new Set(sources)];
-        this.isVolatile = this.sources.some(({ isVolatile }) => isVolatile);
+        this.dependencies = [...new Set(dependencies)];
+        this.isVolatile = this.dependencies.some(({ isVolatile }) => isVolatile);
         this.checkedAt = revision;
       } finally {
-        reads = outer;
-        if (this.checkedAt === computing) this.checkedAt = before;
+        currentDependencies = outerDependencies;
+        if (this.checkedAt === beingComputed) this.checkedAt = previousCheckedAt;
       }
     }
   }
 
   return {
     input,
-    external,
-    table,
-    derived: (compute, isSame = Object.is) => new Memo(compute, isSame),
+    external: createExternalInput,
+    table: createInputTable,
+    derived: (compute, isSame = Object.is) => new DerivedValue(compute, isSame),
     onChange(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
@@ -211,11 +212,11 @@ export function createGraph(): Graph {
 }
 
 /** Shallow equality, for rebuilt arrays of stable elements. */
-export function areSame<T>(before: readonly T[], after: readonly T[]): boolean {
-  return before.length === after.length && before.every((one, index) => one === after[index]);
+export function hasSameElements<T>(oldItems: readonly T[], newItems: readonly T[]): boolean {
+  return oldItems.length === newItems.length && oldItems.every((item, index) => item === newItems[index]);
 }
 
 /** Equality by JSON text, for small rebuilt values such as settings. */
-export function isSameText(before: unknown, after: unknown): boolean {
-  return before === after || JSON.stringify(before) === JSON.stringify(after);
+export function isSameJson(oldValue: unknown, newValue: unknown): boolean {
+  return oldValue === newValue || JSON.stringify(oldValue) === JSON.stringify(newValue);
 }

@@ -2,15 +2,15 @@
 export async function* mapConcurrently<Item, Result>(
   items: Iterable<Item>,
   limit: number,
-  map: (item: Item) => Promise<Result>,
+  mapItem: (item: Item) => Promise<Result>,
 ): AsyncIterable<Result> {
-  const running: Promise<Result>[] = [];
+  const pendingResults: Promise<Result>[] = [];
   for (const item of items) {
-    const result = map(item);
-    // A rejection is thrown when its turn comes; until then it must not count as unhandled.
+    const result = mapItem(item);
+    // A rejection is rethrown when this result is yielded. Until then, keep Node from reporting it as unhandled.
     result.catch(() => undefined);
-    running.push(result);
-    if (running.length >= limit) yield* running.splice(0, 1);
+    pendingResults.push(result);
+    if (pendingResults.length >= limit) yield* pendingResults.splice(0, 1);
   }
-  yield* running;
+  yield* pendingResults;
 }

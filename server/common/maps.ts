@@ -1,4 +1,4 @@
-/** The entry of a map, which is computed and stored where it is missing. */
+/** Returns the map's value for `key`, computing and storing it first if it is missing. */
 export function getOrCompute<K, V>(map: Map<K, V>, key: K, compute: () => V): V {
   const value = map.get(key) ?? compute();
   map.set(key, value);
@@ -6,18 +6,18 @@ export function getOrCompute<K, V>(map: Map<K, V>, key: K, compute: () => V): V 
 }
 
 /** Like `groupBy`, but an item may have several keys. */
-export function indexBy<T>(items: Iterable<T>, keysOf: (item: T) => readonly string[]): ReadonlyMap<string, readonly T[]> {
+export function indexBy<T>(items: Iterable<T>, getKeys: (item: T) => readonly string[]): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
-  for (const item of items) for (const key of new Set(keysOf(item))) getOrCompute(groups, key, (): T[] => []).push(item);
+  for (const item of items) for (const key of new Set(getKeys(item))) getOrCompute(groups, key, (): T[] => []).push(item);
   return groups;
 }
 
-/** Makes names unique in the order in which they are asked for: `web`, `web~2`. */
-export function createUniqueNames(): (name: string) => string {
-  const counts = new Map<string, number>();
+/** Returns a function that makes names unique by numbering repeats: `web`, then `web~2`. */
+export function createNameDeduplicator(): (name: string) => string {
+  const countByName = new Map<string, number>();
   return (name) => {
-    const count = (counts.get(name) ?? 0) + 1;
-    counts.set(name, count);
+    const count = (countByName.get(name) ?? 0) + 1;
+    countByName.set(name, count);
     return count === 1 ? name : `${name}~${count}`;
   };
 }

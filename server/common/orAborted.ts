@@ -1,4 +1,4 @@
-/** The promise's result; undefined as soon as `signal` fires, while the work goes on for others. */
+/** Resolves to the promise's result, or to undefined as soon as `signal` aborts. The underlying work is not cancelled. */
 export function raceAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const onAbort = (): void => resolve(undefined);

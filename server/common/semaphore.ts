@@ -6,31 +6,31 @@ export interface Semaphore {
   run<T>(work: () => Promise<T>): Promise<T>;
 }
 
-export function createSemaphore(max: number): Semaphore {
-  const waiting = new Set<() => void>();
-  let running = 0;
+export function createSemaphore(maxSlots: number): Semaphore {
+  const waiters = new Set<() => void>();
+  let usedSlotCount = 0;
 
   function release(): void {
-    running--;
-    const [next] = waiting;
-    next?.();
+    usedSlotCount--;
+    const [nextWaiter] = waiters;
+    nextWaiter?.();
   }
 
   function acquire(signal?: AbortSignal): Promise<(() => void) | undefined> {
     return new Promise((resolve) => {
       const onAbort = (): void => {
-        waiting.delete(start);
+        waiters.delete(takeSlot);
         resolve(undefined);
       };
-      const start = (): void => {
-        waiting.delete(start);
+      const takeSlot = (): void => {
+        waiters.delete(takeSlot);
         signal?.removeEventListener("abort", onAbort);
-        running++;
+        usedSlotCount++;
         resolve(release);
       };
       if (signal?.aborted) return onAbort();
-      if (running < max) return start();
-      waiting.add(start);
+      if (usedSlotCount < maxSlots) return takeSlot();
+      waiters.add(takeSlot);
       signal?.addEventListener("abort", onAbort, { once: true });
     });
   }

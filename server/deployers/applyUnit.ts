@@ -1,4 +1,7 @@
-/** An apply unit is what one apply sends, by which tool and to where. It is plain data: discovering a unit does not render it. */
+/**
+ * An apply unit describes one apply operation: the manifests it sends, the tool that sends them, and the destination. It is plain data:
+ * discovering a unit does not render it.
+ */
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Declaration } from "../files/declarations.ts";
 import { getDisplayName, toSlashes } from "../files/findFiles.ts";
@@ -14,13 +17,16 @@ export interface ApplyUnit {
   readonly source: UnitSource;
   /** Where the unit is declared: its deployer object, kustomization or Chart.yaml. Findings without a better location are reported here. */
   readonly declaredAt: SourceLocation;
-  /** The Flux or Argo CD object that applies the unit; in a rendered unit, as it is built. */
+  /** The Flux or Argo CD object that applies the unit. Once the unit is rendered, this is that object as built, not as written. */
   readonly deployer?: GitOpsObject;
-  /** Present where a deployer renders the unit. `source` is then only what the index knows of it. */
+  /** Set if a deployer renders the unit. `source` then holds only what the repository index knows about it. */
   readonly declaration?: Declaration;
-  /** The unit whose build makes or changes the declaring object. */
+  /** The unit whose build generates or patches the object that declares this unit. */
   readonly parent?: ApplyUnit;
-  /** The first install of a folder or chart that then applies itself. It is only ever a parent, and is not planned. */
+  /**
+   * Marks the initial install of a folder or chart that afterwards applies itself through GitOps. Such a unit only serves as a parent and
+   * is not planned.
+   */
   readonly isBootstrap?: true;
 }
 
@@ -35,11 +41,11 @@ export type UnitSource =
   | { readonly kind: "chart"; readonly release: ReleaseRequest }
   /** A folder of another repository. */
   | { readonly kind: "remote" }
-  /** Something is deployed that cannot be rendered here. */
-  | ({ readonly kind: "unavailable" } & NotChecked);
+  /** A source that is deployed but cannot be rendered locally, with the reason. */
+  | ({ readonly kind: "unavailable" } & NotCheckedReason);
 
 /** Why something was not checked, and what the user can do about it. */
-export interface NotChecked {
+export interface NotCheckedReason {
   readonly reason: string;
   readonly nextStep?: string;
 }
@@ -51,7 +57,7 @@ export interface SourceLocation {
   readonly range: Range;
 }
 
-/** The unit of `kubectl apply -f`. `name` is relative to the repository. */
+/** Creates the apply unit for `kubectl apply -f FILES`. `name` is relative to the repository. */
 export function createFilesUnit(files: readonly string[], name: string): ApplyUnit {
   const declaredAt = locateFileStart(files[0] ?? name);
   return { id: `files:${name}`, name, tool: "kubectl", source: { kind: "files", files }, declaredAt };

@@ -1,4 +1,4 @@
-/** Turns the values that a deployer's object holds into the inputs of a release. */
+/** Converts the Helm values in a deployer's object, such as a HelmRelease or Application, into values and flags for rendering. */
 import { isMap, type Value } from "../../shared/fieldpath/value.ts";
 import type { Release, RemoteChart, ValuesSource } from "../render/helm/release.ts";
 import { assembleMap, type LocatedValue, locateGeneratedText, locateValue, sliceLocatedText } from "../render/locatedValues.ts";
@@ -11,24 +11,27 @@ const [encryptedOrigin, variableOrigin] = ["values encrypted with SOPS", "values
 const hasVariable = (text: string): boolean => text.includes("${");
 
 /** Returns the inline values, followed by "unknown" overrides for those that are encrypted or hold an unknown variable. */
-export function readInlineValues(part: LocatedValue | undefined, workspace: UnitWorkspace): readonly ValuesSource[] {
-  if (part === undefined || !isMap(part.value)) return [];
+export function readInlineValues(valuesField: LocatedValue | undefined, workspace: UnitWorkspace): readonly ValuesSource[] {
+  if (valuesField === undefined || !isMap(valuesField.value)) return [];
   return [
-    { part, text: workspace.getFileText(part) },
-    ...findUnknownStrings(part.value, encryptedOrigin, isEncrypted),
-    ...(workspace.hasUnknownVariables ? findUnknownStrings(part.value, variableOrigin, hasVariable) : []),
+    { part: valuesField, text: workspace.getFileText(valuesField) },
+    ...findUnknownStrings(valuesField.value, encryptedOrigin, isEncrypted),
+    ...(workspace.hasUnknownVariables ? findUnknownStrings(valuesField.value, variableOrigin, hasVariable) : []),
   ];
 }
 
-/** Marks the fields that hold an encrypted or unsubstituted value. Such values reach the output from lists, which get no override. */
+/**
+ * Marks rendered fields that hold an encrypted or unsubstituted value as unknown. Such values come from lists, which `findUnknownStrings`
+ * skips.
+ */
 export function markUnresolvedValues(rendering: Rendering, hasUnknownVariables: boolean): Rendering {
-  const marked = markUnknownStrings(rendering, encryptedOrigin, (text) => text.includes("ENC[AES"));
-  return hasUnknownVariables ? markUnknownStrings(marked, variableOrigin, hasVariable) : marked;
+  const markedRendering = markUnknownStrings(rendering, encryptedOrigin, (text) => text.includes("ENC[AES"));
+  return hasUnknownVariables ? markUnknownStrings(markedRendering, variableOrigin, hasVariable) : markedRendering;
 }
 
 /** Declares the matching strings as unknown values. Skips strings in lists, which an override would replace as a whole. */
-export function findUnknownStrings(values: Value, origin: string, test: (text: string) => boolean): readonly ValuesSource[] {
-  const paths = findStrings(values, test).filter((keys) => keys.every((key) => typeof key === "string"));
+export function findUnknownStrings(values: Value, origin: string, isUnknown: (text: string) => boolean): readonly ValuesSource[] {
+  const paths = findStrings(values, isUnknown).filter((keys) => keys.every((key) => typeof key === "string"));
   return paths.length === 0 ? [] : [{ unknown: origin, paths }];
 }
 
@@ -38,33 +41,40 @@ export function isEncrypted(text: string): boolean {
 
 /** The keys of a `--set` name, up to its first list index. */
 export function parseSetName(name: string): readonly string[] {
-  const [keys = ""] = name.split("[", 1);
-  return keys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
+  const [dottedKeys = ""] = name.split("[", 1);
+  return dottedKeys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
 }
 
 /** Helm's limit on the nesting depth of a `--set` name. */
-const maxNesting = 30;
+const maxSetNameDepth = 30;
 
-/** `--set NAME=TEXT` as values that are located at `written`; undefined where it needs Helm's parser, for lists and escapes. */
-export function setAsValues(name: string, text: string, written: LocatedValue, isString: boolean): LocatedValue | undefined {
+/**
+ * Converts `--set NAME=TEXT` to Helm values located at `sourceField`. Undefined if it has lists or escapes, which need Helm's own parser.
+ */
+export function convertSetToValues(name: string, text: string, sourceField: LocatedValue, isString: boolean): LocatedValue | undefined {
   const keys = parseSetName(name);
-  if (/[[,=]|\\[^.]/.test(name) || /^\{|\\|^[-+]?\d{16}/.test(text) || keys.length > maxNesting) return undefined;
+  if (/[[,=]|\\[^.]/.test(name) || /^\{|\\|^[-+]?\d{16}/.test(text) || keys.length > maxSetNameDepth) return undefined;
   const value = isString ? text : parseSetValue(text);
   return keys.reduceRight(
-    (child, key) => assembleMap(new Map([[key, child]]), { ...written, text: locateGeneratedText(written) }),
-    locateSetValue(value, text, written),
+    (child, key) => assembleMap(new Map([[key, child]]), { ...sourceField, text: locateGeneratedText(sourceField) }),
+    locateSetValue(value, text, sourceField),
   );
 }
 
-/** A number in a quoted string is located inside the quotes, so that a fix keeps them. */
-function locateSetValue(value: Value, text: string, written: LocatedValue): LocatedValue {
-  if (written.value === value) return written;
-  if (written.value !== text) return { ...written, value, text: locateGeneratedText(written) };
-  const inside = sliceLocatedText(written, 0, text.length);
-  return { ...inside, value, text: { ...inside.text, isText: false } };
+/**
+ * Locates a `--set` value in its source field. A number in a quoted string is located inside the quotes, so that a quick fix keeps them.
+ */
+function locateSetValue(value: Value, text: string, sourceField: LocatedValue): LocatedValue {
+  if (sourceField.value === value) return sourceField;
+  if (sourceField.value !== text) return { ...sourceField, value, text: locateGeneratedText(sourceField) };
+  const unquotedField = sliceLocatedText(sourceField, 0, text.length);
+  return { ...unquotedField, value, text: { ...unquotedField.text, isText: false } };
 }
 
-/** Counterpart in Go: `typedVal` of Helm's strvals. */
+/**
+ * Parses a `--set` value as a boolean, null, integer or string.
+ * Counterpart in Go: `typedVal` of Helm's strvals.
+ */
 function parseSetValue(text: string): Value {
   if (/^(?:true|false)$/i.test(text)) return text.toLowerCase() === "true";
   if (text.toLowerCase() === "null") return null;
@@ -72,31 +82,31 @@ function parseSetValue(text: string): Value {
 }
 
 /** Converts one `--set` or `--set-string` to values or a flag. Commas are literal unless the text is a list in braces. */
-export function setParameter(
+export function convertSetParameter(
   name: string,
   text: string,
-  written: LocatedValue,
+  sourceField: LocatedValue,
   isString: boolean,
   workspace: UnitWorkspace,
 ): Pick<Release, "values" | "flags"> {
-  // The flag gives an int64 and a values file a float64, which templates print differently from a million on.
-  const part = !isString && /^[-+]?[1-9]\d{6}/.test(text) ? undefined : setAsValues(name, text, written, isString);
-  if (part !== undefined) return { values: readInlineValues(part, workspace), flags: [] };
-  const escaped = text.startsWith("{") && text.endsWith("}") ? text : text.replace(/(?<!\\),/g, "\\,");
-  return { values: [], flags: [`${isString ? "--set-string" : "--set"}=${name}=${escaped}`] };
+  // Keep integers of a million or more as a flag: `--set` yields an int64 but a values file a float64, which templates print differently.
+  const locatedValues = !isString && /^[-+]?[1-9]\d{6}/.test(text) ? undefined : convertSetToValues(name, text, sourceField, isString);
+  if (locatedValues !== undefined) return { values: readInlineValues(locatedValues, workspace), flags: [] };
+  const escapedText = text.startsWith("{") && text.endsWith("}") ? text : text.replace(/(?<!\\),/g, "\\,");
+  return { values: [], flags: [`${isString ? "--set-string" : "--set"}=${name}=${escapedText}`] };
 }
 
-export function toRemoteChart(source: RemoteSource, at: LocatedValue, workspace: UnitWorkspace): RemoteChart {
-  const { file, value } = locateValue(at);
-  return { source, declaredAt: { file, range: value, text: workspace.getFileText(at) } };
+export function toRemoteChart(source: RemoteSource, declaringField: LocatedValue, workspace: UnitWorkspace): RemoteChart {
+  const { file, value } = locateValue(declaringField);
+  return { source, declaredAt: { file, range: value, text: workspace.getFileText(declaringField) } };
 }
 
 export function toChartSource(repository: string, chart: string, version: string | undefined): RemoteSource {
   return { kind: "chart", repository, chart, ...(version && { version }) };
 }
 
-/** `url` ends in the chart's name. */
+/** Creates a chart source from an OCI URL whose last segment is the chart's name. */
 export function toOciChartSource(url: string, version: string | undefined): RemoteSource {
-  const names = url.replace(/\/$/, "").split("/");
-  return toChartSource(names.slice(0, -1).join("/"), names.at(-1) ?? "", version);
+  const urlSegments = url.replace(/\/$/, "").split("/");
+  return toChartSource(urlSegments.slice(0, -1).join("/"), urlSegments.at(-1) ?? "", version);
 }

@@ -1,57 +1,63 @@
-/** Which controller object of the workspace applies an object: a folder may be applied by several, for several clusters. */
+/**
+ * Determines which Flux or Argo CD object in the workspace applies a given object. Several may apply the same folder, to different
+ * clusters.
+ */
 
 import { listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { getCurrentObject, type LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
-import { isSameText } from "../common/graph.ts";
+import { isSameJson } from "../common/graph.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 import { type DeployerConfig, isSameTracker, type Tracker } from "./deployer.ts";
 import { findDeployer } from "./registry.ts";
 
-interface LiveObjects {
+interface LiveObjectLookup {
   answer(target: ClusterTarget, key: ObjectKey): LiveAnswer;
 }
 
 /** Finds the only controller that matches the live object's tracking labels. An untracked or new object matches all of them. */
-export function findTrackingController(controllers: readonly DeployerObject[], live: Value | undefined): DeployerObject | undefined {
-  const tracking = live === undefined ? [] : controllers.filter((controller) => isTrackedBy(controller, live));
-  const possible =
-    tracking.length > 0 ? tracking : controllers.filter((controller) => live === undefined || findTracker(controller, live) === undefined);
-  return possible.length === 1 ? possible[0] : undefined;
+export function findTrackingController(controllers: readonly DeployerObject[], liveObject: Value | undefined): DeployerObject | undefined {
+  const trackingControllers = liveObject === undefined ? [] : controllers.filter((controller) => isTrackedBy(controller, liveObject));
+  const candidates =
+    trackingControllers.length > 0
+      ? trackingControllers
+      : controllers.filter((controller) => liveObject === undefined || findTracker(controller, liveObject) === undefined);
+  return candidates.length === 1 ? candidates[0] : undefined;
 }
 
 /** Whether a live object carries the tracking label or annotation of this controller object. */
-export function isTrackedBy(controller: DeployerObject, live: Value, settings?: Value): boolean {
-  const tracker = findTracker(controller, live, settings);
+export function isTrackedBy(controller: DeployerObject, liveObject: Value, settings?: Value): boolean {
+  const tracker = findTracker(controller, liveObject, settings);
   return tracker !== undefined && isSameTracker(tracker, controller);
 }
 
-function findTracker(controller: DeployerObject, live: Value, settings?: Value): Tracker | undefined {
-  return findDeployer({ controller })?.findTracker(live, { controller, settings });
+function findTracker(controller: DeployerObject, liveObject: Value, settings?: Value): Tracker | undefined {
+  return findDeployer({ controller })?.findTracker(liveObject, { controller, settings });
 }
 
-/** Completes a controller object with what the cluster says about it. */
+/** Builds the deployer configuration of a unit from its controller object and the live cluster state. */
 export function readDeployerConfig(
-  live: LiveObjects,
+  liveObjects: LiveObjectLookup,
   { target, unit }: { readonly target: ClusterTarget; readonly unit?: ApplyUnit | undefined },
   controller: DeployerObject | undefined,
 ): DeployerConfig {
-  const chart = unit?.source.kind === "chart" ? unit.source.release : undefined;
-  // A chart is rendered for "default" where nothing names a namespace, but its objects are found by the context or in saved files.
-  const isNamespaceUnset = chart?.namespace === "default" && controller === undefined && target.namespace === undefined;
-  const release = chart && { name: chart.name, namespace: isNamespaceUnset ? undefined : chart.namespace };
+  const chartRelease = unit?.source.kind === "chart" ? unit.source.release : undefined;
+  // A chart without a namespace is rendered for "default", but its live objects are looked up in the context's namespace or in saved
+  // objects.
+  const isNamespaceUnset = chartRelease?.namespace === "default" && controller === undefined && target.namespace === undefined;
+  const release = chartRelease && { name: chartRelease.name, namespace: isNamespaceUnset ? undefined : chartRelease.namespace };
   // A chart that a controller or kubectl applies is not a release of the helm command.
   if (controller === undefined)
-    return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chart?.upgradeFlags } : {};
+    return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chartRelease?.upgradeFlags } : {};
   const settingsKey = getSettingsKey(controller);
   return {
     controller,
     release,
-    isSuspended: [controller.value, readLiveController(live, target, controller)].some(
+    isSuspended: [controller.value, readLiveController(liveObjects, target, controller)].some(
       (object) => valueAt(object, "spec", "suspend") === true,
     ),
-    settings: settingsKey && getCurrentObject(live.answer(target, settingsKey)),
+    settings: settingsKey && getCurrentObject(liveObjects.answer(target, settingsKey)),
   };
 }
 
@@ -60,11 +66,11 @@ export function isSameConfig(a: DeployerConfig, b: DeployerConfig): boolean {
     a.release?.name === b.release?.name &&
     a.release?.namespace === b.release?.namespace &&
     a.lastRelease === b.lastRelease &&
-    isSameText(a.upgradeFlags, b.upgradeFlags);
+    isSameJson(a.upgradeFlags, b.upgradeFlags);
   return a.controller === b.controller && a.isSuspended === b.isSuspended && a.settings === b.settings && isSameRelease;
 }
 
-/** The key of a controller object in the cluster; undefined where its namespace is not known. */
+/** Returns the key for reading a controller object from the cluster; undefined if its namespace is unknown. */
 export function getControllerKey({ value, name, namespace }: DeployerObject): ObjectKey | undefined {
   const [apiVersion, kind] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
   return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
@@ -75,17 +81,20 @@ export function getSettingsKey(controller: DeployerObject): ObjectKey | undefine
 }
 
 /** Reads the controller object from the cluster; undefined if it is missing or applies another folder there. */
-export function readLiveController(live: LiveObjects, target: ClusterTarget, deployer: DeployerObject): Value | undefined {
-  const key = getControllerKey(deployer);
-  const object = key && getCurrentObject(live.answer(target, key));
-  return object !== undefined && joinSourcePaths(object) === joinSourcePaths(deployer.value) ? object : undefined;
+export function readLiveController(liveObjects: LiveObjectLookup, target: ClusterTarget, controller: DeployerObject): Value | undefined {
+  const key = getControllerKey(controller);
+  const liveController = key && getCurrentObject(liveObjects.answer(target, key));
+  return liveController !== undefined && joinSourcePaths(liveController) === joinSourcePaths(controller.value) ? liveController : undefined;
 }
 
 /** Whether the live controller object matches the folders of another object with the same name, rather than this one's. */
 export function belongsToOtherCluster({ value, sameName }: DeployerObject, answer: LiveAnswer | undefined): boolean {
   if (answer === undefined || !("live" in answer)) return false;
-  const folders = joinSourcePaths(answer.live.object);
-  return folders !== joinSourcePaths(value) && [...sameName].some((other) => joinSourcePaths(other) === folders);
+  const liveSourcePaths = joinSourcePaths(answer.live.object);
+  return (
+    liveSourcePaths !== joinSourcePaths(value) &&
+    [...sameName].some((sameNamedObject) => joinSourcePaths(sameNamedObject) === liveSourcePaths)
+  );
 }
 
 function joinSourcePaths(object: Value): string {
@@ -93,7 +102,7 @@ function joinSourcePaths(object: Value): string {
   const sources = [spec, valueAt(spec, "source") ?? null, ...listAt(spec, "sources")];
   return sources
     .flatMap((source) => stringAt(source, "path") ?? [])
-    .map((name) => name.split("/").filter((part) => part !== "" && part !== "."))
-    .map((parts) => parts.join("/"))
+    .map((sourcePath) => sourcePath.split("/").filter((segment) => segment !== "" && segment !== "."))
+    .map((segments) => segments.join("/"))
     .join();
 }

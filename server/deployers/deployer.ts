@@ -2,46 +2,46 @@
 
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
-import type { ApplyWith, LiveObject } from "../../shared/ownership/snapshot.ts";
+import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
-import type { Discovery } from "./discovery.ts";
+import type { UnitDiscovery } from "./discovery.ts";
 
 export interface Deployer {
-  /** The kind of the objects that configure it; undefined for a command-line tool. */
+  /** The Kubernetes kind that configures this deployer, such as "Application"; undefined for a command-line tool. */
   readonly kind: string | undefined;
-  /** Finds and renders the units that its objects declare. */
-  readonly discovery?: Discovery;
-  /** The field manager under which it applies. */
+  /** Finds and renders the apply units that this deployer's objects declare. */
+  readonly discovery?: UnitDiscovery;
+  /** The field manager name that this deployer applies with. */
   readonly manager: string;
   /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
-  isApplier(applier: { readonly manager: string; readonly with: ApplyWith }): boolean;
-  /** `inferred`: the method that this tool used before, for the object or its neighbours. */
-  chooseMethod(request: ApplyRequest, inferred: ApplyWith | undefined): ApplyWith;
-  /** Whether the user's options make it force conflicts, if it does not always. */
+  isApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
+  /** Chooses the apply method. `inferredMethod` is the one that this tool used before, for this object or its neighbours. */
+  chooseMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod;
+  /** Whether the user's options make the deployer force conflicts. Only for deployers that don't always force. */
   isForced?(request: ApplyRequest): boolean;
-  /** Why the deployer skips the object; undefined where it applies it. */
+  /** Returns why the deployer skips the object; undefined if it applies the object. */
   findExemption?(request: ApplyRequest): string | undefined;
-  policy(request: ApplyRequest, method: ApplyWith): ApplyPolicy;
-  prunePolicy(config: DeployerConfig, live: Value): PrunePolicy;
-  /** The unit of this tool that applied a live object last, by its tracking labels or annotations. */
-  findTracker(live: Value, config: DeployerConfig): Tracker | undefined;
-  /** The objects that it applied last, from the status of its live controller object. */
+  policy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy;
+  prunePolicy(config: DeployerConfig, liveObject: Value): PrunePolicy;
+  /** Returns the Application, Kustomization or release that last applied a live object, according to its tracking labels or annotations. */
+  findTracker(liveObject: Value, config: DeployerConfig): Tracker | undefined;
+  /** Lists the objects that the deployer last applied, from the status of its live controller object. */
   inventory?(liveController: Value): readonly ObjectKey[];
-  /** What goes with one of this tool's live objects when that is deleted; undefined for nothing, and for other objects. */
-  findCascade?(owner: Value): Cascade | undefined;
-  /** The object with the tool's cluster-wide settings. */
+  /** Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this tool's objects. */
+  findCascade?(owner: Value): CascadingDeletion | undefined;
+  /** Returns the key of the object that holds the tool's cluster-wide settings, such as argocd-cm. */
   settingsKey?(controller: ControllerObject): ObjectKey | undefined;
 }
 
-export interface Cascade {
+export interface CascadingDeletion {
   readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "keepsManualAnnotation">;
-  /** Undefined where the owner does not list them, or they are in another cluster. */
+  /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
   readonly keys: readonly ObjectKey[] | undefined;
-  /** They are deleted even if another unit has taken them over. */
+  /** Set if the objects are deleted even when another apply unit has taken them over. */
   readonly ignoresTracking?: true;
-  deletes(live: Value): boolean;
+  deletesObject(liveObject: Value): boolean;
 }
 
 export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value">;
@@ -50,25 +50,25 @@ export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "valu
 export interface DeployerConfig {
   /** The Kustomization, HelmRelease or Application, as the workspace has it. */
   readonly controller?: ControllerObject | undefined;
-  /** That object is suspended, in its file or in the cluster. */
+  /** True if the controller object is suspended, in its file or in the cluster. */
   readonly isSuspended?: boolean;
-  /** The live object at `settingsKey`, where it could be read. */
+  /** The deployer's live settings object (see `Deployer.settingsKey`), if it could be read. */
   readonly settings?: Value | undefined;
-  /** The release, where the unit is a chart. */
+  /** The Helm release, if the unit is a chart. */
   readonly release?: Tracker | undefined;
   readonly lastRelease?: LastRelease | undefined;
   readonly upgradeFlags?: UpgradeFlags | undefined;
 }
 
-/** What Helm deployed last. */
+/** The release revision that Helm last deployed. */
 export interface LastRelease {
-  /** Undefined where the user gave the manifest, which names neither its method nor its release. */
+  /** The release's apply method. Undefined if the user supplied the manifest, which names neither the method nor the release. */
   readonly method: "server-side" | "helm3" | undefined;
   readonly keys: readonly ObjectKey[];
   find(key: ObjectKey): Value | undefined;
 }
 
-/** The apply of one object. */
+/** The inputs for applying one object: its manifest, its live state and the deployer's configuration. */
 export interface ApplyRequest extends DeployerConfig {
   readonly manifest: Value;
   readonly live: LiveObject | undefined;
@@ -76,11 +76,11 @@ export interface ApplyRequest extends DeployerConfig {
 
 export interface Tracker {
   readonly name: string;
-  /** Undefined where the tool does not record it. */
+  /** The namespace of the tracking unit; undefined if the tool does not record it. */
   readonly namespace: string | undefined;
 }
 
-/** "Kustomization apps", "Application shop" */
+/** Formats a controller object's kind and name, such as "Kustomization apps" or "Application shop". */
 export function describeController(controller: ControllerObject | undefined): string {
   return `${stringAt(controller?.value, "kind") ?? ""} ${controller?.name ?? ""}`;
 }

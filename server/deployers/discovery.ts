@@ -1,4 +1,4 @@
-/** The half of a deployer that finds what it applies and hands that to the renderers. */
+/** The interfaces through which a deployer finds its apply units and passes them to the renderers. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import type { ListedResource } from "../cluster/ports.ts";
@@ -10,28 +10,28 @@ import type { Rendering } from "../render/model.ts";
 import type { RemoteSource } from "../sources/model.ts";
 import type { ReleaseRequest } from "./applyUnit.ts";
 
-export interface Discovery extends DeclarationReader {
+export interface UnitDiscovery extends DeclarationReader {
   /** Whether `render` takes this declaration. */
   accepts(declaration: Declaration): boolean;
-  /** `object`: the declaring object as it is built. Throws `Refused`. */
+  /** Renders a declared unit. `object` is the declaring object after its own build. Throws `Refused` if it cannot be rendered. */
   render(declaration: Declaration, object: LocatedValue, workspace: UnitWorkspace): Promise<DeployedRendering>;
-  /** For a deployer with objects that generate others. */
-  readonly generator?: Generator;
-  /** For a deployer whose objects may exist in the cluster only. */
+  /** Set if the deployer has objects that generate other objects, such as Argo CD's ApplicationSets. */
+  readonly generator?: ObjectGenerator;
+  /** The resource to list, for a deployer whose objects may exist only in the cluster and not in the repository. */
   readonly live?: ListedResource & {
     /** Whether a live object certainly deploys from this repository, to its own cluster. */
-    pointsAt(object: Value, repository: Repository): boolean;
+    deploysFromRepository(object: Value, repository: Repository): boolean;
   };
 }
 
-export interface Generator {
+export interface ObjectGenerator {
   accepts(object: Value): boolean;
-  /** Selects from the live objects that it owns those that it no longer generates. */
-  findUngenerated(generator: Value, owned: readonly Value[], repository: Repository): Promise<Ungenerated>;
+  /** Returns those of the generator's live owned objects that it no longer generates. */
+  findUngenerated(generator: Value, ownedObjects: readonly Value[], repository: Repository): Promise<UngeneratedObjects>;
   prunePolicy(generator: Value): PrunePolicy;
 }
 
-export interface Ungenerated {
+export interface UngeneratedObjects {
   readonly certain: readonly Value[];
   readonly possible: readonly Value[];
 }
@@ -46,18 +46,18 @@ export interface UnitWorkspace {
   readonly repository: Repository;
   /** Unsaved texts by absolute path. */
   readonly unsavedTexts: ReadonlyMap<string, string>;
-  /** A `${…}` that is left in the declaring object is a variable whose value is unknown. */
+  /** Whether a `${…}` left in the declaring object is a variable with an unknown value, rather than literal text. */
   readonly hasUnknownVariables: boolean;
-  /** Reads a file; undefined if it does not exist. `top` is the root of the repository or checkout that must contain it. */
-  readText(file: string, top: string): Promise<string | undefined>;
+  /** Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain it. */
+  readText(file: string, repositoryRoot: string): Promise<string | undefined>;
   /** The whole text of the file in which a value is written. */
-  getFileText(part: LocatedValue): string;
+  getFileText(locatedValue: LocatedValue): string;
   /** Finds an object that the declaring one refers to: in the parent units' builds, else the nearest in the repository. */
   findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
   /** The path of a remote source in the cache. */
-  resolveRemote(source: RemoteSource, at: LocatedValue): Promise<string>;
-  /** `generated`: files that exist only for this build. */
-  buildKustomization(source: SourceFolder, overrides: BuildOverrides, generated?: ReadonlyMap<string, string>): Promise<Rendering>;
+  resolveRemote(source: RemoteSource, declaringField: LocatedValue): Promise<string>;
+  /** Runs a kustomize build. `generatedFiles` are files that exist only for this build. */
+  buildKustomization(source: SourceFolder, overrides: BuildOverrides, generatedFiles?: ReadonlyMap<string, string>): Promise<Rendering>;
   renderChart(release: ReleaseRequest): Promise<Required<DeployedRendering>>;
 }
 

@@ -3,10 +3,10 @@ import type { FieldSelector, SelectorStep } from "../../shared/ownership/applyPo
 
 /** Each selector may walk the whole object, so their number and length are bounded. */
 export const maxSelectors = 200;
-const maxLength = 1_000;
+const maxSelectorLength = 1_000;
 
 export function parseJsonPointer(pointer: string): FieldSelector | undefined {
-  if (!pointer.startsWith("/") || pointer.length > maxLength) return undefined;
+  if (!pointer.startsWith("/") || pointer.length > maxSelectorLength) return undefined;
   return pointer
     .slice(1)
     .split("/")
@@ -15,31 +15,35 @@ export function parseJsonPointer(pointer: string): FieldSelector | undefined {
 
 /** Supports `.a.b`, `."a.b"`, `["a/b"]`, `[0]`, `[]`, `?`, pipes, and `select` that compares one field with strings. */
 export function parseJqPath(expression: string): FieldSelector | undefined {
-  if (expression.length > maxLength) return undefined;
+  if (expression.length > maxSelectorLength) return undefined;
   const steps: SelectorStep[] = [];
-  let rest = expression.trim().replace(/^\.\s*\|\s*/, "");
-  while (rest !== "") {
-    const [match, name, quoted, bracketed, index, each, condition] = jqStep.exec(rest) ?? [];
+  let remainingText = expression.trim().replace(/^\.\s*\|\s*/, "");
+  while (remainingText !== "") {
+    const [match, name, quotedKey, bracketedKey, index, wildcard, condition] = jqStepPattern.exec(remainingText) ?? [];
     const step =
-      condition !== undefined ? parseCondition(condition) : each !== undefined ? everyChild : (name ?? quoted ?? bracketed ?? index);
+      condition !== undefined
+        ? parseCondition(condition)
+        : wildcard !== undefined
+          ? wildcardStep
+          : (name ?? quotedKey ?? bracketedKey ?? index);
     if (match === undefined || step === undefined) return undefined;
     steps.push(step);
-    rest = rest.slice(match.length).replace(/^\??\s*\|?\s*/, "");
+    remainingText = remainingText.slice(match.length).replace(/^\??\s*\|?\s*/, "");
   }
   return steps.length === 0 ? undefined : steps;
 }
 
-const everyChild: SelectorStep = { each: true };
-const jqStep = /^(?:\.([A-Za-z_]\w*)|\."([^"\\]*)"|\.?\["([^"\\]*)"\]|\.?\[(\d+)\]|\.?(\[\])|select ?\(([^()]*)\))/;
+const wildcardStep: SelectorStep = { each: true };
+const jqStepPattern = /^(?:\.([A-Za-z_]\w*)|\."([^"\\]*)"|\.?\["([^"\\]*)"\]|\.?\[(\d+)\]|\.?(\[\])|select ?\(([^()]*)\))/;
 
 /** Parses `.name == "a" or .name == "b"`, or a single `.name != "a"`. */
 function parseCondition(condition: string): SelectorStep | undefined {
   const comparisons = condition.split(" or ").map((text) => /^([^\s=!]+)\s*([=!]=)\s*"([^"\\]*)"$/.exec(text.trim()));
   const [, field = "", operator] = comparisons[0] ?? [];
-  const where = parseJqPath(field);
+  const fieldPath = parseJqPath(field);
   const isNegated = operator === "!=";
-  if (where === undefined || !where.every((step) => typeof step === "string") || /\[\d/.test(field)) return undefined;
+  if (fieldPath === undefined || !fieldPath.every((step) => typeof step === "string") || /\[\d/.test(field)) return undefined;
   if (comparisons.some((comparison) => comparison?.[1] !== field || comparison[2] !== operator) || (isNegated && comparisons.length > 1))
     return undefined;
-  return { where, values: comparisons.map((comparison) => comparison?.[3] ?? ""), isNegated };
+  return { where: fieldPath, values: comparisons.map((comparison) => comparison?.[3] ?? ""), isNegated };
 }

@@ -1,14 +1,14 @@
-/** The glob dialects of deployers, on top of our matcher, whose time is bounded. */
+/** Translates the glob syntaxes of Flux and Argo CD to our own glob matcher, which runs in bounded time. */
 import { checkGlob, type Glob, parseGlob } from "../../shared/manifest/glob.ts";
 
-/** A glob in which `*` stays within one name, with character classes. Undefined where it uses syntax that is not supported. */
+/** Parses a glob with character classes in which `*` does not match slashes. Undefined if it uses unsupported syntax. */
 export function parsePathGlob(pattern: string): Glob | undefined {
   if (checkGlob(pattern) !== undefined) return undefined;
-  const expanded = pattern.replace(
+  const expandedPattern = pattern.replace(
     /\[([\w.-]+)\]/g,
-    (_, members: string) => `{${[...members.replace(/(.)-(.)/g, expandRange)].join(",")}}`,
+    (_, classMembers: string) => `{${[...classMembers.replace(/(.)-(.)/g, expandCharacterRange)].join(",")}}`,
   );
-  return /[[\\]/.test(expanded) || checkGlob(expanded) !== undefined ? undefined : parseGlob(expanded);
+  return /[[\\]/.test(expandedPattern) || checkGlob(expandedPattern) !== undefined ? undefined : parseGlob(expandedPattern);
 }
 
 /** Like `parsePathGlob`, but `*` also matches slashes. */
@@ -17,7 +17,9 @@ export function parseFlatGlob(pattern: string): Glob | undefined {
   return glob && { test: (name) => glob.test(name.replaceAll("/", "\0")) };
 }
 
-function expandRange(_: string, first: string, last: string): string {
-  const start = first.charCodeAt(0);
-  return Array.from({ length: last.charCodeAt(0) - start + 1 }, (_, index) => String.fromCharCode(start + index)).join("");
+function expandCharacterRange(_: string, firstCharacter: string, lastCharacter: string): string {
+  const firstCharCode = firstCharacter.charCodeAt(0);
+  return Array.from({ length: lastCharacter.charCodeAt(0) - firstCharCode + 1 }, (_, index) =>
+    String.fromCharCode(firstCharCode + index),
+  ).join("");
 }

@@ -8,61 +8,83 @@ export interface RenderedKey extends ObjectKey {
 
 export interface MissingObject {
   readonly key: ObjectKey;
-  /** The new object that takes its place. */
+  /** The newly rendered object that appears to replace the missing one. */
   readonly successor: RenderedKey | undefined;
 }
 
 export interface InventoryDiff {
   readonly missing: readonly MissingObject[];
-  /** Why more objects may be missing. */
+  /** Set if the list of missing objects may be incomplete, with the reason. */
   readonly incompleteReason?: string;
 }
 
 /** The number of missing objects is limited, because each one is read from the cluster. */
-const maxMissing = 5_000;
+const maxMissingObjects = 5_000;
 
-export function diffInventory(applied: readonly ObjectKey[], rendered: readonly RenderedKey[], source: "chart" | "folder"): InventoryDiff {
-  const identify = source === "chart" ? getIdentity : stripHashSuffix;
-  const [previous, current] = [indexKeys(applied, identify), indexKeys(rendered, identify)];
-  const added = rendered.filter((candidate) => !previous.has(candidate));
-  if (source === "folder" && added.length === rendered.length && added.some((candidate) => !previous.kinds.has(getGroupKind(candidate))))
+export function diffInventory(
+  appliedKeys: readonly ObjectKey[],
+  renderedKeys: readonly RenderedKey[],
+  sourceKind: "chart" | "folder",
+): InventoryDiff {
+  const getId = sourceKind === "chart" ? getIdentity : getIdentityWithoutHash;
+  const [appliedIndex, renderedIndex] = [indexKeys(appliedKeys, getId), indexKeys(renderedKeys, getId)];
+  const addedKeys = renderedKeys.filter((candidate) => !appliedIndex.has(candidate));
+  if (
+    sourceKind === "folder" &&
+    addedKeys.length === renderedKeys.length &&
+    addedKeys.some((candidate) => !appliedIndex.kinds.has(getGroupKind(candidate)))
+  )
     return { missing: [], incompleteReason: "it applied none of these objects, so its folder may be in another repository" };
-  const unnamedKinds = new Set(rendered.filter(({ name }) => isPlaceholderName(name)).map(getGroupKind));
-  const unmatched = applied.filter((key) => !current.has(key));
-  const keys = unmatched.filter((key) => !unnamedKinds.has(getGroupKind(key)));
-  const missing = keys.slice(0, maxMissing).map((key) => {
-    const sameKind = added.filter((candidate) => candidate.kind === key.kind && getGroupKind(candidate) === getGroupKind(key));
-    return { key, successor: sameKind.find(({ name }) => name === key.name) ?? (sameKind.length === 1 ? sameKind[0] : undefined) };
+  const placeholderNamedKinds = new Set(renderedKeys.filter(({ name }) => isPlaceholderName(name)).map(getGroupKind));
+  const unmatchedKeys = appliedKeys.filter((key) => !renderedIndex.has(key));
+  const missingKeys = unmatchedKeys.filter((key) => !placeholderNamedKinds.has(getGroupKind(key)));
+  const missingObjects = missingKeys.slice(0, maxMissingObjects).map((key) => {
+    const addedKeysOfKind = addedKeys.filter((candidate) => candidate.kind === key.kind && getGroupKind(candidate) === getGroupKind(key));
+    return {
+      key,
+      successor: addedKeysOfKind.find(({ name }) => name === key.name) ?? (addedKeysOfKind.length === 1 ? addedKeysOfKind[0] : undefined),
+    };
   });
-  if (keys.length > maxMissing)
-    return { missing, incompleteReason: `${keys.length - maxMissing} more objects are missing than are listed` };
-  return keys.length < unmatched.length ? { missing, incompleteReason: "some names are only known at apply time" } : { missing };
+  if (missingKeys.length > maxMissingObjects)
+    return {
+      missing: missingObjects,
+      incompleteReason: `${missingKeys.length - maxMissingObjects} more objects are missing than are listed`,
+    };
+  return missingKeys.length < unmatchedKeys.length
+    ? { missing: missingObjects, incompleteReason: "some names are only known at apply time" }
+    : { missing: missingObjects };
 }
 
 /** Indexes object keys. A missing namespace matches any, because kustomize also sets one on cluster-scoped custom kinds. */
 export function indexKeys(
   keys: readonly ObjectKey[],
-  identify: (key: ObjectKey) => string = getIdentity,
+  getId: (key: ObjectKey) => string = getIdentity,
 ): { readonly kinds: ReadonlySet<string>; has(key: ObjectKey): boolean } {
   const getNamespace = ({ namespace = "" }: ObjectKey): string => (isPlaceholderName(namespace) ? "" : namespace);
-  const namespaces = new Map<string, Set<string>>();
-  for (const key of keys) namespaces.set(identify(key), (namespaces.get(identify(key)) ?? new Set<string>()).add(getNamespace(key)));
+  const namespacesById = new Map<string, Set<string>>();
+  for (const key of keys) namespacesById.set(getId(key), (namespacesById.get(getId(key)) ?? new Set<string>()).add(getNamespace(key)));
   return {
     kinds: new Set(keys.map(getGroupKind)),
     has(key) {
-      const indexed = namespaces.get(identify(key));
-      return indexed !== undefined && (getNamespace(key) === "" || indexed.has("") || indexed.has(getNamespace(key)));
+      const indexedNamespaces = namespacesById.get(getId(key));
+      return (
+        indexedNamespaces !== undefined &&
+        (getNamespace(key) === "" || indexedNamespaces.has("") || indexedNamespaces.has(getNamespace(key)))
+      );
     },
   };
 }
 
-/** Omits the version, because it is not part of an object's identity. */
+/** Returns `GROUP/KIND`, without the version, which is not part of an object's identity. */
 export function getGroupKind({ apiVersion, kind }: ObjectKey): string {
   return `${apiVersion.slice(0, apiVersion.indexOf("/") + 1)}${kind}`;
 }
 
-/** An identity without kustomize's content hash, which changes with each edit. Deleting the old object is expected and not reported. */
-function stripHashSuffix(key: ObjectKey): string {
+/**
+ * Returns an object's identity without kustomize's content hash suffix. The hash changes with each edit, so deleting the old object is
+ * expected and not reported.
+ */
+function getIdentityWithoutHash(key: ObjectKey): string {
   const isGenerated = key.kind === "ConfigMap" || key.kind === "Secret";
   return `${getGroupKind(key)} ${isGenerated ? key.name.replace(/-[24-9bcdfghkmt]{10}$/, "-") : key.name}`;
 }

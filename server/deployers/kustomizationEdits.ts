@@ -6,55 +6,55 @@ import { pathExists } from "../files/repository.ts";
 import type { KustomizationFields } from "../render/kustomize/layerModel.ts";
 import { assembleList, assembleMap, getFields, type LocatedValue } from "../render/locatedValues.ts";
 import type { SourceFolder } from "./discovery.ts";
-import { isSet, itemsAt } from "./locatedFields.ts";
+import { hasNonZeroValue, itemsAt } from "./locatedFields.ts";
 
-type Edits = readonly (readonly [string, LocatedValue])[];
+type FieldReplacements = readonly (readonly [string, LocatedValue])[];
 
-export function setField(name: string, part: LocatedValue | undefined): Edits {
-  return part === undefined || !isSet(part.value) ? [] : [[name, part]];
+export function setField(name: string, newValue: LocatedValue | undefined): FieldReplacements {
+  return newValue === undefined || !hasNonZeroValue(newValue.value) ? [] : [[name, newValue]];
 }
 
-export function appendItems(fields: KustomizationFields, name: string, items: readonly LocatedValue[]): Edits {
-  const [first] = items;
-  return first === undefined ? [] : [[name, assembleList([...itemsAt(fields.get(name)), ...items], fields.get(name) ?? first)]];
+export function appendItems(fields: KustomizationFields, name: string, items: readonly LocatedValue[]): FieldReplacements {
+  const [firstItem] = items;
+  return firstItem === undefined ? [] : [[name, assembleList([...itemsAt(fields.get(name)), ...items], fields.get(name) ?? firstItem)]];
 }
 
-export function addEntries(fields: KustomizationFields, name: string, entries: LocatedValue | undefined): Edits {
+export function addEntries(fields: KustomizationFields, name: string, entries: LocatedValue | undefined): FieldReplacements {
   if (entries === undefined) return [];
-  const before = fields.get(name) ?? entries;
-  return [[name, assembleMap(new Map([...getFields(before), ...getFields(entries)]), before)]];
+  const existingMap = fields.get(name) ?? entries;
+  return [[name, assembleMap(new Map([...getFields(existingMap), ...getFields(entries)]), existingMap)]];
 }
 
-/** Merges into a list whose items are identified by `name`. */
+/** Merges items into the kustomization list `name`, matching existing items by their own `name` field. */
 export function mergeItems(
   fields: KustomizationFields,
   name: string,
   items: readonly LocatedValue[],
-  merge: (before: LocatedValue, item: LocatedValue) => LocatedValue,
-): Edits {
-  const merged = [...itemsAt(fields.get(name))];
-  const indexes = new Map(merged.map(({ value }, index) => [valueAt(value, "name"), index]));
+  mergeItem: (existingItem: LocatedValue, item: LocatedValue) => LocatedValue,
+): FieldReplacements {
+  const mergedItems = [...itemsAt(fields.get(name))];
+  const indexByName = new Map(mergedItems.map(({ value }, index) => [valueAt(value, "name"), index]));
   for (const item of items) {
-    const index = indexes.get(valueAt(item.value, "name")) ?? merged.length;
-    const before = merged[index];
-    merged[index] = before === undefined ? item : merge(before, item);
+    const index = indexByName.get(valueAt(item.value, "name")) ?? mergedItems.length;
+    const existingItem = mergedItems[index];
+    mergedItems[index] = existingItem === undefined ? item : mergeItem(existingItem, item);
   }
-  return items.length === 0 ? [] : appendItems(new Map(), name, merged);
+  return items.length === 0 ? [] : appendItems(new Map(), name, mergedItems);
 }
 
-/** An image has a tag or a digest: a new one replaces whichever was there. */
-export function mergeImage(before: LocatedValue, image: LocatedValue): LocatedValue {
-  const changes = [...getFields(image)].filter(([, { value }]) => isSet(value));
-  const isVersion = ([name]: readonly [string, LocatedValue]): boolean => name === "newTag" || name === "digest";
-  const kept = [...getFields(before)].filter((field) => !(isVersion(field) && changes.some(isVersion)));
-  return assembleMap(new Map([...kept, ...changes]), before);
+/** Merges an image override into an existing `images` entry. A new tag or digest replaces both the old tag and the old digest. */
+export function mergeImage(existingImage: LocatedValue, image: LocatedValue): LocatedValue {
+  const changedFields = [...getFields(image)].filter(([, { value }]) => hasNonZeroValue(value));
+  const isTagOrDigest = ([name]: readonly [string, LocatedValue]): boolean => name === "newTag" || name === "digest";
+  const keptFields = [...getFields(existingImage)].filter((field) => !(isTagOrDigest(field) && changedFields.some(isTagOrDigest)));
+  return assembleMap(new Map([...keptFields, ...changedFields]), existingImage);
 }
 
-/** The `components` of a deployer's options, after `ignoreMissingComponents`. */
+/** Lists the kustomize `components` in a deployer's options, leaving out missing folders if `ignoreMissingComponents` is set. */
 export async function listComponents(options: LocatedValue | undefined, { folder, top }: SourceFolder): Promise<readonly LocatedValue[]> {
   const components = itemsAt(options, "components");
   if (valueAt(options?.value, "ignoreMissingComponents") !== true) return components;
   const folders = components.map(({ value }) => path.resolve(folder, String(value)));
-  const exist = await Promise.all(folders.map((component) => isWithin(component, top) && pathExists(component)));
-  return components.filter((_, index) => exist[index]);
+  const existenceFlags = await Promise.all(folders.map((component) => isWithin(component, top) && pathExists(component)));
+  return components.filter((_, index) => existenceFlags[index]);
 }

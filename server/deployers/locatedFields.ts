@@ -1,4 +1,4 @@
-/** Reads and builds the located values that deployers pass to renderers. */
+/** Reads and builds located values (YAML values with their source positions), which deployers pass to renderers. */
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import {
   assembleMap,
@@ -12,24 +12,24 @@ import {
 } from "../render/locatedValues.ts";
 import { toRefusal } from "../render/refusals.ts";
 
-export function fieldAt(part: LocatedValue | undefined, ...names: readonly string[]): LocatedValue | undefined {
-  return names.reduce((at, name) => at && getFields(at).get(name), part);
+export function fieldAt(root: LocatedValue | undefined, ...names: readonly string[]): LocatedValue | undefined {
+  return names.reduce((parent, name) => parent && getFields(parent).get(name), root);
 }
 
-export function itemsAt(part: LocatedValue | undefined, ...names: readonly string[]): readonly LocatedValue[] {
-  const list = fieldAt(part, ...names);
+export function itemsAt(root: LocatedValue | undefined, ...names: readonly string[]): readonly LocatedValue[] {
+  const list = fieldAt(root, ...names);
   return list === undefined ? [] : listItems(list);
 }
 
-/** The documents of a file, with the items of a List in its place. Throws `Refused`. */
+/** Parses a file's YAML documents, expanding each List into its items. Throws `Refused` on invalid YAML. */
 export function parseObjects(file: string, text: string): readonly LocatedValue[] {
   return parseLocatedDocuments(text, locateWholeFile(file, text)).flatMap((document) =>
     stringAt(document.value, "kind")?.endsWith("List") && fieldAt(document, "items") ? itemsAt(document, "items") : document,
   );
 }
 
-/** The first document of a text: null where it has none, undefined where it is no valid YAML. */
-export function parseData(text: string): Value | undefined {
+/** Parses the first YAML document of a text. Returns null if there is none, and undefined if the YAML is invalid. */
+export function parseFirstYamlValue(text: string): Value | undefined {
   try {
     return parseLocatedDocuments(text, locateWholeFile("", text))[0]?.value ?? null;
   } catch (error) {
@@ -38,21 +38,21 @@ export function parseData(text: string): Value | undefined {
   }
 }
 
-/** The YAML documents in a string value. Throws `Refused`. */
-export function parseEmbedded(part: LocatedValue): readonly LocatedValue[] {
-  const { text, location } = extractEmbeddedText(part);
-  const { file, fileText } = part.text;
+/** Parses the YAML documents embedded in a string value. Throws `Refused` on invalid YAML. */
+export function parseEmbeddedYaml(stringField: LocatedValue): readonly LocatedValue[] {
+  const { text, location } = extractEmbeddedText(stringField);
+  const { file, fileText } = stringField.text;
   if (fileText === text) return parseLocatedDocuments(text, locateWholeFile(file, text));
   const documents = parseLocatedDocuments(text, location);
-  // Substituted variables shift the offsets, so the values are matched with the written ones by their keys.
-  const written = fileText === undefined ? [] : parseIfValid(file, fileText);
+  // Substituted variables shift the offsets, so locate each value by its key in the original, unsubstituted text.
+  const originalDocuments = fileText === undefined ? [] : parseIfValid(file, fileText);
   return documents.map((document, index) => {
-    const original = written.length === documents.length ? written[index] : undefined;
-    return original === undefined ? document : attachExpandedValues(original, document.value);
+    const originalDocument = originalDocuments.length === documents.length ? originalDocuments[index] : undefined;
+    return originalDocument === undefined ? document : attachExpandedValues(originalDocument, document.value);
   });
 }
 
-/** The documents of a file; none if it is no valid YAML, as while it is typed or before its variables are substituted. */
+/** Parses a file's YAML documents. Returns none if it is invalid, as it may be during typing or before its variables are substituted. */
 export function parseIfValid(file: string, text: string): readonly LocatedValue[] {
   try {
     return parseLocatedDocuments(text, locateWholeFile(file, text));
@@ -63,12 +63,12 @@ export function parseIfValid(file: string, text: string): readonly LocatedValue[
 }
 
 /** Applies a JSON merge patch and keeps the location of each value. */
-export function mergeLocated(base: LocatedValue | undefined, patch: LocatedValue): LocatedValue {
+export function mergeLocatedValues(base: LocatedValue | undefined, patch: LocatedValue): LocatedValue {
   if (base === undefined || !isMap(patch.value)) return patch;
   const fields = new Map(getFields(base));
   for (const [name, field] of getFields(patch)) {
     if (field.value === null) fields.delete(name);
-    else fields.set(name, mergeLocated(fields.get(name), field));
+    else fields.set(name, mergeLocatedValues(fields.get(name), field));
   }
   return assembleMap(fields, base);
 }
@@ -78,6 +78,6 @@ export function isKind(object: Value, group: string, kind: string): boolean {
 }
 
 /** Whether an option has a value other than its type's zero value. */
-export function isSet(value: Value | undefined): boolean {
-  return isMap(value) ? [...value.values()].some(isSet) : isList(value) ? value.length > 0 : Boolean(value);
+export function hasNonZeroValue(value: Value | undefined): boolean {
+  return isMap(value) ? [...value.values()].some(hasNonZeroValue) : isList(value) ? value.length > 0 : Boolean(value);
 }

@@ -7,16 +7,16 @@ import type { RenderedObject } from "../render/model.ts";
 
 export interface FieldEdit {
   readonly path: readonly string[];
-  readonly part: LocatedValue;
+  readonly newValue: LocatedValue;
 }
 
-/** Applies the edits. One whose parent is not a map is skipped, so that the rules report the malformed object as it is. */
+/** Sets fields on a rendered object. Skips an edit whose parent is not a map, so that the rules report the malformed object unchanged. */
 export function setFields(object: RenderedObject, edits: readonly FieldEdit[]): RenderedObject {
   if (edits.length === 0) return object;
-  const edited = { ...object, sources: new Map(object.sources) };
-  for (const { path, part } of edits) {
-    const isSettable = path.every((_, depth) => isMap(valueAt(edited.value, ...path.slice(0, depth)) ?? new Map()));
-    if (isSettable) setAt(edited, path, part.value, toValueSource(part, part.value));
+  const editedObject = { ...object, sources: new Map(object.sources) };
+  for (const { path, newValue } of edits) {
+    const isSettable = path.every((_, depth) => isMap(valueAt(editedObject.value, ...path.slice(0, depth)) ?? new Map()));
+    if (isSettable) setAt(editedObject, path, newValue.value, toValueSource(newValue, newValue.value));
   }
-  return edited;
+  return editedObject;
 }

@@ -7,29 +7,30 @@ import { deployers, findDeployer } from "./registry.ts";
 
 /** Names the other unit, such as "Application shop"; undefined if no other unit tracks the object. */
 export function findOtherUnit(config: DeployerConfig, live: LiveObject): string | undefined {
-  const [ownDeployer, identity] = [findDeployer(config), config.controller ?? config.release];
-  if (ownDeployer === undefined || identity === undefined) return undefined;
+  const [unitDeployer, unitIdentity] = [findDeployer(config), config.controller ?? config.release];
+  if (unitDeployer === undefined || unitIdentity === undefined) return undefined;
   // Flux's helm-controller and the helm command may act on one and the same release.
-  const release = helmCommand.findTracker(live.object, {});
-  const isOwnRelease = release !== undefined && config.release !== undefined && isSameTracker(release, config.release);
+  const trackingRelease = helmCommand.findTracker(live.object, {});
+  const isOwnRelease = trackingRelease !== undefined && config.release !== undefined && isSameTracker(trackingRelease, config.release);
 
   for (const deployer of deployers) {
-    const tracker = deployer.findTracker(live.object, deployer === ownDeployer ? config : {});
+    const tracker = deployer.findTracker(live.object, deployer === unitDeployer ? config : {});
     if (tracker === undefined) continue;
     const isHelm = helmCommand.isApplier({ manager: deployer.manager, with: "server-side" });
-    // The labels of a tool stay on the object after a move to another tool, so they count only if it wrote last.
-    const isOther =
-      deployer === ownDeployer
-        ? !isSameTracker(tracker, identity)
-        : !(isHelm && isOwnRelease) && findLastWrite(deployer, live) > findLastWrite(ownDeployer, live);
-    const prefix = tracker.name === identity.name && tracker.namespace !== undefined ? `${tracker.namespace}/` : "";
-    if (isOther) return `${deployer.kind ?? "release"} ${prefix}${tracker.name}`;
+    // A tool's labels stay on an object after it moves to another tool, so they count only if that tool wrote more recently than this
+    // unit's deployer.
+    const isOtherUnit =
+      deployer === unitDeployer
+        ? !isSameTracker(tracker, unitIdentity)
+        : !(isHelm && isOwnRelease) && findLastWriteTime(deployer, live) > findLastWriteTime(unitDeployer, live);
+    const namespacePrefix = tracker.name === unitIdentity.name && tracker.namespace !== undefined ? `${tracker.namespace}/` : "";
+    if (isOtherUnit) return `${deployer.kind ?? "release"} ${namespacePrefix}${tracker.name}`;
   }
   return undefined;
 }
 
-function findLastWrite(deployer: Deployer, { managedFields }: LiveObject): number {
+function findLastWriteTime(deployer: Deployer, { managedFields }: LiveObject): number {
   return managedFields
     .filter(({ manager, subresource }) => subresource === "" && deployer.isApplier({ manager, with: "server-side" }))
-    .reduce((newest, entry) => Math.max(newest, getEntryTime(entry)), 0);
+    .reduce((newestTime, entry) => Math.max(newestTime, getEntryTime(entry)), 0);
 }

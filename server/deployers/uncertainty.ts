@@ -1,39 +1,47 @@
-/** Marks what a deployer may render differently than we do, so that nothing is claimed about it. */
+/** Handles inputs that a deployer may render differently than we do, by refusing the unit or marking the affected fields as unknown. */
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue } from "../render/locatedValues.ts";
 import { appendToPointer, type Rendering } from "../render/model.ts";
 import { refuseAt } from "../render/refusals.ts";
-import { isSet } from "./locatedFields.ts";
+import { hasNonZeroValue } from "./locatedFields.ts";
 
-/** An option that is not listed may change any object, so the unit is not checked. `label` names the map, as in "source.helm". */
+/**
+ * Throws `Refused` for an option that is not in `knownOptions`, since it could change any object. `label` names the options in the message,
+ * such as "source.helm".
+ */
 export function refuseUnknownOptions(options: LocatedValue | undefined, label: string, knownOptions: readonly string[]): void {
-  for (const [name, part] of options === undefined ? [] : getFields(options)) {
-    if (!knownOptions.includes(name) && isSet(part.value))
+  for (const [name, option] of options === undefined ? [] : getFields(options)) {
+    if (!knownOptions.includes(name) && hasNonZeroValue(option.value))
       refuseAt(
-        part,
+        option,
         `${label}.${name} may change what is applied, and is not modelled`,
         "Check its spelling, or check the tool's own output with -f -",
       );
   }
 }
 
-/** The keys and indexes that lead to each string that passes the test. */
+/** Returns the path (keys and list indexes) of each string that satisfies the predicate. */
 export function findStrings(
   value: Value,
-  test: (text: string) => boolean,
+  predicate: (text: string) => boolean,
   parentKeys: readonly (string | number)[] = [],
 ): readonly (readonly (string | number)[])[] {
-  if (typeof value === "string") return test(value) ? [parentKeys] : [];
+  if (typeof value === "string") return predicate(value) ? [parentKeys] : [];
   return isMap(value) || isList(value)
-    ? [...value.entries()].flatMap(([key, child]) => findStrings(child, test, [...parentKeys, key]))
+    ? [...value.entries()].flatMap(([key, child]) => findStrings(child, predicate, [...parentKeys, key]))
     : [];
 }
 
-/** Marks the fields whose strings pass the test as depending on an unknown input. `name` completes "depends on …". */
-export function markUnknownStrings(rendering: Rendering, name: string, test: (text: string) => boolean): Rendering {
+/**
+ * Marks the rendered fields whose strings satisfy `isUnknown` as depending on an unknown input. `inputName` completes the message "depends
+ * on …".
+ */
+export function markUnknownStrings(rendering: Rendering, inputName: string, isUnknown: (text: string) => boolean): Rendering {
   const objects = rendering.objects.map((object) => {
-    const fields = findStrings(object.value, test).map((keys) => keys.map(String).reduce(appendToPointer, ""));
-    return fields.length === 0 ? object : { ...object, unknownInputs: [...(object.unknownInputs ?? []), { name, fields, incomplete: [] }] };
+    const fieldPointers = findStrings(object.value, isUnknown).map((keys) => keys.map(String).reduce(appendToPointer, ""));
+    return fieldPointers.length === 0
+      ? object
+      : { ...object, unknownInputs: [...(object.unknownInputs ?? []), { name: inputName, fields: fieldPointers, incomplete: [] }] };
   });
   return { ...rendering, objects };
 }

@@ -1,8 +1,8 @@
 /** Serializes disk scans. A request during a scan queues another, since the running scan may have missed the change. */
 export interface DiskScanner {
   /** Starts or queues a scan of the given files, or of all files. */
-  scan(changed?: readonly string[]): void;
-  /** Like `scan([])`, for a render after typing. */
+  scan(changedFiles?: readonly string[]): void;
+  /** Like `scan([])`, but marked as a background scan. Used for a render that typing triggered. */
   scanInBackground(): void;
   /** Resolves when no scan is running. */
   whenIdle(): Promise<void>;
@@ -12,43 +12,43 @@ export interface DiskScanner {
   isInBackground(): boolean;
 }
 
-/** `refresh` rereads the given files, or all files. */
-export function createDiskScanner(refresh: (changed?: readonly string[]) => Promise<void>): DiskScanner {
-  let running: Promise<void> | undefined;
-  let timeout: Promise<void> | undefined;
+/** Creates a scanner around `refresh`, which rereads the given files, or all files if none are given. */
+export function createDiskScanner(refresh: (changedFiles?: readonly string[]) => Promise<void>): DiskScanner {
+  let runningScan: Promise<void> | undefined;
+  let idleTimeout: Promise<void> | undefined;
   let needsRescan = false;
   let isInForeground = false;
-  let outdated: readonly string[] | undefined = [];
+  let filesToRescan: readonly string[] | undefined = [];
 
   async function scanUntilIdle(): Promise<void> {
     do {
       needsRescan = false;
-      const batch = outdated;
-      outdated = [];
+      const batch = filesToRescan;
+      filesToRescan = [];
       await refresh(batch);
     } while (needsRescan);
-    running = undefined;
-    timeout = undefined;
+    runningScan = undefined;
+    idleTimeout = undefined;
     isInForeground = false;
   }
 
-  function queue(changed: readonly string[] | undefined): void {
+  function queueScan(changedFiles: readonly string[] | undefined): void {
     needsRescan = true;
-    outdated = changed && outdated && [...outdated, ...changed];
-    running ??= scanUntilIdle();
+    filesToRescan = changedFiles && filesToRescan && [...filesToRescan, ...changedFiles];
+    runningScan ??= scanUntilIdle();
   }
 
   return {
-    scan(changed) {
+    scan(changedFiles) {
       isInForeground = true;
-      queue(changed);
+      queueScan(changedFiles);
     },
-    scanInBackground: () => queue([]),
+    scanInBackground: () => queueScan([]),
     isInBackground: () => !isInForeground,
-    whenIdle: async () => running,
+    whenIdle: async () => runningScan,
     async whenIdleOrTimeout(maxMs) {
-      timeout ??= running && new Promise((resolve) => void setTimeout(resolve, maxMs).unref());
-      await Promise.race([running, timeout]);
+      idleTimeout ??= runningScan && new Promise((resolve) => void setTimeout(resolve, maxMs).unref());
+      await Promise.race([runningScan, idleTimeout]);
     },
   };
 }

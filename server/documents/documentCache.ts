@@ -12,7 +12,7 @@ import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.t
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { areSame, type Graph, isSameText } from "../common/graph.ts";
+import { type Graph, hasSameElements, isSameJson } from "../common/graph.ts";
 import { createWeightedLruCache, type LruCache } from "../common/lruCache.ts";
 import type { FileRole } from "../files/files.ts";
 import { processDigest } from "../files/processDigest.ts";
@@ -29,21 +29,21 @@ import {
 
 export interface DocumentCache {
   /** Parses the document's current text. */
-  parse(part: YamlDocument): ManifestDocument;
+  parse(yamlDocument: YamlDocument): ManifestDocument;
   /** Returns the parse to analyze: the last valid one while the user is typing. */
-  document(part: YamlDocument): ManifestDocument;
-  /** The summary's kind comes from the current text, its objects from the analyzed parse. */
-  summary(part: YamlDocument): DocumentSummary;
+  document(yamlDocument: YamlDocument): ManifestDocument;
+  /** Returns a document's summary. Its kind comes from the current text, and its objects from the parse that is analyzed. */
+  summary(yamlDocument: YamlDocument): DocumentSummary;
   /** Lists the objects of each document. The result keeps its identity until an edit changes them. */
   listObjects(file: OpenFile): readonly (readonly ObjectSummary[])[];
-  /** Returns the document to analyze: `part` itself or its last valid parse. */
-  getAnalyzed(part: YamlDocument): YamlDocument;
+  /** Returns the document to analyze: the given one, or its last valid version while it is half typed. */
+  getDocumentToAnalyze(yamlDocument: YamlDocument): YamlDocument;
   /** Returns every declaration of the object `id` in these documents, in text order. */
-  valuesIn(parts: readonly YamlDocument[], id: string): readonly Value[];
+  findObjectValues(yamlDocuments: readonly YamlDocument[], id: string): readonly Value[];
   /** Call on every edit: only single edits reveal what is being typed. Long texts are skipped. */
   onEdit(file: OpenFile): void;
   /** Keeps analyzing the previous version of these half-typed documents until typing pauses. */
-  hold(file: OpenFile, parts: readonly YamlDocument[]): void;
+  holdLastValidParse(file: OpenFile, yamlDocuments: readonly YamlDocument[]): void;
   /** Call when typing in the file pauses. */
   onTypingPaused(file: OpenFile): void;
   /** Call on save: every document that parses then counts as finished. */
@@ -51,117 +51,140 @@ export interface DocumentCache {
 }
 
 /** The number of parsed documents to cache, whatever their size. */
-const maxParsed = 32;
-/** The text length that a parsed document counts as. In a batch run shorter ones count as less, down to the minimum. */
-const [slotLength, minLength] = [16 * 1024, 512];
+const maxParsedDocuments = 32;
+/**
+ * The bounds on a document's cache weight, in characters. In the editor every document has the maximum weight; in a batch run it weighs its
+ * length, within these bounds.
+ */
+const [maxDocumentWeight, minBatchWeight] = [16 * 1024, 512];
 /** Documents longer than this are parsed only when typing pauses. */
 export const longTextLength: number = 1024 * 1024;
 
 interface DocumentCacheOptions {
   /** Analyze the valid remainder of a document with syntax errors, for interactive use. */
-  readonly recovers: boolean;
+  readonly recoversFromErrors: boolean;
   readonly isBatch?: boolean;
 }
 
-/** A cache of what is computed from whole documents. A batch run passes over all of them several times, so it keeps more small ones. */
+/**
+ * Creates an LRU cache for results computed per YAML document. A batch run passes over all documents several times, so it keeps more small
+ * ones.
+ */
 export function createPerDocumentCache<K, V>(isBatch: boolean, getLength: (key: K, value: V) => number): LruCache<K, V> {
-  const minWeight = isBatch ? minLength : slotLength;
-  return createWeightedLruCache(maxParsed * slotLength, (key, value) => Math.min(slotLength, Math.max(minWeight, getLength(key, value))));
+  const minWeight = isBatch ? minBatchWeight : maxDocumentWeight;
+  return createWeightedLruCache(maxParsedDocuments * maxDocumentWeight, (key, value) =>
+    Math.min(maxDocumentWeight, Math.max(minWeight, getLength(key, value))),
+  );
 }
 
-export function createDocumentCache(graph: Graph, { recovers, isBatch = false }: DocumentCacheOptions): DocumentCache {
-  const parsed = createPerDocumentCache<YamlDocument, ManifestDocument>(isBatch, ({ text }) => text.length);
+export function createDocumentCache(graph: Graph, { recoversFromErrors, isBatch = false }: DocumentCacheOptions): DocumentCache {
+  const parseCache = createPerDocumentCache<YamlDocument, ManifestDocument>(isBatch, ({ text }) => text.length);
 
-  function parse(part: YamlDocument): ManifestDocument {
-    const existing = parsed.get(part);
-    if (existing !== undefined) return existing;
-    const fresh = mayHoldObject(part.text) ? hideSecrets(parseDocument(part.text)) : summarizeNonManifest(part.text);
-    parsed.set(part, fresh);
-    return fresh;
+  function parse(yamlDocument: YamlDocument): ManifestDocument {
+    const cachedParse = parseCache.get(yamlDocument);
+    if (cachedParse !== undefined) return cachedParse;
+    const newParse = mayHoldObject(yamlDocument.text)
+      ? hideSecrets(parseDocument(yamlDocument.text))
+      : summarizeNonManifest(yamlDocument.text);
+    parseCache.set(yamlDocument, newParse);
+    return newParse;
   }
 
-  const holdsObjects = (part: YamlDocument): boolean => parse(part).objects.length > 0;
+  const holdsObjects = (yamlDocument: YamlDocument): boolean => parse(yamlDocument).objects.length > 0;
 
-  function getLastValidParse(part: YamlDocument): LastValidParse | undefined {
-    if (part.lastValidParse === undefined) {
-      part.lastValidParse = findLastValidParse(part) ?? null;
-      // Cut the chain, or every earlier version of the text would stay in memory.
-      if (part.before !== undefined) part.before.before = undefined;
+  function getLastValidParse(yamlDocument: YamlDocument): LastValidParse | undefined {
+    if (yamlDocument.lastValidParse === undefined) {
+      yamlDocument.lastValidParse = findLastValidParse(yamlDocument) ?? null;
+      // Drop the link to older versions, or every earlier version of the text would stay in memory.
+      if (yamlDocument.previousVersion !== undefined) yamlDocument.previousVersion.previousVersion = undefined;
     }
-    return part.lastValidParse ?? undefined;
+    return yamlDocument.lastValidParse ?? undefined;
   }
 
-  function findLastValidParse(part: YamlDocument): LastValidParse | undefined {
-    const { before } = part;
-    const { kind, objects } = parse(part);
-    if (before !== undefined) part.editedLine = findLastEditedLine(before, part);
-    const wasParsed = before !== undefined && isFullyParsed(before);
+  function findLastValidParse(yamlDocument: YamlDocument): LastValidParse | undefined {
+    const { previousVersion } = yamlDocument;
+    const { kind, objects } = parse(yamlDocument);
+    if (previousVersion !== undefined) yamlDocument.editedLine = findLastEditedLine(previousVersion, yamlDocument);
+    const wasParsed = previousVersion !== undefined && isFullyParsed(previousVersion);
     const isFinished =
-      kind === "empty" || (objects.length > 0 && !(wasParsed && part.editedLine !== undefined && awaitsValue(part, part.editedLine)));
-    if (wasParsed && !isFinished) return updateLastValidParse(before, part, holdsObjects);
-    return kind === "broken" && recovers ? recoverValidPart(part) : undefined;
+      kind === "empty" ||
+      (objects.length > 0 && !(wasParsed && yamlDocument.editedLine !== undefined && awaitsValue(yamlDocument, yamlDocument.editedLine)));
+    if (wasParsed && !isFinished) return updateLastValidParse(previousVersion, yamlDocument, holdsObjects);
+    return kind === "broken" && recoversFromErrors ? recoverValidPart(yamlDocument) : undefined;
   }
 
   /** Whether all of the document's objects are known, from its current text or its last valid parse. */
-  const isFullyParsed = (part: YamlDocument): boolean => summary(part).objects.length > 0 && !isReadWithGaps(part);
+  const isFullyParsed = (yamlDocument: YamlDocument): boolean =>
+    getSummary(yamlDocument).objects.length > 0 && !isReadWithGaps(yamlDocument);
 
-  const getAnalyzed = (part: YamlDocument): YamlDocument => getLastValidParse(part)?.part ?? part;
+  const getDocumentToAnalyze = (yamlDocument: YamlDocument): YamlDocument => getLastValidParse(yamlDocument)?.yamlDocument ?? yamlDocument;
 
-  function summary(part: YamlDocument): DocumentSummary {
-    if (part.summary !== undefined) return part.summary;
-    const lastValidParse = getLastValidParse(part);
-    const { objects, ranges } = lastValidParse === undefined ? summarizeDocument(parse(part)) : summary(lastValidParse.part);
-    const before = part.before?.summary?.objects;
-    part.summary = {
-      kind: parse(part).kind,
-      lacks: parse(part).lacks,
-      objects: before !== undefined && isSameText(before, objects) ? before : objects,
+  function getSummary(yamlDocument: YamlDocument): DocumentSummary {
+    if (yamlDocument.summary !== undefined) return yamlDocument.summary;
+    const lastValidParse = getLastValidParse(yamlDocument);
+    const { objects, ranges } =
+      lastValidParse === undefined ? summarizeDocument(parse(yamlDocument)) : getSummary(lastValidParse.yamlDocument);
+    const previousObjects = yamlDocument.previousVersion?.summary?.objects;
+    yamlDocument.summary = {
+      kind: parse(yamlDocument).kind,
+      lacks: parse(yamlDocument).lacks,
+      objects: previousObjects !== undefined && isSameJson(previousObjects, objects) ? previousObjects : objects,
       ranges: ranges.map((range) => mapRangeToCurrentText(lastValidParse, range)),
     };
-    return part.summary;
+    return yamlDocument.summary;
   }
 
-  const deriveObjects = memoize((file: OpenFile) => graph.derived(() => file.parts.map((part) => summary(part).objects), areSame));
+  const deriveObjects = memoize((file: OpenFile) =>
+    graph.derived(() => file.parts.map((yamlDocument) => getSummary(yamlDocument).objects), hasSameElements),
+  );
 
   /** Maps each object ID to the documents that declare it. */
-  const indexByObjectId = memoize((parts: readonly YamlDocument[]) => {
-    const index = new Map<string, YamlDocument[]>();
-    for (const part of parts) {
-      for (const { id } of summary(part).objects) {
-        const existing = index.get(id);
-        if (existing === undefined) index.set(id, [part]);
-        else existing.push(part);
+  const indexByObjectId = memoize((yamlDocuments: readonly YamlDocument[]) => {
+    const documentsById = new Map<string, YamlDocument[]>();
+    for (const yamlDocument of yamlDocuments) {
+      for (const { id } of getSummary(yamlDocument).objects) {
+        const declaringDocuments = documentsById.get(id);
+        if (declaringDocuments === undefined) documentsById.set(id, [yamlDocument]);
+        else declaringDocuments.push(yamlDocument);
       }
     }
-    return index;
+    return documentsById;
   });
 
   return {
     parse,
-    document: (part) => parse(getAnalyzed(part)),
-    summary,
+    document: (yamlDocument) => parse(getDocumentToAnalyze(yamlDocument)),
+    summary: getSummary,
     listObjects: (file) => deriveObjects(file).get(),
-    getAnalyzed,
-    valuesIn(parts, id) {
-      return (indexByObjectId(parts).get(id) ?? []).flatMap((part) => {
-        const { objects } = summary(part);
-        return parse(getAnalyzed(part))
-          .objects.filter((_, item) => objects[item]?.id === id)
+    getDocumentToAnalyze,
+    findObjectValues(yamlDocuments, id) {
+      return (indexByObjectId(yamlDocuments).get(id) ?? []).flatMap((yamlDocument) => {
+        const { objects } = getSummary(yamlDocument);
+        return parse(getDocumentToAnalyze(yamlDocument))
+          .objects.filter((_, objectIndex) => objects[objectIndex]?.id === id)
           .map(({ value }) => value);
       });
     },
     onEdit({ parts }) {
-      for (const part of parts) if (part.before !== undefined && part.text.length < longTextLength) getLastValidParse(part);
+      for (const yamlDocument of parts)
+        if (yamlDocument.previousVersion !== undefined && yamlDocument.text.length < longTextLength) getLastValidParse(yamlDocument);
     },
-    hold(file, parts) {
-      replaceLastValidParses(file, (part) => {
-        if (!parts.includes(part) || part.before === undefined || !isFullyParsed(part.before)) return undefined;
-        return { ...updateLastValidParse(part.before, part, holdsObjects), isHeld: true };
+    holdLastValidParse(file, heldDocuments) {
+      replaceLastValidParses(file, (yamlDocument) => {
+        if (
+          !heldDocuments.includes(yamlDocument) ||
+          yamlDocument.previousVersion === undefined ||
+          !isFullyParsed(yamlDocument.previousVersion)
+        )
+          return undefined;
+        return { ...updateLastValidParse(yamlDocument.previousVersion, yamlDocument, holdsObjects), isHeld: true };
       });
     },
     onTypingPaused: (file) => replaceLastValidParses(file, ({ lastValidParse }) => (lastValidParse?.isHeld === true ? null : undefined)),
     onSave: (file) =>
-      replaceLastValidParses(file, (part) => (getLastValidParse(part) !== undefined && parse(part).kind !== "broken" ? null : undefined)),
+      replaceLastValidParses(file, (yamlDocument) =>
+        getLastValidParse(yamlDocument) !== undefined && parse(yamlDocument).kind !== "broken" ? null : undefined,
+      ),
   };
 }
 
@@ -169,28 +192,31 @@ export function createDocumentCache(graph: Graph, { recovers, isBatch = false }:
  * Replaces the last valid parse of some of a file's documents. The callback returns undefined to leave a document as
  * it is.
  */
-function replaceLastValidParses(file: OpenFile, getLastValidParse: (part: YamlDocument) => LastValidParse | null | undefined): void {
-  const parts = file.parts.map((part): YamlDocument => {
-    const lastValidParse = getLastValidParse(part);
-    return lastValidParse === undefined ? part : { ...part, lastValidParse, summary: undefined };
+function replaceLastValidParses(
+  file: OpenFile,
+  getLastValidParse: (yamlDocument: YamlDocument) => LastValidParse | null | undefined,
+): void {
+  const updatedDocuments = file.parts.map((yamlDocument): YamlDocument => {
+    const lastValidParse = getLastValidParse(yamlDocument);
+    return lastValidParse === undefined ? yamlDocument : { ...yamlDocument, lastValidParse, summary: undefined };
   });
-  if (!areSame(file.parts, parts)) file.parts = parts;
+  if (!hasSameElements(file.parts, updatedDocuments)) file.parts = updatedDocuments;
 }
 
 /** Whether an object is compared with the live object of its name, in a file of this role. */
-export function isCompared(object: ObjectSummary, role: FileRole): boolean {
+export function isComparedWithLive(object: ObjectSummary, role: FileRole): boolean {
   return role.kind === "manifest" && object.namelessReason === undefined;
 }
 
-/** Values files, package.json and all the other YAML and JSON of a workspace are not worth parsing. */
+/** A cheap test for whether a text may contain a Kubernetes object, to avoid parsing values files, package.json and other YAML or JSON. */
 function mayHoldObject(text: string): boolean {
-  // A rendered object is JSON with sorted keys.
+  // The last pattern matches rendered objects, which are printed as JSON with sorted keys.
   return text.includes("apiVersion") || (/^kind:/m.test(text) && /^metadata:/m.test(text)) || /"kind":"\w+","metadata":/.test(text);
 }
 
 function summarizeNonManifest(text: string): ManifestDocument {
-  const blank = /^(?:---)?(?:\s|#[^\n]*\n)*$/.test(`${text}\n`);
-  return { text, kind: blank ? "empty" : "other", problems: [], objects: [] };
+  const isBlank = /^(?:---)?(?:\s|#[^\n]*\n)*$/.test(`${text}\n`);
+  return { text, kind: isBlank ? "empty" : "other", problems: [], objects: [] };
 }
 
 export function hideSecrets(document: ManifestDocument): ManifestDocument {
@@ -218,24 +244,24 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
     namelessReason: explainMissingName(placeholder, name, generateName) ?? describeHook(value),
     providedIds: listProvidedIds(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
-    isDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),
+    isLiveDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),
   };
 }
 
 /** The ID of a namespace in `ObjectSummary.providedIds`. */
-export function namespaceId(name: string): string {
+export function toNamespaceId(name: string): string {
   return `namespace ${name}`;
 }
 
 /** The ID of a kind in `ObjectSummary.providedIds`. */
-export function kindId(apiVersion: string, kind: string): string {
+export function toKindId(apiVersion: string, kind: string): string {
   return `kind ${apiVersion} ${kind}`;
 }
 
 function listProvidedIds({ apiVersion, kind, name }: ObjectKey, value: Value): readonly string[] {
-  if (apiVersion === "v1" && kind === "Namespace") return [namespaceId(name)];
+  if (apiVersion === "v1" && kind === "Namespace") return [toNamespaceId(name)];
   if (kind !== "CustomResourceDefinition" || apiVersion !== "apiextensions.k8s.io/v1") return [];
-  return readCrdKindNames(value).map((defined) => kindId(defined.apiVersion, defined.kind));
+  return readCrdKindNames(value).map((definedKind) => toKindId(definedKind.apiVersion, definedKind.kind));
 }
 
 function explainMissingName(

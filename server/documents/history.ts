@@ -1,30 +1,34 @@
-/** An object's values in the texts that a file had when it was opened and saved. They show which fields the user has just removed. */
+/** Looks up an object's values from when its file was opened and from recent saves. They show which fields the user has just removed. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import type { DocumentCache } from "./documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
 
-export interface History {
+export interface ObjectHistory {
   /** Returns the same array until the file is saved again, so that callers can memoize on it. */
   getEarlierValues(file: OpenFile, object: ObjectSummary): readonly Value[];
 }
 
 const maxCachedObjects = 64;
 
-export function createHistory(documentCache: DocumentCache): History {
-  const cache = createLruCache<string, { readonly texts: OpenFile["earlierParts"]; readonly values: readonly Value[] }>(maxCachedObjects);
+export function createObjectHistory(documentCache: DocumentCache): ObjectHistory {
+  const valuesCache = createLruCache<string, { readonly fileVersions: OpenFile["earlierParts"]; readonly values: readonly Value[] }>(
+    maxCachedObjects,
+  );
   return {
-    getEarlierValues({ uri, earlierParts: texts }, object) {
-      const id = `${uri}\n${object.id}`;
-      const cached = cache.get(id);
-      if (cached?.texts === texts) return cached.values;
-      const values = documentCache.valuesIn(listDistinctDocuments(texts), object.id);
-      cache.set(id, { texts, values });
+    getEarlierValues({ uri, earlierParts: fileVersions }, object) {
+      const cacheKey = `${uri}\n${object.id}`;
+      const cachedEntry = valuesCache.get(cacheKey);
+      if (cachedEntry?.fileVersions === fileVersions) return cachedEntry.values;
+      const values = documentCache.findObjectValues(listDistinctDocuments(fileVersions), object.id);
+      valuesCache.set(cacheKey, { fileVersions, values });
       return values;
     },
   };
 }
 
-/** A document that no edit touched is shared between the texts. */
-const listDistinctDocuments = memoize((texts: OpenFile["earlierParts"]): readonly YamlDocument[] => [...new Set(texts.flat())]);
+/** Lists the documents of all file versions without duplicates. Versions share the documents that no edit touched. */
+const listDistinctDocuments = memoize((fileVersions: OpenFile["earlierParts"]): readonly YamlDocument[] => [
+  ...new Set(fileVersions.flat()),
+]);

@@ -8,7 +8,7 @@ import type { Directives, ManifestDocument, ManifestObject, Range } from "../../
 import { parseDirectives } from "../../shared/manifest/parseDocument.ts";
 import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
 import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
-import type { Ignore, Levels, Names, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { ManagerNameSettings, SeverityByRuleCode, Snapshot, Suppression } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { Derived, Graph, Input } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -22,9 +22,9 @@ export interface YamlDocument {
   /** The document's offset in the file. */
   start: number;
   /** True if the document results from an edit rather than from opening the file. */
-  readonly edited: boolean;
+  readonly isEdited: boolean;
   /** The version before the edit, kept until this one is parsed. */
-  before?: YamlDocument | undefined;
+  previousVersion?: YamlDocument | undefined;
   /** The most recently edited line. */
   editedLine?: Range;
   /** Analyzed instead of this document while it is unfinished; null if there is none, undefined until determined. */
@@ -37,11 +37,11 @@ export interface YamlDocument {
 
 export interface LastValidParse {
   /** The document to analyze. */
-  readonly part: YamlDocument;
+  readonly yamlDocument: YamlDocument;
   /** The unfinished range in the current text. */
-  readonly unfinished: Range;
-  /** The end of the unfinished range in `part`. It starts at the same offset in both texts. */
-  readonly readEnd: number;
+  readonly unfinishedRange: Range;
+  /** The end of the unfinished range in the text of `yamlDocument`. The range starts at the same offset in both texts. */
+  readonly unfinishedEndInParse: number;
   /** Set if this parse is used only until typing pauses. */
   readonly isHeld?: true;
 }
@@ -50,7 +50,7 @@ export interface LastValidParse {
 export interface DocumentSummary {
   readonly kind: ManifestDocument["kind"];
   readonly lacks?: ManifestDocument["lacks"];
-  /** The array keeps its identity until an edit changes an entry. */
+  /** The document's objects. The array keeps its identity until an edit changes an entry. */
   readonly objects: readonly ObjectSummary[];
   /** The range of each object, relative to the document. */
   readonly ranges: readonly Range[];
@@ -60,46 +60,46 @@ export interface ObjectSummary {
   readonly key: ObjectKey;
   readonly id: string;
   readonly directives: ManifestObject["directives"];
-  /** Why no live object of this name can be looked up; undefined where one can. */
+  /** Why the object has no name by which to look up a live object; undefined if it has one. */
   readonly namelessReason: string | undefined;
-  /** The namespace or kinds that it creates; see `namespaceId` and `kindId`. */
+  /** The IDs of the namespace or CRD kinds that this object creates; see `toNamespaceId` and `toKindId`. */
   readonly providedIds: readonly string[];
   /** Whether the object has a UID, which only the API server sets. */
   readonly hasUid: boolean;
-  /** It has a status and managedFields, as `kubectl get --show-managed-fields` prints them. */
-  readonly isDump: boolean;
+  /** True if the object has a status and managedFields, as in the output of `kubectl get --show-managed-fields`. */
+  readonly isLiveDump: boolean;
 }
 
 /** An object with its document and file. */
 export interface LocatedObject {
   readonly file: OpenFile;
-  readonly part: YamlDocument;
+  readonly yamlDocument: YamlDocument;
   /** Index of the object in the document. */
-  readonly item: number;
+  readonly objectIndex: number;
   readonly summary: ObjectSummary;
-  /** Relative to the document. */
+  /** The object's range, relative to its YAML document. */
   readonly range: Range;
 }
 
 /** A file's configuration, derived from the disk and the settings. */
 export interface FileConfig {
   readonly role: FileRole;
-  /** The cluster that its objects are compared with. */
+  /** The cluster that the file's objects are compared with. */
   readonly target: ClusterTarget;
   /** The configured field manager and apply options. */
   readonly applier: ConfiguredApplier;
   /** Warnings about entries in `.field-ownership.yaml` or the settings that have no effect. */
   readonly ruleWarnings: readonly string[];
   /** Severity overrides and suppressions from the settings and `.field-ownership.yaml`. */
-  readonly levels: Levels;
-  readonly ignores: readonly Ignore[];
+  readonly levels: SeverityByRuleCode;
+  readonly ignores: readonly Suppression[];
   /** The configured descriptions of field manager names. */
-  readonly names: Names;
+  readonly names: ManagerNameSettings;
   /** The Flux or Argo CD objects in the workspace that apply the file. */
   readonly deployers: readonly DeployerObject[];
   /** Set if the file is rendered output. */
   readonly rendered?: Snapshot["rendered"];
-  /** By the id of the object. */
+  /** What the renderer reported about each object, keyed by object ID. */
   readonly renderFacts?: Readonly<Record<string, RenderFacts>> | undefined;
   readonly unit?: ApplyUnit | undefined;
 }
@@ -113,43 +113,43 @@ export class OpenFile implements FileConfig {
   /** `performance.now()` of the last edit. */
   editedAt: number = Number.NEGATIVE_INFINITY;
   private readonly config: Derived<FileConfig>;
-  private readonly documents: Input<readonly YamlDocument[]>;
-  private readonly saved: Input<Saved>;
-  private readonly headDirectives: Input<Directives>;
+  private readonly documentsInput: Input<readonly YamlDocument[]>;
+  private readonly savedVersionsInput: Input<SavedVersions>;
+  private readonly fileDirectivesInput: Input<Directives>;
 
   constructor(graph: Graph, { uri, path, text, version }: SourceFile, config: Derived<FileConfig>) {
-    const parts = splitIntoParts(text, [], false);
+    const documents = splitIntoDocuments(text, [], false);
     this.uri = uri;
     this.path = path;
     this.text = text;
     this.version = version;
     this.config = config;
-    this.documents = graph.input(parts, Object.is, true);
-    this.saved = graph.input({ parts, earlier: [parts] });
-    this.headDirectives = graph.input(readFileDirectives(text), isSameHead);
+    this.documentsInput = graph.input(documents, Object.is, true);
+    this.savedVersionsInput = graph.input({ documents, earlierVersions: [documents] });
+    this.fileDirectivesInput = graph.input(readFileDirectives(text), isSameFileDirectives);
   }
 
   get parts(): readonly YamlDocument[] {
-    return this.documents.get();
+    return this.documentsInput.get();
   }
   set parts(parts: readonly YamlDocument[]) {
-    this.documents.set(parts);
+    this.documentsInput.set(parts);
   }
 
   /** The documents as last saved or opened, from which the applier is inferred. */
   get savedParts(): readonly YamlDocument[] {
-    return this.saved.get().parts;
+    return this.savedVersionsInput.get().documents;
   }
   get isSaved(): boolean {
     return this.text === this.savedParts.map(({ text }) => text).join("");
   }
   /** Earlier versions of the documents, from opening and from later saves, oldest first. */
   get earlierParts(): readonly (readonly YamlDocument[])[] {
-    return this.saved.get().earlier;
+    return this.savedVersionsInput.get().earlierVersions;
   }
   /** Directive comments above the first separator. They apply to documents without directives of their own. */
   get head(): Directives {
-    return this.headDirectives.get();
+    return this.fileDirectivesInput.get();
   }
 
   get role(): FileRole {
@@ -164,13 +164,13 @@ export class OpenFile implements FileConfig {
   get ruleWarnings(): readonly string[] {
     return this.config.get().ruleWarnings;
   }
-  get levels(): Levels {
+  get levels(): SeverityByRuleCode {
     return this.config.get().levels;
   }
-  get ignores(): readonly Ignore[] {
+  get ignores(): readonly Suppression[] {
     return this.config.get().ignores;
   }
-  get names(): Names {
+  get names(): ManagerNameSettings {
     return this.config.get().names;
   }
   get deployers(): readonly DeployerObject[] {
@@ -188,30 +188,37 @@ export class OpenFile implements FileConfig {
     return this.config.get().rendered;
   }
 
-  change(text: string, version: number): void {
-    this.parts = splitIntoParts(text, this.parts, true);
+  updateText(text: string, version: number): void {
+    this.parts = splitIntoDocuments(text, this.parts, true);
     this.text = text;
     this.version = version;
     this.editedAt = performance.now();
-    this.headDirectives.set(readFileDirectives(text));
+    this.fileDirectivesInput.set(readFileDirectives(text));
   }
 
   /** Records a save. The history keeps the version at opening and the last few saves. */
   save(): void {
-    const [opened = this.parts, ...later] = this.earlierParts;
-    this.saved.set({ parts: this.parts, earlier: [opened, ...later.slice(-(maxEarlier - 2)), this.parts] });
+    const [openedVersion = this.parts, ...savedVersions] = this.earlierParts;
+    this.savedVersionsInput.set({
+      documents: this.parts,
+      earlierVersions: [openedVersion, ...savedVersions.slice(-(maxEarlierVersions - 2)), this.parts],
+    });
   }
 }
 
-interface Saved {
-  readonly parts: readonly YamlDocument[];
-  readonly earlier: readonly (readonly YamlDocument[])[];
+interface SavedVersions {
+  readonly documents: readonly YamlDocument[];
+  readonly earlierVersions: readonly (readonly YamlDocument[])[];
 }
 
-const maxEarlier = 8;
+const maxEarlierVersions = 8;
 
-function isSameHead(before: Directives, after: Directives): boolean {
-  return before.manager === after.manager && before.applyWith === after.applyWith && before.partial === after.partial;
+function isSameFileDirectives(oldDirectives: Directives, newDirectives: Directives): boolean {
+  return (
+    oldDirectives.manager === newDirectives.manager &&
+    oldDirectives.applyWith === newDirectives.applyWith &&
+    oldDirectives.partial === newDirectives.partial
+  );
 }
 
 /** Reads file-level directives. If the text starts with a separator, comments after it belong to the first document. */
@@ -232,25 +239,37 @@ export function findDocumentAt({ parts }: OpenFile, offset: number): YamlDocumen
 }
 
 /** Splits a text into documents, reusing the unchanged ones at its start and end. */
-function splitIntoParts(text: string, before: readonly YamlDocument[], edited: boolean): readonly YamlDocument[] {
-  const starts = findDocumentStarts(text);
-  const max = Math.min(before.length, starts.length);
-  // Slicing a string does not copy it.
-  const isSame = (part: YamlDocument | undefined, index: number): boolean => part?.text === text.slice(starts[index], starts[index + 1]);
-  let head = 0;
-  while (head < max && isSame(before[head], head)) head++;
-  let tail = 0;
-  while (tail < max - head && isSame(before.at(-1 - tail), starts.length - 1 - tail)) tail++;
-  return starts.map((start, index) => {
-    const reused = index < head ? before[index] : index >= starts.length - tail ? before[index - starts.length + before.length] : undefined;
-    if (reused === undefined) {
-      const part: YamlDocument = { start, text: copyDocumentText(text, start, starts[index + 1]), edited };
-      const previous = before.length === starts.length ? before[index] : undefined;
+function splitIntoDocuments(text: string, previousDocuments: readonly YamlDocument[], isEdited: boolean): readonly YamlDocument[] {
+  const startOffsets = findDocumentStarts(text);
+  const maxReusableCount = Math.min(previousDocuments.length, startOffsets.length);
+  // Comparing against a slice is cheap, since slicing a string does not copy it.
+  const isUnchanged = (yamlDocument: YamlDocument | undefined, index: number): boolean =>
+    yamlDocument?.text === text.slice(startOffsets[index], startOffsets[index + 1]);
+  let commonPrefixCount = 0;
+  while (commonPrefixCount < maxReusableCount && isUnchanged(previousDocuments[commonPrefixCount], commonPrefixCount)) commonPrefixCount++;
+  let commonSuffixCount = 0;
+  while (
+    commonSuffixCount < maxReusableCount - commonPrefixCount &&
+    isUnchanged(previousDocuments.at(-1 - commonSuffixCount), startOffsets.length - 1 - commonSuffixCount)
+  )
+    commonSuffixCount++;
+  return startOffsets.map((start, index) => {
+    const reusedDocument =
+      index < commonPrefixCount
+        ? previousDocuments[index]
+        : index >= startOffsets.length - commonSuffixCount
+          ? previousDocuments[index - startOffsets.length + previousDocuments.length]
+          : undefined;
+    if (reusedDocument === undefined) {
+      const newDocument: YamlDocument = { start, text: copyDocumentText(text, start, startOffsets[index + 1]), isEdited };
+      const previousDocument = previousDocuments.length === startOffsets.length ? previousDocuments[index] : undefined;
       // Skip versions that were never parsed, or every keystroke's text would stay in memory.
-      if (previous !== undefined) part.before = previous.lastValidParse === undefined ? (previous.before ?? previous) : previous;
-      return part;
+      if (previousDocument !== undefined)
+        newDocument.previousVersion =
+          previousDocument.lastValidParse === undefined ? (previousDocument.previousVersion ?? previousDocument) : previousDocument;
+      return newDocument;
     }
-    reused.start = start;
-    return reused;
+    reusedDocument.start = start;
+    return reusedDocument;
   });
 }

@@ -4,7 +4,7 @@
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
 import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
-import type { Ignore, Level, Levels } from "../../shared/ownership/snapshot.ts";
+import type { SeverityByRuleCode, SeverityOrOff, Suppression } from "../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { Graph } from "../common/graph.ts";
@@ -18,15 +18,15 @@ export interface TargetedKey {
   readonly key: ObjectKey;
 }
 
-export interface Targets {
+export interface TargetResolver {
   /** Returns a file's target. `rules`: its `.field-ownership.yaml` entries. A file without a path uses the settings. */
   resolve(path: string | undefined, rules: FileRules | undefined): ClusterTarget;
   /** Returns the applier that the project config and settings specify for a file. */
-  applier(path: string | undefined, rules: FileRules | undefined): ConfiguredApplier;
-  /** The severities that rules and settings choose. */
-  levels(path: string | undefined, rules: FileRules | undefined): Levels;
+  resolveApplier(path: string | undefined, rules: FileRules | undefined): ConfiguredApplier;
+  /** Returns the finding severities configured in the settings and `.field-ownership.yaml`. */
+  resolveSeverities(path: string | undefined, rules: FileRules | undefined): SeverityByRuleCode;
   /** Returns the suppressions that have not expired. */
-  ignores(rules: FileRules | undefined): readonly Ignore[];
+  listActiveIgnores(rules: FileRules | undefined): readonly Suppression[];
 }
 
 /** The user's session-wide configuration. */
@@ -38,66 +38,66 @@ export interface SessionConfig {
   readonly contexts: ReadonlyMap<string, string>;
 }
 
-export interface TargetsOptions {
-  readonly configured: () => SessionConfig;
+export interface TargetResolverOptions {
+  readonly getSessionConfig: () => SessionConfig;
   /** True if the settings come from CLI flags, which override config files. */
-  readonly flags: boolean;
-  /** Milliseconds since the epoch, roughly. */
+  readonly isFromCliFlags: boolean;
+  /** Returns the approximate current time in milliseconds since the epoch. */
   readonly clock: () => number;
 }
 
-export function createTargets(graph: Graph, { configured, flags, clock }: TargetsOptions): Targets {
+export function createTargetResolver(graph: Graph, { getSessionConfig, isFromCliFlags, clock }: TargetResolverOptions): TargetResolver {
   const today = graph.derived(() => new Date(clock()).toISOString().slice(0, 10));
 
   function findFolder(path: string | undefined): FolderSettings | undefined {
     if (path === undefined) return undefined;
-    const containing = configured().folders.filter((folder) => isWithin(path, folder.path));
-    return containing.sort((a, b) => b.path.length - a.path.length)[0];
+    const containingFolders = getSessionConfig().folders.filter((folder) => isWithin(path, folder.path));
+    return containingFolders.sort((a, b) => b.path.length - a.path.length)[0];
   }
 
-  const getSettings = (path: string | undefined): Settings => findFolder(path)?.settings ?? configured().settings;
+  const getSettings = (path: string | undefined): Settings => findFolder(path)?.settings ?? getSessionConfig().settings;
 
   /** Returns the origin of the kubeconfig or context if the user did not choose it. */
-  function describeChooser(path: string | undefined, own: Settings, context: string | undefined, rules: FileRules | undefined) {
-    const of = own["cluster.chosenByWorkspace"];
+  function findWorkspaceChoice(path: string | undefined, settings: Settings, context: string | undefined, rules: FileRules | undefined) {
+    const chosenSetting = settings["cluster.chosenByWorkspace"];
     const origin =
       findFolder(path)?.path ??
-      configured()
+      getSessionConfig()
         .folders.map((folder) => folder.path)
         .join(", ");
-    if (of === "kubeconfig") return { chosenBy: { origin, of } };
+    if (chosenSetting === "kubeconfig") return { chosenBy: { origin, of: chosenSetting } };
     if (context === undefined) return {};
-    if (context !== own["cluster.context"]) return { chosenBy: { origin: rules?.file ?? origin, of: "context" as const } };
-    return of === undefined ? {} : { chosenBy: { origin, of } };
+    if (context !== settings["cluster.context"]) return { chosenBy: { origin: rules?.file ?? origin, of: "context" as const } };
+    return chosenSetting === undefined ? {} : { chosenBy: { origin, of: chosenSetting } };
   }
 
-  const byPrecedence = <T>(flagOrSetting: T | undefined, rule: T | undefined): T | undefined =>
-    flags ? (flagOrSetting ?? rule) : (rule ?? flagOrSetting);
+  const pickByPrecedence = <T>(flagOrSetting: T | undefined, rule: T | undefined): T | undefined =>
+    isFromCliFlags ? (flagOrSetting ?? rule) : (rule ?? flagOrSetting);
 
   return {
     resolve(path, rules) {
-      const own = getSettings(path);
-      const fromSettings = own["cluster.namespace"] || undefined;
-      const namespace = byPrecedence(fromSettings, rules?.namespace);
-      const origin = namespace !== undefined && namespace !== fromSettings ? { namespaceFrom: "path" as const } : {};
-      if (!configured().trusted) return { kubeconfig: undefined, context: undefined, namespace, ...origin };
-      const context = byPrecedence(own["cluster.context"] || undefined, rules?.context);
-      const chosen = configured().contexts.get(context ?? "");
-      if (chosen !== undefined) {
+      const settings = getSettings(path);
+      const settingsNamespace = settings["cluster.namespace"] || undefined;
+      const namespace = pickByPrecedence(settingsNamespace, rules?.namespace);
+      const namespaceOrigin = namespace !== undefined && namespace !== settingsNamespace ? { namespaceFrom: "path" as const } : {};
+      if (!getSessionConfig().trusted) return { kubeconfig: undefined, context: undefined, namespace, ...namespaceOrigin };
+      const context = pickByPrecedence(settings["cluster.context"] || undefined, rules?.context);
+      const contextOverride = getSessionConfig().contexts.get(context ?? "");
+      if (contextOverride !== undefined) {
         // The override was picked from the user's own kubeconfig, so ignore the workspace's.
-        const kubeconfig = own["cluster.chosenByWorkspace"] === "kubeconfig" ? undefined : own["cluster.kubeconfig"] || undefined;
-        return { kubeconfig, context: chosen, namespace, ...origin, insteadOf: context ?? "" };
+        const kubeconfig = settings["cluster.chosenByWorkspace"] === "kubeconfig" ? undefined : settings["cluster.kubeconfig"] || undefined;
+        return { kubeconfig, context: contextOverride, namespace, ...namespaceOrigin, insteadOf: context ?? "" };
       }
       return {
-        kubeconfig: own["cluster.kubeconfig"] || undefined,
+        kubeconfig: settings["cluster.kubeconfig"] || undefined,
         context,
         namespace,
-        ...origin,
-        ...describeChooser(path, own, context, rules),
+        ...namespaceOrigin,
+        ...findWorkspaceChoice(path, settings, context, rules),
       };
     },
-    applier(path, rules) {
-      const own = toConfiguredApplier(getSettings(path));
+    resolveApplier(path, rules) {
+      const fromSettings = toConfiguredApplier(getSettings(path));
       const fromProjectConfig: ConfiguredApplier = {
         manager: rules?.manager,
         with: rules?.applyWith,
@@ -105,32 +105,32 @@ export function createTargets(graph: Graph, { configured, flags, clock }: Target
         partial: rules?.partial,
         evidence: `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`,
       };
-      return flags ? mergeApplierConfigs(own, fromProjectConfig) : mergeApplierConfigs(fromProjectConfig, own);
+      return isFromCliFlags ? mergeApplierConfigs(fromSettings, fromProjectConfig) : mergeApplierConfigs(fromProjectConfig, fromSettings);
     },
-    levels(path, rules) {
-      const chosen = Object.entries(getSettings(path)["rules.severities"]).filter(([, level]) => isLevel(level));
-      return { ...(Object.fromEntries(chosen) as Levels), ...rules?.severities };
+    resolveSeverities(path, rules) {
+      const severityEntries = Object.entries(getSettings(path)["rules.severities"]).filter(([, level]) => isLevel(level));
+      return { ...(Object.fromEntries(severityEntries) as SeverityByRuleCode), ...rules?.severities };
     },
-    ignores(rules) {
-      const unexpired = (rules?.ignores ?? []).filter(({ until }) => until === undefined || until >= today.get());
-      return unexpired.map(({ code, field }) => ({ code, field }));
+    listActiveIgnores(rules) {
+      const unexpiredIgnores = (rules?.ignores ?? []).filter(({ until }) => until === undefined || until >= today.get());
+      return unexpiredIgnores.map(({ code, field }) => ({ code, field }));
     },
   };
 }
 
-function isLevel(text: string): text is Level {
+function isLevel(text: string): text is SeverityOrOff {
   return ["error", "warning", "information", "hint", "off"].includes(text);
 }
 
 /** An ID that is equal for targets with the same cluster, user, namespace and origin. */
-export function targetId({ kubeconfig, context, namespace, chosenBy, insteadOf }: ClusterTarget): string {
-  const describeChooser = insteadOf === undefined ? (chosenBy?.origin ?? "") : "chosen in the editor";
-  return [kubeconfig ?? "", context ?? "", namespace ?? "", describeChooser].join("\n");
+export function getTargetId({ kubeconfig, context, namespace, chosenBy, insteadOf }: ClusterTarget): string {
+  const choiceOrigin = insteadOf === undefined ? (chosenBy?.origin ?? "") : "chosen in the editor";
+  return [kubeconfig ?? "", context ?? "", namespace ?? "", choiceOrigin].join("\n");
 }
 
 /** Identifies an object across clusters. */
 export function getTargetedObjectId(target: ClusterTarget, key: ObjectKey): string {
-  return `${targetId(target)}\n${getObjectId(key)}`;
+  return `${getTargetId(target)}\n${getObjectId(key)}`;
 }
 
 /** Identifies an object within one cluster. */
@@ -149,13 +149,13 @@ function toConfiguredApplier(settings: Settings): ConfiguredApplier {
   };
 }
 
-/** Merges two applier configurations; `first` takes precedence. */
-function mergeApplierConfigs(byPrecedence: ConfiguredApplier, second: ConfiguredApplier): ConfiguredApplier {
+/** Merges two applier configurations; `primary` takes precedence. */
+function mergeApplierConfigs(primary: ConfiguredApplier, fallback: ConfiguredApplier): ConfiguredApplier {
   return {
-    manager: byPrecedence.manager ?? second.manager,
-    with: byPrecedence.with ?? second.with,
-    force: byPrecedence.force ?? second.force,
-    partial: byPrecedence.partial ?? second.partial,
-    evidence: byPrecedence.manager === undefined ? second.evidence : byPrecedence.evidence,
+    manager: primary.manager ?? fallback.manager,
+    with: primary.with ?? fallback.with,
+    force: primary.force ?? fallback.force,
+    partial: primary.partial ?? fallback.partial,
+    evidence: primary.manager === undefined ? fallback.evidence : primary.evidence,
   };
 }

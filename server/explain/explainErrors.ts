@@ -1,4 +1,6 @@
-/** Explains the errors in a tool's output: who the other manager is, what to do, and which source lines are meant. */
+/**
+ * Explains the apply errors in a tool's output: the conflicting field manager, what to do, and the source lines that each error refers to.
+ */
 import type { ManagerIdentity } from "../../shared/apply/model.ts";
 import { findKnownManager, type ManagerKind, nameManager } from "../../shared/ownership/managers.ts";
 import { toOneLine } from "../../shared/ownership/words.ts";
@@ -8,11 +10,11 @@ import { isPlatformManager } from "../rules/advice/platforms.ts";
 import { type ErrorMatch, matchError, mayBeObject } from "./matchSources.ts";
 import { type ApplyError, parseErrors } from "./parseErrors.ts";
 
-export const notUnderstood =
+export const noErrorRecognizedMessage =
   "No apply error was recognized in this text. Use the whole error from kubectl, Helm, Flux, Argo CD, Terraform or Pulumi";
 
 export interface ErrorExplainer {
-  /** What `addPlan` needs of a plan. */
+  /** The options with which a plan must be built before it is passed to `addPlan`. */
   readonly planOptions: PlanOptions;
   addPlan(plan: Plan): void;
   explain(): readonly ExplainedError[];
@@ -24,7 +26,7 @@ const maxSources = 10;
 export function createExplainer(text: string): ErrorExplainer | undefined {
   const errors = parseErrors(text).map((error) => ({ error, matches: [] as ErrorMatch[] }));
   if (errors.length === 0) return undefined;
-  const force = forceOptions.find(([pattern]) => pattern.test(text))?.[1] ?? "--force-conflicts";
+  const forceOption = forceOptionsByPattern.find(([pattern]) => pattern.test(text))?.[1] ?? "--force-conflicts";
   return {
     planOptions: {
       states: true,
@@ -35,11 +37,11 @@ export function createExplainer(text: string): ErrorExplainer | undefined {
     addPlan(plan) {
       for (const { error, matches } of errors) matches.push(...matchError(error, plan));
     },
-    explain: () => errors.map(({ error, matches }) => explainError(error, matches, force)),
+    explain: () => errors.map(({ error, matches }) => explainError(error, matches, forceOption)),
   };
 }
 
-const forceOptions: readonly (readonly [RegExp, string])[] = [
+const forceOptionsByPattern: readonly (readonly [RegExp, string])[] = [
   [/conflict occurred while applying object/, "--server-side=true --force-conflicts (affects the whole release)"],
   [/pulumi\.com/, 'the annotation pulumi.com/patchForce: "true"'],
   [/field Terraform tried to update/, "force = true"],
@@ -47,30 +49,30 @@ const forceOptions: readonly (readonly [RegExp, string])[] = [
   [/failed to run apply/, "force_conflicts = true"],
 ];
 
-function explainError({ object, path, cause }: ApplyError, matches: readonly ErrorMatch[], force: string): ExplainedError {
-  const name = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
-  const best = Math.max(0, ...new Set(matches.map(({ rank }) => rank)));
-  const chosen = matches.filter(({ rank }) => rank === best).slice(0, maxSources);
-  const { reason, advice } = "manager" in cause ? explainConflict(cause, force) : cause;
-  const subject = [name, path ?? ""].filter((part) => part !== "").join(": ");
+function explainError({ object, path, cause }: ApplyError, matches: readonly ErrorMatch[], forceOption: string): ExplainedError {
+  const objectName = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
+  const bestRank = Math.max(0, ...new Set(matches.map(({ rank }) => rank)));
+  const bestMatches = matches.filter(({ rank }) => rank === bestRank).slice(0, maxSources);
+  const { reason, advice } = "manager" in cause ? explainConflict(cause, forceOption) : cause;
+  const subject = [objectName, path ?? ""].filter((part) => part !== "").join(": ");
   return {
     summary: toOneLine(`${subject} ${reason}`.trim()),
-    // A finding has checked its advice against the live object.
-    advice: toOneLine((chosen.length === 1 ? chosen[0]?.advice : undefined) ?? advice),
+    // Prefer the advice of a single matching finding, because that advice was checked against the live object.
+    advice: toOneLine((bestMatches.length === 1 ? bestMatches[0]?.advice : undefined) ?? advice),
     ...(path !== undefined && { path: toOneLine(path) }),
     ...("manager" in cause && { manager: toOneLine(nameManager(cause, { aliases: {} })) }),
-    sources: chosen.map(({ source }) => source),
+    sources: bestMatches.map(({ source }) => source),
   };
 }
 
-function explainConflict(owner: ManagerIdentity, force: string): { readonly reason: string; readonly advice: string } {
+function explainConflict(owner: ManagerIdentity, forceOption: string): { readonly reason: string; readonly advice: string } {
   const name = nameManager(owner, { aliases: {} });
   const reason = `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
   const controllerAdvice = "Leave the field out of the manifest, or use the live value. After a forced apply it would be written again";
   if (isPlatformManager(owner.manager)) return { reason, advice: controllerAdvice };
-  const migrationAdvice = `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${force}`;
-  const deployerAdvice = `Deploy this field from one place only. If that deployment is retired, take the field over with ${force}`;
-  const byKind: Partial<Record<ManagerKind, string>> = {
+  const migrationAdvice = `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${forceOption}`;
+  const deployerAdvice = `Deploy this field from one place only. If that deployment is retired, take the field over with ${forceOption}`;
+  const adviceByManagerKind: Partial<Record<ManagerKind, string>> = {
     autoscaler: "Remove the field from the manifest and let the autoscaler set it",
     controller: controllerAdvice,
     injector: controllerAdvice,
@@ -78,5 +80,8 @@ function explainConflict(owner: ManagerIdentity, force: string): { readonly reas
     deployer: deployerAdvice,
     release: deployerAdvice,
   };
-  return { reason, advice: byKind[findKnownManager(owner)?.kind ?? "program"] ?? `Use the live value, or overwrite it with ${force}` };
+  return {
+    reason,
+    advice: adviceByManagerKind[findKnownManager(owner)?.kind ?? "program"] ?? `Use the live value, or overwrite it with ${forceOption}`,
+  };
 }

@@ -5,9 +5,9 @@ import { has } from "../../shared/fieldpath/set.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { formatObjectKey, toOneLine } from "../../shared/ownership/words.ts";
 import type { ErrorSource } from "../../shared/protocol/explain.ts";
-import { findBundledKindByName, isCalled } from "../../shared/schema/kindNames.ts";
+import { findBundledKindByName, isNameOfKind } from "../../shared/schema/kindNames.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listParts } from "../../shared/typed/atPath.ts";
+import { listValueChildren } from "../../shared/typed/atPath.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import { toFileLocation } from "../views/identity.ts";
@@ -15,24 +15,24 @@ import type { ApplyError, ObjectHint } from "./parseErrors.ts";
 
 export interface ErrorMatch {
   readonly source: ErrorSource;
-  /** Higher is better evidence. */
+  /** How strongly the source matches the error: 2 if a finding matches, 1 if the error's field manager owns the field, otherwise 0. */
   readonly rank: number;
   readonly advice: string | undefined;
 }
 
 export function mayBeObject({ kind, namespace, name }: ObjectHint, key: ObjectKey): boolean {
   if ((name ?? key.name) !== key.name || (namespace !== undefined && (key.namespace ?? namespace) !== namespace)) return false;
-  return kind === undefined || isCalled(kind, key) || findBundledKindByName(kind)?.kind === key.kind;
+  return kind === undefined || isNameOfKind(kind, key) || findBundledKindByName(kind)?.kind === key.kind;
 }
 
 export function matchError(error: ApplyError, plan: Plan): readonly ErrorMatch[] {
   return plan.objects
     .filter(({ object }) => mayBeObject(error.object, object))
-    .flatMap((planned) => matchObject(error, plan, planned) ?? []);
+    .flatMap((plannedObject) => matchObject(error, plan, plannedObject) ?? []);
 }
 
-function matchObject({ object, path: text, cause }: ApplyError, plan: Plan, planned: PlannedObject): ErrorMatch | undefined {
-  const { snapshot, states, findings } = planned;
+function matchObject({ object, path: text, cause }: ApplyError, plan: Plan, plannedObject: PlannedObject): ErrorMatch | undefined {
+  const { snapshot, states, findings } = plannedObject;
   const path = snapshot && text !== undefined ? resolvePath(text, snapshot.object.value, snapshot.kind.type) : undefined;
   const manager = "manager" in cause ? cause.manager : undefined;
   const finding = findings.find(
@@ -41,23 +41,24 @@ function matchObject({ object, path: text, cause }: ApplyError, plan: Plan, plan
       printPath(candidate.path) === (path ? printPath(path) : text) &&
       (manager === undefined ? candidate.managers.length === 0 : candidate.managers.some((owner) => owner.manager === manager)),
   );
-  const isOwned = path && states?.before?.managedFields.some((entry) => entry.manager === manager && has(entry.fields, path));
+  const isOwnedByManager = path && states?.before?.managedFields.some((entry) => entry.manager === manager && has(entry.fields, path));
   const isCertain = finding !== undefined || object.name !== undefined;
-  // Without a name, a live object in which that manager does not own the field rules the object out.
-  if (!isCertain && (path === undefined || (manager !== undefined && isOwned === false))) return undefined;
-  const location = finding ?? (path && states?.locate(path)) ?? planned;
-  const source = { ...toFileLocation(plan, location), object: toOneLine(formatObjectKey(planned.object)), isCertain };
-  return { source, rank: finding ? 2 : Number(isOwned === true), advice: finding?.advice };
+  // With no object name or matching finding, skip an object that lacks the field, or in which the error's field manager does not own it.
+  if (!isCertain && (path === undefined || (manager !== undefined && isOwnedByManager === false))) return undefined;
+  const location = finding ?? (path && states?.locate(path)) ?? plannedObject;
+  const source = { ...toFileLocation(plan, location), object: toOneLine(formatObjectKey(plannedObject.object)), isCertain };
+  return { source, rank: finding ? 2 : Number(isOwnedByManager === true), advice: finding?.advice };
 }
 
-/** A printed path is ambiguous, since keys may contain dots, so it is resolved against the object. Validation errors index lists. */
-function resolvePath(text: string, value: Value, type: SchemaType | undefined): FieldPath | undefined {
-  if (text === "") return [];
-  for (const [index, part] of listParts(value, type).entries()) {
-    const spellings = [printElement(part.element), `[${part.element.kind === "field" ? part.element.name : index}]`];
-    const step = spellings.find((spelling) => text.startsWith(spelling));
-    const rest = step === undefined ? undefined : resolvePath(text.slice(step.length), part.value, part.type);
-    if (rest !== undefined) return [part.element, ...rest];
+/** Parses a printed field path by walking the object, because keys may contain dots. Also accepts the list indexes of validation errors. */
+function resolvePath(printedPath: string, value: Value, type: SchemaType | undefined): FieldPath | undefined {
+  if (printedPath === "") return [];
+  for (const [index, child] of listValueChildren(value, type).entries()) {
+    const spellings = [printElement(child.element), `[${child.element.kind === "field" ? child.element.name : index}]`];
+    const matchedSpelling = spellings.find((spelling) => printedPath.startsWith(spelling));
+    const remainingPath =
+      matchedSpelling === undefined ? undefined : resolvePath(printedPath.slice(matchedSpelling.length), child.value, child.type);
+    if (remainingPath !== undefined) return [child.element, ...remainingPath];
   }
   return undefined;
 }

@@ -13,24 +13,24 @@ export interface ApplyError {
   readonly cause: ManagerIdentity | Refusal;
 }
 
-/** The parts of an object's identity that the error names. kubectl's conflicts name none. */
+/** The parts of an object's identity that the error text mentions. kubectl's conflict errors mention none. */
 export type ObjectHint = Readonly<Partial<Record<"kind" | "namespace" | "name", string>>>;
 
-/** A log ends with its error, so the end is kept. */
-const maxLength = 1_000_000;
+/** Longer output is truncated from the start, because the error is at the end of a log. */
+const maxOutputLength = 1_000_000;
 const maxErrors = 200;
-/** How far before an error its object may be named. */
+/** How many characters before an error are searched for the name of its object. */
 const contextLength = 800;
 
 export function parseErrors(output: string): readonly ApplyError[] {
-  const text = unwrap(output.slice(-maxLength));
-  const unique = new Map<string, ApplyError>();
-  for (const error of [...findConflicts(text), ...findRefusals(text)]) unique.set(JSON.stringify(error), error);
-  return [...unique.values()].slice(0, maxErrors);
+  const text = stripLogFormatting(output.slice(-maxOutputLength));
+  const uniqueErrors = new Map<string, ApplyError>();
+  for (const error of [...findConflicts(text), ...findRefusals(text)]) uniqueErrors.set(JSON.stringify(error), error);
+  return [...uniqueErrors.values()].slice(0, maxErrors);
 }
 
 /** Undoes colours, CI timestamps, Terraform's frame, JSON and logfmt escapes, and line wrapping. */
-function unwrap(output: string): string {
+function stripLogFormatting(output: string): string {
   const escapes: Readonly<Record<string, string>> = { n: " ", t: " ", r: " ", '"': '"', u0026: "&" };
   return stripVTControlCharacters(output)
     .replace(/^\[?\d{4}-\d\d-\d\dT[\d:.]{8,20}Z\]?/gm, "")
@@ -42,16 +42,17 @@ const pathPattern = String.raw`(?:[^\s"\[\]]|\[[^\[\]]{0,300}\]){1,400}`;
 
 function findConflicts(text: string): readonly ApplyError[] {
   const blocks = text.split("Apply failed with ", 10 * maxErrors);
-  const heading = /conflicts? with "([^"]{0,128})"(?: with subresource "([^"]{1,64})")?(?: using ([\w./-]{1,300}))?(?: at [\dTZ:-]{20})?:/g;
-  const field = new RegExp(String.raw` (?:- )?(\.${pathPattern})`, "y");
+  const headingPattern =
+    /conflicts? with "([^"]{0,128})"(?: with subresource "([^"]{1,64})")?(?: using ([\w./-]{1,300}))?(?: at [\dTZ:-]{20})?:/g;
+  const fieldPattern = new RegExp(String.raw` (?:- )?(\.${pathPattern})`, "y");
   return blocks.flatMap((block, index) => {
-    const object = findObject(blocks[index - 1]?.slice(-contextLength) ?? "");
-    return [...block.matchAll(heading)].flatMap(
+    const object = findLastNamedObject(blocks[index - 1]?.slice(-contextLength) ?? "");
+    return [...block.matchAll(headingPattern)].flatMap(
       ({ 0: headingText, 1: manager = "", 2: subresource = "", 3: apiVersion = "", index: start }) => {
         const cause: ManagerIdentity = { manager, subresource, apiVersion, operation: apiVersion === "" ? "Apply" : "Update" };
         const errors: ApplyError[] = [];
-        field.lastIndex = start + headingText.length;
-        for (let match = field.exec(block); match !== null; match = field.exec(block))
+        fieldPattern.lastIndex = start + headingText.length;
+        for (let match = fieldPattern.exec(block); match !== null; match = fieldPattern.exec(block))
           errors.push({ object, path: match[1]?.replace(/[:,.;']$/, ""), cause });
         return errors;
       },
@@ -60,15 +61,17 @@ function findConflicts(text: string): readonly ApplyError[] {
 }
 
 function findRefusals(text: string): readonly ApplyError[] {
-  const found = refusals.flatMap((cause) => [...text.matchAll(cause.pattern)].slice(0, maxErrors).map((match) => ({ cause, match })));
-  const errors = found.map(({ cause, match }): ApplyError => {
+  const refusalMatches = refusals.flatMap((cause) =>
+    [...text.matchAll(cause.pattern)].slice(0, maxErrors).map((match) => ({ cause, match })),
+  );
+  const errors = refusalMatches.map(({ cause, match }): ApplyError => {
     const end = match.index + match[0].length;
     // A validation error may quote a whole pod template between its path and its reason.
-    const before = text.slice(Math.max(0, end - (cause.pathFrom === "validation" ? 20_000 : contextLength)), end);
-    const path = match.groups?.path ?? findPath(cause, before, match[0].length);
-    return { object: cause.isAboutFlags ? {} : findObject(before), path: path?.replace(/^\.?/, "."), cause };
+    const precedingText = text.slice(Math.max(0, end - (cause.pathFrom === "validation" ? 20_000 : contextLength)), end);
+    const path = match.groups?.path ?? findPath(cause, precedingText, match[0].length);
+    return { object: cause.isAboutFlags ? {} : findLastNamedObject(precedingText), path: path?.replace(/^\.?/, "."), cause };
   });
-  // The generic reasons come last, and count only for fields without a specific one.
+  // Keep only the first error for each field. Generic refusals are listed last, so a specific one wins.
   const getErrorKey = ({ object, path }: ApplyError): string => JSON.stringify([object.name, object.kind, path]);
   const keys = errors.map(getErrorKey);
   return errors.filter((error, index) => error.path === undefined || keys.indexOf(getErrorKey(error)) === index);
@@ -76,33 +79,39 @@ function findRefusals(text: string): readonly ApplyError[] {
 
 function findPath({ pathFrom }: Refusal, text: string, reasonLength: number): string | undefined {
   if (pathFrom === undefined) return undefined;
-  const types = [...text.matchAll(/: (?:Invalid value|Forbidden|Required value|Unsupported value|Duplicate value|Too long|Not found)/g)];
-  const end = pathFrom === "schema" ? text.length - reasonLength : types.at(-1)?.index;
+  const errorTypeMatches = [
+    ...text.matchAll(/: (?:Invalid value|Forbidden|Required value|Unsupported value|Duplicate value|Too long|Not found)/g),
+  ];
+  const end = pathFrom === "schema" ? text.length - reasonLength : errorTypeMatches.at(-1)?.index;
   return end === undefined
     ? undefined
     : new RegExp(String.raw` \[?(${pathPattern})$`).exec(` ${text.slice(Math.max(0, end - 400), end)}`)?.[1];
 }
 
-const [kind, namespace, name] = [
+const [kindPattern, namespacePattern, namePattern] = [
   String.raw`(?<kind>\w{1,63})`,
   String.raw`(?<namespace>[\w-]{0,63})`,
   String.raw`(?<name>[\w.:-]{0,252}\w)`,
 ];
 const objectPatterns: readonly RegExp[] = [
-  String.raw`object \(?${namespace}/${name};? \S{1,300} Kind=${kind}`,
-  String.raw`Kind=${kind}: ${name}\) keeps changing`,
-  `\\b${kind} "${name}" in namespace "${namespace}" exists`,
-  String.raw`\b${kind}/${namespace}/${name} dry-run failed`,
-  String.raw`\b${kind}/${name} is part of`,
-  String.raw`(?:^|[ "])${kind}(?:\.[\w.-]{1,253})? "${name}"(?: is invalid|: the object has been)`,
-  `(?:manifest for|reported that) "(?:${namespace}/)?${name}"`,
-  `Error: (?:${namespace}/)?${name} failed to run apply`,
+  String.raw`object \(?${namespacePattern}/${namePattern};? \S{1,300} Kind=${kindPattern}`,
+  String.raw`Kind=${kindPattern}: ${namePattern}\) keeps changing`,
+  `\\b${kindPattern} "${namePattern}" in namespace "${namespacePattern}" exists`,
+  String.raw`\b${kindPattern}/${namespacePattern}/${namePattern} dry-run failed`,
+  String.raw`\b${kindPattern}/${namePattern} is part of`,
+  String.raw`(?:^|[ "])${kindPattern}(?:\.[\w.-]{1,253})? "${namePattern}"(?: is invalid|: the object has been)`,
+  `(?:manifest for|reported that) "(?:${namespacePattern}/)?${namePattern}"`,
+  `Error: (?:${namespacePattern}/)?${namePattern} failed to run apply`,
 ].map((source) => new RegExp(source, "g"));
 
-/** The object named last, with what earlier mentions of the same name add. */
-function findObject(text: string): ObjectHint {
+/** Returns the last object that the text mentions. Its namespace may come from an earlier mention of the same name. */
+function findLastNamedObject(text: string): ObjectHint {
   const mentions = objectPatterns.flatMap((pattern) => [...text.matchAll(pattern)]).sort((a, b) => a.index - b.index);
-  const last = mentions.at(-1)?.groups;
-  const inNamespace = mentions.findLast(({ groups }) => groups?.name === last?.name && groups?.namespace)?.groups?.namespace;
-  return { ...(last?.kind && { kind: last.kind }), ...(inNamespace && { namespace: inNamespace }), ...(last?.name && { name: last.name }) };
+  const lastMention = mentions.at(-1)?.groups;
+  const mentionedNamespace = mentions.findLast(({ groups }) => groups?.name === lastMention?.name && groups?.namespace)?.groups?.namespace;
+  return {
+    ...(lastMention?.kind && { kind: lastMention.kind }),
+    ...(mentionedNamespace && { namespace: mentionedNamespace }),
+    ...(lastMention?.name && { name: lastMention.name }),
+  };
 }

@@ -1,4 +1,4 @@
-/** The errors other than field conflicts that Explain Apply Error knows. Specific reasons come before generic ones. */
+/** The errors, other than field conflicts, that the Explain Apply Error command recognizes. Specific patterns come before generic ones. */
 
 export interface Refusal {
   readonly pattern: RegExp;
@@ -10,15 +10,20 @@ export interface Refusal {
   readonly advice: string;
 }
 
-const unknownField = {
+const unknownFieldTexts = {
   reason: "is not in the cluster's schema",
   advice: "Correct its spelling or indentation. If the field is new, update the CRD first",
 };
-const validation = (pattern: RegExp, reason: string, advice: string): Refusal => ({ pattern, pathFrom: "validation", reason, advice });
+const createValidationRefusal = (pattern: RegExp, reason: string, advice: string): Refusal => ({
+  pattern,
+  pathFrom: "validation",
+  reason,
+  advice,
+});
 
 export const refusals: readonly Refusal[] = [
-  { pattern: /: field not declared in schema/g, pathFrom: "schema", ...unknownField },
-  { pattern: /unknown field "(?<path>[^"\s]{1,400})"/g, ...unknownField },
+  { pattern: /: field not declared in schema/g, pathFrom: "schema", ...unknownFieldTexts },
+  { pattern: /unknown field "(?<path>[^"\s]{1,400})"/g, ...unknownFieldTexts },
   {
     pattern: /: expected (?:string|numeric|boolean|list|map)/g,
     pathFrom: "schema",
@@ -58,30 +63,34 @@ export const refusals: readonly Refusal[] = [
     reason: "Helm's --force-replace does not work with server-side apply",
     advice: "To overwrite conflicting fields, use --force-conflicts instead",
   },
-  validation(
+  createValidationRefusal(
     /is immutable|may not change once set|cannot change roleRef/g,
     "cannot be changed after the object is created",
     "Restore the live value, or create the object under a new name. --force-conflicts does not help",
   ),
-  validation(
+  createValidationRefusal(
     /updates to statefulset spec for fields other than/g,
     "changes an immutable field, such as volumeClaimTemplates, serviceName or selector",
     "Restore the live value, or delete the StatefulSet with --cascade=orphan and apply again",
   ),
-  validation(/field can not be less than/g, "cannot shrink", "Use at least the live size"),
-  validation(
+  createValidationRefusal(/field can not be less than/g, "cannot shrink", "Use at least the live size"),
+  createValidationRefusal(
     /must be specified for an update/g,
     "is missing from the update",
     "If the last-applied annotation has a resourceVersion, remove it with kubectl apply edit-last-applied",
   ),
-  validation(
+  createValidationRefusal(
     /missing from spec\.versions|must appear in spec\.versions/g,
     "names a version that the CRD no longer has",
     "Keep that version in spec.versions until its objects are migrated and it is removed from status.storedVersions",
   ),
-  validation(/annotations: Too long/g, "is too large, usually because of kubectl's last-applied annotation", "Apply with --server-side"),
-  validation(/: Required value/g, "is required", "Add it to the manifest"),
-  validation(
+  createValidationRefusal(
+    /annotations: Too long/g,
+    "is too large, usually because of kubectl's last-applied annotation",
+    "Apply with --server-side",
+  ),
+  createValidationRefusal(/: Required value/g, "is required", "Add it to the manifest"),
+  createValidationRefusal(
     /(?<!patch): (?:Invalid value|Forbidden|Unsupported value|Duplicate value|Too long|Not found):/g,
     "failed the server's validation",
     "Correct it as the error says. This is not an ownership conflict, so force does not help",

@@ -4,9 +4,9 @@ import { toOneLine } from "../../shared/ownership/words.ts";
 import { printStates, type StatePair } from "./stateDiff.ts";
 
 export interface DiffText {
-  /** The verdict first, one line each. */
+  /** The lines of the header comment, starting with the verdict. */
   readonly summary: readonly string[];
-  /** What each side shows: "Live", "After the apply". */
+  /** The captions of the left and right side, such as "Live" and "After the apply". */
   readonly captions: readonly [string, string];
   /** Comments above fields on the right side. */
   readonly comments?: readonly { readonly path: FieldPath; readonly text: string }[];
@@ -23,22 +23,23 @@ export interface DiffDocuments {
 const maxLinesAboveCaption = 5;
 
 /**
- * The summary is the same on both sides, so that the diff does not colour it as an addition. The captions differ, so that the diff
- * opens at the top.
+ * Builds both sides of the diff. The summary is the same on both, so that it is not coloured as an addition. The captions differ, so that
+ * the editor opens the diff at the top.
  */
 export function composeDiff(states: StatePair, { summary, captions, comments = [] }: DiffText): DiffDocuments {
-  const printed = printStates(states);
-  const lines = printed === undefined ? [...summary, "The object is too large to show"] : summary;
-  const header = (caption: string): string[] => lines.toSpliced(maxLinesAboveCaption, 0, caption).map((line) => `# ${toOneLine(line)}`);
-  const located = comments.map(({ path, text }, index) => ({ text, index, line: printed?.after.lineOf(path) ?? 0 }));
-  const after = header(captions[1]);
+  const printedStates = printStates(states);
+  const summaryLines = printedStates === undefined ? [...summary, "The object is too large to show"] : summary;
+  const buildHeader = (caption: string): string[] =>
+    summaryLines.toSpliced(maxLinesAboveCaption, 0, caption).map((line) => `# ${toOneLine(line)}`);
+  const locatedComments = comments.map(({ path, text }, index) => ({ text, index, line: printedStates?.after.lineOf(path) ?? 0 }));
+  const afterLines = buildHeader(captions[1]);
   const commentLines: number[] = [];
-  for (const [number, line] of (printed?.after.text ?? "").split("\n").entries()) {
-    for (const { text, index } of located.filter((comment) => comment.line === number)) {
-      commentLines[index] = after.length;
-      after.push(`# ${toOneLine(text)}`);
+  for (const [lineNumber, line] of (printedStates?.after.text ?? "").split("\n").entries()) {
+    for (const { text, index } of locatedComments.filter((comment) => comment.line === lineNumber)) {
+      commentLines[index] = afterLines.length;
+      afterLines.push(`# ${toOneLine(text)}`);
     }
-    after.push(line);
+    afterLines.push(line);
   }
-  return { before: [...header(captions[0]), printed?.before.text ?? ""].join("\n"), after: after.join("\n"), commentLines };
+  return { before: [...buildHeader(captions[0]), printedStates?.before.text ?? ""].join("\n"), after: afterLines.join("\n"), commentLines };
 }

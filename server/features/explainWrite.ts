@@ -9,16 +9,16 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
-import { difference, emptySet, type FieldSet, highest, iteratePaths, leaves, union } from "../../shared/fieldpath/set.ts";
+import { difference, emptySet, type FieldSet, iteratePaths, leaves, listTopmostPaths, union } from "../../shared/fieldpath/set.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { compareParts, describeParts } from "../../shared/ownership/changeText.ts";
+import { compareCollections, describeItemsOrKeys } from "../../shared/ownership/changeText.ts";
 import { shortenPair } from "../../shared/ownership/differingText.ts";
 import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
 import { findKnownManager, forcesConflicts, getApplyMethod, nameManager } from "../../shared/ownership/managers.ts";
 import { findOwners, readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import { predictWrite, type WriteRequest } from "../../shared/ownership/predictWrite.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { writeMetadata } from "../../shared/ownership/verification.ts";
+import { serverSetMetadataPaths } from "../../shared/ownership/verification.ts";
 import {
   capitalize,
   formatCount,
@@ -33,7 +33,7 @@ import { compare } from "../../shared/typed/compare.ts";
 import { composeDiff } from "./diffDocuments.ts";
 import { describeMaskTokens } from "./liveObject.ts";
 
-/** What a write would do. */
+/** The predicted result of a write (apply, patch or replace) to a live object. */
 export interface WriteExplanation {
   readonly verdict: "creates" | "changes" | "unchanged" | "conflict" | "refused" | "undecided";
   /** The verdict as a sentence that names the object. */
@@ -43,7 +43,7 @@ export interface WriteExplanation {
   readonly fields: readonly WrittenField[];
   /** One sentence for each manager that will write again or fail as a result. */
   readonly next: readonly string[];
-  /** Undefined where nothing is written. */
+  /** The live object after the write; undefined if the write fails or cannot be predicted. */
   readonly after?: LiveObject;
 }
 
@@ -53,42 +53,43 @@ export interface WrittenField {
   /** Undefined if the field is absent. */
   readonly before: Value | undefined;
   readonly after: Value | undefined;
-  readonly setBefore: readonly ManagedFieldsEntry[];
-  readonly setAfter: readonly ManagedFieldsEntry[];
+  readonly ownersBefore: readonly ManagedFieldsEntry[];
+  readonly ownersAfter: readonly ManagedFieldsEntry[];
 }
 
-/** Requires a snapshot whose live object is loaded or known to be absent. */
+/** Predicts and describes a write. The snapshot's live object must be loaded or known to be absent. */
 export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExplanation {
   const { object, kind, live } = snapshot;
-  const before = "live" in live ? live.live : undefined;
-  const outcome = predictWrite({ object: { ...object, name: object.name ?? "" }, kind, live: before }, write);
-  const verb = `${verbs[write.how]}${write.subresource === "" ? "" : ` of the ${write.subresource}`}`;
+  const liveBefore = "live" in live ? live.live : undefined;
+  const outcome = predictWrite({ object: { ...object, name: object.name ?? "" }, kind, live: liveBefore }, write);
+  const verb = `${verbsByWriteMethod[write.how]}${write.subresource === "" ? "" : ` of the ${write.subresource}`}`;
   const name = nameInNamespace(snapshot);
-  const none = { fields: [], next: [] };
+  const noEffects = { fields: [], next: [] };
   switch (outcome.verdict) {
     case "undecided": {
       const reasons = describeMaskTokens(formatList(outcome.reasons));
-      return { ...none, verdict: "undecided", summary: `Only the cluster can tell what it does to ${name}: ${reasons}` };
+      return { ...noEffects, verdict: "undecided", summary: `Only the cluster can tell what it does to ${name}: ${reasons}` };
     }
     case "refused":
     case "conflict": {
       const refusal = { code: outcome.verdict === "refused" ? outcome.code : 409, message: describeMaskTokens(outcome.message) };
       const next = "reason" in outcome && outcome.reason !== undefined ? [describeMaskTokens(capitalize(outcome.reason))] : [];
-      return { ...none, verdict: outcome.verdict, summary: `${verb} will fail for ${name}`, refusal, next };
+      return { ...noEffects, verdict: outcome.verdict, summary: `${verb} will fail for ${name}`, refusal, next };
     }
   }
   const { managedFields } = outcome;
   const after = { object: outcome.object, managedFields, problems: [] };
-  if (before === undefined) return { ...none, verdict: "creates", summary: `${verb} will create ${name}`, after };
-  const fields = outcome.unchanged ? [] : listWrittenFields(snapshot, before, after);
-  const changed = fields.filter((field) => !isValueUnchanged(field)).length;
-  const changeSummary = changed > 0 ? formatCount(changed, "field") : fields.length > 0 ? "no value, only who sets it," : "nothing";
+  if (liveBefore === undefined) return { ...noEffects, verdict: "creates", summary: `${verb} will create ${name}`, after };
+  const fields = outcome.unchanged ? [] : listWrittenFields(snapshot, liveBefore, after);
+  const changedCount = fields.filter((field) => !isValueUnchanged(field)).length;
+  const changeSummary =
+    changedCount > 0 ? formatCount(changedCount, "field") : fields.length > 0 ? "no value, only who sets it," : "nothing";
   const verdict = fields.length === 0 ? "unchanged" : "changes";
   return {
     verdict,
     summary: `${verb} will change ${changeSummary} in ${name}`,
     fields,
-    next: describeConsequences(snapshot, write, before, after, fields),
+    next: describeConsequences(snapshot, write, liveBefore, after, fields),
     after,
   };
 }
@@ -96,49 +97,55 @@ export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExpl
 const maxComments = 200;
 
 /** The live object before and after the write, for the diff view. Undefined if either does not exist. */
-export function writeDocuments(
+export function buildWriteDiff(
   snapshot: Snapshot,
   { summary, fields, next, after }: WriteExplanation,
 ): { readonly before: string; readonly after: string } | undefined {
   const { live } = snapshot;
   if (!("live" in live) || after === undefined) return undefined;
-  const commented = fields.filter((field) => !isValueUnchanged(field)).slice(0, maxComments);
+  const commentedFields = fields.filter((field) => !isValueUnchanged(field)).slice(0, maxComments);
   const documents = composeDiff(
     { before: live.live, after, type: snapshot.kind.type },
     {
       summary: [summary, ...next, ...describeChangedFields(snapshot, fields.filter(isValueUnchanged))],
       captions: ["Live", "After the write"],
-      comments: commented.map((field) => ({ path: field.path, text: describeChangedFields(snapshot, [field]).join("") })),
+      comments: commentedFields.map((field) => ({ path: field.path, text: describeChangedFields(snapshot, [field]).join("") })),
     },
   );
   return { before: documents.before, after: documents.after };
 }
 
-const verbs = { replace: "Replace", apply: "Apply", merge: "Patch", strategic: "Patch", json: "Patch" } as const;
+const verbsByWriteMethod = { replace: "Replace", apply: "Apply", merge: "Patch", strategic: "Patch", json: "Patch" } as const;
 
 /**
  * Returns one line per changed value, such as `replicas: 5 becomes 2, set by "my-controller" (before: the autoscaler)`, and one
  * per group of fields with the same ownership-only change.
  */
 export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields: readonly WrittenField[]): readonly string[] {
-  const describeOwners = ({ setAfter, setBefore }: WrittenField): string => {
+  const describeOwners = ({ ownersAfter, ownersBefore }: WrittenField): string => {
     // Managers that share a display name, such as autoscalers, are shown by their field manager names.
     const nameOwner = (owner: ManagedFieldsEntry): string => {
       const name = nameManager(owner, names);
-      const isShared = [...setAfter, ...setBefore].some((other) => other.manager !== owner.manager && nameManager(other, names) === name);
-      return isShared ? `"${owner.manager}"` : name;
+      const isNameAmbiguous = [...ownersAfter, ...ownersBefore].some(
+        (other) => other.manager !== owner.manager && nameManager(other, names) === name,
+      );
+      return isNameAmbiguous ? `"${owner.manager}"` : name;
     };
-    const [after, before] = [setAfter, setBefore].map((owners) => formatList([...new Set(owners.map(nameOwner))])) as [string, string];
-    return `${after === "" ? "" : `, set by ${after}`}${before === "" || before === after ? "" : ` (before: ${before})`}`;
+    const [namesAfter, namesBefore] = [ownersAfter, ownersBefore].map((owners) => formatList([...new Set(owners.map(nameOwner))])) as [
+      string,
+      string,
+    ];
+    return `${namesAfter === "" ? "" : `, set by ${namesAfter}`}${namesBefore === "" || namesBefore === namesAfter ? "" : ` (before: ${namesBefore})`}`;
   };
-  const kept = new Map<string, WrittenField[]>();
-  for (const field of fields.filter(isValueUnchanged)) kept.set(describeOwners(field), [...(kept.get(describeOwners(field)) ?? []), field]);
+  const unchangedByOwnerText = new Map<string, WrittenField[]>();
+  for (const field of fields.filter(isValueUnchanged))
+    unchangedByOwnerText.set(describeOwners(field), [...(unchangedByOwnerText.get(describeOwners(field)) ?? []), field]);
   return [
     ...fields
       .filter((field) => !isValueUnchanged(field))
       .map((field) => `${shortenPath(field.path)}: ${describeFieldWrite(field)}${describeOwners(field)}`),
-    ...[...kept].map(
-      ([setters, group]) => `${formatPaths(group)}: same value${setters.startsWith(",") ? "" : ", no longer owned"}${setters}`,
+    ...[...unchangedByOwnerText].map(
+      ([ownerText, group]) => `${formatPaths(group)}: same value${ownerText.startsWith(",") ? "" : ", no longer owned"}${ownerText}`,
     ),
   ];
 }
@@ -147,13 +154,15 @@ function describeFieldWrite(field: WrittenField): string {
   const { before, after } = field;
   if (after === undefined) return before === undefined ? "not there" : `${shortenValue(before)} goes`;
   if (before === undefined) return `${shortenValue(after)} is new`;
-  const parts = compareParts(before, after);
-  if (parts !== undefined) {
-    const { lacks, adds, differs } = parts;
+  const partComparison = compareCollections(before, after);
+  if (partComparison !== undefined) {
+    const { lacks, adds, differs } = partComparison;
     const changes = [["loses", lacks] as const, ["gets", adds] as const, ["has other values in", differs] as const].filter(
       ([, items]) => items.length > 0,
     );
-    return changes.length === 0 ? "another order" : formatList(changes.map(([verb, items]) => `${verb} ${describeParts(parts, items)}`));
+    return changes.length === 0
+      ? "another order"
+      : formatList(changes.map(([verb, items]) => `${verb} ${describeItemsOrKeys(partComparison, items)}`));
   }
   const [oldText, newText] = shortenPair(before, after);
   return `${oldText} becomes ${newText}`;
@@ -166,23 +175,24 @@ function isValueUnchanged({ before, after }: WrittenField): boolean {
 /** Lists the affected fields in object order, value changes first. */
 function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, after: LiveObject): readonly WrittenField[] {
   const listOwners = (live: LiveObject, path: FieldPath): readonly ManagedFieldsEntry[] => {
-    const { owners, below } = findOwners(live, path, type);
-    return (owners.length > 0 ? owners : below.map(({ owner }) => owner)).map(({ entry }) => entry);
+    const { owners, descendantOwners } = findOwners(live, path, type);
+    return (owners.length > 0 ? owners : descendantOwners.map(({ owner }) => owner)).map(({ entry }) => entry);
   };
   const { removed, modified, added } = compare(before.object, after.object, type);
-  const changed = highest(union(union(removed, modified), added)).filter(
-    (path) => !writeMetadata.some((metadataPath) => isAtOrBelow(path, metadataPath)),
+  const changedPaths = listTopmostPaths(union(union(removed, modified), added)).filter(
+    (path) => !serverSetMetadataPaths.some((metadataPath) => isAtOrBelow(path, metadataPath)),
   );
-  const isReported = (path: FieldPath): boolean => changed.some((other) => isAtOrBelow(path, other) || isAtOrBelow(other, path));
-  const reowned = [...iteratePaths(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter(
+  const isReported = (path: FieldPath): boolean =>
+    changedPaths.some((changedPath) => isAtOrBelow(path, changedPath) || isAtOrBelow(changedPath, path));
+  const ownerChangePaths = [...iteratePaths(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter(
     (path) => !isReported(path),
   );
-  return [...changed, ...reowned].map((path) => ({
+  return [...changedPaths, ...ownerChangePaths].map((path) => ({
     path,
     before: valueAtPath(before.object, path, type),
     after: valueAtPath(after.object, path, type),
-    setBefore: listOwners(before, path),
-    setAfter: listOwners(after, path),
+    ownersBefore: listOwners(before, path),
+    ownersAfter: listOwners(after, path),
   }));
 }
 
@@ -191,9 +201,9 @@ function findOwnershipChanges(before: readonly ManagedFieldsEntry[], after: read
   const [oldFields, newFields] = [before, after].map(
     (entries) => new Map(entries.map((entry) => [serializeIdentity(entry), entry.fields])),
   );
-  return [...new Set([...(oldFields?.keys() ?? []), ...(newFields?.keys() ?? [])])].reduce((all, id) => {
-    const [a, b] = [oldFields?.get(id) ?? emptySet, newFields?.get(id) ?? emptySet];
-    return union(all, union(difference(a, b), difference(b, a)));
+  return [...new Set([...(oldFields?.keys() ?? []), ...(newFields?.keys() ?? [])])].reduce((changedFields, id) => {
+    const [oldSet, newSet] = [oldFields?.get(id) ?? emptySet, newFields?.get(id) ?? emptySet];
+    return union(changedFields, union(difference(oldSet, newSet), difference(newSet, oldSet)));
   }, emptySet);
 }
 
@@ -205,14 +215,14 @@ function describeConsequences(
   after: LiveObject,
   fields: readonly WrittenField[],
 ): readonly string[] {
-  const changed = fields.filter((field) => !isValueUnchanged(field));
+  const changedFields = fields.filter((field) => !isValueUnchanged(field));
   return [
     ...(before.managedFields.length > 0 && after.managedFields.length === 0 ? ["All managedFields entries are removed"] : []),
     ...(isHeldByFinalizer(before.object) && !isHeldByFinalizer(after.object)
       ? ["The object is removed: it was being deleted, and this was its last finalizer"]
       : []),
-    ...describeNextApplies(snapshot, write, before, after, changed),
-    ...describeReclaimedFields(snapshot, before, changed),
+    ...describeNextApplies(snapshot, write, before, after, changedFields),
+    ...describeReclaimedFields(snapshot, before, changedFields),
   ];
 }
 
@@ -228,32 +238,33 @@ function describeNextApplies(
   write: WriteRequest,
   before: LiveObject,
   after: LiveObject,
-  changed: readonly WrittenField[],
+  changedFields: readonly WrittenField[],
 ): readonly string[] {
   const { type, typeAt, resetFields } = kind;
   return before.managedFields.flatMap((entry) => {
     const { manager, operation, subresource } = entry;
     const isWriter = write.how === "apply" && write.manager === manager;
-    const config = operation !== "Apply" || subresource !== "" || isWriter ? undefined : extractApplied(before, manager, "", type).value;
-    if (config === undefined) return [];
+    const appliedConfig =
+      operation !== "Apply" || subresource !== "" || isWriter ? undefined : extractApplied(before, manager, "", type).value;
+    if (appliedConfig === undefined) return [];
     const force = forcesConflicts(manager, "server-side") === true;
-    const nextApply = predictApply({ live: after, config, type, typeAt, manager, force, subresource, resetFields });
+    const nextApply = predictApply({ live: after, config: appliedConfig, type, typeAt, manager, force, subresource, resetFields });
     const name = nameManager(entry, names);
     if (nextApply.verdict === "accepted") {
-      const undone = changed.filter(
+      const revertedFields = changedFields.filter(
         (field) => field.before !== undefined && isRestored(field, valueAtPath(nextApply.object, field.path, type)),
       );
-      return undone.length === 0 ? [] : [`The next apply by ${name} will undo it: ${formatPaths(undone)}`];
+      return revertedFields.length === 0 ? [] : [`The next apply by ${name} will undo it: ${formatPaths(revertedFields)}`];
     }
     if (nextApply.verdict !== "conflict") return [];
     const relatedConflicts = nextApply.conflicts.filter(({ path }) =>
-      changed.some((field) => isAtOrBelow(path, field.path) || isAtOrBelow(field.path, path)),
+      changedFields.some((field) => isAtOrBelow(path, field.path) || isAtOrBelow(field.path, path)),
     );
-    const others = [...new Set(relatedConflicts.map((conflict) => nameManager(conflict.manager, names)))];
+    const conflictingManagers = [...new Set(relatedConflicts.map((conflict) => nameManager(conflict.manager, names)))];
     return relatedConflicts.length === 0
       ? []
       : [
-          `The next apply by ${name} will fail: ${formatList(others)} ${pluralize(others.length, "sets", "set")} ${formatPaths(relatedConflicts)}`,
+          `The next apply by ${name} will fail: ${formatList(conflictingManagers)} ${pluralize(conflictingManagers.length, "sets", "set")} ${formatPaths(relatedConflicts)}`,
         ];
   });
 }
@@ -262,27 +273,29 @@ function isRestored({ before }: WrittenField, value: Value | undefined): boolean
   return before !== undefined && value !== undefined && equalValues(before, value);
 }
 
-/** Describes managers that will take a field back: controllers on their own, client-side appliers with their next apply. */
-function describeReclaimedFields({ kind, names }: Snapshot, before: LiveObject, changed: readonly WrittenField[]): readonly string[] {
+/**
+ * Describes the field managers that will revert a changed field: controllers when they reconcile, client-side appliers on their next apply.
+ */
+function describeReclaimedFields({ kind, names }: Snapshot, before: LiveObject, changedFields: readonly WrittenField[]): readonly string[] {
   const lastApplied = readLastAppliedObject(before);
   return before.managedFields.flatMap((entry) => {
     if (entry.operation === "Apply") return [];
     const isClientSide = getApplyMethod(entry.manager) === "client-side";
-    const reclaimed = changed.filter((field) => {
+    const reclaimedFields = changedFields.filter((field) => {
       if (isClientSide) {
-        const sent = valueAtPath(lastApplied, field.path, kind.type);
-        return sent !== undefined && (field.after === undefined || !equalValues(sent, field.after));
+        const lastAppliedValue = valueAtPath(lastApplied, field.path, kind.type);
+        return lastAppliedValue !== undefined && (field.after === undefined || !equalValues(lastAppliedValue, field.after));
       }
       const id = serializeIdentity(entry);
-      const isLost = field.setBefore.includes(entry) && !field.setAfter.some((owner) => serializeIdentity(owner) === id);
-      return isLost && findKnownManager(entry)?.reverts === "yes";
+      const hasLostOwnership = field.ownersBefore.includes(entry) && !field.ownersAfter.some((owner) => serializeIdentity(owner) === id);
+      return hasLostOwnership && findKnownManager(entry)?.reverts === "yes";
     });
     const name = nameManager(entry, names);
-    if (reclaimed.length === 0) return [];
+    if (reclaimedFields.length === 0) return [];
     return [
       isClientSide
-        ? `The next ${name} will undo it: ${formatPaths(reclaimed)}`
-        : `${capitalize(name)} will write ${formatPaths(reclaimed)} again`,
+        ? `The next ${name} will undo it: ${formatPaths(reclaimedFields)}`
+        : `${capitalize(name)} will write ${formatPaths(reclaimedFields)} again`,
     ];
   });
 }

@@ -6,9 +6,9 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { describeMergeStrategy } from "../../shared/ownership/owners.ts";
 import { renameStringData } from "../../shared/ownership/secrets.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listParts, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 
-/** A scalar, or a list or map that is atomic or empty. */
+/** A leaf field with its field managers. A leaf is a scalar, or a list or map that is atomic or empty. */
 export interface OwnedField {
   readonly path: FieldPath;
   readonly value: Value;
@@ -25,12 +25,13 @@ interface OwnedObject {
 export function* listFieldOwners({ object, managedFields }: OwnedObject, type: SchemaType, root: FieldPath = []): Generator<OwnedField> {
   // The manager of a Secret's stringData owns the data that the server stores for it.
   const isSecret = stringAt(object, "kind") === "Secret";
-  const sets = managedFields.map((entry) => ({ entry, fields: isSecret ? renameStringData(entry.fields) : entry.fields }));
+  const fieldSetsWithEntry = managedFields.map((entry) => ({ entry, fields: isSecret ? renameStringData(entry.fields) : entry.fields }));
 
   function* visit(path: FieldPath, value: Value, valueType: SchemaType | undefined): Generator<OwnedField> {
-    const parts = describeMergeStrategy(valueType, value)?.startsWith("atomic") ? [] : listParts(value, valueType);
-    if (parts.length === 0) yield { path, value, managers: sets.filter(({ fields }) => has(fields, path)).map(({ entry }) => entry) };
-    for (const part of parts) yield* visit([...path, part.element], part.value, part.type);
+    const children = describeMergeStrategy(valueType, value)?.startsWith("atomic") ? [] : listValueChildren(value, valueType);
+    if (children.length === 0)
+      yield { path, value, managers: fieldSetsWithEntry.filter(({ fields }) => has(fields, path)).map(({ entry }) => entry) };
+    for (const child of children) yield* visit([...path, child.element], child.value, child.type);
   }
 
   const value = valueAtPath(object, root, type);

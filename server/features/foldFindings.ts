@@ -4,17 +4,19 @@
  */
 import type { Finding } from "../../shared/ownership/finding.ts";
 
-const maxInformation = 3;
+const maxInformationFindings = 3;
 
-/** `findings` must belong to one object and be in text order. */
+/** Hides the information findings beyond the limit. `findings` must belong to one object and be in text order. */
 export function foldFindings<F extends Pick<Finding, "severity" | "message" | "range">>(findings: readonly F[]): readonly F[] {
-  const information = findings.filter(({ severity }) => severity === "information");
-  const hiddenCount = information.length - maxInformation;
+  const informationFindings = findings.filter(({ severity }) => severity === "information");
+  const hiddenCount = informationFindings.length - maxInformationFindings;
   if (hiddenCount <= 0) return findings;
-  const last = information[maxInformation - 1];
-  const folded = new Set(information.slice(maxInformation));
+  const lastShownFinding = informationFindings[maxInformationFindings - 1];
+  const hiddenFindings = new Set(informationFindings.slice(maxInformationFindings));
   return findings.flatMap((finding) => {
-    if (folded.has(finding)) return [];
-    return finding === last ? [{ ...finding, message: `${finding.message} (and ${hiddenCount} more in this object)` }] : [finding];
+    if (hiddenFindings.has(finding)) return [];
+    return finding === lastShownFinding
+      ? [{ ...finding, message: `${finding.message} (and ${hiddenCount} more in this object)` }]
+      : [finding];
   });
 }

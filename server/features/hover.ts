@@ -7,12 +7,12 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { locate, type PathAtOffset, pathAt, usesAt } from "../../shared/manifest/locate.ts";
+import { findAliasUsesAt, findFieldLocations, type PathAtOffset, pathAt } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
-import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { describeChange } from "../../shared/ownership/changeText.ts";
 import { compareWithDefault } from "../../shared/ownership/defaults.ts";
-import { staysWithout } from "../../shared/ownership/droppedFields.ts";
+import { survivesIfOmitted } from "../../shared/ownership/droppedFields.ts";
 import { composeMessage, type Finding } from "../../shared/ownership/finding.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { describeMergeStrategy, findAtomicAncestor, findOwners } from "../../shared/ownership/owners.ts";
@@ -23,13 +23,13 @@ import {
   describeReadTime,
   formatAge,
   formatList,
-  ignoredStatus,
+  ignoredStatusStatement,
   nameLiveSource,
   shortenPath,
   shortenValue,
 } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { existingPart, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { findExistingPrefix, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { escapeMarkdown, formatCode } from "./markdown.ts";
 import { describeObjectStatus } from "./objectStatus.ts";
 import {
@@ -44,7 +44,7 @@ export interface Hover {
   readonly actions: readonly HoverAction[];
   readonly range: Range;
   readonly markdown: string;
-  /** The findings about the hovered field. Their ranges may cover another part of it. */
+  /** The findings about the hovered field. Their ranges may cover another part of the field, such as its key. */
   readonly findings: readonly Finding[];
 }
 
@@ -66,30 +66,41 @@ export function buildHover(
   snapshot: Snapshot,
   offset: number,
   findings: readonly Finding[] = [],
-  moment: RequestTime = snapshot,
+  requestTime: RequestTime = snapshot,
 ): Hover | undefined {
   const { document, object, kind } = snapshot;
   if (document.kind !== "objects") return undefined;
-  const found = findFieldAt(object, offset, kind.type);
-  if (found === undefined) return undefined;
-  const { path } = found;
-  const at = findAtomicAncestor(kind.type, path) ?? path;
-  const about = findings.filter((finding) => equalPaths(finding.path, path) || equalPaths(finding.path, at));
-  const isAbove = about.some(({ range }) => range.start <= offset && offset <= range.end);
-  const uses = usesAt(object, offset, path, kind.type).map((use) => formatCode(shortenPath(use)));
+  const hoveredField = findFieldAt(object, offset, kind.type);
+  if (hoveredField === undefined) return undefined;
+  const { path } = hoveredField;
+  const ownedPath = findAtomicAncestor(kind.type, path) ?? path;
+  const fieldFindings = findings.filter((finding) => equalPaths(finding.path, path) || equalPaths(finding.path, ownedPath));
+  const isOverDiagnostic = fieldFindings.some(({ range }) => range.start <= offset && offset <= range.end);
+  const sharedTextPaths = findAliasUsesAt(object, offset, path, kind.type).map((use) => formatCode(shortenPath(use)));
   const lines = [
     // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
-    ...(isAbove ? [] : about.slice(0, 1).map(({ message }) => escapeMarkdown(message))),
-    ...buildHoverLines(snapshot, found, about, moment),
-  ].slice(0, uses.length > 0 ? maxLines - 1 : maxLines);
-  if (uses.length > 0) lines.push(`The same text is used for ${formatList(uses)}`);
+    ...(isOverDiagnostic ? [] : fieldFindings.slice(0, 1).map(({ message }) => escapeMarkdown(message))),
+    ...buildHoverLines(snapshot, hoveredField, fieldFindings, requestTime),
+  ].slice(0, sharedTextPaths.length > 0 ? maxLines - 1 : maxLines);
+  if (sharedTextPaths.length > 0) lines.push(`The same text is used for ${formatList(sharedTextPaths)}`);
   const actions = selectHoverActions(snapshot, identifiesObject(path) ? "object" : "field");
-  return { range: findHoverRange(object, kind.type, found, document.text), markdown: lines.join("  \n"), actions, findings: about };
+  return {
+    range: findHoverRange(object, kind.type, hoveredField, document.text),
+    markdown: lines.join("  \n"),
+    actions,
+    findings: fieldFindings,
+  };
 }
 
-function buildHoverLines(snapshot: Snapshot, found: PathAtOffset, findings: readonly Finding[], moment: RequestTime): readonly string[] {
-  if (identifiesObject(found.path)) return describeObject(snapshot, findings, moment);
-  if (!isLost(snapshot.object, found, snapshot.kind.type)) return describeField(snapshot, found.path, findings, moment);
+function buildHoverLines(
+  snapshot: Snapshot,
+  hoveredField: PathAtOffset,
+  findings: readonly Finding[],
+  requestTime: RequestTime,
+): readonly string[] {
+  if (identifiesObject(hoveredField.path)) return describeObject(snapshot, findings, requestTime);
+  if (!isOverriddenByDuplicate(snapshot.object, hoveredField, snapshot.kind.type))
+    return describeField(snapshot, hoveredField.path, findings, requestTime);
   return findings.length > 0 ? [] : ["Not sent: the same key appears again below"];
 }
 
@@ -100,78 +111,82 @@ export function buildLiveObjectHover(
   offset: number,
 ): Hover | undefined {
   const { document, object, kind } = snapshot;
-  const found = findFieldAt(object, offset, kind.type);
-  if (document.kind !== "objects" || found === undefined) return undefined;
-  const recorded: ManagedObject = { ...snapshot, live, applier: { decided: false, ask: false, candidates: [], evidence: "" } };
-  const lines = identifiesObject(found.path)
-    ? [describeFieldCounts(recorded, []) ?? describeMissingManagedFields(live)]
-    : describeFieldOwners(recorded, found.path);
-  return { range: findHoverRange(object, kind.type, found, document.text), markdown: lines.join("  \n"), actions: [], findings: [] };
+  const hoveredField = findFieldAt(object, offset, kind.type);
+  if (document.kind !== "objects" || hoveredField === undefined) return undefined;
+  const managedObject: ManagedObject = { ...snapshot, live, applier: { decided: false, ask: false, candidates: [], evidence: "" } };
+  const lines = identifiesObject(hoveredField.path)
+    ? [describeFieldCounts(managedObject, []) ?? describeMissingManagedFields(live)]
+    : describeFieldOwners(managedObject, hoveredField.path);
+  return { range: findHoverRange(object, kind.type, hoveredField, document.text), markdown: lines.join("  \n"), actions: [], findings: [] };
 }
 
 /** Identity fields have no owner, so their hover describes the whole object. */
 function identifiesObject(path: FieldPath): boolean {
-  const names = [fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace")];
-  return path.length === 0 || names.some((name) => isAtOrBelow(path, name));
+  const identityPaths = [fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace")];
+  return path.length === 0 || identityPaths.some((identityPath) => isAtOrBelow(path, identityPath));
 }
 
-/** Returns the field at an offset. Keys below a masked value, or misplaced in a Secret, may themselves be secret values. */
+/**
+ * Returns the field at an offset. In an object with masked values the path is cut to its unmasked part, because keys below a masked value,
+ * or misplaced in a Secret, may themselves be secret.
+ */
 function findFieldAt(object: ManifestObject, offset: number, type: SchemaType): PathAtOffset | undefined {
-  const found = pathAt(object, offset, type);
-  if (found === undefined || !object.hidesValues) return found;
-  const path = existingPart(object.value, found.path, type);
-  return path.length === found.path.length ? found : { path, ordinal: 0, part: "value" };
+  const fieldAtOffset = pathAt(object, offset, type);
+  if (fieldAtOffset === undefined || !object.hidesValues) return fieldAtOffset;
+  const path = findExistingPrefix(object.value, fieldAtOffset.path, type);
+  return path.length === fieldAtOffset.path.length ? fieldAtOffset : { path, ordinal: 0, part: "value" };
 }
 
-/** Whether a later duplicate key overrides this one, since kubectl sends only the last. */
-function isLost(object: ManifestObject, { path, ordinal }: PathAtOffset, type: SchemaType): boolean {
-  return locate(object, path, type)[ordinal]?.effective === false;
+/** Whether a later duplicate key overrides this occurrence. kubectl sends only the last occurrence. */
+function isOverriddenByDuplicate(object: ManifestObject, { path, ordinal }: PathAtOffset, type: SchemaType): boolean {
+  return findFieldLocations(object, path, type)[ordinal]?.effective === false;
 }
 
 /** The range to highlight during the hover: the key, or the value's first line. */
-function findHoverRange(object: ManifestObject, type: SchemaType, at: PathAtOffset, text: string): Range {
-  const fieldLocation = locate(object, at.path, type).find((location) => location.ordinal === at.ordinal);
+function findHoverRange(object: ManifestObject, type: SchemaType, hoveredField: PathAtOffset, text: string): Range {
+  const fieldLocation = findFieldLocations(object, hoveredField.path, type).find((location) => location.ordinal === hoveredField.ordinal);
   if (fieldLocation === undefined) return { start: object.range.start, end: object.range.start };
   const { key, value } = fieldLocation;
-  const end = text.slice(value.start, value.end).search(/[\r\n]/);
-  if (key !== undefined && (at.part === "key" || end >= 0)) return key;
-  return end < 0 ? value : { start: value.start, end: value.start + end };
+  const firstLineBreak = text.slice(value.start, value.end).search(/[\r\n]/);
+  if (key !== undefined && (hoveredField.part === "key" || firstLineBreak >= 0)) return key;
+  return firstLineBreak < 0 ? value : { start: value.start, end: value.start + firstLineBreak };
 }
 
 /** Describes the whole object: the apply's effect, field counts per owner, and where and when it was read. */
 function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now, readAt }: RequestTime): string[] {
   const { live, namespaceProblem } = snapshot;
   const { sentence, state, reason, appliedBy } = describeObjectStatus(snapshot);
-  const as = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
+  const appliedByNote = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
   const verdict = findings.length > 0 || sentence === undefined ? [] : [sentence];
   if (state === "notChecked" && reason !== undefined) verdict.push(reason);
   if (live.state === "absent" && namespaceProblem === undefined) {
-    return [...verdict.slice(0, 1), [describeMissingLiveObject(snapshot), ...as].join(" · ")].map(escapeMarkdown);
+    return [...verdict.slice(0, 1), [describeMissingLiveObject(snapshot), ...appliedByNote].join(" · ")].map(escapeMarkdown);
   }
   if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
   const verdictLine =
     live.stale === undefined
       ? escapeMarkdown(capitalize([...verdict, ...listUncheckedAspects(snapshot)].join(" · ")))
       : describeStaleObject(snapshot).join("");
-  const where = `Compared with ${nameLiveSource(live.source)}`;
+  const sourceText = `Compared with ${nameLiveSource(live.source)}`;
   return [
     ...(verdictLine === "" ? [] : [verdictLine]),
     describeFieldCounts({ ...snapshot, live: live.live }, []) ?? describeMissingManagedFields(live.live),
     escapeMarkdown(
-      [live.stale === undefined ? `${where}, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}` : where, ...as].join(
-        " · ",
-      ),
+      [
+        live.stale === undefined ? `${sourceText}, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}` : sourceText,
+        ...appliedByNote,
+      ].join(" · "),
     ),
   ];
 }
 
-/** Lists the aspects that are not checked. */
+/** Lists what the prediction does not cover: lists if there is no schema, and removals if the manager applies more than this file. */
 function listUncheckedAspects(snapshot: Snapshot): string[] {
   const { applier, kind, object } = snapshot;
-  const sendsMore = applier.decided && applier.with === "server-side" && applier.partial === true;
+  const isPartialManifest = applier.decided && applier.with === "server-side" && applier.partial === true;
   return [
     ...(kind.schemaSource === "deduced" ? [`lists not checked: no schema found for ${object.kind}`] : []),
-    ...(sendsMore ? [`removals are not checked: "${applier.manager}" sends more than this file`] : []),
+    ...(isPartialManifest ? [`removals are not checked: "${applier.manager}" sends more than this file`] : []),
   ];
 }
 
@@ -180,76 +195,76 @@ function describeField(snapshot: Snapshot, path: FieldPath, findings: readonly F
   const { kind, live } = snapshot;
   if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
   const isReported = findings.length > 0;
-  const effect = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
-  const current = valueAtPath(live.live.object, findAtomicAncestor(kind.type, path) ?? path, kind.type);
-  if (current === undefined) return [...describeStaleObject(snapshot), ...effect];
-  const recorded: ManagedObject = { ...snapshot, live: live.live, now };
-  if (!isReported && effect.length === 0) {
-    if (isDefault(snapshot, path)) return [...describeStaleObject(snapshot), "Kubernetes default: nobody has set it"];
-    const shared = isWhole(kind.type, path, current) ? describeCoOwners(recorded, path, current) : undefined;
-    return [...describeStaleObject(snapshot), ...(shared ?? describeFieldOwners(recorded, path))];
+  const effectLines = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
+  const liveValue = valueAtPath(live.live.object, findAtomicAncestor(kind.type, path) ?? path, kind.type);
+  if (liveValue === undefined) return [...describeStaleObject(snapshot), ...effectLines];
+  const managedObject: ManagedObject = { ...snapshot, live: live.live, now };
+  if (!isReported && effectLines.length === 0) {
+    if (isUnownedDefault(snapshot, path)) return [...describeStaleObject(snapshot), "Kubernetes default: nobody has set it"];
+    const coOwnerLines = isAtomicValue(kind.type, path, liveValue) ? describeCoOwners(managedObject, path, liveValue) : undefined;
+    return [...describeStaleObject(snapshot), ...(coOwnerLines ?? describeFieldOwners(managedObject, path))];
   }
-  const [first = "", ...more] = describeFieldOwners(recorded, path, isReported);
-  const isSaid = findings.some(({ removalResult }) => removalResult !== undefined);
-  const ignored = findIgnoredField(snapshot, path);
-  const ignoredNote = isReported && ignored?.isApplied ? [escapeMarkdown(ignored.because)] : [];
+  const [firstOwnerLine = "", ...otherOwnerLines] = describeFieldOwners(managedObject, path, isReported);
+  const isRemovalExplained = findings.some(({ removalResult }) => removalResult !== undefined);
+  const ignoredField = findIgnoredField(snapshot, path);
+  const ignoredNote = isReported && ignoredField?.isApplied ? [escapeMarkdown(ignoredField.because)] : [];
   return [
     ...describeStaleObject(snapshot),
-    ...effect,
-    first,
+    ...effectLines,
+    firstOwnerLine,
     ...ignoredNote,
-    ...(isSaid ? [] : describeRemovalEffect(snapshot, path, current)),
-    ...more,
+    ...(isRemovalExplained ? [] : describeRemovalEffect(snapshot, path, liveValue)),
+    ...otherOwnerLines,
   ];
 }
 
-function isDefault(snapshot: Snapshot, path: FieldPath): boolean {
+function isUnownedDefault(snapshot: Snapshot, path: FieldPath): boolean {
   const { live, kind } = snapshot;
   if (live.state !== "live" || compareWithDefault(snapshot, path) !== "default") return false;
-  const { owners, below } = findOwners(live.live, path, kind.type);
-  return owners.length + below.length === 0;
+  const { owners, descendantOwners } = findOwners(live.live, path, kind.type);
+  return owners.length + descendantOwners.length === 0;
 }
 
 /**
- * Describes what happens to another manager's value if the file omits the field. Skipped for lists and maps, whose content a new
- * cluster would lack, and for forced applies, which keep taking the field back.
+ * Says that another manager's value stays if the field is removed from the file. Returns nothing for lists and maps, whose content a new
+ * cluster would lack, or for forced applies, which keep taking ownership of the field.
  */
-function describeRemovalEffect(snapshot: Snapshot, path: FieldPath, live: Value): string[] {
-  const contested = isList(live) || isMap(live) ? undefined : findContestedField(snapshot, path);
-  if (contested === undefined || contested.taken || !staysWithout(snapshot, contested.conflict)) return [];
-  return [`Remove it from the file and it stays ${escapeMarkdown(shortenValue(live, 40))}`];
+function describeRemovalEffect(snapshot: Snapshot, path: FieldPath, liveValue: Value): string[] {
+  const contestedField = isList(liveValue) || isMap(liveValue) ? undefined : findContestedField(snapshot, path);
+  if (contestedField === undefined || contestedField.taken || !survivesIfOmitted(snapshot, contestedField.conflict)) return [];
+  return [`Remove it from the file and it stays ${escapeMarkdown(shortenValue(liveValue, 40))}`];
 }
 
 /** Describes the apply's effect on the field; empty if it is unchanged. */
 function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPath): string[] {
   const { object, kind, applier } = snapshot;
-  if (isReset(snapshot, path)) {
+  if (isResetField(snapshot, path)) {
     return [
       path[0]?.kind === "field" && path[0].name === "status"
-        ? composeMessage(ignoredStatus)
+        ? composeMessage(ignoredStatusStatement)
         : "Apply leaves it as it is, whatever the file says",
     ];
   }
   if (!applier.decided && applier.isExempt) return [escapeMarkdown(`Apply won't change it: ${applier.evidence}`)];
-  const current = valueAtPath(live.object, path, kind.type);
-  const sent = valueAtPath(object.value, path, kind.type);
-  const ignored = findIgnoredField(snapshot, path);
-  if (ignored !== undefined && !ignored.isApplied) return [escapeMarkdown(`Apply won't change it: ${ignored.because}`)];
-  if (current === undefined) return [describeNewItem(snapshot, live, path) ?? "Not in the cluster yet"];
-  if (sent === undefined || equalValues(current, sent) || !isWhole(kind.type, path, sent)) return [];
+  const liveValue = valueAtPath(live.object, path, kind.type);
+  const sentValue = valueAtPath(object.value, path, kind.type);
+  const ignoredField = findIgnoredField(snapshot, path);
+  if (ignoredField !== undefined && !ignoredField.isApplied) return [escapeMarkdown(`Apply won't change it: ${ignoredField.because}`)];
+  if (liveValue === undefined) return [describeNewItem(snapshot, live, path) ?? "Not in the cluster yet"];
+  if (sentValue === undefined || equalValues(liveValue, sentValue) || !isAtomicValue(kind.type, path, sentValue)) return [];
   const { verdict, result } = predict(snapshot);
-  const after = valueAtPath(result?.object, path, kind.type);
-  if (after !== undefined && equalValues(after, current)) return ["Apply won't change it"];
-  const change = describeChange(snapshot, { path, live: current, sent });
+  const predictedValue = valueAtPath(result?.object, path, kind.type);
+  if (predictedValue !== undefined && equalValues(predictedValue, liveValue)) return ["Apply won't change it"];
+  const change = describeChange(snapshot, { path, live: liveValue, sent: sentValue });
   return [escapeMarkdown(verdict === "changes" ? `Apply will change it: ${change}` : capitalize(change))];
 }
 
 /** For a field in a new list item, explains which keys distinguish the item from the live ones. */
 function describeNewItem({ object, kind }: Snapshot, live: LiveObject, path: FieldPath): string | undefined {
-  const list = existingPart(live.object, path, kind.type);
-  const element = path[list.length];
+  const listPath = findExistingPrefix(live.object, path, kind.type);
+  const element = path[listPath.length];
   if (element?.kind !== "key") return undefined;
-  const item = valueAtPath(object.value, [...list, element], kind.type);
+  const item = valueAtPath(object.value, [...listPath, element], kind.type);
   const keys = element.keys.map(({ name, value }) =>
     isMap(item) && !item.has(name) ? `${formatCode(name)} (${escapeMarkdown(String(value))} by default)` : formatCode(name),
   );
@@ -257,16 +272,16 @@ function describeNewItem({ object, kind }: Snapshot, live: LiveObject, path: Fie
 }
 
 /** Whether the server ignores this field in an apply. */
-function isReset({ kind }: Snapshot, path: FieldPath): boolean {
+function isResetField({ kind }: Snapshot, path: FieldPath): boolean {
   return kind.schemaSource !== "deduced" && path.some((_, i) => has(kind.resetFields, path.slice(0, i + 1)));
 }
 
 /** Whether a field is owned as a unit: a scalar, or an atomic list or map. */
-function isWhole(type: SchemaType, path: FieldPath, value: Value): boolean {
+function isAtomicValue(type: SchemaType, path: FieldPath, value: Value): boolean {
   return !(isList(value) || isMap(value)) || describeMergeStrategy(typeAtPath(type, path), value)?.startsWith("atomic") === true;
 }
 
-/** Why there is no live object to compare with, and what to do about it. */
+/** Explains why there is no live object to compare with, and what the user can do about it. */
 function describeMissingLiveObject({ live, namespaceProblem }: Snapshot): string {
   switch (live.state) {
     case "live":
@@ -294,7 +309,7 @@ function describeStaleObject({ live, now }: Snapshot): string[] {
 }
 
 /** Selects the actions relevant to this hover. */
-export function selectHoverActions({ live, applier, object }: Snapshot, of: "object" | "field"): readonly HoverAction[] {
+export function selectHoverActions({ live, applier, object }: Snapshot, hoverTarget: "object" | "field"): readonly HoverAction[] {
   const objectActions: readonly HoverAction[] = "live" in live ? ["allFields"] : [];
   switch (live.state) {
     case "off":
@@ -303,8 +318,8 @@ export function selectHoverActions({ live, applier, object }: Snapshot, of: "obj
     case "absent": {
       if (live.source.from !== "cluster") return objectActions;
       if (live.state === "live" && live.stale !== undefined) return [...objectActions, "refresh"];
-      if (of === "field") return objectActions;
-      const isVerifiable = applier.decided && applier.with === "server-side" && !holdsPlaceholder(object);
+      if (hoverTarget === "field") return objectActions;
+      const isVerifiable = applier.decided && applier.with === "server-side" && !containsPlaceholder(object);
       return [...objectActions, ...(isVerifiable ? (["verify"] as const) : []), "refresh"];
     }
     case "denied":

@@ -7,18 +7,18 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { stripMeta } from "../../shared/apply/stripMeta.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
-import { isEmpty, setOf } from "../../shared/fieldpath/set.ts";
+import { createFieldSet, isEmpty } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { printYaml, type YamlLayout } from "../../shared/manifest/printYaml.ts";
-import { type Default, findDefault } from "../../shared/ownership/defaults.ts";
+import { type FieldDefault, findDefault } from "../../shared/ownership/defaults.ts";
 import { nameManager } from "../../shared/ownership/managers.ts";
 import { describeMergeStrategy, findOwners } from "../../shared/ownership/owners.ts";
 import { describeTokens, renameStringData } from "../../shared/ownership/secrets.ts";
-import type { KindInfo, LiveAnswer, LiveObject, Names, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { KindInfo, LiveAnswer, LiveObject, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount, formatList, nameLiveSource, toOneLine } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listParts } from "../../shared/typed/atPath.ts";
+import { listValueChildren } from "../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../shared/yaml/node.ts";
 import { parseYaml } from "../../shared/yaml/parseYaml.ts";
 
@@ -30,79 +30,83 @@ export interface LiveDocument {
   readonly folded: readonly number[];
 }
 
-/** A live object, and what is known of its kind and its managers. */
+/** A live object with its kind's schema and the display names of its field managers. */
 export interface DescribedLiveObject extends Pick<Snapshot, "kind" | "names"> {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "name" | "namespace">;
   readonly live: Extract<LiveAnswer, { readonly live: LiveObject }>;
 }
 
 /**
- * Prints the object; undefined if it is so large that printing would block the server. `focus` is the field to reveal. With `isBlame`,
+ * Prints the object; undefined if it is so large that printing would block the server. `focusPath` is the field to reveal. With `isBlame`,
  * every field gets its own comment with the raw manager names.
  */
 export function printLiveDocument(
   subject: DescribedLiveObject,
-  focus: FieldPath,
+  focusPath: FieldPath,
   { isBlame = false }: { readonly isBlame?: boolean } = {},
 ): LiveDocument | undefined {
   const object = orderForReading(subject.live.live.object);
-  const max = Math.floor(maxLookups / (subject.live.live.managedFields.length + 10));
-  if (estimateSize(object, max) > max) return undefined;
-  const yaml = printYaml(replaceMaskTokens(object), layout);
+  const maxSize = Math.floor(maxOwnerLookups / (subject.live.live.managedFields.length + 10));
+  if (estimateSize(object, maxSize) > maxSize) return undefined;
+  const yaml = printYaml(replaceMaskTokens(object), liveObjectLayout);
   const { positionAt } = createLineIndex(yaml);
   const describeOwners = createOwnerDescriber(subject, isBlame);
-  const notes = new Map<number, string>();
-  const folded: number[] = [];
-  let line = 0;
+  const commentsByLine = new Map<number, string>();
+  const foldedLines: number[] = [];
+  let focusLine = 0;
 
   /** Returns the owners shared by a node's whole subtree; undefined if they differ, in which case its children are annotated. */
   function annotate(node: YamlNode | undefined, { value, type, path, siblings }: PrintPosition): string | undefined {
-    const parts = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listParts(value, type);
-    if (parts.length === 0 || node === undefined || !("entries" in node)) return describeOwners(path, value, siblings);
-    const children = parts.map((part, index) => {
+    const childValues = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listValueChildren(value, type);
+    if (childValues.length === 0 || node === undefined || !("entries" in node)) return describeOwners(path, value, siblings);
+    const children = childValues.map((part, index) => {
       const entry = node.entries[index];
       const lineIndex = positionAt(entry?.start ?? 0).line;
       const child = { ...part, path: [...path, part.element], siblings: isMap(value) ? value : emptyMap };
-      if (isAtOrBelow(focus, child.path)) line = lineIndex;
-      if (rarelyRead.some((rare) => equalPaths(rare, child.path))) folded.push(lineIndex);
+      if (isAtOrBelow(focusPath, child.path)) focusLine = lineIndex;
+      if (initiallyFoldedPaths.some((foldedPath) => equalPaths(foldedPath, child.path))) foldedLines.push(lineIndex);
       return { at: lineIndex, note: annotate(entry?.value, child) };
     });
-    const [first] = children;
-    if (!isBlame && children.every(({ note }) => note === first?.note)) return first?.note;
-    for (const { at: lineIndex, note = "" } of children) if (note !== "") notes.set(lineIndex, note);
+    const [firstChild] = children;
+    if (!isBlame && children.every(({ note }) => note === firstChild?.note)) return firstChild?.note;
+    for (const { at: lineIndex, note = "" } of children) if (note !== "") commentsByLine.set(lineIndex, note);
     return undefined;
   }
 
   annotate(parseYaml(yaml, 0).root, { value: object, type: subject.kind.type, path: [], siblings: emptyMap });
-  const head = buildHeader(subject).map((text) => `# ${toOneLine(text)}`);
-  const body = appendComments(yaml.split("\n"), notes);
-  return { text: [...head, ...body].join("\n"), line: line + head.length, folded: folded.map((lineIndex) => lineIndex + head.length) };
+  const headerLines = buildHeader(subject).map((text) => `# ${toOneLine(text)}`);
+  const bodyLines = appendComments(yaml.split("\n"), commentsByLine);
+  return {
+    text: [...headerLines, ...bodyLines].join("\n"),
+    line: focusLine + headerLines.length,
+    folded: foldedLines.map((lineIndex) => lineIndex + headerLines.length),
+  };
 }
 
 /**
- * Indent lists so that nesting and folding work for them, and keep long strings such as certificates from pushing their comment
- * off screen.
+ * Lists are indented so that nesting and folding work for them. Long strings, such as certificates, are not printed beside their key, where
+ * they would push the owner comment off screen.
  */
-const layout: YamlLayout = { indent: 2, indentSeq: true, longestBesideKey: 72 };
+const liveObjectLayout: YamlLayout = { indent: 2, indentSeq: true, longestBesideKey: 72 };
 
-/** Limits values times managers: 30,000 values with ten managers take a second or two. */
-const maxLookups = 600_000;
+/** The limit on the number of values times the number of field managers. Printing 30,000 values with ten managers takes a second or two. */
+const maxOwnerLookups = 600_000;
 
-/** Counts values, weighting long strings by length. Stops just above `max`. */
-function estimateSize(value: Value, max: number): number {
+/** Estimates the print size by counting values, weighting long strings by length. Stops counting once `maxSize` is exceeded. */
+function estimateSize(value: Value, maxSize: number): number {
   let size = typeof value === "string" ? 1 + value.length / 64 : 1;
   if (isMap(value) || isList(value)) {
     for (const item of value.values()) {
-      size += estimateSize(item, max - size);
-      if (size > max) break;
+      size += estimateSize(item, maxSize - size);
+      if (size > maxSize) break;
     }
   }
   return size;
 }
 
 export function isTooLargeToPrint(object: Value): boolean {
-  const max = maxLookups / 10;
-  return estimateSize(object, max) > max;
+  const maxSize = maxOwnerLookups / 10;
+  return estimateSize(object, maxSize) > maxSize;
 }
 
 interface PrintPosition {
@@ -115,32 +119,33 @@ interface PrintPosition {
 
 const emptyMap: ValueMap = new Map();
 
-const rarelyRead: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
+const initiallyFoldedPaths: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
 
 /** Builds the header: the object's name, its source, and a readable summary of managedFields. */
 function buildHeader({ object, live, names }: DescribedLiveObject): string[] {
   const { managedFields, problems } = live.live;
   const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
   const stale = live.state === "live" ? live.stale : undefined;
-  const age = stale === undefined ? "" : `. It may have changed since ${formatTime(live.readAt)}: ${stale.message}`;
+  const staleNote = stale === undefined ? "" : `. It may have changed since ${formatTime(live.readAt)}: ${stale.message}`;
   const origin = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${nameLiveSource(live.source)}`;
-  const head = [`${object.kind} ${name}, ${origin}${age}`];
-  if (live.state === "ownersUnknown") return [...head, "It was saved without managedFields: save it again with --show-managed-fields"];
-  if (problems.length > 0) head.push(`Some managedFields entries can't be read: ${formatList(problems)}`);
-  if (managedFields.length === 0) return [...head, "It has no managedFields"];
+  const headerLines = [`${object.kind} ${name}, ${origin}${staleNote}`];
+  if (live.state === "ownersUnknown")
+    return [...headerLines, "It was saved without managedFields: save it again with --show-managed-fields"];
+  if (problems.length > 0) headerLines.push(`Some managedFields entries can't be read: ${formatList(problems)}`);
+  if (managedFields.length === 0) return [...headerLines, "It has no managedFields"];
   const entryLines = managedFields.map((entry) => formatEntry(entry, names));
-  return [...head, legend, ...entryLines];
+  return [...headerLines, legend, ...entryLines];
 }
 
 const legend = "Each comment names the manager of its line and of everything indented below it";
 
 /** Formats an entry: "- the autoscaler: kube-controller-manager (Update, scale), last write 2026-11-28 17:40 UTC". */
-function formatEntry(entry: ManagedFieldsEntry, names: Names): string {
+function formatEntry(entry: ManagedFieldsEntry, names: ManagerNameSettings): string {
   const { manager, time } = entry;
   const name = nameManager(entry, names);
-  const details = describeOperation(entry);
-  const written = time === undefined ? "" : `, last write ${formatTime(Date.parse(time))}`;
-  return `- ${name === `"${manager}"` ? name : `${name}: ${manager}`} (${details})${written}`;
+  const operationText = describeOperation(entry);
+  const lastWriteText = time === undefined ? "" : `, last write ${formatTime(Date.parse(time))}`;
+  return `- ${name === `"${manager}"` ? name : `${name}: ${manager}`} (${operationText})${lastWriteText}`;
 }
 
 function describeOperation({ operation, subresource }: ManagedFieldsEntry): string {
@@ -157,18 +162,18 @@ function createOwnerDescriber({ live: { live }, object, kind, names }: Described
   // The owner of a `stringData` key also owns the resulting `data` key.
   const isSecret = object.kind === "Secret";
   const managedFields = live.managedFields.map((entry) => (isSecret ? { ...entry, fields: renameStringData(entry.fields) } : entry));
-  const recorded = { ...live, managedFields };
+  const liveWithDataOwners = { ...live, managedFields };
   return (path: FieldPath, value: Value, siblings: ValueMap): string => {
-    if (managedFields.length === 0 || isEmpty(stripMeta(setOf(path)))) return "";
-    const { owners } = findOwners(recorded, path, kind.type);
+    if (managedFields.length === 0 || isEmpty(stripMeta(createFieldSet(path)))) return "";
+    const { owners } = findOwners(liveWithDataOwners, path, kind.type);
     if (isBlame && owners.length > 0) return owners.map(({ entry }) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
     if (owners.length > 0) return formatList([...new Set(owners.map(({ entry }) => nameManager(entry, names)))], owners.length);
-    return isFilledIn(findDefault({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
+    return isServerDefaulted(findDefault({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
   };
 }
 
 /** Whether an unowned value was defaulted or allocated by Kubernetes, such as a cluster IP. */
-function isFilledIn(fieldDefault: Default, value: Value, { schemaSource }: KindInfo): boolean {
+function isServerDefaulted(fieldDefault: FieldDefault, value: Value, { schemaSource }: KindInfo): boolean {
   if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0)) return true;
   return typeof fieldDefault === "object"
     ? equalValues(fieldDefault.value, value)
@@ -181,9 +186,9 @@ export function orderForReading(object: Value): Value {
   const metadata = object.get("metadata");
   const orderedMetadata = isMap(metadata) ? orderKeys(metadata, ["name", "namespace", "labels", "annotations"]) : new Map<string, Value>();
   orderedMetadata.delete("managedFields");
-  const ordered = orderKeys(object, ["apiVersion", "kind", "metadata"], ["status"]);
-  for (const [key, value] of ordered) ordered.set(key, key === "metadata" ? orderedMetadata : orderNamesFirst(value));
-  return ordered;
+  const orderedObject = orderKeys(object, ["apiVersion", "kind", "metadata"], ["status"]);
+  for (const [key, value] of orderedObject) orderedObject.set(key, key === "metadata" ? orderedMetadata : orderNamesFirst(value));
+  return orderedObject;
 }
 
 function orderNamesFirst(value: Value): Value {
@@ -191,9 +196,9 @@ function orderNamesFirst(value: Value): Value {
   return isMap(value) ? new Map([...orderKeys(value, ["name"])].map(([key, item]) => [key, orderNamesFirst(item)])) : value;
 }
 
-function orderKeys(map: ValueMap, first: readonly string[], last: readonly string[] = []): Map<string, Value> {
-  const others = [...map.keys()].filter((key) => !first.includes(key) && !last.includes(key));
-  return new Map([...first, ...others, ...last].flatMap((key) => (map.has(key) ? [[key, map.get(key) ?? null]] : [])));
+function orderKeys(map: ValueMap, firstKeys: readonly string[], lastKeys: readonly string[] = []): Map<string, Value> {
+  const middleKeys = [...map.keys()].filter((key) => !firstKeys.includes(key) && !lastKeys.includes(key));
+  return new Map([...firstKeys, ...middleKeys, ...lastKeys].flatMap((key) => (map.has(key) ? [[key, map.get(key) ?? null]] : [])));
 }
 
 /** Replaces masked Secret values with readable placeholders, recursively. */
@@ -209,13 +214,15 @@ export function describeMaskTokens(text: string): string {
 }
 
 /** Appends the comments, aligned in one column except on longer lines. */
-function appendComments(lines: readonly string[], notes: ReadonlyMap<number, string>): string[] {
-  const lengths = [...notes.keys()].map((lineIndex) => lines[lineIndex]?.length ?? 0).filter((length) => length <= maxColumn);
+function appendComments(lines: readonly string[], commentsByLine: ReadonlyMap<number, string>): string[] {
+  const lengths = [...commentsByLine.keys()]
+    .map((lineIndex) => lines[lineIndex]?.length ?? 0)
+    .filter((length) => length <= maxCommentColumn);
   const column = Math.max(0, ...lengths);
   return lines.map((line, lineIndex) => {
-    const note = notes.get(lineIndex);
+    const note = commentsByLine.get(lineIndex);
     return note === undefined ? line : `${line.padEnd(column)}  # ${toOneLine(note)}`;
   });
 }
 
-const maxColumn = 48;
+const maxCommentColumn = 48;

@@ -4,9 +4,9 @@ import { toOneLine } from "../../shared/ownership/words.ts";
 /** Formats text as a one-line code span. It is never empty, since the backticks would then pair with the next span's. */
 export function formatCode(text: string): string {
   const line = toOneLine(text) || '""';
-  const longest = Math.max(0, ...[...line.matchAll(/`+/g)].map(([run]) => run.length));
-  const fence = "`".repeat(longest + 1);
-  return longest === 0 ? `\`${line}\`` : `${fence} ${line} ${fence}`;
+  const longestBacktickRun = Math.max(0, ...[...line.matchAll(/`+/g)].map(([run]) => run.length));
+  const fence = "`".repeat(longestBacktickRun + 1);
+  return longestBacktickRun === 0 ? `\`${line}\`` : `${fence} ${line} ${fence}`;
 }
 
 /** Escapes text as a single line of plain Markdown. */

@@ -11,14 +11,18 @@ import { composeDiff } from "./diffDocuments.ts";
 
 /** Lists the effects in order, such as "will fail: …" or "will cut replicas from 5 to 1, the default". Never empty. */
 export function describeMigrationEffects(snapshot: Snapshot, migration: Migration): readonly string[] {
-  const { applier, conflicts, removed, changed } = migration;
+  const { applier, conflicts, removedFields, changedPaths } = migration;
   const hasOnlySelfConflicts = applier.force !== true && conflictsWithItselfOnly(migration);
-  const contested = hasOnlySelfConflicts ? [] : conflicts.slice(0, maxConflicts).map((conflict) => describeConflict(snapshot, conflict));
-  const omittedCount = hasOnlySelfConflicts ? 0 : conflicts.length - contested.length;
-  const verdict = applier.force === true ? "will overwrite" : "will fail unless forced:";
-  const removals = describeRemovals({ ...snapshot, applier }, removed);
-  const otherChanges = changed.filter((path) => hasOnlySelfConflicts || !conflicts.some((conflict) => equalPaths(conflict.path, path)));
-  const texts = [
+  const conflictTexts = hasOnlySelfConflicts
+    ? []
+    : conflicts.slice(0, maxConflicts).map((conflict) => describeConflict(snapshot, conflict));
+  const omittedCount = hasOnlySelfConflicts ? 0 : conflicts.length - conflictTexts.length;
+  const conflictPrefix = applier.force === true ? "will overwrite" : "will fail unless forced:";
+  const removals = describeRemovals({ ...snapshot, applier }, removedFields);
+  const otherChanges = changedPaths.filter(
+    (path) => hasOnlySelfConflicts || !conflicts.some((conflict) => equalPaths(conflict.path, path)),
+  );
+  const effectTexts = [
     ...(hasOnlySelfConflicts
       ? [
           `needs --force-conflicts: ${formatList(
@@ -27,12 +31,12 @@ export function describeMigrationEffects(snapshot: Snapshot, migration: Migratio
           )} ${pluralize(conflicts.length, "conflicts", "conflict")} only with your own earlier applies`,
         ]
       : []),
-    ...contested.map((text) => `${verdict} ${text}`),
-    ...(omittedCount > 0 ? [`${verdict} ${formatCount(omittedCount, "more field")}`] : []),
+    ...conflictTexts.map((text) => `${conflictPrefix} ${text}`),
+    ...(omittedCount > 0 ? [`${conflictPrefix} ${formatCount(omittedCount, "more field")}`] : []),
     ...removals.map((text) => `will ${text}`),
     ...(otherChanges.length > 0 ? [`will change ${formatCount(otherChanges.length, "field")} to what the file says`] : []),
   ];
-  return texts.length > 0 ? texts : ["will change nothing but managedFields"];
+  return effectTexts.length > 0 ? effectTexts : ["will change nothing but managedFields"];
 }
 
 /** The live object before and after the migration, for the diff view. */

@@ -4,27 +4,27 @@
  */
 import { measureChange } from "../../shared/ownership/changedFields.ts";
 import { isPartial } from "../../shared/ownership/droppedFields.ts";
-import { findKnownManager, forcesConflicts, kubectlClientSide, nameManager } from "../../shared/ownership/managers.ts";
+import { findKnownManager, forcesConflicts, kubectlClientSideManager, nameManager } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import { getOutcome, listRefusedFields } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Applier, LiveAnswer, LiveSource, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatAge, formatCount, formatList } from "../../shared/ownership/words.ts";
 
-/** The summary of one object. */
+/** The predicted effect of an apply on one object, or the reason why it is unknown. */
 export interface ObjectStatus {
   readonly state: ObjectState;
   /** The code lens text, such as "Apply will fail (4 apply conflicts)"; undefined if there is nothing to compare with. */
   readonly sentence: string | undefined;
-  /** The sentence without its subject, where the result is known: "will fail (4 apply conflicts)". */
+  /** `sentence` without its subject, such as "will fail (4 apply conflicts)". Set only if the result is known. */
   readonly effect?: string;
-  /** Invalid fields, which fail the apply apart from its conflicts. */
+  /** The number of invalid fields, which make the apply fail regardless of conflicts. */
   readonly errors?: number;
   /** The status bar text if the state alone is not enough, such as "prod-eu unreachable". */
   readonly text?: string;
   /** The number of conflicts, or of fields that would change. */
   readonly count: number;
-  /** The context or the saved file that the object is compared with. */
+  /** The name of the kubeconfig context or saved file that the object is compared with. */
   readonly place: string | undefined;
   /** Who applies the object and how, such as "server-side as team-cd" or "by Argo CD, on a manual sync". */
   readonly appliedBy: string | undefined;
@@ -51,25 +51,25 @@ export type ObjectState = (typeof objectStates)[number];
 
 export function describeObjectStatus(snapshot: Snapshot): ObjectStatus {
   const { applier, live } = snapshot;
-  const common = {
+  const commonStatus = {
     count: 0,
-    place: "source" in live ? nameContext(live.source) : undefined,
+    place: "source" in live ? getContextOrFileName(live.source) : undefined,
     appliedBy: applier.decided ? [describeApplier(applier), ...describePause(snapshot)].join(", ") : undefined,
     canMove: live.state === "live" && isAppliedClientSide(live.live),
   };
-  const predicted = predictEffect(snapshot);
-  if (predicted !== undefined)
+  const predictedStatus = predictEffect(snapshot);
+  if (predictedStatus !== undefined)
     return {
-      ...common,
-      ...(isReleaseMissing(snapshot) && { reason: releaseMissing }),
-      ...predicted,
-      sentence: `Apply ${predicted.effect}`,
+      ...commonStatus,
+      ...(isReleaseMissing(snapshot) && { reason: releaseMissingMessage }),
+      ...predictedStatus,
+      sentence: `Apply ${predictedStatus.effect}`,
     };
-  if (live.state === "live" || live.state === "absent") return { ...common, ...describeUnpredictable(snapshot) };
-  return { ...common, sentence: undefined, ...describeObstacle(live) };
+  if (live.state === "live" || live.state === "absent") return { ...commonStatus, ...describeUnpredictable(snapshot) };
+  return { ...commonStatus, sentence: undefined, ...describeUnavailableLive(live) };
 }
 
-/** The sentence of a lens or a preview: "Apply of overlays/prod would change 2 fields". */
+/** Builds the verdict for a code lens or preview, such as "Apply of overlays/prod would change 2 fields". */
 export function describeVerdict({ sentence, effect }: ObjectStatus, unitName: string | undefined): string | undefined {
   if (unitName === undefined || sentence === undefined) return sentence;
   return effect === undefined ? `${unitName}: ${sentence}` : `Apply of ${unitName} ${effect}`;
@@ -81,48 +81,51 @@ function describePause({ policy }: Snapshot): readonly string[] {
   return [policy.paused === "suspended" ? "but suspended" : "on a manual sync"];
 }
 
-/** Helm 3 needs its last release for a prediction: it removes fields from that release even if others have set them since. */
+/**
+ * Whether Helm 3's last release is needed but not loaded. Helm 3 removes fields that the last release set, even if other managers have set
+ * them since.
+ */
 function isReleaseMissing({ applier, live, released }: Snapshot): boolean {
   return applier.decided && applier.with === "helm3" && live.state === "live" && released === undefined;
 }
 
-const releaseMissing = "Helm's last release isn't read: it may remove more. Click to read it";
+const releaseMissingMessage = "Helm's last release isn't read: it may remove more. Click to read it";
 
 type StatusDetails = Omit<ObjectStatus, "place" | "appliedBy" | "canMove" | "count"> & Partial<Pick<ObjectStatus, "count">>;
 
-/** What an apply would do, where that can be predicted. */
+/** Describes what an apply would do; undefined if that cannot be predicted. */
 function predictEffect(snapshot: Snapshot): Omit<StatusDetails, "sentence"> | undefined {
   const { live, applier } = snapshot;
   const { verdict } = getOutcome(snapshot);
   if (verdict === "refused" || verdict === "conflict") {
-    const conflicts = predict(snapshot).conflicts.length;
+    const conflictCount = predict(snapshot).conflicts.length;
     const errors = verdict === "refused" ? listRefusedFields(snapshot).length : 0;
-    const counts = [
+    const countTexts = [
       ...(errors > 0 ? [formatCount(errors, "error")] : []),
-      ...(conflicts > 0 ? [formatCount(conflicts, "apply conflict")] : []),
+      ...(conflictCount > 0 ? [formatCount(conflictCount, "apply conflict")] : []),
     ];
-    const effect = `will fail${counts.length === 0 ? "" : ` (${formatList(counts)})`}`;
-    return { state: "fails", effect, errors, count: conflicts, ...("message" in live && { reason: live.message }) };
+    const effect = `will fail${countTexts.length === 0 ? "" : ` (${formatList(countTexts)})`}`;
+    return { state: "fails", effect, errors, count: conflictCount, ...("message" in live && { reason: live.message }) };
   }
   if (live.state !== "absent" && (live.state !== "live" || live.stale !== undefined)) return undefined;
   if (verdict === "creates") return { state: "creates", effect: "would create it", count: 1 };
   if (verdict === "unchanged") {
-    const because = !applier.decided && applier.isExempt ? `: ${applier.evidence}` : "";
-    return { state: "unchanged", effect: `would change nothing${because}` };
+    const exemptionNote = !applier.decided && applier.isExempt ? `: ${applier.evidence}` : "";
+    return { state: "unchanged", effect: `would change nothing${exemptionNote}` };
   }
   if (verdict !== "changes") return undefined;
-  // For a partial object, fields from its other declarations would wrongly count as removed.
-  const extent = isPartial(snapshot) ? undefined : measureChange(snapshot);
-  if (extent === undefined || extent.fields === 0) return { state: "changes", effect: "would change it" };
-  const restarts = extent.rollsOut ? " and restart pods" : "";
-  return { state: "changes", effect: `would change ${formatCount(extent.fields, "field")}${restarts}`, count: extent.fields };
+  // If the manifest is only part of the object, skip the count: fields declared elsewhere would wrongly count as removed.
+  const changeSize = isPartial(snapshot) ? undefined : measureChange(snapshot);
+  if (changeSize === undefined || changeSize.fields === 0) return { state: "changes", effect: "would change it" };
+  const restartNote = changeSize.rollsOut ? " and restart pods" : "";
+  return { state: "changes", effect: `would change ${formatCount(changeSize.fields, "field")}${restartNote}`, count: changeSize.fields };
 }
 
 /** The status of an object whose apply can't be predicted. */
 function describeUnpredictable(snapshot: Snapshot): StatusDetails {
   const { applier, live, kind, object, now } = snapshot;
   if (live.state === "live" && live.stale !== undefined) {
-    const text = failureTexts[live.stale.state](nameContext(live.source));
+    const text = failureTexts[live.stale.state](getContextOrFileName(live.source));
     return {
       state: "unreachable",
       sentence: `Not checked: ${text}`,
@@ -134,12 +137,13 @@ function describeUnpredictable(snapshot: Snapshot): StatusDetails {
     if (applier.ask) return { state: "asks", sentence: "Not checked: choose which tool applies this file", reason: applier.evidence };
     return { state: "notChecked", sentence: "Not checked", reason: applier.evidence };
   }
-  const onServer = kind.schemaSource === "deduced" ? `no schema found for ${object.kind}` : "only the cluster can tell";
-  const reason = snapshot.policy?.unmodelled?.[0] ?? (applier.with === "server-side" ? onServer : `applied ${describeApplier(applier)}`);
+  const serverSideReason = kind.schemaSource === "deduced" ? `no schema found for ${object.kind}` : "only the cluster can tell";
+  const reason =
+    snapshot.policy?.unmodelled?.[0] ?? (applier.with === "server-side" ? serverSideReason : `applied ${describeApplier(applier)}`);
   return { state: "notChecked", sentence: `Not checked: ${reason}`, reason: formatList(getOutcome(snapshot).uncertain) };
 }
 
-function describeObstacle(
+function describeUnavailableLive(
   live: Exclude<LiveAnswer, { readonly state: "live" | "absent" }>,
 ): Omit<StatusDetails, "sentence"> & Partial<Pick<StatusDetails, "sentence">> {
   switch (live.state) {
@@ -161,7 +165,7 @@ function describeObstacle(
     case "ownersNotTracked":
       return { state: "notChecked", reason: live.message };
     default:
-      return { state: "unreachable", text: failureTexts[live.state](nameContext(live.source)), reason: live.message };
+      return { state: "unreachable", text: failureTexts[live.state](getContextOrFileName(live.source)), reason: live.message };
   }
 }
 
@@ -175,7 +179,7 @@ const failureTexts = {
 
 type DecidedApplier = Extract<Applier, { readonly decided: true }>;
 
-function nameContext(source: LiveSource): string {
+function getContextOrFileName(source: LiveSource): string {
   return source.from === "file" ? source.file : source.context;
 }
 
@@ -186,11 +190,11 @@ export function describeApplier({
   force,
 }: Pick<DecidedApplier, "manager" | "with"> & Partial<Pick<DecidedApplier, "force">>): string {
   if (method === "helm3") return "by Helm 3";
-  if (manager === kubectlClientSide) return "client-side by kubectl";
+  if (manager === kubectlClientSideManager) return "client-side by kubectl";
   const identity = { manager, operation: method === "server-side" ? "Apply" : "Update", apiVersion: "", subresource: "" } as const;
   const kind = manager === "kubectl" ? undefined : findKnownManager(identity)?.kind;
-  const isTool = kind === "deployer" || kind === "release";
+  const isDeploymentTool = kind === "deployer" || kind === "release";
   // Flux and Argo CD always override conflicts, and their own "force" option means recreating the object.
-  const forced = force === true && !forcesConflicts(manager, "server-side") ? ", with force" : "";
-  return isTool ? `by ${nameManager(identity, { aliases: {} })}${forced}` : `${method} as ${manager}${forced}`;
+  const forceNote = force === true && !forcesConflicts(manager, "server-side") ? ", with force" : "";
+  return isDeploymentTool ? `by ${nameManager(identity, { aliases: {} })}${forceNote}` : `${method} as ${manager}${forceNote}`;
 }

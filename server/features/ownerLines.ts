@@ -15,22 +15,28 @@ export interface ManagedObject extends Pick<Snapshot, "applier" | "names" | "now
   readonly kind: Pick<KindInfo, "type" | "schemaSource">;
 }
 
-/** Describes a field's owners. `isReported`: a finding already names the first, so only its managedFields entry is shown. */
+/**
+ * Describes a field's owners. If `isReported`, a finding already names the first owner, so only that owner's managedFields entry is shown.
+ */
 export function describeFieldOwners(subject: ManagedObject, path: FieldPath, isReported = false): string[] {
   const { live, kind } = subject;
   if (live.managedFields.length === 0) return [describeMissingManagedFields(live)];
-  const { own, others, atomicNote } = groupOwners(subject, path);
-  const counts = atomicNote === "" ? describeFieldCounts(subject, path) : undefined;
+  const { ownEntries, otherOwners, atomicNote } = groupOwners(subject, path);
+  const countsLine = atomicNote === "" ? describeFieldCounts(subject, path) : undefined;
   const listOwnerLines = listWholeListOwners(subject, path).map((name) => `${name} owns the list, but none of its items`);
-  if (counts !== undefined) return [counts, ...listOwnerLines];
+  if (countsLine !== undefined) return [countsLine, ...listOwnerLines];
   if (listOwnerLines.length > 0 && isList(valueAtPath(live.object, path, kind.type))) return listOwnerLines;
-  const [first, ...rest] = others;
-  if (first === undefined)
-    return own[0] === undefined ? ["No field manager owns it", ...listOwnerLines] : [describeOwnEntry(own[0], subject, atomicNote)];
-  const coOwners = [...(own.length > 0 ? ["this file"] : []), ...rest.map(({ entry }) => nameOwner(subject, entry))];
-  const entryText = formatEntry(first, subject, atomicNote);
+  const [latestOwner, ...earlierOwners] = otherOwners;
+  if (latestOwner === undefined)
+    return ownEntries[0] === undefined
+      ? ["No field manager owns it", ...listOwnerLines]
+      : [describeOwnEntry(ownEntries[0], subject, atomicNote)];
+  const coOwners = [...(ownEntries.length > 0 ? ["this file"] : []), ...earlierOwners.map(({ entry }) => formatOwnerName(subject, entry))];
+  const entryText = formatEntry(latestOwner, subject, atomicNote);
   return [
-    isReported || includesManagerName(subject, first) ? entryText : `Set by ${nameOwner(subject, first.entry)} · ${entryText}`,
+    isReported || includesManagerName(subject, latestOwner)
+      ? entryText
+      : `Set by ${formatOwnerName(subject, latestOwner.entry)} · ${entryText}`,
     ...(coOwners.length > 0 ? [`Also set by ${formatList(coOwners)}`] : []),
   ];
 }
@@ -38,32 +44,32 @@ export function describeFieldOwners(subject: ManagedObject, path: FieldPath, isR
 /** Describes the co-owners of a field whose live value matches the file; undefined if there are none. */
 export function describeCoOwners(subject: ManagedObject, path: FieldPath, value: Value): string[] | undefined {
   const { applier } = subject;
-  const { others, atomicNote } = groupOwners(subject, path);
-  if (!applier.decided || others.length === 0) return undefined;
-  const names = formatList(others.map(({ entry }) => nameOwner(subject, entry)));
+  const { otherOwners, atomicNote } = groupOwners(subject, path);
+  if (!applier.decided || otherOwners.length === 0) return undefined;
+  const names = formatList(otherOwners.map(({ entry }) => formatOwnerName(subject, entry)));
   const warning = applier.with === "server-side" && applier.force !== true ? ": another value here will conflict" : "";
-  const entryTexts = others.filter((other) => !includesManagerName(subject, other)).map((other) => formatEntry(other, subject));
+  const entryTexts = otherOwners.filter((owner) => !includesManagerName(subject, owner)).map((owner) => formatEntry(owner, subject));
   return [`Also set by ${names} to the same value (${escapeMarkdown(shortenValue(value, 40))})${warning}${atomicNote}`, ...entryTexts];
 }
 
 interface OwnerGroups {
-  /** The entries of the file's applier, under any of its manager names. */
-  readonly own: readonly Owner[];
+  /** The managedFields entries of the tool that applies this file, under any of its field manager names. */
+  readonly ownEntries: readonly Owner[];
   /** All other owners, most recent writer first. */
-  readonly others: readonly Owner[];
+  readonly otherOwners: readonly Owner[];
   /** A suffix such as " · atomic list, owned as a whole" if the field is atomic or inside an atomic value; otherwise empty. */
   readonly atomicNote: string;
 }
 
 function groupOwners(subject: ManagedObject, path: FieldPath): OwnerGroups {
-  const { owners, at: ownedPath } = findOwners(subject.live, path, subject.kind.type);
+  const { owners, ownedPath } = findOwners(subject.live, path, subject.kind.type);
   const { live, kind } = subject;
   const strategy = describeMergeStrategy(typeAtPath(kind.type, ownedPath), valueAtPath(live.object, ownedPath, kind.type));
-  // Without a schema every list looks atomic; only an entry for the list itself confirms it.
+  // Without a schema every list looks atomic, so also require a managedFields entry that owns the list itself.
   const isAtomic = strategy?.startsWith("atomic") === true && owners.length > 0;
   return {
-    own: owners.filter(({ entry }) => isOwnEntry(subject, entry)),
-    others: owners.filter(({ entry }) => !isOwnEntry(subject, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
+    ownEntries: owners.filter(({ entry }) => isOwnEntry(subject, entry)),
+    otherOwners: owners.filter(({ entry }) => !isOwnEntry(subject, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
     atomicNote: isAtomic
       ? ` · ${ownedPath.length < path.length ? `${formatCode(shortenPath(ownedPath))} is an ` : ""}${strategy}, owned as a whole`
       : "",
@@ -75,7 +81,7 @@ function getWriteTime({ entry }: Owner): number {
 }
 
 /** Returns an owner's display name, such as 'this file', 'the autoscaler' or '"ops"'. */
-function nameOwner(subject: ManagedObject, entry: ManagedFieldsEntry): string {
+function formatOwnerName(subject: ManagedObject, entry: ManagedFieldsEntry): string {
   return escapeMarkdown(nameOwners(subject, [entry]));
 }
 
@@ -87,17 +93,19 @@ function includesManagerName({ names }: ManagedObject, { entry }: Owner): boolea
 /** Formats an entry: "`kube-controller-manager` (Update, scale) · last write 3 hours ago". The time is per entry, not per field. */
 function formatEntry({ entry, isSameVersion }: Owner, { now }: ManagedObject, atomicNote = ""): string {
   const { manager, operation, subresource, apiVersion, time } = entry;
-  const details = [operation, subresource, isSameVersion ? "" : `as ${apiVersion}`].filter((detail) => detail !== "").join(", ");
-  const when = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
-  return `${formatCode(manager)} (${escapeMarkdown(details)})${when}${atomicNote}`;
+  const operationText = [operation, subresource, isSameVersion ? "" : `as ${apiVersion}`].filter((detail) => detail !== "").join(", ");
+  const lastWriteText = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
+  return `${formatCode(manager)} (${escapeMarkdown(operationText)})${lastWriteText}${atomicNote}`;
 }
 
 /** Formats the applier's own entry: "Set by this file · `team-cd`, last apply 43 days ago". */
 function describeOwnEntry({ entry }: Owner, subject: ManagedObject, atomicNote = ""): string {
   const { applier, now } = subject;
-  const applied = applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
-  const when = entry.time === undefined ? "" : `, last ${applied ? "apply" : "write"} ${escapeMarkdown(formatAge(entry.time, now))}`;
-  return `Set by this file · ${formatCode(entry.manager)}${applied ? "" : ` (${entry.operation})`}${when}${atomicNote}`;
+  const isFromApply =
+    applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
+  const lastWriteText =
+    entry.time === undefined ? "" : `, last ${isFromApply ? "apply" : "write"} ${escapeMarkdown(formatAge(entry.time, now))}`;
+  return `Set by this file · ${formatCode(entry.manager)}${isFromApply ? "" : ` (${entry.operation})`}${lastWriteText}${atomicNote}`;
 }
 
 /**
@@ -105,14 +113,16 @@ function describeOwnEntry({ entry }: Owner, subject: ManagedObject, atomicNote =
  * which no file sets.
  */
 export function describeFieldCounts(subject: ManagedObject, path: FieldPath): string | undefined {
-  const counts = new Map<string, number>();
-  for (const { owner, fields } of findOwners(subject.live, path, subject.kind.type).below) {
+  const fieldCountsByOwner = new Map<string, number>();
+  for (const { owner, fields } of findOwners(subject.live, path, subject.kind.type).descendantOwners) {
     if (path.length === 0 && owner.entry.subresource === "status") continue;
-    const name = nameOwner(subject, owner.entry);
-    counts.set(name, (counts.get(name) ?? 0) + fields);
+    const name = formatOwnerName(subject, owner.entry);
+    fieldCountsByOwner.set(name, (fieldCountsByOwner.get(name) ?? 0) + fields);
   }
-  const names = [...counts].map(([name, fields], index) => `${name} (${index === 0 ? formatCount(fields, "field") : fields})`);
-  return names.length === 0 ? undefined : `Set by ${formatList(names, 5)}`;
+  const countTexts = [...fieldCountsByOwner].map(
+    ([name, fields], index) => `${name} (${index === 0 ? formatCount(fields, "field") : fields})`,
+  );
+  return countTexts.length === 0 ? undefined : `Set by ${formatList(countTexts, 5)}`;
 }
 
 /** Describes a live object that has no usable managedFields. */
@@ -133,8 +143,8 @@ function listWholeListOwners({ live, kind: { type, schemaSource } }: ManagedObje
     const value = valueAtPath(live.object, listPath, type);
     if (!isList(value) || value.length === 0) continue;
     if (describeMergeStrategy(typeAtPath(type, listPath), value)?.startsWith("atomic") !== false) return [];
-    const { owners, below } = findOwners(live, listPath, type);
-    const listOnlyOwners = owners.filter(({ entry }) => !below.some(({ owner }) => owner.entry === entry));
+    const { owners, descendantOwners } = findOwners(live, listPath, type);
+    const listOnlyOwners = owners.filter(({ entry }) => !descendantOwners.some(({ owner }) => owner.entry === entry));
     if (listOnlyOwners.length > 0) return listOnlyOwners.map(({ entry }) => formatCode(entry.manager));
   }
   return [];

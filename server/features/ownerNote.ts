@@ -1,4 +1,4 @@
-/** What the editor shows beside one line of a manifest: its field managers, and a note if others set it. */
+/** Builds the inline annotation for one line of a manifest: the field's managers, and a note if other managers set it. */
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
@@ -11,44 +11,49 @@ import { listFieldOwners } from "./fieldOwners.ts";
 
 const maxNoteLength = 60;
 
-/** `isBlock`: the value continues on later lines. Such a parent line has owners only if all its fields have the same one. */
-export function describeOwners(snapshot: Snapshot, written: FieldPath, isBlock: boolean): FieldOwners | undefined {
+/**
+ * Describes the owners of one line's field. `isBlock` means that the value continues on later lines; such a line gets owners only if all
+ * fields below it have the same owner.
+ */
+export function describeOwners(snapshot: Snapshot, manifestPath: FieldPath, isBlock: boolean): FieldOwners | undefined {
   const { live, kind, object, names } = snapshot;
   if (live.state !== "live") return undefined;
-  const isStringData = object.kind === "Secret" && isAtOrBelow(written, fieldPath("stringData"));
-  const path = isStringData ? [field("data"), ...written.slice(1)] : (findAtomicAncestor(kind.type, written) ?? written);
+  const isStringData = object.kind === "Secret" && isAtOrBelow(manifestPath, fieldPath("stringData"));
+  const path = isStringData ? [field("data"), ...manifestPath.slice(1)] : (findAtomicAncestor(kind.type, manifestPath) ?? manifestPath);
   const entries = new Set<ManagedFieldsEntry>();
   let value: Value | undefined;
-  for (const owned of listFieldOwners(live.live, kind.type, path)) {
-    for (const entry of owned.managers) entries.add(entry);
-    if (owned.path.length === path.length) value = owned.value;
+  for (const ownedField of listFieldOwners(live.live, kind.type, path)) {
+    for (const entry of ownedField.managers) entries.add(entry);
+    if (ownedField.path.length === path.length) value = ownedField.value;
     else if (isBlock && entries.size > 1) return undefined;
   }
   if (entries.size === 0) return undefined;
-  const foreign = [...entries].filter((entry) => !isOwnEntry(snapshot, entry));
-  const others = [...new Set(foreign.map((entry) => toOneLine(nameManager(entry, names))))];
-  const isOwn = foreign.length < entries.size;
-  const owners = { others, isOwn, isRepeated: path.length < written.length || (isBlock && value === undefined) };
+  const otherEntries = [...entries].filter((entry) => !isOwnEntry(snapshot, entry));
+  const others = [...new Set(otherEntries.map((entry) => toOneLine(nameManager(entry, names))))];
+  const isOwn = otherEntries.length < entries.size;
+  const owners = { others, isOwn, isRepeated: path.length < manifestPath.length || (isBlock && value === undefined) };
   if (others.length === 0) return owners;
-  const target = value === undefined && entries.size > 1 ? "part of this" : `this${isOwn ? " too" : ""}`;
-  const claim = `${truncate(formatList(others, 2), 38)} ${pluralize(others.length, "sets", "set")} ${target}`;
-  return { ...owners, note: isOwn || live.stale !== undefined ? claim : withLiveValue(claim, value) };
+  const fieldPhrase = value === undefined && entries.size > 1 ? "part of this" : `this${isOwn ? " too" : ""}`;
+  const ownerPhrase = `${truncate(formatList(others, 2), 38)} ${pluralize(others.length, "sets", "set")} ${fieldPhrase}`;
+  return { ...owners, note: isOwn || live.stale !== undefined ? ownerPhrase : appendLiveValue(ownerPhrase, value) };
 }
 
-/** A long value keeps its end, where image tags and versions differ. */
-function withLiveValue(claim: string, value: Value | undefined): string {
-  if (value === undefined || isMap(value) || isList(value)) return claim;
-  const start = `${claim} · live `;
-  const [text, space] = [toOneLine(shortenValue(value, 200)), maxNoteLength - start.length];
-  if (text.length <= space) return start + text;
-  return space < 10 || text.length >= 200
-    ? claim
-    : `${start}…${text
+/**
+ * Appends a scalar live value to the note if it fits. A long value is cut at the start, because image tags and versions differ at the end.
+ */
+function appendLiveValue(ownerPhrase: string, value: Value | undefined): string {
+  if (value === undefined || isMap(value) || isList(value)) return ownerPhrase;
+  const prefix = `${ownerPhrase} · live `;
+  const [text, remainingLength] = [toOneLine(shortenValue(value, 200)), maxNoteLength - prefix.length];
+  if (text.length <= remainingLength) return prefix + text;
+  return remainingLength < 10 || text.length >= 200
+    ? ownerPhrase
+    : `${prefix}…${text
         .replace(/"$/, "")
-        .slice(1 - space)
+        .slice(1 - remainingLength)
         .replace(/^.*\//, "/")}`;
 }
 
-function truncate(text: string, max: number): string {
-  return text.length <= max ? text : `${text.slice(0, max - 1)}…`;
+function truncate(text: string, maxLength: number): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }

@@ -8,7 +8,7 @@ import { printYaml } from "../../shared/manifest/printYaml.ts";
 import { convertMaskedStringData, describeTokens } from "../../shared/ownership/secrets.ts";
 import { formatCount, sanitizeText } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listParts, type Part, valueBelow } from "../../shared/typed/atPath.ts";
+import { listValueChildren, type ValueChild, valueBelow } from "../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../shared/yaml/node.ts";
 import { parseYaml } from "../../shared/yaml/parseYaml.ts";
 import { isTooLargeToPrint } from "./liveObject.ts";
@@ -22,18 +22,18 @@ export interface StatePair {
 }
 
 export interface PrintedState {
-  /** Empty where the object does not exist. */
+  /** The object as YAML; empty if the object does not exist. */
   readonly text: string;
   /** The zero-based line of a field, or of its nearest printed ancestor. */
   lineOf(path: FieldPath): number;
 }
 
-/** Undefined if the object is too large to print. */
+/** Prints the object before and after the write. Returns undefined if it is too large to print. */
 export function printStates(states: StatePair): Readonly<Record<"before" | "after", PrintedState>> | undefined {
   const { type } = states;
   const objects = [states.before?.object, states.after?.object];
   if (objects.some((object) => object !== undefined && isTooLargeToPrint(object))) return undefined;
-  const [before, after] = objects.map((object) => object && normalize(object, changesStatus(states)));
+  const [before, after] = objects.map((object) => object && normalizeForDiff(object, changesStatus(states)));
   const isUnknown = (path: FieldPath): boolean => states.isUnknown?.(path) === true;
   return {
     before: printState(before, type, (value) => redact({ value, type }, [], undefined, () => false)),
@@ -41,33 +41,33 @@ export function printStates(states: StatePair): Readonly<Record<"before" | "afte
   };
 }
 
-/** Status is noise unless the write changes it, as an apply does for kinds without a status subresource. */
+/** Whether the write changes `status`, as an apply can for kinds without a status subresource. Otherwise the diff omits `status`. */
 function changesStatus({ before, after }: StatePair): boolean {
   const status = valueAt(after?.object, "status");
   return before !== undefined && status !== undefined && !equalValues(status, valueAt(before.object, "status") ?? new Map());
 }
 
-const serverMetadata = ["managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink"];
+const serverSetMetadataKeys = ["managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink"];
 
-function normalize(object: Value, keepsStatus: boolean): Value {
-  const stored = convertMaskedStringData(object);
-  if (!isMap(stored)) return stored;
-  const content = sortKeys(stored, ["apiVersion", "kind", "metadata"], keepsStatus ? [] : ["status"]);
-  const original = stored.get("metadata");
-  if (!isMap(original)) return content;
-  const metadata = sortKeys(original, ["name", "namespace", "labels"], serverMetadata);
+function normalizeForDiff(object: Value, keepsStatus: boolean): Value {
+  const storedObject = convertMaskedStringData(object);
+  if (!isMap(storedObject)) return storedObject;
+  const sortedObject = sortKeys(storedObject, ["apiVersion", "kind", "metadata"], keepsStatus ? [] : ["status"]);
+  const originalMetadata = storedObject.get("metadata");
+  if (!isMap(originalMetadata)) return sortedObject;
+  const metadata = sortKeys(originalMetadata, ["name", "namespace", "labels"], serverSetMetadataKeys);
   const annotations = metadata.get("annotations");
   if (isMap(annotations)) {
-    const kept = sortKeys(annotations, [], [lastAppliedAnnotation]);
-    if (kept.size > 0) metadata.set("annotations", kept);
+    const keptAnnotations = sortKeys(annotations, [], [lastAppliedAnnotation]);
+    if (keptAnnotations.size > 0) metadata.set("annotations", keptAnnotations);
     else metadata.delete("annotations");
   }
-  return content.set("metadata", metadata);
+  return sortedObject.set("metadata", metadata);
 }
 
-function sortKeys(map: ValueMap, first: readonly string[], omitted: readonly string[] = []): Map<string, Value> {
-  const rest = [...map.keys()].filter((key) => !first.includes(key) && !omitted.includes(key)).sort();
-  return new Map([...first.filter((key) => map.has(key)), ...rest].map((key) => [key, sortNested(map.get(key) ?? null)]));
+function sortKeys(map: ValueMap, firstKeys: readonly string[], omittedKeys: readonly string[] = []): Map<string, Value> {
+  const remainingKeys = [...map.keys()].filter((key) => !firstKeys.includes(key) && !omittedKeys.includes(key)).sort();
+  return new Map([...firstKeys.filter((key) => map.has(key)), ...remainingKeys].map((key) => [key, sortNested(map.get(key) ?? null)]));
 }
 
 function sortNested(value: Value): Value {
@@ -75,41 +75,54 @@ function sortNested(value: Value): Value {
   return isMap(value) ? sortKeys(value, ["name"]) : value;
 }
 
-type TypedValue = Pick<Part, "value" | "type">;
+type TypedValue = Pick<ValueChild, "value" | "type">;
 
-/** Replaces Secret tokens and unknown values with placeholders. `previous` reveals a changed Secret value of the same length. */
-function redact({ value, type }: TypedValue, path: FieldPath, previous: Value | undefined, isUnknown: (path: FieldPath) => boolean): Value {
+/**
+ * Replaces masked Secret values and unknown values with placeholders. A Secret value that differs from `previousValue` is labelled as
+ * changed, since its length alone may not show that.
+ */
+function redact(
+  { value, type }: TypedValue,
+  path: FieldPath,
+  previousValue: Value | undefined,
+  isUnknown: (path: FieldPath) => boolean,
+): Value {
   if (isMap(value) || isList(value)) {
-    const children = listParts(value, type).map((part) =>
-      redact(part, [...path, part.element], previous === undefined ? undefined : valueBelow(previous, part.element, type), isUnknown),
+    const children = listValueChildren(value, type).map((child) =>
+      redact(
+        child,
+        [...path, child.element],
+        previousValue === undefined ? undefined : valueBelow(previousValue, child.element, type),
+        isUnknown,
+      ),
     );
     return isList(value) ? children : new Map([...value.keys()].map((key, index) => [key, children[index] ?? null]));
   }
   if (isUnknown(path)) return "(known after apply)";
   if (typeof value !== "string") return value;
-  // A token's trailing line break only records how the base64 text was wrapped.
-  const isChanged = typeof previous === "string" && previous.trimEnd() !== value.trimEnd();
+  // Ignore a trailing line break in a mask token: it only records how the base64 text was wrapped.
+  const isChanged = typeof previousValue === "string" && previousValue.trimEnd() !== value.trimEnd();
   return describeTokens(value, (bytes) => `(hidden, ${formatCount(bytes, "byte")}${isChanged ? ", changed" : ""})`);
 }
 
-function printState(object: Value | undefined, type: SchemaType, toShown: (object: Value) => Value): PrintedState {
+function printState(object: Value | undefined, type: SchemaType, redactValues: (object: Value) => Value): PrintedState {
   if (object === undefined) return { text: "", lineOf: () => 0 };
-  const yaml = printYaml(toShown(object), { indent: 2, indentSeq: true });
-  let parsed: { readonly root: YamlNode | undefined; readonly lines: LineIndex } | undefined;
+  const yaml = printYaml(redactValues(object), { indent: 2, indentSeq: true });
+  let parsedYaml: { readonly root: YamlNode | undefined; readonly lines: LineIndex } | undefined;
   return {
     text: yaml.replace(/[^\n\t]+/g, sanitizeText),
     lineOf(path) {
-      parsed ??= { root: parseYaml(yaml, 0).root, lines: createLineIndex(yaml) };
-      return parsed.lines.positionAt(findOffset(parsed.root, { value: object, type }, path) ?? 0).line;
+      parsedYaml ??= { root: parseYaml(yaml, 0).root, lines: createLineIndex(yaml) };
+      return parsedYaml.lines.positionAt(findOffset(parsedYaml.root, { value: object, type }, path) ?? 0).line;
     },
   };
 }
 
-/** Follows the path by position, since a printed list key may be a placeholder. */
-function findOffset(node: YamlNode | undefined, { value, type }: TypedValue, [element, ...rest]: FieldPath): number | undefined {
+/** Finds a field's offset in the printed YAML. Children are matched by index, because a printed list key may be a placeholder. */
+function findOffset(node: YamlNode | undefined, { value, type }: TypedValue, [element, ...remainingPath]: FieldPath): number | undefined {
   if (element === undefined || node === undefined || !("entries" in node)) return undefined;
-  const parts = listParts(value, type);
-  const index = parts.findIndex((part) => comparePathElements(part.element, element) === 0);
-  const [part, entry] = [parts[index], node.entries[index]];
-  return part && entry && (findOffset(entry.value, part, rest) ?? entry.start);
+  const children = listValueChildren(value, type);
+  const index = children.findIndex((part) => comparePathElements(part.element, element) === 0);
+  const [part, entry] = [children[index], node.entries[index]];
+  return part && entry && (findOffset(entry.value, part, remainingPath) ?? entry.start);
 }

@@ -1,4 +1,4 @@
-/** What a file is applied as part of: a folder with a kustomization, or a folder or chart that a deployer applies. */
+/** Finds the folders through which a file is applied: a folder with a kustomization, or a folder or chart that a deployer applies. */
 import path from "node:path";
 import type { Declaration, DeclaredSource } from "./declarations.ts";
 import { listFolderAndAncestors } from "./findFiles.ts";
@@ -8,66 +8,77 @@ import type { RepositoryIndex } from "./repositoryIndex.ts";
 
 export interface AppliedFolder {
   readonly folder: string;
-  /** Both absent where kubectl applies the folder. */
+  /** `declaration` and `deployer` are both absent if kubectl applies the folder. */
   readonly declaration?: Declaration;
   readonly deployer?: GitOpsObject;
 }
 
-/** The folders that deployers apply come first; then the outermost kustomizations that reach the file and that no deployer applies. */
+/**
+ * Lists the folders through which a file is applied: first those that a deployer applies, then the outermost kustomizations that include
+ * the file and that no deployer applies.
+ */
 export function findAppliedFolders(
   file: string,
   { listIncludingFolders, isListed, existsIn }: Pick<Kustomizations, "listIncludingFolders" | "isListed" | "existsIn">,
   index: Pick<RepositoryIndex, "findNaming">,
 ): readonly AppliedFolder[] {
-  const findReadingAs = (targets: readonly string[], ...modes: readonly DeclaredSource["reads"][]): readonly AppliedFolder[] =>
+  const findByReadMode = (targets: readonly string[], ...readModes: readonly DeclaredSource["reads"][]): readonly AppliedFolder[] =>
     targets.flatMap((target) =>
       index.findNaming(target).flatMap((declaration) => {
         const source = declaration.sources.find(
-          (one) => modes.includes(one.reads) && (one.folder === target || one.inputs.includes(target)),
+          (candidate) => readModes.includes(candidate.reads) && (candidate.folder === target || candidate.inputs.includes(target)),
         );
         return source === undefined
           ? []
           : { folder: source.folder ?? target, declaration, ...(declaration.deployer && { deployer: declaration.deployer }) };
       }),
     );
-  const findNestedAbove = (target: string): readonly AppliedFolder[] => {
-    const above = listFolderAndAncestors(path.dirname(target));
-    if (above.every((folder) => index.findNaming(folder).length === 0)) return [];
-    const end = above.findIndex(existsIn);
-    return findReadingAs(end < 0 ? above : above.slice(0, end), "nested");
+  const findNestedModeAncestors = (target: string): readonly AppliedFolder[] => {
+    const ancestorFolders = listFolderAndAncestors(path.dirname(target));
+    if (ancestorFolders.every((folder) => index.findNaming(folder).length === 0)) return [];
+    const kustomizationIndex = ancestorFolders.findIndex(existsIn);
+    return findByReadMode(kustomizationIndex < 0 ? ancestorFolders : ancestorFolders.slice(0, kustomizationIndex), "nested");
   };
-  const findBuilding = (folder: string): readonly AppliedFolder[] => [
-    ...findReadingAs([folder], "directory", "tree", "nested", "opaque"),
-    ...findNestedAbove(folder),
+  const findDeploymentsOfFolder = (folder: string): readonly AppliedFolder[] => [
+    ...findByReadMode([folder], "directory", "tree", "nested", "opaque"),
+    ...findNestedModeAncestors(folder),
   ];
-  const around = listFolderAndAncestors(path.dirname(file));
-  const listing = [
-    ...findReadingAs(
-      around.slice(0, 1).filter((folder) => !existsIn(folder)),
+  const enclosingFolders = listFolderAndAncestors(path.dirname(file));
+  const plainFolderDeployments = [
+    ...findByReadMode(
+      enclosingFolders.slice(0, 1).filter((folder) => !existsIn(folder)),
       "directory",
       "opaque",
     ),
-    ...findReadingAs(around, "tree"),
+    ...findByReadMode(enclosingFolders, "tree"),
   ];
-  const reaching = listIncludingFolders(file).map((folder) => ({ folder, deployed: findBuilding(folder) }));
-  const deployed = [
-    ...(/\.ya?ml$/.test(file) ? findNestedAbove(file) : []),
-    ...reaching.flatMap((one) => one.deployed),
-    ...(/\.(?:ya?ml|json)$/.test(file) ? listing : []),
+  const includingFolders = listIncludingFolders(file).map((folder) => ({ folder, deployed: findDeploymentsOfFolder(folder) }));
+  const deployedFolders = [
+    ...(/\.ya?ml$/.test(file) ? findNestedModeAncestors(file) : []),
+    ...includingFolders.flatMap((includingFolder) => includingFolder.deployed),
+    ...(/\.(?:ya?ml|json)$/.test(file) ? plainFolderDeployments : []),
   ];
-  const others = reaching.filter((one) => !isListed(one.folder) && one.deployed.length === 0);
-  return [...new Map(deployed.map((one) => [one.declaration, one])).values(), ...others.map(({ folder }) => ({ folder }))];
+  const undeployedFolders = includingFolders.filter(
+    (includingFolder) => !isListed(includingFolder.folder) && includingFolder.deployed.length === 0,
+  );
+  return [
+    ...new Map(deployedFolders.map((deployedFolder) => [deployedFolder.declaration, deployedFolder])).values(),
+    ...undeployedFolders.map(({ folder }) => ({ folder })),
+  ];
 }
 
-/** The declarations that install the chart that a file belongs to, or that take the file as values. */
+/** Finds the declarations that install the chart containing `file`, or that use `file` as a values file. */
 export function findChartDeclarations(file: string, index: Pick<RepositoryIndex, "findNaming" | "findDeclaredIn">): readonly Declaration[] {
-  const findNaming = (target: string): readonly Declaration[] =>
+  const findChartsReferencing = (target: string): readonly Declaration[] =>
     index
       .findNaming(target)
-      .filter(({ sources }) => sources.some((one) => one.reads === "chart" && (one.folder === target || one.inputs.includes(target))));
-  const asValues = findNaming(file);
-  // A file such as values-prod.yaml lies in the chart, but belongs only to the releases that name it.
-  const isOptional = /^values.+\.ya?ml$/.test(path.basename(file)) || (asValues.length > 0 && path.basename(file) !== "values.yaml");
-  if (isOptional || index.findDeclaredIn(file).length > 0) return asValues;
-  return [...new Set([...asValues, ...listFolderAndAncestors(path.dirname(file)).flatMap(findNaming)])];
+      .filter(({ sources }) =>
+        sources.some((source) => source.reads === "chart" && (source.folder === target || source.inputs.includes(target))),
+      );
+  const declarationsUsingValues = findChartsReferencing(file);
+  // A file such as values-prod.yaml is inside the chart, but belongs only to the releases that list it.
+  const isOptionalValuesFile =
+    /^values.+\.ya?ml$/.test(path.basename(file)) || (declarationsUsingValues.length > 0 && path.basename(file) !== "values.yaml");
+  if (isOptionalValuesFile || index.findDeclaredIn(file).length > 0) return declarationsUsingValues;
+  return [...new Set([...declarationsUsingValues, ...listFolderAndAncestors(path.dirname(file)).flatMap(findChartsReferencing)])];
 }

@@ -1,4 +1,4 @@
-/** The Helm releases that a `.field-ownership.yaml` names. */
+/** Reads the Helm releases that are configured in a `.field-ownership.yaml`. */
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { getGlobBase } from "../../shared/manifest/glob.ts";
@@ -7,14 +7,14 @@ import type { PathRule } from "../../shared/manifest/pathRules.ts";
 import { isWithin } from "./findFiles.ts";
 
 export interface ReleaseEntry {
-  /** Its position among the file's entries. */
+  /** The index of the release's entry in the `.field-ownership.yaml`. */
   readonly index: number;
   readonly name: string;
   /** The absolute path of a local chart; empty for a remote one. */
   readonly chart: string;
   readonly remote?: ChartReference & { readonly version?: string; readonly range: Range };
   readonly values: readonly string[];
-  /** The entries whose path matches this file configure the release. */
+  /** The file whose settings the release takes: the `.field-ownership.yaml` entries whose path matches it apply to the release. */
   readonly anchor: string;
 }
 
@@ -23,50 +23,57 @@ interface ChartReference {
   readonly chart: string;
 }
 
-/** Splits "repo/name", "oci://host/path/name" or "https://host/path/name". As in Helm, an existing path wins: then the result is undefined. */
+/**
+ * Parses a remote chart reference: "repo/name", "oci://host/path/name" or "https://host/path/name". Returns undefined for a local chart; as
+ * in Helm, an existing path takes precedence.
+ */
 export function parseChartReference(reference: string, folder: string): (ChartReference & { readonly version?: string }) | undefined {
-  const isAddress = /^[a-z][a-z0-9+.-]+:\/\//i.test(reference);
-  const isNamed = /^\w[\w.-]*\/\w[\w.-]*$/.test(reference) && !reference.endsWith(".tgz") && !existsSync(path.resolve(folder, reference));
-  if (!isAddress && !isNamed) return undefined;
-  const slash = reference.lastIndexOf("/");
-  const name = reference.slice(slash + 1);
+  const isUrl = /^[a-z][a-z0-9+.-]+:\/\//i.test(reference);
+  const isRepoAndName =
+    /^\w[\w.-]*\/\w[\w.-]*$/.test(reference) && !reference.endsWith(".tgz") && !existsSync(path.resolve(folder, reference));
+  if (!isUrl && !isRepoAndName) return undefined;
+  const lastSlashIndex = reference.lastIndexOf("/");
+  const name = reference.slice(lastSlashIndex + 1);
   const [chart = "", version] = name.includes("@") ? [name] : name.split(":");
-  return { repository: reference.slice(0, slash), chart, ...(version !== undefined && { version }) };
+  return { repository: reference.slice(0, lastSlashIndex), chart, ...(version !== undefined && { version }) };
 }
 
-/** `folder` is that of the `.field-ownership.yaml`. */
+/** Lists the releases that the entries of a `.field-ownership.yaml` configure. `folder` is the folder that contains that file. */
 export function listReleaseEntries(rules: readonly PathRule[], folder: string): readonly ReleaseEntry[] {
   return rules.flatMap(({ path: pattern, release, chart, values }, index): readonly ReleaseEntry[] => {
-    const relative = pattern.replace(/^\//, "");
-    const fixed = path.resolve(folder, getGlobBase(relative));
-    const files = values?.map((file) => path.resolve(folder, file));
+    const relativePattern = pattern.replace(/^\//, "");
+    const globBaseFolder = path.resolve(folder, getGlobBase(relativePattern));
+    const valuesFiles = values?.map((file) => path.resolve(folder, file));
     if (chart === undefined)
       return release === undefined
         ? []
-        : [{ index, name: release, chart: fixed, values: files ?? [], anchor: path.join(fixed, "Chart.yaml") }];
-    const own = /[*?{]|\/$/.test(relative) ? [] : [path.resolve(folder, relative)];
-    const { reference, ...declared } = chart;
+        : [{ index, name: release, chart: globBaseFolder, values: valuesFiles ?? [], anchor: path.join(globBaseFolder, "Chart.yaml") }];
+    const entryFiles = /[*?{]|\/$/.test(relativePattern) ? [] : [path.resolve(folder, relativePattern)];
+    const { reference, ...chartOptions } = chart;
     const remote = parseChartReference(reference, folder);
     return [
       {
         index,
         name: release ?? remote?.chart ?? path.basename(reference),
         chart: remote === undefined ? path.resolve(folder, reference) : "",
-        ...(remote !== undefined && { remote: { ...remote, ...declared } }),
-        values: files ?? own,
-        anchor: own[0] ?? files?.at(-1) ?? path.join(fixed, "values.yaml"),
+        ...(remote !== undefined && { remote: { ...remote, ...chartOptions } }),
+        values: valuesFiles ?? entryFiles,
+        anchor: entryFiles[0] ?? valuesFiles?.at(-1) ?? path.join(globBaseFolder, "values.yaml"),
       },
     ];
   });
 }
 
-/** A values file selects the releases that name it. Any other file of a chart is a part of all its releases. */
+/**
+ * Selects the releases that a file affects. A values file affects the releases that list it; any other file of a chart affects all releases
+ * of that chart.
+ */
 export function selectReleases<T extends Pick<ReleaseEntry, "chart" | "values">>(releases: readonly T[], file: string): readonly T[] {
   return releases.filter(({ chart, values }) => {
     if (values.includes(file)) return true;
     if (chart === "" || !isWithin(file, chart)) return false;
-    const name = path.relative(chart, file).replaceAll("\\", "/");
-    if (name === "values.yaml" || /^(?:templates|charts|crds)\//.test(name)) return true;
-    return !(name.includes("values") && /\.ya?ml$/.test(name)) && !releases.some((other) => other.values.includes(file));
+    const pathInChart = path.relative(chart, file).replaceAll("\\", "/");
+    if (pathInChart === "values.yaml" || /^(?:templates|charts|crds)\//.test(pathInChart)) return true;
+    return !(pathInChart.includes("values") && /\.ya?ml$/.test(pathInChart)) && !releases.some((release) => release.values.includes(file));
   });
 }

@@ -1,18 +1,21 @@
-/** What the repository index knows of the things that deployers apply, in terms that name no tool. */
+/** Tool-independent types that describe what deployers (Flux, Argo CD, helmfile) apply, as stored in the repository index. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { GitOpsObject } from "./gitOps.ts";
 
-/** Teaches the index to read one deployer's objects. */
+/** Reads one deployer's objects for the repository index. */
 export interface DeclarationReader {
-  /** A cheap test on a file's or document's text: only what passes it is parsed. */
+  /** A cheap pre-filter on the text of a file or YAML document: only text for which it returns true is parsed. */
   mentions(text: string, file: string): boolean;
-  /** Whether only a build shows what a text means: it patches the folder of a deployer's object, or uses a chart that makes such objects. */
+  /**
+   * Whether the text must be rendered to know what it declares: it patches the folder that a deployer's object points to, or uses a chart
+   * that generates such objects.
+   */
   needsBuild?(text: string): boolean;
-  /** The deployer's own configuration, where a text holds some that changes how it renders. */
+  /** Extracts the deployer's own settings that affect rendering, if the text contains any. */
   readSettings?(text: string): readonly DeployerSetting[];
-  /** What an object in a file deploys; nothing for other tools' objects. Runs and fetches nothing. */
-  declare(object: Value, file: string, repository: Repository): Promise<readonly Declared[]>;
+  /** Returns the applies that an object declares; empty for other tools' objects. Never runs a program or fetches anything. */
+  declare(object: Value, file: string, repository: Repository): Promise<readonly DeclaredApply[]>;
 }
 
 export interface DeployerSetting {
@@ -20,68 +23,68 @@ export interface DeployerSetting {
   readonly value: string;
 }
 
-/** One apply that an object asks for. An ApplicationSet or a helmfile declares several. */
-export interface Declared {
+/** One apply declared by an object. An ApplicationSet or a helmfile declares several. */
+export interface DeclaredApply {
   readonly tool: "flux" | "argo" | "helmfile";
   readonly name: string;
   /** The object that a controller reconciles, or the entry of a list of releases. */
   readonly value: Value;
-  /** Absent where no controller applies it. */
+  /** The Flux or Argo CD object that performs the apply; absent if no controller does. */
   readonly deployer?: Omit<GitOpsObject, "file" | "sameName">;
   readonly sources: readonly DeclaredSource[];
-  /** The objects that hold its values or its version, such as "ConfigMap web". */
+  /** The objects that supply Helm values or the version for this apply, such as "ConfigMap web". */
   readonly references?: readonly string[];
-  /** How the applied objects differ from their files. */
+  /** What the deployer changes in the manifests before it applies them. */
   readonly changes: "nothing" | "namespace" | "fields";
   /** The deployer may substitute `${…}` variables in the files that it applies. */
   readonly substitutes?: boolean;
-  /** It leaves its folder to a default or a variable, so only the built object tells. */
+  /** The declaration's folder comes from a default or a variable, so it is known only after the declaring object is rendered. */
   readonly isIncomplete?: boolean;
-  /** Why it cannot be rendered, whatever is fetched. */
+  /** Set if the apply cannot be rendered even after fetching remote sources. */
   readonly unavailable?: { readonly reason: string; readonly nextStep: string };
 }
 
 export interface DeclaredSource {
-  /** Undefined where it is not in this repository. */
+  /** The source's folder; undefined if the source is not in this repository. */
   readonly folder: string | undefined;
   /**
-   * How the folder is read. Without a kustomization, `directory` takes its own files and `tree` those below too. `nested` is `tree`, but
-   * builds the kustomizations that it meets. `opaque`: a program decides.
+   * How the deployer reads the folder. Without a kustomization, `directory` takes the folder's own files and `tree` also those of its
+   * subfolders. `nested` is like `tree`, but builds any kustomization it finds. With `opaque`, an external program decides.
    */
   readonly reads: "chart" | "directory" | "tree" | "nested" | "opaque";
-  /** Values files and component folders that it takes from this repository. */
+  /** The values files and component folders in this repository that the source uses. */
   readonly inputs: readonly string[];
 }
 
-export interface Declaration extends Declared {
+export interface Declaration extends DeclaredApply {
   readonly file: string;
   readonly range: Range;
   /** Identifies the declaring object within its file. */
   readonly objectKey: string;
-  /** Tells apart the declarations of one object. */
+  /** Distinguishes several declarations made by the same object. */
   readonly variant: string;
-  /** The declaring document is a Kubernetes object, which is applied itself. */
+  /** Whether the declaring YAML document is a Kubernetes object that is itself applied. */
   readonly isManifest: boolean;
   /** Set if the declaration was read from the cluster; `file` is then only where its findings are shown. */
   readonly isLive?: true;
   readonly deployer?: GitOpsObject;
 }
 
-/** The repository around one file. */
+/** Read access to the repository that contains a given file. */
 export interface Repository {
   readonly top: string;
-  /** The folder of that file. */
+  /** The folder that contains the given file. */
   readonly folder: string;
-  /** The addresses that it is cloned from; none where that is unknown. */
+  /** The URLs of the repository's Git remotes; empty if they are unknown. */
   readonly remotes: readonly string[];
   /** Resolves a path relative to the repository root; undefined if it lies outside the workspace. */
   resolve(relative: string): Promise<string | undefined>;
   exists(file: string): Promise<boolean>;
   /** Lists the repository's YAML and JSON files, relative to its root. */
   listFiles(): Promise<readonly string[]>;
-  /** Undefined for a file that is unreadable or leads out of the repository. */
+  /** Reads a file's text; undefined if the file is unreadable or resolves to a path outside the repository. */
   readText(file: string): Promise<string | undefined>;
-  /** The deployers' own objects of a kind as they are written, those nearest to the file first. */
+  /** Finds deployer objects of a kind, unrendered, ordered by proximity to the given file. */
   findObjects(kind: string, name?: string): readonly Value[];
   /** Returns each value that the repository's files give to a `DeployerSetting`. */
   findSetting(name: string): readonly string[];

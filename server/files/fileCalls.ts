@@ -5,17 +5,17 @@ import { promisify } from "node:util";
 export interface FileCalls {
   open(file: string, flags: number): number | Promise<number>;
   fstat(descriptor: number): Stats | Promise<Stats>;
-  /** Reads into the rest of `content`, at the same offset of the file. Returns the number of bytes. */
+  /** Fills `content` from `offset` on, reading the file at the same offset. Returns the number of bytes read. */
   read(descriptor: number, content: Buffer, offset: number): number | Promise<number>;
   close(descriptor: number): void | Promise<void>;
 }
 
-const read = promisify(fs.read);
+const readAsync = promisify(fs.read);
 
 export const threadPoolCalls: FileCalls = {
   open: promisify(fs.open),
   fstat: promisify(fs.fstat),
-  read: async (descriptor, content, offset) => (await read(descriptor, content, offset, content.length - offset, offset)).bytesRead,
+  read: async (descriptor, content, offset) => (await readAsync(descriptor, content, offset, content.length - offset, offset)).bytesRead,
   close: promisify(fs.close),
 };
 

@@ -6,11 +6,11 @@ import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./appliedFolders.ts";
 import { type Crd, createCustomKinds, findKindInCrds } from "./customKinds.ts";
 import type { Declaration, DeclarationReader } from "./declarations.ts";
-import { findGlobProblem, getDisplayName, listFolderAndAncestors, matchesAny } from "./findFiles.ts";
+import { findGlobProblem, getDisplayName, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
 import { createKustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import { type ConfiguredRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
-import { type OnUnread, readRegularFile, tooManyCode, withDiskTimeout } from "./regularFile.ts";
+import { limitExceededCode, type OnUnread, readRegularFile, withDiskTimeout } from "./regularFile.ts";
 import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.ts";
 import { createSavedObjects, type SavedObject, type SavedObjects, type SavedQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
@@ -36,7 +36,7 @@ export interface FilesOptions {
   readonly repositoryRoots?: readonly string[];
   /** Explicit CRDs. If set, the workspace is not searched for CRDs. */
   readonly definitions?: readonly Crd[];
-  /** For a single run, during which the disk is taken not to change. */
+  /** Set for a one-off run, in which files are assumed not to change on disk. */
   readonly isDiskFixed?: boolean;
   /** The deployers whose objects are indexed. */
   readonly deployers?: readonly DeclarationReader[];
@@ -44,37 +44,37 @@ export interface FilesOptions {
   readonly trusted?: boolean;
   /** Called once for each of the first hundred unreadable files. */
   readonly onUnread?: OnUnread;
-  /** How long a menu waits for a disk, in ms; default 250. */
+  /** How long `isSaved` waits for the disk before a menu is shown, in ms. Defaults to 250. */
   readonly menuWaitMs?: number;
 }
 
 export interface Files {
   configure(options: Partial<FilesOptions>): void;
   /** Loads saved objects and these files' context, so that later lookups need no I/O. Returns true if a saved object changed. */
-  refresh(around?: readonly string[]): Promise<boolean>;
+  refresh(manifestFiles?: readonly string[]): Promise<boolean>;
   findSaved(query: SavedQuery): SavedObject | undefined;
   readonly findSavedMentioning: SavedObjects["findMentioning"];
-  /** Scans the workspace (slow if it is large), or only `changed`, for CRDs. Returns true if any changed. */
-  refreshCustomKinds(changed?: readonly string[]): Promise<boolean>;
+  /** Scans the workspace (slow if it is large), or only `changedFiles`, for CRDs. Returns true if any changed. */
+  refreshCustomKinds(changedFiles?: readonly string[]): Promise<boolean>;
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Looks up a kind in the explicitly passed CRDs. */
   findGivenKind(apiVersion: string, kind: string): CustomKind | undefined;
   /** Scans for Flux and Argo CD objects (slow in a large workspace). Returns true if they may have changed. */
-  refreshGitOps(changed?: readonly string[]): Promise<boolean>;
-  /** Whether a deployer substitutes the variables of a file; true too before the first search. */
+  refreshGitOps(changedFiles?: readonly string[]): Promise<boolean>;
+  /** Whether a deployer substitutes `${…}` variables in the file. Also true until the repository has been indexed. */
   hasVariables(file: string): boolean;
   /** Whether the workspace scan found a Namespace with this name. */
   hasNamespace(name: string): boolean;
   getRole(file: string): FileRole;
-  /** The folders that are read, and whether the workspace is trusted. */
+  /** Returns the repository roots that are read, and whether the workspace is trusted. */
   getScope(): { readonly repositoryRoots: readonly string[]; readonly trusted: boolean };
   readonly index: Omit<RepositoryIndex, "refresh" | "setBuilt">;
   readonly setBuiltDeclarations: RepositoryIndex["setBuilt"];
-  /** A new object whenever the index or the configuration may have changed, as a key for caches. */
+  /** Returns a cache key: an object whose identity changes whenever the index or the configuration may have changed. */
   revision(): object;
   /** Whether a kustomization or a deployer changes the file's objects, or takes the file as an input. */
   isChanged(file: string): boolean;
-  /** The path at which indexing stopped at a limit, if it did. */
+  /** Returns the first path at which indexing hit a limit; empty if none did. */
   listTruncated(): readonly string[];
   /** Lists the applied folders that may include a file. */
   listAppliedFolders(file: string): readonly AppliedFolder[];
@@ -84,97 +84,102 @@ export interface Files {
   listGlobProblems(): readonly string[];
   /** Returns the `.field-ownership.yaml` settings for a file. */
   getRules(file: string): FileRules | undefined;
-  /** The releases in `.field-ownership.yaml` that a file of a chart, or a values file, is a part of. */
+  /** Lists the releases in `.field-ownership.yaml` that use this chart file or values file. */
   listConfiguredReleases(file: string): readonly ConfiguredRelease[];
-  /** The releases whose chart and version this `.field-ownership.yaml` sets. */
+  /** Lists the releases of remote charts whose chart and version are set in this `.field-ownership.yaml`. */
   listRemoteReleasesIn(file: string): readonly ConfiguredRelease[];
 }
 
-/** A generous cap on saved-object globs. */
+/** The maximum number of globs for saved live objects that are searched. */
 const maxGlobs = 100;
-const maxUnread = 100;
+const maxUnreadFiles = 100;
 
-export function createFiles(initial: FilesOptions): Files {
-  let options = initial;
-  const unread = new Set<string>();
+export function createFiles(initialOptions: FilesOptions): Files {
+  let options = initialOptions;
+  const unreadableFiles = new Set<string>();
   const onUnread: OnUnread = (file, code) => {
-    if (unread.has(file) || unread.size >= maxUnread) return;
-    unread.add(file);
+    if (unreadableFiles.has(file) || unreadableFiles.size >= maxUnreadFiles) return;
+    unreadableFiles.add(file);
     options.onUnread?.(file, code);
   };
-  const saved = createSavedObjects(onUnread);
+  const savedObjects = createSavedObjects(onUnread);
   let revision = {};
-  let truncated: readonly string[] = [];
-  const onUnindexed: OnUnread = (file, code) => {
-    if (code === tooManyCode && truncated.length === 0) truncated = [file];
+  let truncatedPaths: readonly string[] = [];
+  const onIndexReadError: OnUnread = (file, code) => {
+    if (code === limitExceededCode && truncatedPaths.length === 0) truncatedPaths = [file];
     onUnread(file, code);
   };
-  const kustomizations = createKustomizations(onUnindexed, initial.isDiskFixed === true);
+  const kustomizations = createKustomizations(onIndexReadError, initialOptions.isDiskFixed === true);
   const customKinds = createCustomKinds(onUnread);
-  const givenKinds = new Map<string, CustomKind | undefined>();
-  const isSavedLive = (file: string): boolean => matchesAny(file, options.liveGlobs.slice(0, maxGlobs), options.roots, within());
-  const index = createRepositoryIndex({ readers: () => options.deployers ?? [], kustomizations, isSavedLive, onUnread: onUnindexed });
+  const explicitKindCache = new Map<string, CustomKind | undefined>();
+  const isSavedLive = (file: string): boolean =>
+    matchesAnyGlob(file, options.liveGlobs.slice(0, maxGlobs), options.roots, getConfiningRoots());
+  const index = createRepositoryIndex({ readers: () => options.deployers ?? [], kustomizations, isSavedLive, onUnread: onIndexReadError });
   const projectConfigs = createProjectConfigs(onUnread);
-  const charts = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });
+  const chartFiles = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });
   /** The folders whose context has been loaded. */
-  let readFolders: ReadonlySet<string> = new Set();
-  const repositoryRoots = (): readonly string[] => options.repositoryRoots ?? options.roots;
-  const within = (): readonly string[] | undefined => (options.trusted === false ? options.roots : undefined);
+  let loadedFolders: ReadonlySet<string> = new Set();
+  const getRepositoryRoots = (): readonly string[] => options.repositoryRoots ?? options.roots;
+  const getConfiningRoots = (): readonly string[] | undefined => (options.trusted === false ? options.roots : undefined);
   /** The allowed folders, including their symlink-resolved paths. */
   const resolveAllowedRoots = async (): Promise<readonly string[] | undefined> => {
-    const real = within()?.map((root) => withDiskTimeout(() => realpath(root)).catch(() => root));
-    return real && [...options.roots, ...(await Promise.all(real))];
+    const realRoots = getConfiningRoots()?.map((root) => withDiskTimeout(() => realpath(root)).catch(() => root));
+    return realRoots && [...options.roots, ...(await Promise.all(realRoots))];
   };
-  const getRules = (file: string): FileRules | undefined => projectConfigs.getRules(path.resolve(file), repositoryRoots());
-  const findApplied = (file: string): readonly AppliedFolder[] => findAppliedFolders(file, kustomizations, index);
-  const listDeclarations = (file: string): readonly Declaration[] => findApplied(file).flatMap(({ declaration }) => declaration ?? []);
-  /** The file that changes this one before it is applied, or takes it as input. An object that is itself changed may change anything. */
-  const findModifyingFile = (file: string, seen = new Set<Declaration>()): string | undefined => {
+  const getRules = (file: string): FileRules | undefined => projectConfigs.getRules(path.resolve(file), getRepositoryRoots());
+  const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] => findAppliedFolders(file, kustomizations, index);
+  const listDeclarations = (file: string): readonly Declaration[] =>
+    findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
+  /**
+   * Finds the kustomization or deployer file that modifies `file` before it is applied, or takes it as input. A deployer object that is
+   * itself modified also counts, since it may then change anything.
+   */
+  const findModifyingFile = (file: string, seenDeclarations = new Set<Declaration>()): string | undefined => {
     const usage = kustomizations.findUsage(file);
     if (usage?.changes === true) return usage.kustomization;
     for (const declaration of listDeclarations(file)) {
-      if (seen.has(declaration)) continue;
-      seen.add(declaration);
-      if (declaration.changes !== "nothing" || findModifyingFile(declaration.file, seen) !== undefined) return declaration.file;
+      if (seenDeclarations.has(declaration)) continue;
+      seenDeclarations.add(declaration);
+      if (declaration.changes !== "nothing" || findModifyingFile(declaration.file, seenDeclarations) !== undefined) return declaration.file;
     }
     return undefined;
   };
   return {
     configure(changes) {
       options = { ...options, ...changes };
-      givenKinds.clear();
+      explicitKindCache.clear();
       revision = {};
     },
-    async refresh(around = []) {
-      const files = new Set(around.map((file) => path.resolve(file)));
-      const inside = await resolveAllowedRoots();
-      const changed = await saved.refresh(options.liveGlobs.slice(0, maxGlobs), options.roots, inside);
+    async refresh(manifestFiles = []) {
+      const files = new Set(manifestFiles.map((file) => path.resolve(file)));
+      const allowedRoots = await resolveAllowedRoots();
+      const hasSavedChanged = await savedObjects.refresh(options.liveGlobs.slice(0, maxGlobs), options.roots, allowedRoots);
       const collectFolders = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
       const hasDeployers = index.listWritten().length > 0;
-      await kustomizations.refresh(collectFolders(), repositoryRoots(), inside, hasDeployers);
-      // The objects that apply a file have their own configuration, and so have those that apply them.
+      await kustomizations.refresh(collectFolders(), getRepositoryRoots(), allowedRoots, hasDeployers);
+      // Also load the configuration for the files of the deployer objects that apply these files, transitively.
       for (const file of index.listIndirectFiles()) files.add(file);
       for (const file of hasDeployers ? files : [])
         for (const declaration of [...listDeclarations(file), ...findChartDeclarations(file, index)]) files.add(declaration.file);
       const folders = collectFolders();
-      await charts.refresh([...folders].flatMap(listPossibleChartFiles), inside);
-      await projectConfigs.refresh(folders, repositoryRoots(), inside);
-      [readFolders, revision] = [folders, {}];
-      return changed;
+      await chartFiles.refresh([...folders].flatMap(listPossibleChartFiles), allowedRoots);
+      await projectConfigs.refresh(folders, getRepositoryRoots(), allowedRoots);
+      [loadedFolders, revision] = [folders, {}];
+      return hasSavedChanged;
     },
-    findSavedMentioning: saved.findMentioning,
-    findSaved: (query) => saved.find(query),
-    refreshCustomKinds: async (changed) =>
-      options.definitions === undefined && customKinds.refresh(options.roots, await resolveAllowedRoots(), changed),
+    findSavedMentioning: savedObjects.findMentioning,
+    findSaved: (query) => savedObjects.find(query),
+    refreshCustomKinds: async (changedFiles) =>
+      options.definitions === undefined && customKinds.refresh(options.roots, await resolveAllowedRoots(), changedFiles),
     findCustomKind: (apiVersion, kind) => customKinds.find(apiVersion, kind),
     findGivenKind(apiVersion, kind) {
       if (options.definitions === undefined) return undefined;
-      const id = `${apiVersion} ${kind}`;
-      if (!givenKinds.has(id)) givenKinds.set(id, findKindInCrds(options.definitions, apiVersion, kind));
-      return givenKinds.get(id);
+      const kindKey = `${apiVersion} ${kind}`;
+      if (!explicitKindCache.has(kindKey)) explicitKindCache.set(kindKey, findKindInCrds(options.definitions, apiVersion, kind));
+      return explicitKindCache.get(kindKey);
     },
-    async refreshGitOps(changed) {
-      const hasChanged = await index.refresh(repositoryRoots(), await resolveAllowedRoots(), changed);
+    async refreshGitOps(changedFiles) {
+      const hasChanged = await index.refresh(getRepositoryRoots(), await resolveAllowedRoots(), changedFiles);
       revision = {};
       return hasChanged;
     },
@@ -185,29 +190,29 @@ export function createFiles(initial: FilesOptions): Files {
         .some(({ substitutes }) => substitutes),
     hasNamespace: (name) => customKinds.hasNamespace(name),
     index,
-    setBuiltDeclarations(built, replaced) {
-      index.setBuilt(built, replaced);
+    setBuiltDeclarations(builtDeclarations, replaced) {
+      index.setBuilt(builtDeclarations, replaced);
       revision = {};
     },
     revision: () => revision,
     isChanged: (file) => findModifyingFile(file) !== undefined,
-    listTruncated: () => truncated,
-    getScope: () => ({ repositoryRoots: repositoryRoots(), trusted: options.trusted !== false }),
-    listAppliedFolders: (file) => findApplied(path.resolve(file)),
+    listTruncated: () => truncatedPaths,
+    getScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
+    listAppliedFolders: (file) => findAppliedFoldersOf(path.resolve(file)),
     getRole(file) {
-      const absolute = path.resolve(file);
-      if (isSavedLive(absolute)) return { kind: "savedLive" };
-      if (path.basename(absolute) === projectConfigName) return { kind: "rules" };
-      if (kustomizationNames.includes(path.basename(absolute))) return { kind: "kustomization" };
-      if (/^(?:\d+-errors?|(?:\d+-)?assert(?:-.*)?)\.ya?ml$/.test(path.basename(absolute))) return { kind: "expectation" };
-      if (!readFolders.has(path.dirname(absolute))) return { kind: "unread" };
-      const helm = findRoleInChart(absolute, (folder) => charts.get(getChartFile(folder)) === true);
-      if (helm !== undefined) return { kind: helm };
-      const overlay = findModifyingFile(absolute);
-      if (overlay !== undefined) return { kind: "overlayInput", of: getDisplayName(overlay, options.roots) };
-      const problem = getRules(absolute)?.error;
+      const absolutePath = path.resolve(file);
+      if (isSavedLive(absolutePath)) return { kind: "savedLive" };
+      if (path.basename(absolutePath) === projectConfigName) return { kind: "rules" };
+      if (kustomizationNames.includes(path.basename(absolutePath))) return { kind: "kustomization" };
+      if (/^(?:\d+-errors?|(?:\d+-)?assert(?:-.*)?)\.ya?ml$/.test(path.basename(absolutePath))) return { kind: "expectation" };
+      if (!loadedFolders.has(path.dirname(absolutePath))) return { kind: "unread" };
+      const chartRole = findRoleInChart(absolutePath, (folder) => chartFiles.get(getChartFile(folder)) === true);
+      if (chartRole !== undefined) return { kind: chartRole };
+      const modifyingFile = findModifyingFile(absolutePath);
+      if (modifyingFile !== undefined) return { kind: "overlayInput", of: getDisplayName(modifyingFile, options.roots) };
+      const problem = getRules(absolutePath)?.error;
       if (problem !== undefined) return { kind: "misconfigured", problem };
-      const usage = kustomizations.findUsage(absolute);
+      const usage = kustomizations.findUsage(absolutePath);
       return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.kustomization }) };
     },
     async isSaved(file, text) {
@@ -217,12 +222,12 @@ export function createFiles(initial: FilesOptions): Files {
     },
     listGlobProblems: () =>
       options.liveGlobs.slice(0, maxGlobs).flatMap((glob) => {
-        const reason = findGlobProblem(glob, options.roots, within());
+        const reason = findGlobProblem(glob, options.roots, getConfiningRoots());
         return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
       }),
     getRules,
-    listConfiguredReleases: (file) => projectConfigs.listReleasesOf(path.resolve(file), repositoryRoots()),
-    listRemoteReleasesIn: (file) => projectConfigs.listRemoteReleasesIn(path.resolve(file), repositoryRoots()),
+    listConfiguredReleases: (file) => projectConfigs.listReleasesOf(path.resolve(file), getRepositoryRoots()),
+    listRemoteReleasesIn: (file) => projectConfigs.listRemoteReleasesIn(path.resolve(file), getRepositoryRoots()),
   };
 }
 
@@ -231,16 +236,16 @@ function findRoleInChart(file: string, isChart: (folder: string) => boolean): "v
   const name = path.basename(file);
   if (name === "Chart.yaml") return "chart";
   if (/^values\b.*\.ya?ml$/.test(name) && isChart(folder)) return "values";
-  return listTemplateFoldersAbove(folder).some((templates) => isChart(path.dirname(templates))) ? "template" : undefined;
+  return listTemplateFoldersAbove(folder).some((templatesFolder) => isChart(path.dirname(templatesFolder))) ? "template" : undefined;
 }
 
 /** Lists the possible locations of the Chart.yaml for a file in this folder. */
 function listPossibleChartFiles(folder: string): readonly string[] {
-  return [folder, ...listTemplateFoldersAbove(folder).map((templates) => path.dirname(templates))].map(getChartFile);
+  return [folder, ...listTemplateFoldersAbove(folder).map((templatesFolder) => path.dirname(templatesFolder))].map(getChartFile);
 }
 
 function listTemplateFoldersAbove(folder: string): readonly string[] {
-  return listFolderAndAncestors(folder).filter((one) => path.basename(one) === "templates");
+  return listFolderAndAncestors(folder).filter((ancestor) => path.basename(ancestor) === "templates");
 }
 
 function getChartFile(folder: string): string {

@@ -3,17 +3,17 @@ import path from "node:path";
 import type { Repository } from "./declarations.ts";
 import { isWithin, toSlashes } from "./findFiles.ts";
 
-/** `formerTexts`: of each changed YAML or JSON file; undefined for one that was added. */
+/** `formerTexts` maps each changed YAML or JSON file to its previous text, or to undefined if the file was added. */
 export function createFormerRepository(repository: Repository, formerTexts: ReadonlyMap<string, string | undefined>): Repository {
   const { top } = repository;
   async function listFiles(): Promise<readonly string[]> {
-    const names = new Set(await repository.listFiles());
+    const relativePaths = new Set(await repository.listFiles());
     for (const [file, text] of formerTexts) {
-      const name = toSlashes(path.relative(top, file));
-      if (text === undefined) names.delete(name);
-      else if (isWithin(file, top)) names.add(name);
+      const relativePath = toSlashes(path.relative(top, file));
+      if (text === undefined) relativePaths.delete(relativePath);
+      else if (isWithin(file, top)) relativePaths.add(relativePath);
     }
-    return [...names].sort();
+    return [...relativePaths].sort();
   }
   return {
     ...repository,

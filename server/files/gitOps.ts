@@ -1,4 +1,4 @@
-/** The Kubernetes objects by which a GitOps controller applies others. */
+/** Types for the Flux and Argo CD objects that tell a GitOps controller what to apply. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 
 export interface DeployerObject {
@@ -6,7 +6,7 @@ export interface DeployerObject {
   readonly file: string;
   readonly tool: "flux" | "argo";
   readonly name: string;
-  /** Undefined where it is only set when the file is applied. */
+  /** The object's namespace; undefined if it is only set when the file is applied. */
   readonly namespace: string | undefined;
   /** The whole object. */
   readonly value: Value;
@@ -15,8 +15,8 @@ export interface DeployerObject {
 }
 
 export interface GitOpsObject extends DeployerObject {
-  /** The first folder of this repository that it names, whether that exists or not; empty where it names none. */
+  /** The first folder in this repository that the object refers to, whether or not it exists; empty if there is none. */
   readonly folder: string;
-  /** The object that generates it, where the file holds that instead. */
+  /** The object that generates this one, if the file contains the generator instead of the object itself. */
   readonly madeBy?: Value;
 }

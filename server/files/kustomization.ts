@@ -8,35 +8,35 @@ import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../shar
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { findMatchingFiles, listFolderAndAncestors } from "./findFiles.ts";
 import { createParsedFiles, type ParsedFile } from "./parsedFiles.ts";
-import { type OnUnread, tooManyCode } from "./regularFile.ts";
+import { limitExceededCode, type OnUnread } from "./regularFile.ts";
 
 export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
 export interface Kustomizations {
   /**
-   * Reads the kustomizations in these folders and above. If one is found, or with `everywhere`, also reads all
-   * below the roots.
+   * Reads the kustomizations in these folders and their ancestors. If one is found, or `searchesAllRoots` is set, also reads all
+   * kustomizations below the repository roots.
    */
   refresh(
     folders: Iterable<string>,
     repositoryRoots: readonly string[],
-    within: readonly string[] | undefined,
-    everywhere: boolean,
+    allowedRoots: readonly string[] | undefined,
+    searchesAllRoots: boolean,
   ): Promise<unknown>;
-  /** Whether the file is named as a patch or another input, and never as a resource. */
+  /** Whether kustomizations reference the file only as a patch or another input, never as a resource. */
   isFragment(file: string): boolean;
   /** Returns the kustomization that modifies or consumes the file, or else the one that lists it unmodified. */
-  findUsage(file: string): Usage | undefined;
+  findUsage(file: string): KustomizationUsage | undefined;
   /** Lists the folders of all kustomizations that include a file, nearest first. A kustomization includes itself. */
   listIncludingFolders(file: string): readonly string[];
-  /** Whether another kustomization lists a folder. */
+  /** Whether any kustomization references this folder. */
   isListed(folder: string): boolean;
   /** Whether a kustomization has been found in the folder. */
   existsIn(folder: string): boolean;
 }
 
 /** What a kustomization does with a file or folder. */
-interface Usage {
+interface KustomizationUsage {
   /** The kustomization's path. */
   readonly kustomization: string;
   readonly changes: boolean;
@@ -55,67 +55,74 @@ const maxFoldersUp = 12;
 const maxFiles = 50_000;
 const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
 
-/** `isDiskFixed`: the repository is searched only once. */
+/** If `isDiskFixed`, files are assumed not to change, so the repository is searched only once. */
 export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): Kustomizations {
   const kustomizations = createParsedFiles({ parse: listReferences, maxBytes, maxTotalBytes, onUnread });
-  let usages: ReadonlyMap<string, readonly Usage[]> = new Map();
-  let ownFolders: ReadonlySet<string> = new Set();
-  let others: readonly string[] = [];
+  let usagesByPath: ReadonlyMap<string, readonly KustomizationUsage[]> = new Map();
+  let kustomizationFolders: ReadonlySet<string> = new Set();
+  let allKustomizationFiles: readonly string[] = [];
 
   return {
-    async refresh(folders, repositoryRoots, within, everywhere) {
-      if (isDiskFixed && others.length > 0) return;
-      const around = new Set([...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxFoldersUp)));
-      const near = [...around].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
-      if (!everywhere && others.length === 0) await kustomizations.refresh(near, within);
+    async refresh(folders, repositoryRoots, allowedRoots, searchesAllRoots) {
+      if (isDiskFixed && allKustomizationFiles.length > 0) return;
+      const ancestorFolders = new Set([...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxFoldersUp)));
+      const nearbyCandidates = [...ancestorFolders].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
+      if (!searchesAllRoots && allKustomizationFiles.length === 0) await kustomizations.refresh(nearbyCandidates, allowedRoots);
       // An overlay anywhere in the workspace may modify a listed file.
-      if (everywhere || others.length > 0 || near.some((file) => (kustomizations.get(file) ?? []).length > 0)) {
-        others = await findMatchingFiles([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, within, onUnread);
-        const firstSkipped = others[maxFiles];
-        if (firstSkipped !== undefined) onUnread(firstSkipped, tooManyCode);
-        await kustomizations.refresh(new Set([...near, ...others.slice(0, maxFiles)]), within);
+      if (
+        searchesAllRoots ||
+        allKustomizationFiles.length > 0 ||
+        nearbyCandidates.some((file) => (kustomizations.get(file) ?? []).length > 0)
+      ) {
+        allKustomizationFiles = await findMatchingFiles([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, allowedRoots, onUnread);
+        const firstSkipped = allKustomizationFiles[maxFiles];
+        if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
+        await kustomizations.refresh(new Set([...nearbyCandidates, ...allKustomizationFiles.slice(0, maxFiles)]), allowedRoots);
       }
-      usages = indexUsages(kustomizations.all());
-      ownFolders = new Set(Array.from(kustomizations.all(), ([file]) => path.dirname(file)));
+      usagesByPath = indexUsages(kustomizations.all());
+      kustomizationFolders = new Set(Array.from(kustomizations.all(), ([file]) => path.dirname(file)));
     },
     findUsage(file) {
       // Follow the file, then the folders of the kustomizations that list it, since overlays reference folders.
-      const names = new Set([file]);
-      let last: Usage | undefined;
-      for (const name of names) {
-        for (const usage of usages.get(name) ?? []) {
+      const pathsToVisit = new Set([file]);
+      let lastUsage: KustomizationUsage | undefined;
+      for (const visitedPath of pathsToVisit) {
+        for (const usage of usagesByPath.get(visitedPath) ?? []) {
           if (usage.changes) return usage;
-          last = usage;
-          names.add(path.dirname(usage.kustomization));
+          lastUsage = usage;
+          pathsToVisit.add(path.dirname(usage.kustomization));
         }
       }
-      return last;
+      return lastUsage;
     },
     listIncludingFolders(file) {
       const isKustomization = kustomizationNames.includes(path.basename(file));
       const folders = new Set(
-        isKustomization ? [path.dirname(file)] : (usages.get(file) ?? []).map(({ kustomization }) => path.dirname(kustomization)),
+        isKustomization ? [path.dirname(file)] : (usagesByPath.get(file) ?? []).map(({ kustomization }) => path.dirname(kustomization)),
       );
-      for (const folder of folders) for (const { kustomization } of usages.get(folder) ?? []) folders.add(path.dirname(kustomization));
+      for (const folder of folders)
+        for (const { kustomization } of usagesByPath.get(folder) ?? []) folders.add(path.dirname(kustomization));
       return [...folders];
     },
-    isFragment: (file) => usages.get(file)?.every(({ isResource }) => !isResource) === true,
-    isListed: (folder) => usages.has(folder),
-    existsIn: (folder) => ownFolders.has(folder),
+    isFragment: (file) => usagesByPath.get(file)?.every(({ isResource }) => !isResource) === true,
+    isListed: (folder) => usagesByPath.has(folder),
+    existsIn: (folder) => kustomizationFolders.has(folder),
   };
 }
 
 /** Indexes usages by the path of the referenced file or folder. */
-function indexUsages(all: Iterable<readonly [file: string, ParsedFile<readonly PathReference[]>]>): Map<string, Usage[]> {
-  const usages = new Map<string, Usage[]>();
-  for (const [kustomization, { parsed = [] }] of all) {
-    for (const { path: name, ...usage } of parsed) {
-      const group = usages.get(name);
-      if (group === undefined) usages.set(name, [{ kustomization, ...usage }]);
-      else group.push({ kustomization, ...usage });
+function indexUsages(
+  parsedKustomizations: Iterable<readonly [file: string, ParsedFile<readonly PathReference[]>]>,
+): Map<string, KustomizationUsage[]> {
+  const usagesByPath = new Map<string, KustomizationUsage[]>();
+  for (const [kustomization, { parsed = [] }] of parsedKustomizations) {
+    for (const { path: referencedPath, ...usage } of parsed) {
+      const pathUsages = usagesByPath.get(referencedPath);
+      if (pathUsages === undefined) usagesByPath.set(referencedPath, [{ kustomization, ...usage }]);
+      else pathUsages.push({ kustomization, ...usage });
     }
   }
-  return usages;
+  return usagesByPath;
 }
 
 /** Kustomization fields that don't modify resources. */
@@ -129,7 +136,7 @@ const nonModifyingFields: ReadonlySet<string> = new Set([
   "crds",
   "openapi",
 ]);
-const inputLists: readonly string[] = [
+const inputListFields: readonly string[] = [
   "components",
   "configurations",
   "generators",
@@ -144,19 +151,19 @@ const inputLists: readonly string[] = [
 function listReferences(text: string, file: string): readonly PathReference[] {
   const [kustomization] = readDocumentsAsKubectl(text).documents;
   if (!isMap(kustomization)) return [];
-  const isChanging = [...kustomization].some(([name, value]) => !nonModifyingFields.has(name) && !isEmpty(value));
-  const toReferences = (lists: readonly string[], changes: boolean): readonly PathReference[] =>
-    lists
+  const modifiesResources = [...kustomization].some(([name, value]) => !nonModifyingFields.has(name) && !isEmpty(value));
+  const toReferences = (listFields: readonly string[], changes: boolean): readonly PathReference[] =>
+    listFields
       .flatMap((list) => listPathEntries(valueAt(kustomization, list)))
-      .map((name) => ({ path: path.resolve(path.dirname(file), name), changes, isResource: lists !== inputLists }));
+      .map((name) => ({ path: path.resolve(path.dirname(file), name), changes, isResource: listFields !== inputListFields }));
   const generators = ["configMapGenerator", "secretGenerator"].flatMap((name) => listAt(kustomization, name));
-  const sources = ["files", "envs"].flatMap((name) => generators.flatMap((entry) => listPathEntries(valueAt(entry, name))));
+  const generatorSources = ["files", "envs"].flatMap((name) => generators.flatMap((entry) => listPathEntries(valueAt(entry, name))));
   return [
-    ...toReferences(["resources", "bases"], isChanging),
-    ...toReferences(inputLists, true),
+    ...toReferences(["resources", "bases"], modifiesResources),
+    ...toReferences(inputListFields, true),
     ...listChartInputs(kustomization).map((name) => ({ path: path.resolve(path.dirname(file), name), changes: true, isResource: false })),
-    // "key=path" or the path alone.
-    ...sources.map((source) => ({
+    // A generator's source is either "key=path" or just the path.
+    ...generatorSources.map((source) => ({
       path: path.resolve(path.dirname(file), source.replace(/^[^=]*=/, "")),
       changes: true,
       isResource: false,
@@ -164,17 +171,20 @@ function listReferences(text: string, file: string): readonly PathReference[] {
   ];
 }
 
-/** The values files of `helmCharts`, and where each chart's Chart.yaml is if it is local. */
+/** Lists the values files of each `helmCharts` entry, and the path that its Chart.yaml has if the chart is local. */
 function listChartInputs(kustomization: Value): readonly string[] {
-  const home = stringAt(kustomization, "helmGlobals", "chartHome") || "charts";
+  const chartHome = stringAt(kustomization, "helmGlobals", "chartHome") || "charts";
   return listAt(kustomization, "helmCharts").flatMap((chart) => {
     const [name = "", version] = [stringAt(chart, "name"), stringAt(chart, "repo") && stringAt(chart, "version")];
-    const values = listPathEntries([valueAt(chart, "valuesFile") ?? null, ...listAt(chart, "additionalValuesFiles")]);
-    return [...values, path.join(home, version ? `${name}-${version}` : "", name, "Chart.yaml")];
+    const valuesFiles = listPathEntries([valueAt(chart, "valuesFile") ?? null, ...listAt(chart, "additionalValuesFiles")]);
+    return [...valuesFiles, path.join(chartHome, version ? `${name}-${version}` : "", name, "Chart.yaml")];
   });
 }
 
-/** Paths, and the `path` of patches. An inline patch is several lines of text, never a file's name. */
+/**
+ * Lists the file paths in a kustomization list: string entries and the `path` of patch entries. Multi-line strings are inline patches and
+ * are skipped.
+ */
 function listPathEntries(list: Value | undefined): readonly string[] {
   if (!isList(list)) return [];
   return list

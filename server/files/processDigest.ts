@@ -1,8 +1,10 @@
-/** A keyed digest whose key is random and never leaves the process: tokens of hidden values can be compared here and nowhere else. */
+/**
+ * Hashes Secret values with an HMAC whose random key never leaves the process, so masked values can be compared only within this process.
+ */
 import { createHmac, randomBytes } from "node:crypto";
 
-const key = randomBytes(32);
+const hmacKey = randomBytes(32);
 
 export function processDigest(bytes: Uint8Array): string {
-  return createHmac("sha256", key).update(bytes).digest("hex").slice(0, 22);
+  return createHmac("sha256", hmacKey).update(bytes).digest("hex").slice(0, 22);
 }

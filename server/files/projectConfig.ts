@@ -18,7 +18,7 @@ export const projectConfigName = ".field-ownership.yaml";
 export interface FileRules extends Omit<PathRule, "path"> {
   /** The path of the `.field-ownership.yaml`. */
   readonly file: string;
-  /** The pattern that names the manager. */
+  /** The path pattern of the entry that sets the field manager. */
   readonly managerPath?: string;
   /** Why the config is unusable, such as "clusters/.field-ownership.yaml, line 3: paths must be a list". */
   readonly error?: string;
@@ -28,12 +28,12 @@ export interface FileRules extends Omit<PathRule, "path"> {
 
 export interface ProjectConfigs {
   /** Loads the configs in these folders and their ancestors. */
-  refresh(folders: Iterable<string>, repositoryRoots: readonly string[], within: readonly string[] | undefined): Promise<unknown>;
-  /** `repositoryRoots`: the folders above which nothing is looked for; files outside of them have no rules. */
+  refresh(folders: Iterable<string>, repositoryRoots: readonly string[], allowedRoots: readonly string[] | undefined): Promise<unknown>;
+  /** Resolves the config for a file. The search stops at `repositoryRoots`; a file outside them has no rules. */
   getRules(file: string, repositoryRoots: readonly string[]): FileRules | undefined;
-  /** The releases that a file of a chart, or a values file, is a part of, in the order of their entries. */
+  /** Lists the releases that use this chart file or values file, in the order of their entries. */
   listReleasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
-  /** The releases whose chart and version this `.field-ownership.yaml` sets; none for any other file. */
+  /** Lists the releases of remote charts whose chart and version are set in this `.field-ownership.yaml`. Empty for any other file. */
   listRemoteReleasesIn(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
 }
 
@@ -51,41 +51,47 @@ interface ProjectConfig extends PathRules {
 const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
 
 export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
-  const read = createParsedFiles({ parse: parseProjectConfig, maxBytes, maxTotalBytes, onUnread, unreadable: createUnreadableConfig });
-  const releases = new WeakMap<ProjectConfig, readonly ConfiguredRelease[]>();
+  const configFiles = createParsedFiles({
+    parse: parseProjectConfig,
+    maxBytes,
+    maxTotalBytes,
+    onUnread,
+    unreadable: createUnreadableConfig,
+  });
+  const releasesByConfig = new WeakMap<ProjectConfig, readonly ConfiguredRelease[]>();
 
-  function findNearest(file: string, repositoryRoots: readonly string[]): readonly [file: string, ProjectConfig] | readonly [] {
-    if (read.isEmpty()) return [];
-    for (const name of listCandidatePaths(path.dirname(file), getRootSet(repositoryRoots))) {
-      const config = read.get(name);
-      if (config !== undefined) return [name, config];
+  function findNearestConfig(file: string, repositoryRoots: readonly string[]): readonly [file: string, ProjectConfig] | readonly [] {
+    if (configFiles.isEmpty()) return [];
+    for (const candidatePath of listCandidatePaths(path.dirname(file), getRootSet(repositoryRoots))) {
+      const config = configFiles.get(candidatePath);
+      if (config !== undefined) return [candidatePath, config];
     }
     return [];
   }
 
   function listNearestReleases(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
-    const [configFile, config] = findNearest(file, repositoryRoots);
+    const [configFile, config] = findNearestConfig(file, repositoryRoots);
     if (configFile === undefined || config === undefined) return [];
-    const all = releases.get(config) ?? listReleases(config, configFile, repositoryRoots);
-    releases.set(config, all);
-    return all;
+    const configReleases = releasesByConfig.get(config) ?? listReleases(config, configFile, repositoryRoots);
+    releasesByConfig.set(config, configReleases);
+    return configReleases;
   }
 
   const listReleasesOf: ProjectConfigs["listReleasesOf"] = (file, repositoryRoots) =>
     selectReleases(listNearestReleases(file, repositoryRoots), file);
 
   return {
-    refresh(folders, repositoryRoots, within) {
+    refresh(folders, repositoryRoots, allowedRoots) {
       const files = new Set([...folders].flatMap((folder) => listCandidatePaths(folder, getRootSet(repositoryRoots))));
-      return read.refresh(files, within);
+      return configFiles.refresh(files, allowedRoots);
     },
     getRules(file, repositoryRoots) {
-      const [configFile, config] = findNearest(file, repositoryRoots);
+      const [configFile, config] = findNearestConfig(file, repositoryRoots);
       if (configFile === undefined || config === undefined) return undefined;
-      // A values file belongs to the cluster and namespace of its release.
+      // A values file takes the rules of its release, including the cluster and namespace.
       const release = listReleasesOf(file, repositoryRoots).findLast(({ values }) => values.includes(file));
       const problems = listConfigProblems(config, getDisplayName(configFile, repositoryRoots));
-      return release?.rules ?? { file: configFile, ...problems, ...mergeRules(config, matchEntries(config, configFile, file)) };
+      return release?.rules ?? { file: configFile, ...problems, ...mergeRules(config, createEntryMatcher(config, configFile, file)) };
     },
     listReleasesOf,
     listRemoteReleasesIn: (file, repositoryRoots) =>
@@ -93,43 +99,44 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
   };
 }
 
-function matchEntries({ patterns }: ProjectConfig, configFile: string, file: string): (index: number) => boolean {
-  const name = toSlashes(path.relative(path.dirname(configFile), file));
-  return (index) => patterns[index]?.test(name) === true;
+function createEntryMatcher({ patterns }: ProjectConfig, configFile: string, file: string): (index: number) => boolean {
+  const relativePath = toSlashes(path.relative(path.dirname(configFile), file));
+  return (index) => patterns[index]?.test(relativePath) === true;
 }
 
 function listReleases(config: ProjectConfig, file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
   const entries = listReleaseEntries(config.rules, path.dirname(file));
-  const indexes = new Set(entries.map(({ index }) => index));
+  const releaseIndexes = new Set(entries.map(({ index }) => index));
   const problems = listConfigProblems(config, getDisplayName(file, repositoryRoots));
-  const byIdentity = new Map<string, ConfiguredRelease>();
+  const releasesByIdentity = new Map<string, ConfiguredRelease>();
   for (const entry of entries) {
-    const matches = matchEntries(config, file, entry.anchor);
-    // The entries of later releases of the same chart match too, but configure only those.
-    const applies = (index: number): boolean => index === entry.index || (!(index > entry.index && indexes.has(index)) && matches(index));
-    const rules = { file, ...problems, ...mergeRules(config, applies) };
+    const matchesAnchor = createEntryMatcher(config, file, entry.anchor);
+    // Skip later entries that define other releases of the same chart: their paths match too, but they configure only their own release.
+    const appliesToRelease = (index: number): boolean =>
+      index === entry.index || (!(index > entry.index && releaseIndexes.has(index)) && matchesAnchor(index));
+    const rules = { file, ...problems, ...mergeRules(config, appliesToRelease) };
     // A later entry for the same release replaces the earlier one.
     const identity = JSON.stringify([entry.anchor, entry.name, rules.namespace, rules.context]);
-    byIdentity.delete(identity);
-    byIdentity.set(identity, { ...entry, rules, text: config.text });
+    releasesByIdentity.delete(identity);
+    releasesByIdentity.set(identity, { ...entry, rules, text: config.text });
   }
-  return [...byIdentity.values()];
+  return [...releasesByIdentity.values()];
 }
 
 /** Lists the candidate config paths for a folder, nearest first. */
 function listCandidatePaths(folder: string, repositoryRoots: ReadonlySet<string>): readonly string[] {
   const folders = listFolderAndAncestors(folder);
-  const highest = folders.findLastIndex((one) => repositoryRoots.has(normalizeCase(one)));
-  return folders.slice(0, highest + 1).map((one) => path.join(one, projectConfigName));
+  const outermostRootIndex = folders.findLastIndex((ancestor) => repositoryRoots.has(normalizeCase(ancestor)));
+  return folders.slice(0, outermostRootIndex + 1).map((ancestor) => path.join(ancestor, projectConfigName));
 }
 
 /** Cached per array: the CLI can have thousands of repository roots, and every file looks them up. */
-const rootSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+const rootSetCache = new WeakMap<readonly string[], ReadonlySet<string>>();
 
 function getRootSet(repositoryRoots: readonly string[]): ReadonlySet<string> {
-  const set = rootSets.get(repositoryRoots) ?? new Set(repositoryRoots.map((top) => normalizeCase(path.resolve(top))));
-  rootSets.set(repositoryRoots, set);
-  return set;
+  const rootSet = rootSetCache.get(repositoryRoots) ?? new Set(repositoryRoots.map((root) => normalizeCase(path.resolve(root))));
+  rootSetCache.set(repositoryRoots, rootSet);
+  return rootSet;
 }
 
 /** Normalizes case on Windows, where paths are case-insensitive and editors vary the drive letter. */
@@ -147,34 +154,39 @@ function parseProjectConfig(text: string): ProjectConfig {
   };
 }
 
-/** An unreadable config could name any cluster, so its files are compared with none. */
+/**
+ * An unreadable config could name any cluster, so it is reported as an error and the files that it covers are not compared with a cluster.
+ */
 function createUnreadableConfig(code: string): ProjectConfig {
   const message = `it cannot be read (${code})`;
   return { text: "", rules: [], patterns: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };
 }
 
-function listConfigProblems({ text, problems }: ProjectConfig, name: string): Pick<FileRules, "error" | "warnings"> {
-  const lines = createLineIndex(problems.length === 0 ? "" : text);
-  const texts = (wanted: RulesProblem["severity"]): string[] =>
+function listConfigProblems({ text, problems }: ProjectConfig, displayName: string): Pick<FileRules, "error" | "warnings"> {
+  const lineIndex = createLineIndex(problems.length === 0 ? "" : text);
+  const formatProblems = (wantedSeverity: RulesProblem["severity"]): string[] =>
     problems
-      .filter(({ severity }) => severity === wanted)
-      .map(({ message, range }) => `${name}, line ${lines.positionAt(range.start).line + 1}: ${message}`);
-  const [error] = texts("error");
-  return { ...(error !== undefined && { error }), warnings: texts("warning") };
+      .filter(({ severity }) => severity === wantedSeverity)
+      .map(({ message, range }) => `${displayName}, line ${lineIndex.positionAt(range.start).line + 1}: ${message}`);
+  const [error] = formatProblems("error");
+  return { ...(error !== undefined && { error }), warnings: formatProblems("warning") };
 }
 
-function mergeRules({ rules }: ProjectConfig, applies: (index: number) => boolean): Partial<FileRules> {
-  let merged: Partial<FileRules> = {};
+function mergeRules({ rules }: ProjectConfig, isEntryApplicable: (index: number) => boolean): Partial<FileRules> {
+  let mergedRules: Partial<FileRules> = {};
   for (const [index, { path: pattern, ...rule }] of rules.entries()) {
-    if (!applies(index)) continue;
-    const { applyWith: _with, force: _force, ...rest } = merged;
-    const both = {
-      ...((merged.severities || rule.severities) && { severities: { ...merged.severities, ...rule.severities } }),
-      ...((merged.ignores || rule.ignores) && { ignores: [...(merged.ignores ?? []), ...(rule.ignores ?? [])] }),
-      ...((merged.aliases || rule.aliases) && { aliases: { ...merged.aliases, ...rule.aliases } }),
-      ...((merged.us || rule.us) && { us: [...(merged.us ?? []), ...(rule.us ?? [])] }),
+    if (!isEntryApplicable(index)) continue;
+    const { applyWith: _with, force: _force, ...withoutApplyOptions } = mergedRules;
+    const accumulatedFields = {
+      ...((mergedRules.severities || rule.severities) && { severities: { ...mergedRules.severities, ...rule.severities } }),
+      ...((mergedRules.ignores || rule.ignores) && { ignores: [...(mergedRules.ignores ?? []), ...(rule.ignores ?? [])] }),
+      ...((mergedRules.aliases || rule.aliases) && { aliases: { ...mergedRules.aliases, ...rule.aliases } }),
+      ...((mergedRules.us || rule.us) && { us: [...(mergedRules.us ?? []), ...(rule.us ?? [])] }),
     };
-    merged = rule.manager === undefined ? { ...merged, ...rule, ...both } : { ...rest, ...rule, ...both, managerPath: pattern };
+    mergedRules =
+      rule.manager === undefined
+        ? { ...mergedRules, ...rule, ...accumulatedFields }
+        : { ...withoutApplyOptions, ...rule, ...accumulatedFields, managerPath: pattern };
   }
-  return merged;
+  return mergedRules;
 }

@@ -10,18 +10,18 @@ import { blockingCalls, type FileCalls, threadPoolCalls } from "./fileCalls.ts";
 
 const stat = promisify(fs.stat);
 
-/** A timeout that no working disk reaches. */
-const maxWaitMs = 10_000;
+/** The timeout for one disk operation, long enough that only a hung disk reaches it. */
+const diskTimeoutMs = 10_000;
 /** Node has four threads for file I/O and DNS. Each hung call blocks one, so fail fast before they run out. */
-const maxStuck = 2;
-let stuck = 0;
-/** The folders whose listing arrived in time. Undefined unless calls may block. */
+const maxHungCalls = 2;
+let hungCallCount = 0;
+/** The folders that were listed without a timeout. Undefined until `allowBlockingReads` is called. */
 let responsiveFolders: Set<string> | undefined;
 const maxBlockingBytes = 256 * 1024;
 
 /**
- * For the command line, where no other request waits: once a disk has answered in time, for a file or for its folder, small files there are
- * read synchronously. Handing each call to a thread costs five times as much as the read.
+ * Enables synchronous reads of small files, once the disk has responded in time for the file or its folder. For the CLI, where blocking
+ * delays no other request. Using the thread pool costs five times as much as the read itself.
  */
 export function allowBlockingReads(): void {
   responsiveFolders ??= new Set();
@@ -30,8 +30,8 @@ export function allowBlockingReads(): void {
 /** Called on every attempt to read an existing but unreadable file or folder. */
 export type OnUnread = (file: string, code: string) => void;
 
-/** The code for `OnUnread` where a search stopped at a limit. */
-export const tooManyCode = "E2BIG";
+/** The error code passed to `OnUnread` when a search stops at a limit. */
+export const limitExceededCode = "E2BIG";
 
 export async function listFolder(folder: string): Promise<readonly Dirent[]> {
   if (responsiveFolders?.has(folder)) return fs.readdirSync(folder, { withFileTypes: true });
@@ -40,12 +40,16 @@ export async function listFolder(folder: string): Promise<readonly Dirent[]> {
   return entries;
 }
 
-/** Undefined if there is no such file. Most lookups of optional files end so, and an exception would cost more than the lookup. */
+/**
+ * Returns a regular file's stats, or undefined if it does not exist. Most optional files are missing, and throwing would cost more than the
+ * lookup.
+ */
 export async function statRegularFile(file: string): Promise<Stats | undefined> {
   const isResponsive = responsiveFolders?.has(path.dirname(file)) === true;
-  const own = isResponsive ? fs.lstatSync(file, { throwIfNoEntry: false }) : undefined;
-  // A link may lead to another disk.
-  const stats = isResponsive && own?.isSymbolicLink() !== true ? own : await withDiskTimeout(() => stat(file)).catch(ignoreMissing);
+  const linkStats = isResponsive ? fs.lstatSync(file, { throwIfNoEntry: false }) : undefined;
+  // A symlink may point to another disk that could hang, so stat it asynchronously.
+  const stats =
+    isResponsive && linkStats?.isSymbolicLink() !== true ? linkStats : await withDiskTimeout(() => stat(file)).catch(ignoreMissing);
   if (stats?.isFile() === false) throw createErrorWithCode("ENOTFILE");
   return stats;
 }
@@ -54,12 +58,12 @@ function ignoreMissing(error: unknown): undefined {
   if (getErrorCode(error) !== "ENOENT") throw error;
 }
 
-/** `checked`: the result of a `statRegularFile` that the caller has just made. */
-export async function readRegularFile(file: string, maxBytes: number, checked?: Stats): Promise<Buffer> {
+/** Reads a regular file of at most `maxBytes`. Pass `knownStats` if `statRegularFile` was just called, to avoid a second stat. */
+export async function readRegularFile(file: string, maxBytes: number, knownStats?: Stats): Promise<Buffer> {
   // Check before opening: opening some devices has side effects, such as starting a watchdog.
-  const found = checked ?? (await statRegularFile(file));
-  if (found === undefined) throw createErrorWithCode("ENOENT");
-  if (responsiveFolders !== undefined && found.size <= maxBlockingBytes) return openAndRead(blockingCalls, file, maxBytes);
+  const stats = knownStats ?? (await statRegularFile(file));
+  if (stats === undefined) throw createErrorWithCode("ENOENT");
+  if (responsiveFolders !== undefined && stats.size <= maxBlockingBytes) return openAndRead(blockingCalls, file, maxBytes);
   return withDiskTimeout(() => openAndRead(threadPoolCalls, file, maxBytes));
 }
 
@@ -90,20 +94,20 @@ async function readAll({ read }: FileCalls, descriptor: number, size: number): P
 
 /** Rejects if disk I/O times out. The operation keeps running, since Node can't cancel it. */
 export async function withDiskTimeout<T>(work: () => Promise<T>): Promise<T> {
-  if (stuck >= maxStuck) throw createErrorWithCode("ETIMEDOUT");
-  const working = work();
+  if (hungCallCount >= maxHungCalls) throw createErrorWithCode("ETIMEDOUT");
+  const operation = work();
   let timer: ReturnType<typeof setTimeout> | undefined;
   const timeout = new Promise<never>((_, reject) => {
-    const giveUp = (): void => {
-      stuck++;
-      const free = (): void => void stuck--;
-      working.then(free, free);
+    const onTimeout = (): void => {
+      hungCallCount++;
+      const releaseHungCall = (): void => void hungCallCount--;
+      operation.then(releaseHungCall, releaseHungCall);
       reject(createErrorWithCode("ETIMEDOUT"));
     };
     // On a busy machine the result may already be queued, so wait one more event loop turn.
-    timer = setTimeout(() => setImmediate(giveUp), maxWaitMs);
+    timer = setTimeout(() => setImmediate(onTimeout), diskTimeoutMs);
   });
-  return Promise.race([working, timeout]).finally(() => clearTimeout(timer));
+  return Promise.race([operation, timeout]).finally(() => clearTimeout(timer));
 }
 
 export function createErrorWithCode(code: string): Error {

@@ -4,81 +4,90 @@
  */
 import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { createUniqueNames, getOrCompute, indexBy } from "../common/maps.ts";
+import { createNameDeduplicator, getOrCompute, indexBy } from "../common/maps.ts";
 import type { Declaration, DeclarationReader, Repository } from "./declarations.ts";
 import { countLevelsBetween, findMatchingFiles, isWithin, listFolderAndAncestors } from "./findFiles.ts";
-import { indexFile, type WrittenObject } from "./indexedFile.ts";
+import { type IndexedObject, indexFile } from "./indexedFile.ts";
 import { type Kustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
-import { type OnUnread, tooManyCode } from "./regularFile.ts";
+import { limitExceededCode, type OnUnread } from "./regularFile.ts";
 import { createRepositoryFinder } from "./repository.ts";
 
 export interface RepositoryIndex {
-  /** Searches what changed on disk, all of it or only these files; true where the declarations may have changed. */
-  refresh(repositoryRoots: readonly string[], within: readonly string[] | undefined, changed?: readonly string[]): Promise<boolean>;
+  /** Rescans all files, or only `changedFiles`. Returns true if the declarations may have changed. */
+  refresh(
+    repositoryRoots: readonly string[],
+    allowedRoots: readonly string[] | undefined,
+    changedFiles?: readonly string[],
+  ): Promise<boolean>;
   isSearched(): boolean;
-  /** Grows whenever the disk may have changed. */
+  /** Returns a counter that increases on every refresh, so that callers can tell when files may have changed. */
   countSearches(): number;
-  /** All declarations that are written in the workspace, patches included. */
+  /** Lists all declarations as written in the workspace's files, including those in patches. */
   listWritten(): readonly Declaration[];
-  /** All of the deployers' own objects, also those that declare nothing. */
-  listWrittenObjects(): readonly (WrittenObject & { readonly file: string })[];
+  /** Lists all deployer objects in the workspace's files, including those that declare no apply. */
+  listWrittenObjects(): readonly (IndexedObject & { readonly file: string })[];
   findDeclaredIn(file: string): readonly Declaration[];
-  /** The declarations that name this path as their folder or as an input. */
+  /** Finds the declarations whose source folder, or one of whose inputs, is this path. */
   findNaming(target: string): readonly Declaration[];
   /** The declarations that take values or a version from an object in this file. */
   findReferringTo(file: string): readonly Declaration[];
-  /** The declarations that are made from this file by a build, or are located in it. */
+  /** Finds the declarations added with `setBuilt` that were rendered from this file or are located in it. */
   findBuiltFrom(file: string): readonly Declaration[];
   /** Returns the file itself, or the file that best represents a folder. */
   findFirstFile(target: string): string | undefined;
-  /** The files that may hold an object, patches included. */
+  /** Finds the files that may contain an object of this kind and name, including patches. */
   findFilesWith(kind: string, name: string): readonly string[];
-  /** Whether a kustomization takes the file as a patch or another input, and none as a resource. */
+  /** Whether kustomizations reference the file only as a patch or another input, never as a resource. */
   isFragment(file: string): boolean;
   readonly listIncludingFolders: Kustomizations["listIncludingFolders"];
-  /** The templates, patches and incomplete objects whose declarations only a build shows. */
+  /** Lists the files whose declarations are known only after rendering: templates, patches and incomplete objects. */
   listIndirectFiles(): readonly string[];
-  /** Declarations that builds or the cluster showed, and the written ones whose folders they correct. */
-  setBuilt(built: readonly Declaration[], replaced: ReadonlySet<Declaration>): void;
+  /**
+   * Stores the declarations found by rendering or in the cluster, and the written declarations that they replace by correcting the folder.
+   */
+  setBuilt(builtDeclarations: readonly Declaration[], replacedDeclarations: ReadonlySet<Declaration>): void;
   getRepository(file: string): Promise<Repository>;
-  /** What an object declares, whether it is written in the file or built from it. */
-  declare(object: Omit<WrittenObject, "start">, file: string): Promise<readonly Declaration[]>;
+  /** Returns the declarations of an object that is written in `file` or rendered from it. */
+  declare(object: Omit<IndexedObject, "start">, file: string): Promise<readonly Declaration[]>;
 }
 
 export interface IndexOptions {
   readonly readers: () => readonly DeclarationReader[];
   readonly kustomizations: Pick<Kustomizations, "isFragment" | "findUsage" | "listIncludingFolders">;
-  /** Saved live objects apply nothing. */
+  /** Whether a file holds saved live objects. Such files are not indexed, because they declare no applies. */
   readonly isSavedLive: (file: string) => boolean;
   readonly onUnread: OnUnread;
 }
 
 const [maxBytes, maxTotalBytes] = [1024 * 1024, 256 * 1024 * 1024];
 const [maxFiles, maxDeclarations] = [50_000, 20_000];
-/** Objects of one name are compared pairwise to tell clusters apart. */
-const maxSameName = 200;
+/** Limits the deployer objects that share a name, because they are compared pairwise to tell their clusters apart. */
+const maxSameNameObjects = 200;
 const noDeclarations: readonly Declaration[] = [];
 
 export function createRepositoryIndex({ readers, kustomizations, isSavedLive, onUnread }: IndexOptions): RepositoryIndex {
-  const files = createParsedFiles({ parse: (text, file) => indexFile(text, file, readers()), maxBytes, maxTotalBytes, onUnread });
+  const parsedFiles = createParsedFiles({ parse: (text, file) => indexFile(text, file, readers()), maxBytes, maxTotalBytes, onUnread });
   let findRepository = createRepositoryFinder([], undefined, async () => []);
-  let written: readonly Declaration[] | undefined;
-  let [byFile, byPath, builtByPath] = [indexByPath([]), indexByPath([]), indexByPath([])];
-  let [byReference, builtByFile] = [indexByPath([]), indexByPath([])];
-  let replaced: ReadonlySet<Declaration> = new Set();
+  let writtenDeclarations: readonly Declaration[] | undefined;
+  let [declarationsByFile, declarationsByPath, builtByPath] = [indexByPath([]), indexByPath([]), indexByPath([])];
+  let [declarationsByReference, builtByFile] = [indexByPath([]), indexByPath([])];
+  let replacedDeclarations: ReadonlySet<Declaration> = new Set();
   let filesByName: ReadonlyMap<string, readonly string[]> = new Map();
-  let settings: ReadonlyMap<string, readonly { readonly file: string; readonly value: string }[]> = new Map();
-  let sameNames = new Map<string, Set<Value>>();
-  /** Set once a generator has listed the files, since any change on disk may then matter. */
+  let settingsByName: ReadonlyMap<string, readonly { readonly file: string; readonly value: string }[]> = new Map();
+  let objectsByToolAndName = new Map<string, Set<Value>>();
+  /**
+   * Set once a generator, such as an ApplicationSet's, has listed the repository's files. Any change on disk may then affect the
+   * declarations.
+   */
   let hasListedFiles = false;
-  let indexedFiles = "";
-  let searches = 0;
+  let indexedFilesKey = "";
+  let searchCount = 0;
 
-  const objectsIn = (file: string): readonly WrittenObject[] => files.get(file)?.objects ?? [];
+  const listObjectsIn = (file: string): readonly IndexedObject[] => parsedFiles.get(file)?.objects ?? [];
   const isTemplate = (file: string): boolean =>
     listFolderAndAncestors(file).some(
-      (at) => path.basename(at) === "templates" && files.get(path.join(at, "..", "Chart.yaml")) !== undefined,
+      (ancestor) => path.basename(ancestor) === "templates" && parsedFiles.get(path.join(ancestor, "..", "Chart.yaml")) !== undefined,
     );
   const needsBuild = ({ file, isIncomplete }: Declaration): boolean =>
     isIncomplete === true && kustomizations.findUsage(file)?.changes === true;
@@ -86,106 +95,129 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
   async function getRepository(file: string): Promise<Repository> {
     const findObjects = (kind: string, name?: string): readonly Value[] =>
       (filesByName.get(name === undefined ? kind : `${kind} ${name}`) ?? [])
-        .slice(0, maxSameName)
+        .slice(0, maxSameNameObjects)
         .map((other) => ({ other, distance: other === file ? -1 : countLevelsBetween(file, other) }))
         .sort((a, b) => a.distance - b.distance)
-        .flatMap(({ other }) => objectsIn(other).map(({ value }) => value))
+        .flatMap(({ other }) => listObjectsIn(other).map(({ value }) => value))
         .filter((value) => stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name));
     const repository = await findRepository(file);
     const findSetting = (name: string): readonly string[] =>
-      (settings.get(name) ?? []).flatMap((one) => (isWithin(one.file, repository.top) ? one.value : []));
+      (settingsByName.get(name) ?? []).flatMap((setting) => (isWithin(setting.file, repository.top) ? setting.value : []));
     return { ...repository, folder: path.dirname(file), findObjects, findSetting };
   }
 
   const declare: RepositoryIndex["declare"] = async ({ value, key, range }, file) => {
     const repository = await getRepository(file);
-    const declared = await Promise.all(readers().map((reader) => reader.declare(value, file, repository)));
-    const unique = createUniqueNames();
-    return declared.flat().map(({ deployer, ...one }) => ({
-      ...one,
+    const declaredByReader = await Promise.all(readers().map((reader) => reader.declare(value, file, repository)));
+    const makeUnique = createNameDeduplicator();
+    return declaredByReader.flat().map(({ deployer, ...declaredApply }) => ({
+      ...declaredApply,
       file,
       range,
       objectKey: key,
       isManifest: stringAt(value, "kind") !== undefined,
-      variant: unique(one.value === value ? "" : one.name),
-      ...(deployer && { deployer: { ...deployer, file, sameName: sameNames.get(`${one.tool} ${one.name}`) ?? new Set([one.value]) } }),
+      variant: makeUnique(declaredApply.value === value ? "" : declaredApply.name),
+      ...(deployer && {
+        deployer: {
+          ...deployer,
+          file,
+          sameName: objectsByToolAndName.get(`${declaredApply.tool} ${declaredApply.name}`) ?? new Set([declaredApply.value]),
+        },
+      }),
     }));
   };
 
-  async function declareAll(names: readonly string[]): Promise<readonly Declaration[]> {
-    const all: Declaration[] = [];
-    const groups = new Map<string, Set<Value>>();
-    for (const file of names) {
-      for (const object of objectsIn(file)) {
-        if (all.length >= maxDeclarations) onUnread(file, tooManyCode);
-        else for (const one of await declare(object, file)) all.push(withSameName(one, groups));
+  async function collectDeclarations(declaringFiles: readonly string[]): Promise<readonly Declaration[]> {
+    const declarations: Declaration[] = [];
+    const sameNameGroups = new Map<string, Set<Value>>();
+    for (const file of declaringFiles) {
+      for (const object of listObjectsIn(file)) {
+        if (declarations.length >= maxDeclarations) onUnread(file, limitExceededCode);
+        else for (const declaration of await declare(object, file)) declarations.push(addToSameNameGroup(declaration, sameNameGroups));
       }
     }
-    sameNames = groups;
-    return all;
+    objectsByToolAndName = sameNameGroups;
+    return declarations;
   }
 
   return {
-    async refresh(roots, within, changed) {
-      const hasChanged = await files.search({ globs: ["**/*.{yaml,yml,gotmpl}"], roots, within, max: maxFiles }, changed);
-      searches++;
-      const names = [...files.all()].flatMap(([file, { parsed }]) =>
+    async refresh(roots, allowedRoots, changedFiles) {
+      const hasChanged = await parsedFiles.search(
+        { globs: ["**/*.{yaml,yml,gotmpl}"], roots, within: allowedRoots, max: maxFiles },
+        changedFiles,
+      );
+      searchCount++;
+      const filesWithObjects = [...parsedFiles.all()].flatMap(([file, { parsed }]) =>
         parsed?.names.length && !isSavedLive(file) && !isTemplate(file) ? file : [],
       );
-      const indexed = [...roots, ...names].join();
-      if (!hasChanged && written !== undefined && !hasListedFiles && indexedFiles === indexed) return false;
-      [indexedFiles, hasListedFiles] = [indexed, false];
-      findRepository = createRepositoryFinder(roots, within, (folder) => {
+      const filesKey = [...roots, ...filesWithObjects].join();
+      if (!hasChanged && writtenDeclarations !== undefined && !hasListedFiles && indexedFilesKey === filesKey) return false;
+      [indexedFilesKey, hasListedFiles] = [filesKey, false];
+      findRepository = createRepositoryFinder(roots, allowedRoots, (folder) => {
         hasListedFiles = true;
-        return findMatchingFiles(["**/*.{yaml,yml,json}"], [folder], within, onUnread);
+        return findMatchingFiles(["**/*.{yaml,yml,json}"], [folder], allowedRoots, onUnread);
       });
-      filesByName = indexBy(names, (file) => (files.get(file)?.names ?? []).flatMap((name) => [name, ...name.split(" ", 1)]));
-      const configured = [...files.all()].flatMap(([file, { parsed }]) => (parsed?.settings ?? []).map((one) => ({ ...one, file })));
-      settings = indexBy(configured, ({ name }) => [name]);
-      written = await declareAll(names);
-      [byFile, byPath] = [indexBy(written, ({ file }) => [file]), indexByPath(written)];
-      byReference = indexBy(written, ({ references = [] }) => references);
-      searches++;
+      filesByName = indexBy(filesWithObjects, (file) =>
+        (parsedFiles.get(file)?.names ?? []).flatMap((name) => [name, ...name.split(" ", 1)]),
+      );
+      const deployerSettings = [...parsedFiles.all()].flatMap(([file, { parsed }]) =>
+        (parsed?.settings ?? []).map((setting) => ({ ...setting, file })),
+      );
+      settingsByName = indexBy(deployerSettings, ({ name }) => [name]);
+      writtenDeclarations = await collectDeclarations(filesWithObjects);
+      [declarationsByFile, declarationsByPath] = [indexBy(writtenDeclarations, ({ file }) => [file]), indexByPath(writtenDeclarations)];
+      declarationsByReference = indexBy(writtenDeclarations, ({ references = [] }) => references);
+      searchCount++;
       return true;
     },
-    countSearches: () => searches,
-    isSearched: () => written !== undefined,
-    listWritten: () => written ?? [],
+    countSearches: () => searchCount,
+    isSearched: () => writtenDeclarations !== undefined,
+    listWritten: () => writtenDeclarations ?? [],
     listWrittenObjects: () =>
-      [...files.all()].flatMap(([file]) => (isSavedLive(file) ? [] : objectsIn(file).map((one) => ({ ...one, file })))),
-    findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (byFile.get(file) ?? [])),
+      [...parsedFiles.all()].flatMap(([file]) => (isSavedLive(file) ? [] : listObjectsIn(file).map((object) => ({ ...object, file })))),
+    findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (declarationsByFile.get(file) ?? [])),
     findNaming(target) {
-      const naming = byPath.get(target);
-      const built = builtByPath.get(target) ?? noDeclarations;
-      const applying = naming?.filter((one) => !replaced.has(one) && !kustomizations.isFragment(one.file) && !needsBuild(one));
-      return applying === undefined ? built : [...applying, ...built];
+      const writtenMatches = declarationsByPath.get(target);
+      const builtMatches = builtByPath.get(target) ?? noDeclarations;
+      const effectiveMatches = writtenMatches?.filter(
+        (declaration) => !replacedDeclarations.has(declaration) && !kustomizations.isFragment(declaration.file) && !needsBuild(declaration),
+      );
+      return effectiveMatches === undefined ? builtMatches : [...effectiveMatches, ...builtMatches];
     },
     findReferringTo: (file) =>
-      (files.get(file)?.names ?? []).flatMap((name) => byReference.get(name) ?? []).filter((one) => !kustomizations.isFragment(one.file)),
+      (parsedFiles.get(file)?.names ?? [])
+        .flatMap((name) => declarationsByReference.get(name) ?? [])
+        .filter((declaration) => !kustomizations.isFragment(declaration.file)),
     findBuiltFrom: (file) => builtByFile.get(file) ?? [],
     findFirstFile: (target) =>
-      [...kustomizationNames, "Chart.yaml"].map((name) => path.join(target, name)).find((file) => files.get(file) !== undefined) ??
-      [...files.all()].find(([file]) => file.startsWith(target) && isWithin(file, target))?.[0],
+      [...kustomizationNames, "Chart.yaml"].map((name) => path.join(target, name)).find((file) => parsedFiles.get(file) !== undefined) ??
+      [...parsedFiles.all()].find(([file]) => file.startsWith(target) && isWithin(file, target))?.[0],
     findFilesWith: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
     isFragment: kustomizations.isFragment,
     listIncludingFolders: kustomizations.listIncludingFolders,
     listIndirectFiles: () =>
-      [...files.all()].flatMap(([file, { parsed }]) => {
+      [...parsedFiles.all()].flatMap(([file, { parsed }]) => {
         if (parsed === undefined) return [];
-        const declared = byFile.get(file) ?? [];
-        const isPatch = kustomizations.isFragment(file) && declared.some((one) => listDeclaredPaths(one).length > 0);
-        const makesObjects = parsed.objects.length > 0 && isTemplate(file);
-        return parsed.needsBuild || isPatch || makesObjects || declared.some((one) => one.isIncomplete) ? file : [];
+        const declarations = declarationsByFile.get(file) ?? [];
+        const isPatch = kustomizations.isFragment(file) && declarations.some((declaration) => listDeclaredPaths(declaration).length > 0);
+        const isDeployerTemplate = parsed.objects.length > 0 && isTemplate(file);
+        return parsed.needsBuild || isPatch || isDeployerTemplate || declarations.some((declaration) => declaration.isIncomplete)
+          ? file
+          : [];
       }),
-    setBuilt(built, corrected) {
-      [builtByPath, builtByFile, replaced] = [indexByPath(built), indexBy(built, ({ file }) => [file]), corrected];
+    setBuilt(builtDeclarations, correctedDeclarations) {
+      [builtByPath, builtByFile, replacedDeclarations] = [
+        indexByPath(builtDeclarations),
+        indexBy(builtDeclarations, ({ file }) => [file]),
+        correctedDeclarations,
+      ];
     },
     getRepository,
     declare,
   };
 }
 
-/** The folders and files of the repository that a declaration names. */
+/** Lists the repository folders and input files that a declaration's sources refer to. */
 export function listDeclaredPaths({ sources }: Declaration): readonly string[] {
   return sources.flatMap(({ folder, inputs }) => [folder ?? [], inputs].flat());
 }
@@ -194,10 +226,10 @@ function indexByPath(declarations: readonly Declaration[]): ReadonlyMap<string, 
   return indexBy(declarations, listDeclaredPaths);
 }
 
-function withSameName(declaration: Declaration, groups: Map<string, Set<Value>>): Declaration {
+function addToSameNameGroup(declaration: Declaration, sameNameGroups: Map<string, Set<Value>>): Declaration {
   const { deployer, tool, name, value } = declaration;
   if (deployer === undefined || deployer.folder === "") return declaration;
-  const sameName = getOrCompute(groups, `${tool} ${name}`, () => new Set<Value>());
-  if (sameName.size < maxSameName) sameName.add(value);
+  const sameName = getOrCompute(sameNameGroups, `${tool} ${name}`, () => new Set<Value>());
+  if (sameName.size < maxSameNameObjects) sameName.add(value);
   return { ...declaration, deployer: { ...deployer, sameName } };
 }

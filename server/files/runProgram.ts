@@ -4,52 +4,55 @@ import { onExit } from "../common/exitHandlers.ts";
 import { getErrorCode } from "./regularFile.ts";
 import { findSystemProgram, toSpawnCommand } from "./spawnCommand.ts";
 
-export interface ProgramRun {
+export interface ProgramOptions {
   readonly cwd: string;
   readonly input?: string | Buffer | undefined;
-  /** The complete environment. */
+  /** The child's complete environment; nothing is inherited from this process. */
   readonly env: NodeJS.ProcessEnv;
   readonly maxMs: number;
   readonly maxBytes: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-export interface ProgramEnd {
+export interface ProgramResult {
   readonly output: Buffer;
-  /** The end of stderr. */
+  /** The last 4,000 characters of stderr. */
   readonly stderr: string;
   readonly exitCode: number | null;
-  /** Why it did not finish: `ETIMEDOUT`, `EFBIG`, `ABORT_ERR`, a signal's name, or the error code of a failed start. */
+  /** Why the program did not finish: `ETIMEDOUT`, `EFBIG`, `ABORT_ERR`, a signal's name, or the error code of a failed start. */
   readonly failure: string | undefined;
 }
 
 /** How long to wait for the pipes after the exit. A descendant, such as a browser for a sign-in, may keep them open. */
-const lingerMs = 1_000;
+const pipeDrainMs = 1_000;
 
-export async function runProgram(program: string, args: readonly string[], options: ProgramRun): Promise<ProgramEnd> {
+export async function runProgram(program: string, args: readonly string[], options: ProgramOptions): Promise<ProgramResult> {
   const { cwd, env, signal } = options;
-  if (signal?.aborted) return notStarted("ABORT_ERR");
+  if (signal?.aborted) return createFailedStartResult("ABORT_ERR");
   try {
     const { file, args: spawnArgs, windowsVerbatimArguments } = toSpawnCommand(program, args);
     const detached = process.platform !== "win32";
-    return await supervise(spawn(file, spawnArgs, { cwd, env, windowsHide: true, windowsVerbatimArguments, detached }), options);
+    return await superviseProcess(spawn(file, spawnArgs, { cwd, env, windowsHide: true, windowsVerbatimArguments, detached }), options);
   } catch (error) {
-    return notStarted(getErrorCode(error));
+    return createFailedStartResult(getErrorCode(error));
   }
 }
 
-export function hasSucceeded({ exitCode, failure }: ProgramEnd): boolean {
+export function hasSucceeded({ exitCode, failure }: ProgramResult): boolean {
   return exitCode === 0 && failure === undefined;
 }
 
-export function notStarted(failure: string): ProgramEnd {
+export function createFailedStartResult(failure: string): ProgramResult {
   return { output: Buffer.alloc(0), stderr: "", exitCode: null, failure };
 }
 
-function supervise(child: ChildProcessWithoutNullStreams, { input, maxMs, maxBytes, signal }: ProgramRun): Promise<ProgramEnd> {
+function superviseProcess(
+  child: ChildProcessWithoutNullStreams,
+  { input, maxMs, maxBytes, signal }: ProgramOptions,
+): Promise<ProgramResult> {
   return new Promise((resolve) => {
-    const output: Buffer[] = [];
-    let size = 0;
+    const stdoutChunks: Buffer[] = [];
+    let stdoutBytes = 0;
     let stderr = "";
     let failure: string | undefined;
     const stop = (reason: string): void => {
@@ -58,14 +61,14 @@ function supervise(child: ChildProcessWithoutNullStreams, { input, maxMs, maxByt
     };
     const abort = (): void => stop("ABORT_ERR");
     let timer = setTimeout(() => stop("ETIMEDOUT"), maxMs);
-    const unregister = onExit(abort);
+    const removeExitHandler = onExit(abort);
     signal?.addEventListener("abort", abort);
     const finish = (): void => {
       clearTimeout(timer);
-      unregister();
+      removeExitHandler();
       signal?.removeEventListener("abort", abort);
       for (const stream of child.stdio) stream?.destroy();
-      resolve({ output: Buffer.concat(output), stderr, exitCode: child.exitCode, failure: failure ?? child.signalCode ?? undefined });
+      resolve({ output: Buffer.concat(stdoutChunks), stderr, exitCode: child.exitCode, failure: failure ?? child.signalCode ?? undefined });
     };
     child.on("error", (error) => {
       failure ??= getErrorCode(error);
@@ -74,13 +77,13 @@ function supervise(child: ChildProcessWithoutNullStreams, { input, maxMs, maxByt
     child.on("exit", () => {
       clearTimeout(timer);
       // After a blocked event loop the timer may fire before pending output is read.
-      timer = setTimeout(() => setImmediate(finish), lingerMs);
+      timer = setTimeout(() => setImmediate(finish), pipeDrainMs);
     });
     child.on("close", finish);
     child.stdout.on("data", (chunk: Buffer) => {
-      size += chunk.length;
-      if (size > maxBytes) stop("EFBIG");
-      else output.push(chunk);
+      stdoutBytes += chunk.length;
+      if (stdoutBytes > maxBytes) stop("EFBIG");
+      else stdoutChunks.push(chunk);
     });
     child.stderr.on("data", (chunk: Buffer) => {
       stderr = (stderr + chunk.toString("utf8")).slice(-4_000);
@@ -98,6 +101,6 @@ function killTree({ pid }: ChildProcess): void {
       spawnSync(findSystemProgram("taskkill.exe"), ["/pid", String(pid), "/t", "/f"], { windowsHide: true });
     else process.kill(-pid, "SIGKILL");
   } catch {
-    // It has already exited.
+    // The process has already exited.
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Indexes saved live objects (`kubectl get … -o yaml --show-managed-fields`, also JSON and Lists) by name. A chunk of text is
- * parsed only when it mentions a requested name, and the parse may be evicted later.
+ * Indexes saved live objects (`kubectl get … -o yaml --show-managed-fields`, also JSON and Lists) by name. A document is parsed only when
+ * it mentions a requested name, and the parsed objects may be garbage-collected later.
  */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
@@ -15,7 +15,7 @@ export interface SavedObject {
   /** When the file was written, in ms since the epoch. */
   readonly readAt: number;
   readonly namespace: string | undefined;
-  /** Changes when the file does. */
+  /** A cache key that changes whenever the file changes. */
   readonly version: string;
   readonly value: () => Value;
 }
@@ -24,81 +24,85 @@ export interface SavedQuery {
   /** Group and kind must match; the version may differ. */
   readonly apiVersion: string;
   readonly kind: string;
-  /** Undefined matches any namespace if the match is unique. */
+  /** The namespace to look in. Undefined matches any namespace if the match is unique. */
   readonly namespace: string | undefined;
   readonly name: string;
 }
 
 export interface SavedObjects {
-  /** Rereads changed files and returns true if there were any. `within`: the folders that the files must be in. */
-  refresh(globs: readonly string[], roots: readonly string[], within: readonly string[] | undefined): Promise<boolean>;
+  /** Rereads changed files and returns true if there were any. Files outside `allowedRoots` are ignored. */
+  refresh(globs: readonly string[], roots: readonly string[], allowedRoots: readonly string[] | undefined): Promise<boolean>;
   find(query: SavedQuery): SavedObject | undefined;
-  /** The objects of all documents that contain this text; only those are parsed. */
+  /** Returns the objects of all documents that contain this text. Other documents are not parsed. */
   findMentioning(text: string): readonly Value[];
 }
 
-interface Chunk {
+interface SavedDocument {
   readonly text: string;
   readonly names: ReadonlySet<string>;
   readonly objects: () => readonly Value[];
 }
 
-/** The texts stay in memory. A dump of a large cluster is about 50 MB. */
+/** Size limits for saved files, whose text stays in memory. A dump of a large cluster is about 50 MB. */
 const [maxBytes, maxTotalBytes] = [100 * 1024 * 1024, 200 * 1024 * 1024];
 
 export function createSavedObjects(onUnread: OnUnread): SavedObjects {
-  const files = createParsedFiles({ parse: splitIntoChunks, maxBytes, maxTotalBytes, onUnread });
+  const files = createParsedFiles({ parse: splitSavedDocuments, maxBytes, maxTotalBytes, onUnread });
   let roots: readonly string[] = [];
-  /** An index by name, since thousands of objects are looked up in thousands of files. */
-  let mentions: ReadonlyMap<string, readonly Mention[]> = new Map();
+  /** Indexed by object name, because thousands of objects are looked up in thousands of files. */
+  let mentionsByName: ReadonlyMap<string, readonly NameMention[]> = new Map();
   return {
-    async refresh(globs, nextRoots, within) {
+    async refresh(globs, nextRoots, allowedRoots) {
       roots = nextRoots;
-      const changed = await files.search({ globs, roots, within, max: Number.POSITIVE_INFINITY }, undefined);
-      if (changed) mentions = indexMentions(files.all());
-      return changed;
+      const hasChanged = await files.search({ globs, roots, within: allowedRoots, max: Number.POSITIVE_INFINITY }, undefined);
+      if (hasChanged) mentionsByName = indexMentions(files.all());
+      return hasChanged;
     },
     findMentioning: (text) =>
-      [...files.all()].flatMap(([, { parsed }]) => (parsed ?? []).flatMap((chunk) => (chunk.text.includes(text) ? chunk.objects() : []))),
-    find: (query) => pickCandidate(listCandidates(mentions.get(query.name) ?? [], roots, query), query),
+      [...files.all()].flatMap(([, { parsed }]) =>
+        (parsed ?? []).flatMap((savedDocument) => (savedDocument.text.includes(text) ? savedDocument.objects() : [])),
+      ),
+    find: (query) => pickCandidate(listCandidates(mentionsByName.get(query.name) ?? [], roots, query), query),
   };
 }
 
-interface Mention {
+interface NameMention {
   readonly file: string;
-  readonly found: ParsedFile<readonly Chunk[]>;
-  readonly chunk: Chunk;
+  readonly parsedFile: ParsedFile<readonly SavedDocument[]>;
+  readonly savedDocument: SavedDocument;
 }
 
-function indexMentions(files: Iterable<readonly [string, ParsedFile<readonly Chunk[]>]>): ReadonlyMap<string, readonly Mention[]> {
-  const mentions = new Map<string, Mention[]>();
-  for (const [file, found] of files) {
-    for (const chunk of found.parsed ?? []) {
-      const mention = { file, found, chunk };
-      for (const name of chunk.names) {
-        const group = mentions.get(name);
-        if (group === undefined) mentions.set(name, [mention]);
-        else group.push(mention);
+function indexMentions(
+  files: Iterable<readonly [string, ParsedFile<readonly SavedDocument[]>]>,
+): ReadonlyMap<string, readonly NameMention[]> {
+  const mentionsByName = new Map<string, NameMention[]>();
+  for (const [file, parsedFile] of files) {
+    for (const savedDocument of parsedFile.parsed ?? []) {
+      const mention = { file, parsedFile, savedDocument };
+      for (const name of savedDocument.names) {
+        const nameMentions = mentionsByName.get(name);
+        if (nameMentions === undefined) mentionsByName.set(name, [mention]);
+        else nameMentions.push(mention);
       }
     }
   }
-  return mentions;
+  return mentionsByName;
 }
 
-function splitIntoChunks(text: string): readonly Chunk[] {
+function splitSavedDocuments(text: string): readonly SavedDocument[] {
   const texts = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
-  return texts.map(createChunk);
+  return texts.map(createSavedDocument);
 }
 
-function createChunk(text: string): Chunk {
+function createSavedDocument(text: string): SavedDocument {
   const names = new Set([...text.matchAll(/\bname["']?\s*:\s*["']?([^"'\s,}]+)/g)].map((match) => match[1] ?? ""));
-  let parsed: WeakRef<readonly Value[]> | undefined;
+  let parsedObjectsRef: WeakRef<readonly Value[]> | undefined;
   const objects = (): readonly Value[] => {
-    const cached = parsed?.deref();
-    if (cached !== undefined) return cached;
-    const fresh = readDocumentsAsKubectl(text).documents;
-    parsed = new WeakRef(fresh);
-    return fresh;
+    const cachedObjects = parsedObjectsRef?.deref();
+    if (cachedObjects !== undefined) return cachedObjects;
+    const parsedObjects = readDocumentsAsKubectl(text).documents;
+    parsedObjectsRef = new WeakRef(parsedObjects);
+    return parsedObjects;
   };
   return { text, names, objects };
 }
@@ -107,16 +111,16 @@ interface Candidate extends SavedObject {
   readonly apiVersion: string;
 }
 
-function* listCandidates(mentions: readonly Mention[], roots: readonly string[], query: SavedQuery): Iterable<Candidate> {
-  for (const { file, found, chunk } of mentions) {
-    for (const [index, object] of chunk.objects().entries()) {
+function* listCandidates(mentions: readonly NameMention[], roots: readonly string[], query: SavedQuery): Iterable<Candidate> {
+  for (const { file, parsedFile, savedDocument } of mentions) {
+    for (const [index, object] of savedDocument.objects().entries()) {
       const apiVersion = stringAt(object, "apiVersion") ?? "";
       if (stringAt(object, "metadata", "name") !== query.name || stringAt(object, "kind") !== query.kind) continue;
-      if (getGroup(apiVersion) !== getGroup(query.apiVersion)) continue;
-      const value = (): Value => chunk.objects()[index] ?? null;
+      if (getApiGroup(apiVersion) !== getApiGroup(query.apiVersion)) continue;
+      const value = (): Value => savedDocument.objects()[index] ?? null;
       const namespace = stringAt(object, "metadata", "namespace");
-      const { writtenAt: readAt, stamp } = found;
-      yield { file: getDisplayName(file, roots), readAt, version: `${file} ${stamp}`, namespace, apiVersion, value };
+      const { writtenAt: readAt, fingerprint } = parsedFile;
+      yield { file: getDisplayName(file, roots), readAt, version: `${file} ${fingerprint}`, namespace, apiVersion, value };
     }
   }
 }
@@ -125,14 +129,16 @@ function* listCandidates(mentions: readonly Mention[], roots: readonly string[],
  * Picks the candidate in the requested namespace. Without one, picks the only candidate or the one in `default`, as kubectl
  * would. Prefers the requested API version, then the newest file.
  */
-function pickCandidate(found: Iterable<Candidate>, query: SavedQuery): SavedObject | undefined {
-  const all = [...found].sort((a, b) => b.readAt - a.readAt);
-  const isAlone = query.namespace === undefined && new Set(all.map(({ namespace }) => namespace)).size === 1;
-  const wanted = query.namespace ?? "default";
-  const near = isAlone ? all : all.filter(({ namespace }) => namespace === wanted || namespace === undefined);
-  return near.find((candidate) => candidate.apiVersion === query.apiVersion) ?? near[0];
+function pickCandidate(candidates: Iterable<Candidate>, query: SavedQuery): SavedObject | undefined {
+  const newestFirst = [...candidates].sort((a, b) => b.readAt - a.readAt);
+  const hasSingleNamespace = query.namespace === undefined && new Set(newestFirst.map(({ namespace }) => namespace)).size === 1;
+  const wantedNamespace = query.namespace ?? "default";
+  const namespaceMatches = hasSingleNamespace
+    ? newestFirst
+    : newestFirst.filter(({ namespace }) => namespace === wantedNamespace || namespace === undefined);
+  return namespaceMatches.find((candidate) => candidate.apiVersion === query.apiVersion) ?? namespaceMatches[0];
 }
 
-function getGroup(apiVersion: string): string {
+function getApiGroup(apiVersion: string): string {
   return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }

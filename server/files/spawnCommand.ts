@@ -10,8 +10,12 @@ export interface SpawnCommand {
 /** What to spawn for a program. Node refuses to spawn Windows batch files, so they go through cmd.exe with every argument quoted. */
 export function toSpawnCommand(program: string, args: readonly string[], platform: NodeJS.Platform = process.platform): SpawnCommand {
   if (platform !== "win32" || !/\.(?:cmd|bat)$/i.test(program)) return { file: program, args, windowsVerbatimArguments: false };
-  const line = [program, ...args].map(quoteForCmd).join(" ");
-  return { file: findSystemProgram("cmd.exe"), args: ["/d", "/e:on", "/v:off", "/s", "/c", `"${line}"`], windowsVerbatimArguments: true };
+  const commandLine = [program, ...args].map(quoteForCmd).join(" ");
+  return {
+    file: findSystemProgram("cmd.exe"),
+    args: ["/d", "/e:on", "/v:off", "/s", "/c", `"${commandLine}"`],
+    windowsVerbatimArguments: true,
+  };
 }
 
 export function findSystemProgram(name: string): string {
@@ -24,7 +28,11 @@ function quoteForCmd(argument: string): string {
   // Backslashes are doubled only before a quote.
   const parts = argument
     .split('"')
-    .map((part) => part.replace(/\\+/g, (run, at: number) => (at + run.length === part.length ? run + run : run)));
+    .map((part) =>
+      part.replace(/\\+/g, (backslashes, offset: number) =>
+        offset + backslashes.length === part.length ? backslashes + backslashes : backslashes,
+      ),
+    );
   // An empty substring of %cd% after each percent sign keeps cmd.exe from expanding %NAME%.
   return `"${parts.join('""').replaceAll("%", "%%cd:~,%")}"`;
 }

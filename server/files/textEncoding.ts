@@ -8,15 +8,15 @@ export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolea
 }
 
 /** Encodes an edited text with the encoding and byte order mark of the original file. */
-export function encodeLike(original: Uint8Array, text: string): Buffer {
+export function encodeLikeOriginal(original: Uint8Array, text: string): Buffer {
   const encoding = detectEncoding(original);
-  const withMark = `\ufeff${text}`;
-  if (encoding === "utf-8") return Buffer.from(original[0] === 0xef && original[1] === 0xbb && original[2] === 0xbf ? withMark : text);
-  const littleEndian = Buffer.from(withMark, "utf16le");
+  const textWithBom = `\ufeff${text}`;
+  if (encoding === "utf-8") return Buffer.from(original[0] === 0xef && original[1] === 0xbb && original[2] === 0xbf ? textWithBom : text);
+  const littleEndian = Buffer.from(textWithBom, "utf16le");
   return encoding === "utf-16le" ? littleEndian : littleEndian.swap16();
 }
 
-function detectEncoding([first, second]: Uint8Array): Encoding {
-  if (first === 0xff && second === 0xfe) return "utf-16le";
-  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
+function detectEncoding([firstByte, secondByte]: Uint8Array): Encoding {
+  if (firstByte === 0xff && secondByte === 0xfe) return "utf-16le";
+  return firstByte === 0xfe && secondByte === 0xff ? "utf-16be" : "utf-8";
 }

@@ -25,35 +25,41 @@ const configFiles = [
 ];
 
 export interface ShimContext {
-  /** Where the search for a pinned version starts. */
+  /** The folder where the upward search for a pinned version starts. */
   readonly project: string | undefined;
   readonly roots: readonly string[];
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** The pinned version, else the user's default, else the newest. Undefined if `shim` is not a shim of either manager. */
+/**
+ * Returns the real binary behind a shim: the pinned version, else the user's default, else the newest. Undefined if `shim` is not a mise or
+ * asdf shim.
+ */
 export async function resolveShim(shim: string, context: ShimContext): Promise<string | undefined> {
   const { dir, name } = path.parse(shim);
   if (path.basename(dir) !== "shims") return undefined;
   const dataFolder = path.dirname(dir);
   const installations = await listInstallations(path.join(dataFolder, "installs"), name, context);
   const { env, project } = context;
-  const variable = `${name.toUpperCase()}_VERSION`;
-  const pin = env[`MISE_${variable}`] || env[`ASDF_${variable}`] || (project && (await findPin(project, name)));
-  const pinned = installations.find(({ version }) => pin === "latest" || `${version}.`.startsWith(`${pin}.`));
-  return pinned?.program ?? (await findDefault(dataFolder, name, context)) ?? installations[0]?.program;
+  const versionVariable = `${name.toUpperCase()}_VERSION`;
+  const pinnedVersion =
+    env[`MISE_${versionVariable}`] || env[`ASDF_${versionVariable}`] || (project && (await findPinnedVersion(project, name)));
+  const pinnedInstallation = installations.find(
+    ({ version }) => pinnedVersion === "latest" || `${version}.`.startsWith(`${pinnedVersion}.`),
+  );
+  return pinnedInstallation?.program ?? (await findDefaultProgram(dataFolder, name, context)) ?? installations[0]?.program;
 }
 
-/** Newest first. mise names a tool's folder after its backend, as in `aqua-helm-helm`. */
-async function listInstallations(installs: string, name: string, { roots, env }: ShimContext): Promise<readonly Installation[]> {
-  const found: Installation[] = [];
-  const tools = (await listFolders(installs)).filter((folder) => path.basename(folder).split("-").at(-1) === name);
-  for (const folder of (await Promise.all(tools.map(listFolders))).flat()) {
+/** Lists a tool's installed versions, newest first. mise may prefix the tool's folder with its backend, as in `aqua-helm-helm`. */
+async function listInstallations(installsFolder: string, name: string, { roots, env }: ShimContext): Promise<readonly Installation[]> {
+  const installations: Installation[] = [];
+  const toolFolders = (await listFolders(installsFolder)).filter((folder) => path.basename(folder).split("-").at(-1) === name);
+  for (const folder of (await Promise.all(toolFolders.map(listFolders))).flat()) {
     const PATH = [folder, ...(await listFolders(folder))].join(path.delimiter);
     const program = findProgramOutside(name, roots, { ...env, PATH });
-    if (program !== undefined) found.push({ version: path.basename(folder).replace(/^v/, ""), program });
+    if (program !== undefined) installations.push({ version: path.basename(folder).replace(/^v/, ""), program });
   }
-  return found.sort((a, b) => b.version.localeCompare(a.version, "en", { numeric: true }));
+  return installations.sort((a, b) => b.version.localeCompare(a.version, "en", { numeric: true }));
 }
 
 async function listFolders(parent: string): Promise<readonly string[]> {
@@ -61,8 +67,11 @@ async function listFolders(parent: string): Promise<readonly string[]> {
   return entries.filter((entry) => !entry.isFile()).map((entry) => path.join(parent, entry.name));
 }
 
-/** Reads `helm 3.16.2`, `helm = "3.16"` and `"aqua:helm/helm" = { version = "3" }`, from the nearest file that has one. */
-async function findPin(folder: string, name: string): Promise<string | undefined> {
+/**
+ * Reads a tool's pinned version from the nearest config file that has one. Accepts `helm 3.16.2`, `helm = "3.16"` and `"aqua:helm/helm" = {
+ * version = "3" }`.
+ */
+async function findPinnedVersion(folder: string, name: string): Promise<string | undefined> {
   for (const file of configFiles) {
     const text = await readRegularFile(path.join(folder, file), 256 * 1024).then(String, () => "");
     for (const line of text.split("\n")) {
@@ -70,18 +79,18 @@ async function findPin(folder: string, name: string): Promise<string | undefined
       if (tool?.split(/[:/]/).at(-1) === name && /^(?:v?\d|latest$)/.test(version)) return version.replace(/^v/, "");
     }
   }
-  return folder === path.dirname(folder) ? undefined : findPin(path.dirname(folder), name);
+  return folder === path.dirname(folder) ? undefined : findPinnedVersion(path.dirname(folder), name);
 }
 
-async function findDefault(dataFolder: string, name: string, { roots, env }: ShimContext): Promise<string | undefined> {
-  const manager = findProgramOutside(
+async function findDefaultProgram(dataFolder: string, name: string, { roots, env }: ShimContext): Promise<string | undefined> {
+  const versionManager = findProgramOutside(
     path.basename(dataFolder).includes("asdf") || dataFolder === env.ASDF_DATA_DIR ? "asdf" : "mise",
     roots,
     env,
   );
-  if (manager === undefined) return undefined;
+  if (versionManager === undefined) return undefined;
   const options = { cwd: dataFolder, env: { ...env, PWD: dataFolder, MISE_OFFLINE: "1" }, maxMs: 10_000, maxBytes: 64 * 1024 };
-  const result = await runProgram(manager, ["which", name], options);
+  const result = await runProgram(versionManager, ["which", name], options);
   const program = result.output.toString().trim();
   return hasSucceeded(result) && path.isAbsolute(program) ? findProgramOutside(program, roots, env) : undefined;
 }

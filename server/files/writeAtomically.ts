@@ -8,24 +8,24 @@ import { createErrorWithCode } from "./regularFile.ts";
  * and a symbolic link stays one. It is synchronous so that neither a signal handler nor a closed pipe can end the process halfway.
  */
 export function writeAtomically(file: string, content: Uint8Array | string, newFileMode = 0o666): void {
-  const existing = fs.statSync(file, { throwIfNoEntry: false });
-  if (existing?.isFile() === false) throw createErrorWithCode(existing.isDirectory() ? "EISDIR" : "EINVAL");
-  // A rename would replace a read-only file too.
-  if (existing !== undefined) fs.accessSync(file, fs.constants.W_OK);
-  const target = existing === undefined ? file : fs.realpathSync(file);
-  const draft = path.join(path.dirname(target), `.${randomUUID()}.tmp`);
+  const existingStats = fs.statSync(file, { throwIfNoEntry: false });
+  if (existingStats?.isFile() === false) throw createErrorWithCode(existingStats.isDirectory() ? "EISDIR" : "EINVAL");
+  // Check write permission explicitly, because a rename would also replace a read-only file.
+  if (existingStats !== undefined) fs.accessSync(file, fs.constants.W_OK);
+  const target = existingStats === undefined ? file : fs.realpathSync(file);
+  const temporaryFile = path.join(path.dirname(target), `.${randomUUID()}.tmp`);
   try {
-    const descriptor = fs.openSync(draft, "wx", existing === undefined ? newFileMode : 0o600);
+    const descriptor = fs.openSync(temporaryFile, "wx", existingStats === undefined ? newFileMode : 0o600);
     try {
       fs.writeFileSync(descriptor, content);
-      if (existing !== undefined) copyPermissions(descriptor, existing);
+      if (existingStats !== undefined) copyPermissions(descriptor, existingStats);
       fs.fsyncSync(descriptor);
     } finally {
       fs.closeSync(descriptor);
     }
-    fs.renameSync(draft, target);
+    fs.renameSync(temporaryFile, target);
   } finally {
-    fs.rmSync(draft, { force: true });
+    fs.rmSync(temporaryFile, { force: true });
   }
 }
 
@@ -33,7 +33,7 @@ function copyPermissions(descriptor: number, { uid, gid, mode }: fs.Stats): void
   try {
     fs.fchownSync(descriptor, uid, gid);
   } catch {
-    // Only root may give a file to another user.
+    // Ignore the failure: only root may change a file's owner to another user.
   }
   fs.fchmodSync(descriptor, mode);
 }

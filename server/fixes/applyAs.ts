@@ -12,17 +12,20 @@ export const applyAs: Fix = {
     const { applier, document } = snapshot;
     const offset = findCommentOffset(document.text);
     if (applier.decided || offset === undefined) return [];
-    const likely = applier.candidates.map(({ manager }) => manager).filter((manager) => /^[!-~]+$/.test(manager));
-    return [...new Set([...likely.slice(0, 3), "kubectl"])].map((manager) => ({
+    const likelyManagers = applier.candidates.map(({ manager }) => manager).filter((manager) => /^[!-~]+$/.test(manager));
+    return [...new Set([...likelyManagers.slice(0, 3), "kubectl"])].map((manager) => ({
       title: fitTextIntoTitle(manager, (name) => `Applied by ${name} (adds a comment to the file)`),
       link: `Applied by ${manager}`,
-      declares: true,
+      isDeclarationOnly: true,
       edits: [insertComment(document.text, offset, `field-manager: ${manager}`)],
     }));
   },
 };
 
-/** Answers the condition of a `removes-field` note with a comment at the top of the document. */
+/**
+ * Adds an `apply-partial` comment at the top of the document. It settles a `removes-field` finding that depends on whether the file is the
+ * complete object.
+ */
 export const recordPartial: Fix = {
   id: "record-partial",
   codes: ["removes-field"],
@@ -34,12 +37,12 @@ export const recordPartial: Fix = {
       {
         title: "Mark the file as partial (adds a comment)",
         link: "Mark as partial",
-        declares: true,
+        isDeclarationOnly: true,
         edits: [insertComment(text, offset, "apply-partial: true")],
       },
       {
         title: "Mark the file as the complete object (adds a comment)",
-        declares: true,
+        isDeclarationOnly: true,
         edits: [insertComment(text, offset, "apply-partial: false")],
       },
     ];

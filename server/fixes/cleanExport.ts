@@ -9,19 +9,19 @@ export const cleanExport: Fix = {
   codes: ["server-set-field", "stale-resource-version"],
   offer({ snapshot, code, path }) {
     const { object, kind } = snapshot;
-    const leftovers = findServerSetFields(snapshot);
-    const refused = new Set(dropFields(object, leftovers, kind.type).refused.map((removal) => removal.path));
-    const removable = leftovers.filter((leftover) => !refused.has(leftover));
-    const resolves = [path, ...removable].map((resolvedPath) => ({
+    const serverSetPaths = findServerSetFields(snapshot);
+    const unremovablePaths = new Set(dropFields(object, serverSetPaths, kind.type).refused.map((removal) => removal.path));
+    const removablePaths = serverSetPaths.filter((serverSetPath) => !unremovablePaths.has(serverSetPath));
+    const resolves = [path, ...removablePaths].map((resolvedPath) => ({
       snapshot,
       code: resolvedPath === path ? code : "server-set-field",
       path: resolvedPath,
     }));
     return {
-      title: `Remove from the file what only the server sets (${formatCount(removable.length, "field")})`,
-      link: `Remove ${formatCount(removable.length, "field")} from file`,
-      preferred: refused.size === 0,
-      removes: removable.map((leftover) => ({ path: leftover })),
+      title: `Remove from the file what only the server sets (${formatCount(removablePaths.length, "field")})`,
+      link: `Remove ${formatCount(removablePaths.length, "field")} from file`,
+      preferred: unremovablePaths.size === 0,
+      removes: removablePaths.map((serverSetPath) => ({ path: serverSetPath })),
       resolves,
     };
   },

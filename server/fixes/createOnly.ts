@@ -10,15 +10,15 @@ export const createOnly: Fix = {
   id: "create-only",
   codes: ["replaces-list"],
   offer({ snapshot: { policy, object, kind }, preferredOnly }) {
-    const option = policy?.advice?.createOnly;
-    if (preferredOnly || option === undefined) return [];
-    const path = fieldPath("metadata", "annotations", option.key);
-    const edits = writeValues(object, [{ path, value: option.value }], kind.type);
+    const createOnlyAnnotation = policy?.advice?.createOnly;
+    if (preferredOnly || createOnlyAnnotation === undefined) return [];
+    const path = fieldPath("metadata", "annotations", createOnlyAnnotation.key);
+    const edits = writeValues(object, [{ path, value: createOnlyAnnotation.value }], kind.type);
     if (edits === undefined) return [];
     return {
-      title: `Change the file to ${option.label} (${policy?.tool} only creates it)`,
-      link: `Change to ${option.label}`,
-      declares: true,
+      title: `Change the file to ${createOnlyAnnotation.label} (${policy?.tool} only creates it)`,
+      link: `Change to ${createOnlyAnnotation.label}`,
+      isDeclarationOnly: true,
       edits,
     };
   },

@@ -1,7 +1,7 @@
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
 import { findDefaultOfLiveField } from "../../shared/ownership/defaults.ts";
-import { staysWithout } from "../../shared/ownership/droppedFields.ts";
+import { survivesIfOmitted } from "../../shared/ownership/droppedFields.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { type ContestedField, type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";
@@ -20,18 +20,18 @@ export const dropField: Fix = {
   id: "drop-field",
   codes: ["apply-conflict", "takes-over", "replaces-list"],
   offer({ snapshot, path }) {
-    const contested = findContestedField(snapshot, path);
-    if (contested === undefined || !canLeaveToOwner(snapshot, contested.conflict)) return [];
-    const isFilled = isFilledAnyway(snapshot, path, contested.conflict.managers);
-    const initialReplicas = isFilled ? undefined : getInitialReplicas(snapshot, contested.conflict);
-    const isReset = initialReplicas !== undefined && snapshot.applier.decided && snapshot.applier.with === "helm3";
+    const contestedField = findContestedField(snapshot, path);
+    if (contestedField === undefined || !canLeaveToOwner(snapshot, contestedField.conflict)) return [];
+    const isSetOnEveryCluster = isFilledAnyway(snapshot, path, contestedField.conflict.managers);
+    const initialReplicas = isSetOnEveryCluster ? undefined : getInitialReplicas(snapshot, contestedField.conflict);
+    const isResetByHelm3 = initialReplicas !== undefined && snapshot.applier.decided && snapshot.applier.with === "helm3";
     const remarks = [
-      ...describeResult(snapshot, contested),
-      ...(initialReplicas === undefined ? [] : [isReset ? `${initialReplicas} at first` : `${initialReplicas} in a new cluster`]),
+      ...describeResult(snapshot, contestedField),
+      ...(initialReplicas === undefined ? [] : [isResetByHelm3 ? `${initialReplicas} at first` : `${initialReplicas} in a new cluster`]),
     ];
-    const describe = (name: string): string => `Remove ${name} from the file`;
-    const [title, shortTitle] = [fitFieldIntoTitle(path, describe, remarks), fitFieldIntoTitle(path, describe)];
-    const preferred = isFilled || (initialReplicas !== undefined && !isReset);
+    const composeTitle = (name: string): string => `Remove ${name} from the file`;
+    const [title, shortTitle] = [fitFieldIntoTitle(path, composeTitle, remarks), fitFieldIntoTitle(path, composeTitle)];
+    const preferred = isSetOnEveryCluster || (initialReplicas !== undefined && !isResetByHelm3);
     return {
       title,
       shortTitle,
@@ -46,15 +46,20 @@ export const dropField: Fix = {
 
 /**
  * Whether an active manager keeps the field in the live object and the manifest stays valid without it. A client-side apply removes a field
- * it sent before, even if another manager now owns it. Helm 3 cannot avoid that, but an autoscaler restores its replicas.
+ * it sent before, even if another manager now owns it. Helm 3 always does so, which is acceptable only for replicas, because the autoscaler
+ * restores them.
  */
 export function canLeaveToOwner(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { applier } = snapshot;
   const isPatch = applier.decided && applier.with !== "server-side";
-  if (isPatch && !staysWithout(snapshot, conflict) && !(applier.with === "helm3" && getInitialReplicas(snapshot, conflict) !== undefined))
+  if (
+    isPatch &&
+    !survivesIfOmitted(snapshot, conflict) &&
+    !(applier.with === "helm3" && getInitialReplicas(snapshot, conflict) !== undefined)
+  )
     return false;
-  const { keepers } = findRemainingOwners(snapshot, conflict);
-  return keepers.some((owner) => findKnownManager(owner)?.kind !== "nobody") && !isRequired(snapshot.object, conflict.path);
+  const { keepingEntries } = findRemainingOwners(snapshot, conflict);
+  return keepingEntries.some((owner) => findKnownManager(owner)?.kind !== "nobody") && !isRequired(snapshot.object, conflict.path);
 }
 
 /** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
@@ -68,6 +73,6 @@ function getInitialReplicas(snapshot: Snapshot, { path, managers }: FieldConflic
 function describeResult(snapshot: Snapshot, { conflict, taken }: ContestedField): readonly string[] {
   const { live } = conflict;
   if (taken) return ["others decide"];
-  if (live === undefined || !staysWithout(snapshot, conflict)) return [];
+  if (live === undefined || !survivesIfOmitted(snapshot, conflict)) return [];
   return isList(live) || isMap(live) || String(live).length > 12 ? ["stays in this cluster"] : [`${shortenValue(live)} stays`];
 }

@@ -1,6 +1,6 @@
 /** The quick fix interface: given a finding, a fix offers ways to resolve it. */
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import type { Removal } from "../../shared/manifest/dropFields.ts";
+import type { FieldRemoval } from "../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 
@@ -8,10 +8,10 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 export interface FixTarget {
   readonly code: string;
   readonly path: FieldPath;
-  /** Which occurrence of the path, if the text has several. */
+  /** The index of the path's occurrence, if the path appears more than once in the text. */
   readonly ordinal: number;
   readonly snapshot: Snapshot;
-  /** The objects of the same apply that have conflicts: a force flag applies to all of them. */
+  /** Lists the objects in the same apply that have conflicts, since a force flag affects all of them. */
   readonly conflicting?: () => readonly Snapshot[];
   /** The saved file, if a command can refer to it. Commands apply the saved content. */
   readonly file?: () => SavedFile | undefined;
@@ -28,11 +28,11 @@ export interface SavedFile {
   readonly objects: readonly Snapshot[];
 }
 
-/** One way to resolve a finding: by edits of its document's text, by taking fields out of it, or by a command to copy. */
+/** One way to resolve a finding: by editing the document, by removing fields from it, or by a command for the user to copy. */
 export interface Proposal {
   /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
   readonly title: string;
-  /** The consequences that the title names in brackets, as far as they fit. */
+  /** The consequences of the fix, shown in parentheses in the title as far as they fit. */
   readonly remarks?: readonly string[];
   /** The title without its remarks. */
   readonly shortTitle?: string;
@@ -43,17 +43,17 @@ export interface Proposal {
   /** Preferred on explicit request, but never applied automatically on save. */
   readonly isExplicitOnly?: boolean;
   /** The fix permanently drops list items that other managers added, so it is listed last. */
-  readonly drops?: boolean;
+  readonly dropsOthersItems?: boolean;
   /** The fix keeps a value that the user has just typed, so it is listed before fixes that would undo the edit. */
-  readonly keepsEdit?: boolean;
-  /** The snapshot once the command has run. Edits are simulated from the text. */
+  readonly keepsUserEdit?: boolean;
+  /** Simulates the copied command by returning the snapshot after it has run. Not needed for edits, which are simulated from the text. */
   readonly afterCommand?: () => Snapshot;
   /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */
-  readonly declares?: true;
+  readonly isDeclarationOnly?: true;
   readonly edits?: readonly TextEdit[];
   /** The fields to remove. The fix is not offered if the text cannot be edited that way. */
-  readonly removes?: readonly Removal[];
-  /** A command for the user's own terminal; nothing in it is secret. */
+  readonly removes?: readonly FieldRemoval[];
+  /** A command that is copied to the clipboard for the user to run. It never contains a secret. */
   readonly copies?: string;
   /** All findings that the fix resolves, if there are more than the requested one. */
   readonly resolves?: Offer["resolves"];
@@ -71,7 +71,7 @@ export interface Offer extends Proposal {
 
 export interface Fix {
   readonly id: string;
-  /** The codes of the findings that it can resolve. */
+  /** The codes of the findings that this fix can resolve. */
   readonly codes: readonly string[];
   offer(target: FixTarget): Proposal | readonly Proposal[];
 }

@@ -1,6 +1,6 @@
-/** "Fix all that is safe": the preferred fixes of a document's findings as one edit. */
+/** Implements the fix-all action: combines the preferred fixes of a document's findings into one edit. */
 import { sortEdits } from "../../shared/manifest/applyEdits.ts";
-import { drop, type Removal } from "../../shared/manifest/dropFields.ts";
+import { computeRemovalEdits, type FieldRemoval } from "../../shared/manifest/dropFields.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FixTarget, Offer } from "./fix.ts";
@@ -14,49 +14,57 @@ interface ChosenFix {
   readonly offer: Offer;
 }
 
-/** Each trial parses and checks the whole document. */
-const maxTrials = 50;
+/** Limits how many fixes are simulated one by one, because each simulation parses and checks the whole document. */
+const maxSimulations = 50;
 
 /** Combines the preferred fixes that cause no new error; undefined if there are none. `isExplicit` is false for a fix on save. */
 export function fixAll(targets: readonly FixTarget[], isExplicit: boolean): CombinedFix | undefined {
-  const chosen = targets.flatMap((target): readonly ChosenFix[] => {
+  const chosenFixes = targets.flatMap((target): readonly ChosenFix[] => {
     const offer = proposeFixes({ ...target, preferredOnly: true }).find(({ isExplicitOnly }) => isExplicit || isExplicitOnly !== true);
     return offer === undefined || offer.copies !== undefined ? [] : [{ snapshot: target.snapshot, offer }];
   });
-  const all = combineIfHarmless(chosen);
-  if (all !== undefined) return all;
-  const harmless: ChosenFix[] = [];
-  for (const fix of chosen.slice(0, maxTrials)) if (combineIfHarmless([...harmless, fix]) !== undefined) harmless.push(fix);
-  return combineIfHarmless(harmless);
+  const combinedFix = combineIfSafe(chosenFixes);
+  if (combinedFix !== undefined) return combinedFix;
+  const safeFixes: ChosenFix[] = [];
+  for (const fix of chosenFixes.slice(0, maxSimulations)) if (combineIfSafe([...safeFixes, fix]) !== undefined) safeFixes.push(fix);
+  return combineIfSafe(safeFixes);
 }
 
-function combineIfHarmless(chosen: readonly ChosenFix[]): CombinedFix | undefined {
-  const combined = combine(chosen);
-  const before = [...new Set(chosen.map(({ snapshot }) => snapshot))];
-  const after = combined.edits.length === 0 ? undefined : simulateEdits(before, combined.edits);
-  return after === undefined || before.some((snapshot, index) => causesNewError(snapshot, after[index] ?? snapshot)) ? undefined : combined;
+function combineIfSafe(chosenFixes: readonly ChosenFix[]): CombinedFix | undefined {
+  const combinedFix = combineFixes(chosenFixes);
+  const snapshotsBefore = [...new Set(chosenFixes.map(({ snapshot }) => snapshot))];
+  const snapshotsAfter = combinedFix.edits.length === 0 ? undefined : simulateEdits(snapshotsBefore, combinedFix.edits);
+  return snapshotsAfter === undefined ||
+    snapshotsBefore.some((snapshot, index) => causesNewError(snapshot, snapshotsAfter[index] ?? snapshot))
+    ? undefined
+    : combinedFix;
 }
 
-/** Merges the fixes' edits. A parent that the removals empty together is removed too. If two edits overlap, the first wins. */
-function combine(chosen: readonly ChosenFix[]): CombinedFix {
-  const removals = new Map<Snapshot, Removal[]>();
+/**
+ * Merges the fixes' edits. A parent map or list that becomes empty through the combined removals is removed too. If two edits overlap, the
+ * first wins.
+ */
+function combineFixes(chosenFixes: readonly ChosenFix[]): CombinedFix {
+  const removalsBySnapshot = new Map<Snapshot, FieldRemoval[]>();
   const resolves: Offer["resolves"][number][] = [];
-  for (const { snapshot, offer } of chosen) {
+  for (const { snapshot, offer } of chosenFixes) {
     if (offer.removes === undefined) continue;
-    const objectRemovals = removals.get(snapshot) ?? [];
+    const objectRemovals = removalsBySnapshot.get(snapshot) ?? [];
     objectRemovals.push(...offer.removes);
-    removals.set(snapshot, objectRemovals);
+    removalsBySnapshot.set(snapshot, objectRemovals);
     resolves.push(...offer.resolves);
   }
-  const edits = [...removals].flatMap(([{ object, kind }, objectRemovals]) => drop(object, objectRemovals, kind.type).edits);
-  for (const { offer } of chosen) {
-    if (offer.removes !== undefined || offer.edits.some(({ range }) => edits.some((other) => touches(other.range, range)))) continue;
+  const edits = [...removalsBySnapshot].flatMap(
+    ([{ object, kind }, objectRemovals]) => computeRemovalEdits(object, objectRemovals, kind.type).edits,
+  );
+  for (const { offer } of chosenFixes) {
+    if (offer.removes !== undefined || offer.edits.some(({ range }) => edits.some((edit) => rangesTouch(edit.range, range)))) continue;
     edits.push(...offer.edits);
     resolves.push(...offer.resolves);
   }
   return { edits: sortEdits(edits), resolves };
 }
 
-function touches(a: Range, b: Range): boolean {
+function rangesTouch(a: Range, b: Range): boolean {
   return a.start <= b.end && b.start <= a.end;
 }

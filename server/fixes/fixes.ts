@@ -1,6 +1,9 @@
-/** All quick fixes, and which of them a finding gets. Invariant: the first one ends the finding, and none causes a new error. */
+/**
+ * Lists all quick fixes and selects those offered for a finding.
+ * Invariant: the first offered fix resolves the finding, and no offered fix causes a new error.
+ */
 
-import { drop } from "../../shared/manifest/dropFields.ts";
+import { computeRemovalEdits } from "../../shared/manifest/dropFields.ts";
 import { applyAs, recordPartial } from "./applyAs.ts";
 import { cleanExport } from "./cleanExport.ts";
 import { createOnly } from "./createOnly.ts";
@@ -16,11 +19,11 @@ import { removeField } from "./removeField.ts";
 import { removeLive } from "./removeLive.ts";
 import { renameField } from "./renameField.ts";
 import { retypeValue } from "./retypeValue.ts";
-import { breaksCreation, causesNewError, endsFinding, simulateEdits } from "./simulate.ts";
+import { breaksCreation, causesNewError, resolvesFinding, simulateEdits } from "./simulate.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 
-/** In menu order: edits that follow the cluster, then leaving a field to others, then force. */
+/** All fixes in menu order: first those that adopt the live state, then those that leave a field to another manager, then force. */
 export const fixes: readonly Fix[] = [
   mergeEntry,
   keepHandEdit,
@@ -41,42 +44,48 @@ export const fixes: readonly Fix[] = [
   force,
 ];
 
-/** The simulated fixes of a finding in menu order. They are computed from the target's text, so they are never stale. */
+/**
+ * Lists a finding's fixes that pass simulation, in menu order. They are computed from the target's current text, so they are never stale.
+ */
 export function listSimulatedFixes(target: FixTarget): readonly Offer[] {
   return simulateOffers(target, proposeFixes(target));
 }
 
-/** Like `listSimulatedFixes`, for a hover. The fixes without a link are simulated only if no other fix ends the finding. */
+/** Like `listSimulatedFixes`, for a hover. Fixes without a hover link are simulated only if no linked fix resolves the finding. */
 export function listLinkedFixes(target: FixTarget): readonly Offer[] {
-  const linked = proposeFixes({ ...target, linkedOnly: true }).filter(({ link }) => link !== undefined);
-  const workingFixes = simulateOffers(target, linked);
-  return workingFixes.length > 0 || linked.length === 0 ? workingFixes : listSimulatedFixes(target);
+  const linkedOffers = proposeFixes({ ...target, linkedOnly: true }).filter(({ link }) => link !== undefined);
+  const workingFixes = simulateOffers(target, linkedOffers);
+  return workingFixes.length > 0 || linkedOffers.length === 0 ? workingFixes : listSimulatedFixes(target);
 }
 
 function simulateOffers(target: FixTarget, offers: readonly Offer[]): readonly Offer[] {
-  const tried = offers.map((offer) => ({ offer, result: tryOffer(target, offer) }));
-  const withResult = (wanted: SimulationResult): Offer[] => tried.flatMap(({ offer, result }) => (result === wanted ? [offer] : []));
-  const [first, ...others] = withResult("ends").sort((a, b) => rankOffer(a) - rankOffer(b));
-  if (first === undefined) return [];
-  // A step that leaves the finding can still be needed: adding another manager's item to a list before forcing it.
-  const rest = [...others, ...withResult("remains")].sort((a, b) => Number(a.drops === true) - Number(b.drops === true));
-  return [first, ...rest.map((offer) => (offer.preferred ? { ...offer, preferred: false } : offer))];
+  const simulatedOffers = offers.map((offer) => ({ offer, result: simulateOffer(target, offer) }));
+  const selectByResult = (wantedResult: SimulationResult): Offer[] =>
+    simulatedOffers.flatMap(({ offer, result }) => (result === wantedResult ? [offer] : []));
+  const [bestOffer, ...otherResolvingOffers] = selectByResult("ends").sort((a, b) => rankOffer(a) - rankOffer(b));
+  if (bestOffer === undefined) return [];
+  // Also keep fixes that do not resolve the finding by themselves, such as adding another manager's item to a list before forcing the
+  // apply.
+  const remainingOffers = [...otherResolvingOffers, ...selectByResult("remains")].sort(
+    (a, b) => Number(a.dropsOthersItems === true) - Number(b.dropsOthersItems === true),
+  );
+  return [bestOffer, ...remainingOffers.map((offer) => (offer.preferred ? { ...offer, preferred: false } : offer))];
 }
 
-function rankOffer({ preferred, keepsEdit, drops }: Offer): number {
+function rankOffer({ preferred, keepsUserEdit, dropsOthersItems }: Offer): number {
   if (preferred) return 0;
-  return drops ? 3 : keepsEdit ? 1 : 2;
+  return dropsOthersItems ? 3 : keepsUserEdit ? 1 : 2;
 }
 
 type SimulationResult = "ends" | "remains" | "harms";
 
-function tryOffer(target: FixTarget, offer: Offer): SimulationResult {
+function simulateOffer(target: FixTarget, offer: Offer): SimulationResult {
   const { snapshot } = target;
-  if (offer.declares) return "ends";
-  const after = offer.afterCommand?.() ?? simulateEdits([snapshot], offer.edits)?.[0];
-  if (after === undefined || causesNewError(snapshot, after)) return "harms";
-  if (offer.removes !== undefined && breaksCreation(snapshot, after)) return "harms";
-  return endsFinding(snapshot, after, target) ? "ends" : "remains";
+  if (offer.isDeclarationOnly) return "ends";
+  const snapshotAfter = offer.afterCommand?.() ?? simulateEdits([snapshot], offer.edits)?.[0];
+  if (snapshotAfter === undefined || causesNewError(snapshot, snapshotAfter)) return "harms";
+  if (offer.removes !== undefined && breaksCreation(snapshot, snapshotAfter)) return "harms";
+  return resolvesFinding(snapshot, snapshotAfter, target) ? "ends" : "remains";
 }
 
 /** The fixes of a finding before they are simulated. */
@@ -90,8 +99,8 @@ function listOffers(fix: Fix, target: FixTarget): readonly Offer[] {
   return [fix.offer(target)].flat().flatMap((proposal): readonly Offer[] => {
     const { removes, preferred = false } = proposal;
     if (preferredOnly && !preferred) return [];
-    const dropped = removes && drop(snapshot.object, removes, snapshot.kind.type);
-    if (removes?.length === 0 || (dropped !== undefined && dropped.refused.length > 0)) return [];
+    const removalResult = removes && computeRemovalEdits(snapshot.object, removes, snapshot.kind.type);
+    if (removes?.length === 0 || (removalResult !== undefined && removalResult.refused.length > 0)) return [];
     return [
       {
         resolves: [{ snapshot, code, path }],
@@ -100,7 +109,7 @@ function listOffers(fix: Fix, target: FixTarget): readonly Offer[] {
         preferred,
         // Lazy, because batched removals never read the individual edits.
         get edits() {
-          return dropped?.edits ?? proposal.edits ?? [];
+          return removalResult?.edits ?? proposal.edits ?? [];
         },
       },
     ];

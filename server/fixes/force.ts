@@ -3,14 +3,14 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { compareParts } from "../../shared/ownership/changeText.ts";
+import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { compareCollections } from "../../shared/ownership/changeText.ts";
 import { findDroppedFields, isPartial } from "../../shared/ownership/droppedFields.ts";
-import { applyCommand, toFileTarget } from "../../shared/ownership/kubectlCommands.ts";
+import { composeApplyCommand, toFileTarget } from "../../shared/ownership/kubectlCommands.ts";
 import { findKnownManager, getForceMethod } from "../../shared/ownership/managers.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { getOutcome } from "../../shared/ownership/outcome.ts";
-import { isApplyOf } from "../../shared/ownership/owners.ts";
+import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { assumeNoManagedFields, type FieldConflict, findContestedField, predict } from "../../shared/ownership/predict.ts";
 import { getCurrentObject, type LiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
@@ -36,33 +36,37 @@ export const force: Fix = {
       code === "first-apply" ? predict(assumeNoManagedFields(snapshot)).conflicts[0] : findContestedField(snapshot, path)?.conflict;
     const forceMethod = applier.decided ? getForceMethod(applier.manager) : undefined;
     if (conflict === undefined || forceMethod === undefined || isAutoscaled(conflict)) return [];
-    const affected = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && conflicting?.()) || [])];
-    const succeeds = affected.every((candidate) => getOutcome(withForce(candidate)).verdict !== "refused");
-    const common = { keepsEdit: wasJustChanged(snapshot, conflict.path), afterCommand: () => withForce(snapshot) };
+    const affectedSnapshots = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && conflicting?.()) || [])];
+    const succeedsWithForce = affectedSnapshots.every((candidate) => getOutcome(withForce(candidate)).verdict !== "refused");
+    const commonProperties = { keepsUserEdit: wasJustChanged(snapshot, conflict.path), afterCommand: () => withForce(snapshot) };
     if (forceMethod.tool !== "kubectl") {
       const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
-      const skipOffers = forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [skipCrds] : [];
-      if (!succeeds) return skipOffers;
+      const skipOffers =
+        forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [skipCrdsProposal] : [];
+      if (!succeedsWithForce) return skipOffers;
       return [
         ...skipOffers,
         {
-          ...common,
-          title: titles[forceMethod.tool],
+          ...commonProperties,
+          title: forceTitlesByTool[forceMethod.tool],
           copies: `${forceMethod.text}\n`,
-          drops: predict(snapshot).conflicts.some(dropsItems),
+          dropsOthersItems: predict(snapshot).conflicts.some(dropsItems),
         },
       ];
     }
-    const saved = succeeds ? file?.() : undefined;
-    const forcedApply = saved && offerForcedApply(saved);
-    if (saved === undefined || forcedApply === undefined) return offerFormerManager(snapshot, conflict);
+    const savedFile = succeedsWithForce ? file?.() : undefined;
+    const forcedApply = savedFile && offerForcedApply(savedFile);
+    if (savedFile === undefined || forcedApply === undefined) return offerFormerManager(snapshot, conflict);
     const [noun, copies] = forcedApply;
-    const conflicts = listConflicts(saved);
+    const conflicts = listConflicts(savedFile);
     const otherConflictCount = conflicts.length - 1;
     const drops = conflicts.some(dropsItems);
     const composeTitle = (fieldName: string): string =>
       `Copy ${noun} to force-apply ${fieldName}${otherConflictCount === 0 ? "" : ` and ${formatCount(otherConflictCount, "more field")}`}`;
-    return [...offerFormerManager(snapshot, conflict), { ...common, title: fitFieldIntoTitle(conflict.path, composeTitle), copies, drops }];
+    return [
+      ...offerFormerManager(snapshot, conflict),
+      { ...commonProperties, title: fitFieldIntoTitle(conflict.path, composeTitle), copies, dropsOthersItems: drops },
+    ];
   },
 };
 
@@ -71,12 +75,12 @@ const withForce = memoize((snapshot: Snapshot): Snapshot => {
   return applier.decided ? { ...assumeNoManagedFields(snapshot), applier: { ...applier, force: true } } : snapshot;
 });
 
-/** Whether the user has changed the value since the file was opened, or in an export of the current live object. */
+/** Whether the user has changed the value since opening the file. Also true if the file is an export of the current live object. */
 function wasJustChanged({ object, kind, live, earlier }: Snapshot, path: FieldPath): boolean {
   const [version, liveVersion] = [object.value, getCurrentObject(live)].map((value) => stringAt(value, "metadata", "resourceVersion"));
   if (version !== undefined && version === liveVersion) return true;
-  const [opened = object.value] = earlier?.() ?? [];
-  return !equalValues(valueAtPath(opened, path, kind.type) ?? null, valueAtPath(object.value, path, kind.type) ?? null);
+  const [objectWhenOpened = object.value] = earlier?.() ?? [];
+  return !equalValues(valueAtPath(objectWhenOpened, path, kind.type) ?? null, valueAtPath(object.value, path, kind.type) ?? null);
 }
 
 /** Offers kubectl's flag for the manager name that applied the whole object before, which avoids this conflict. */
@@ -85,7 +89,7 @@ function offerFormerManager(snapshot: Snapshot, { path, managers }: FieldConflic
   const [owner] = managers;
   const isRelease = owner?.operation === "Apply" && findKnownManager(owner)?.kind === "release";
   if (!isRelease || managers.length > 1 || !applier.decided || live.state !== "live") return [];
-  if (live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry))) return [];
+  if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return [];
   const asFormerManager: Snapshot = { ...snapshot, applier: { ...applier, manager: owner.manager } };
   if (findContestedField(asFormerManager, path) !== undefined || !sendsCompleteObject(asFormerManager)) return [];
   const title = fitTextIntoTitle(owner.manager, (name) => `Copy --field-manager=${name}, the name used before`);
@@ -96,26 +100,29 @@ function listConflicts({ objects }: SavedFile): readonly FieldConflict[] {
   return objects.flatMap((snapshot) => predict(snapshot).conflicts);
 }
 
-/** Repeats the file's apply with force. Undefined if that would do more than take the conflicting fields. */
+/**
+ * Returns the command or flag that repeats the file's apply with force. Undefined if forcing would do more than take over the conflicting
+ * fields.
+ */
 function offerForcedApply(file: SavedFile): readonly [noun: "command" | "flag", copies: string] | undefined {
-  const [first] = file.objects;
-  if (first === undefined || !first.applier.decided) return undefined;
-  const { manager } = first.applier;
+  const [firstSnapshot] = file.objects;
+  if (firstSnapshot === undefined || !firstSnapshot.applier.decided) return undefined;
+  const { manager } = firstSnapshot.applier;
   if (!file.objects.every((snapshot) => isCompleteKubectlApply(snapshot, manager)) || listConflicts(file).some(isAutoscaled))
     return undefined;
   if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return ["flag", "--force-conflicts\n"];
   const target = toFileTarget(file.objects);
-  const copies = target && applyCommand(target, { manager, force: true, source: file.source });
-  return copies === undefined ? undefined : ["command", copies];
+  const command = target && composeApplyCommand(target, { manager, force: true, source: file.source });
+  return command === undefined ? undefined : ["command", command];
 }
 
 /** Whether kubectl applies the file as this manager, and the file contains everything the manager applies to the object. */
 function isCompleteKubectlApply(snapshot: Snapshot, manager: string): boolean {
   const { applier, live, object, duplicates } = snapshot;
   if (!applier.decided || applier.manager !== manager || applier.with !== "server-side" || duplicates !== undefined) return false;
-  // Rendered chart output is applied by Helm.
-  if (holdsPlaceholder(object) || stringAt(object.value, "metadata", "labels", "app.kubernetes.io/managed-by") === "Helm") return false;
-  return sendsCompleteObject(snapshot) && !(live.state === "live" && migratesByItself(live.live));
+  // An object labelled as managed by Helm is rendered chart output, which Helm applies, not kubectl.
+  if (containsPlaceholder(object) || stringAt(object.value, "metadata", "labels", "app.kubernetes.io/managed-by") === "Helm") return false;
+  return sendsCompleteObject(snapshot) && !(live.state === "live" && triggersAutoMigration(live.live));
 }
 
 /** Whether the apply would succeed apart from conflicts, without removing fields that the same manager applied before. */
@@ -131,14 +138,18 @@ function isAutoscaled({ managers }: FieldConflict): boolean {
 /** Whether forcing would drop list items or map keys that other managers added and will not restore. */
 function dropsItems({ live, sent, managers }: FieldConflict): boolean {
   const willBeRestored = managers.every((owner) => findKnownManager(owner)?.reverts === "yes");
-  return !willBeRestored && (compareParts(live, sent)?.lacks.length ?? 0) > 0;
+  return !willBeRestored && (compareCollections(live, sent)?.lacks.length ?? 0) > 0;
 }
 
-/** For a chart's CRDs that were installed with kubectl: makes Helm skip them. */
-const skipCrds: Proposal = { title: "Copy Helm's flag to skip the chart's crds folder", copies: "--skip-crds\n", declares: true };
+/** Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. */
+const skipCrdsProposal: Proposal = {
+  title: "Copy Helm's flag to skip the chart's crds folder",
+  copies: "--skip-crds\n",
+  isDeclarationOnly: true,
+};
 
 /** Fix titles for the force options of tools other than kubectl. */
-const titles = {
+const forceTitlesByTool = {
   helm: "Copy Helm's force flags (whole release)",
   pulumi: "Copy Pulumi's annotation to force this object",
   terraform: "Copy Terraform's option to force this object",
@@ -148,8 +159,8 @@ const titles = {
  * Whether kubectl's server-side apply, under any manager name, would migrate client-side entries and then drop their fields. An object
  * without managedFields first gets an entry that also owns the last-applied annotation.
  */
-function migratesByItself({ object, managedFields }: LiveObject): boolean {
+function triggersAutoMigration({ object, managedFields }: LiveObject): boolean {
   if (stringAt(object, "metadata", "annotations", lastAppliedAnnotation) === undefined) return false;
-  const owners = managedFields.filter((entry) => has(entry.fields, lastAppliedPath));
-  return owners.length === 0 || owners.some(({ operation }) => operation === "Update");
+  const lastAppliedOwners = managedFields.filter((entry) => has(entry.fields, lastAppliedPath));
+  return lastAppliedOwners.length === 0 || lastAppliedOwners.some(({ operation }) => operation === "Update");
 }

@@ -12,17 +12,23 @@ export const keepHandEdit: Fix = {
   codes: ["edited-by-hand"],
   offer({ snapshot, path, preferredOnly }) {
     const { object, kind } = snapshot;
-    const edits = preferredOnly ? [] : findManualEdits(snapshot);
-    const edit = edits.find((candidate) => equalPaths(candidate.path, path));
+    const manualEdits = preferredOnly ? [] : findManualEdits(snapshot);
+    const manualEdit = manualEdits.find((candidate) => equalPaths(candidate.path, path));
     // A Secret's live values are masked.
-    if (edit === undefined || object.kind === "Secret") return [];
-    const sameOutcome = edits.filter(({ sent, isDeleted }) => sent === undefined && isDeleted === edit.isDeleted);
-    const group =
-      edit.sent === undefined ? (groupByAncestor(snapshot, sameOutcome).find((members) => members.includes(edit)) ?? [edit]) : [edit];
-    const writes = group.map((member) => ({ path: member.path, value: member.live }));
+    if (manualEdit === undefined || object.kind === "Secret") return [];
+    const similarAdditions = manualEdits.filter(({ sent, isDeleted }) => sent === undefined && isDeleted === manualEdit.isDeleted);
+    const editGroup =
+      manualEdit.sent === undefined
+        ? (groupByAncestor(snapshot, similarAdditions).find((members) => members.includes(manualEdit)) ?? [manualEdit])
+        : [manualEdit];
+    const writes = editGroup.map((member) => ({ path: member.path, value: member.live }));
     const textEdits = writeValues(object, writes, kind.type);
     if (textEdits === undefined) return [];
-    if (edit.sent === undefined) return { title: composeAdditionTitle(group, path), link: "Add to file", edits: textEdits };
-    return { title: composeLiveValueTitle(path, edit.live, edit.sent), link: composeLiveValueLink(edit.live, edit.sent), edits: textEdits };
+    if (manualEdit.sent === undefined) return { title: composeAdditionTitle(editGroup, path), link: "Add to file", edits: textEdits };
+    return {
+      title: composeLiveValueTitle(path, manualEdit.live, manualEdit.sent),
+      link: composeLiveValueLink(manualEdit.live, manualEdit.sent),
+      edits: textEdits,
+    };
   },
 };

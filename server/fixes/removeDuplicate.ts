@@ -1,6 +1,6 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { locate } from "../../shared/manifest/locate.ts";
+import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
@@ -15,16 +15,16 @@ export const removeDuplicate: Fix = {
   id: "remove-duplicate",
   codes: ["duplicate-item", "yaml-duplicate-key"],
   offer({ snapshot, code, path, ordinal }) {
-    const locations = locate(snapshot.object, path, snapshot.kind.type);
-    const [previous, current] = [locations[ordinal - 1], locations[ordinal]];
+    const locations = findFieldLocations(snapshot.object, path, snapshot.kind.type);
+    const [previousLocation, currentLocation] = [locations[ordinal - 1], locations[ordinal]];
     const element = path.at(-1);
-    if (element === undefined || current === undefined) return [];
-    const earlier = [{ path, nth: ordinal - 1 }];
+    if (element === undefined || currentLocation === undefined) return [];
+    const earlierRemoval = [{ path, nth: ordinal - 1 }];
     const removes = [{ path, nth: ordinal }];
     if (code === "yaml-duplicate-key") {
       // If the parent map is itself duplicated, the edit would remove the key from the other copy.
-      const parents = locate(snapshot.object, path.slice(0, -1), snapshot.kind.type);
-      if (current.effective || parents.length > 1) return [];
+      const parentLocations = findFieldLocations(snapshot.object, path.slice(0, -1), snapshot.kind.type);
+      if (currentLocation.effective || parentLocations.length > 1) return [];
       return {
         title: fitFieldIntoTitle(path, (field) => `Remove ${field} from the file`, ["this one is not sent"]),
         link: "Remove from file",
@@ -32,33 +32,33 @@ export const removeDuplicate: Fix = {
         removes,
       };
     }
-    if (previous === undefined) return [];
-    const title = (which: string): string => fitFieldIntoTitle([element], (item) => `Remove ${which} ${item} from the file`);
+    if (previousLocation === undefined) return [];
+    const composeTitle = (qualifier: string): string => fitFieldIntoTitle([element], (item) => `Remove ${qualifier} ${item} from the file`);
     const getText = ({ value }: FieldLocation): string => snapshot.object.source.text.slice(value.start, value.end);
-    if (locations.every((location) => getText(location) === getText(current)))
-      return { title: title("this second"), link: "Remove from file", preferred: true, removes };
+    if (locations.every((location) => getText(location) === getText(currentLocation)))
+      return { title: composeTitle("this second"), link: "Remove from file", preferred: true, removes };
     return [
       {
-        title: title("the earlier"),
+        title: composeTitle("the earlier"),
         link: "Remove the earlier one",
         preferred: isShadowedVariable(snapshot, path),
-        removes: earlier,
+        removes: earlierRemoval,
       },
-      { title: title("this"), link: "Remove this one", removes },
+      { title: composeTitle("this"), link: "Remove this one", removes },
     ];
   },
 };
 
 /**
- * Whether this is a container environment variable of which only the last value matters, because no other variable references an earlier
- * one.
+ * Whether the path is a container environment variable whose earlier duplicate has no effect, because no variable references it with
+ * `$(NAME)`.
  */
 function isShadowedVariable({ object, kind }: Snapshot, path: FieldPath): boolean {
   const [containers, , env, item] = path.slice(-4);
   if (containers?.kind !== "field" || !/^(?:initC|c)ontainers$/.test(containers.name)) return false;
   if (env?.kind !== "field" || env.name !== "env" || item?.kind !== "key") return false;
   const references = item.keys.map(({ value }) => `$(${value})`);
-  const list = valueAtPath(object.value, path.slice(0, -1), kind.type);
-  const texts = isList(list) ? list.map((variable: Value) => (isMap(variable) ? String(variable.get("value")) : "")) : [];
-  return !texts.some((text) => references.some((reference) => text.includes(reference)));
+  const envList = valueAtPath(object.value, path.slice(0, -1), kind.type);
+  const envValues = isList(envList) ? envList.map((variable: Value) => (isMap(variable) ? String(variable.get("value")) : "")) : [];
+  return !envValues.some((text) => references.some((reference) => text.includes(reference)));
 }

@@ -10,24 +10,26 @@ import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
-import { isProblem, itemElements } from "../../shared/typed/listItem.ts";
+import { getItemElements, isElementProblem } from "../../shared/typed/listItem.ts";
 import type { Fix, FixTarget } from "./fix.ts";
 import { replaceLiveObject } from "./simulate.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
-/** Offers a command that removes live fields which no apply of the file would: manual additions and leftovers of earlier applies. */
+/**
+ * Offers a command that removes live fields that applying the file would never remove: manual additions and leftovers of earlier applies.
+ */
 export const removeLive: Fix = {
   id: "remove-live",
   codes: ["edited-by-hand", "left-behind"],
   offer(target) {
     const { snapshot, path, preferredOnly } = target;
-    const live = preferredOnly ? undefined : toLiveTarget(snapshot);
-    const paths = live === undefined ? [] : listRemainingFields(target);
-    const patch = live && buildRemovalPatch(snapshot, live.live, paths);
-    const copies = live && patch && composePatchCommand(live, patch);
-    if (live === undefined || copies === undefined) return [];
+    const liveTarget = preferredOnly ? undefined : toLiveTarget(snapshot);
+    const paths = liveTarget === undefined ? [] : listRemainingFields(target);
+    const patch = liveTarget && buildRemovalPatch(snapshot, liveTarget.live, paths);
+    const copies = liveTarget && patch && composePatchCommand(liveTarget, patch);
+    if (liveTarget === undefined || copies === undefined) return [];
     const afterCommand = (): Snapshot =>
-      replaceLiveObject(snapshot, { object: withoutFields(live.live.object, paths, snapshot.kind.type) });
+      replaceLiveObject(snapshot, { object: withoutFields(liveTarget.live.object, paths, snapshot.kind.type) });
     const composeTitle = (subject: string): string => `Copy command to remove ${subject} from the cluster`;
     return {
       title: paths.length === 1 ? fitFieldIntoTitle(path, composeTitle) : composeTitle(formatCount(paths.length, "field")),
@@ -37,17 +39,18 @@ export const removeLive: Fix = {
   },
 };
 
-/** The fields of the finding that stay in the live object whatever is applied. */
+/** Lists the finding's fields that no apply of the file would remove from the live object. */
 function listRemainingFields({ snapshot, code, path }: FixTarget): readonly FieldPath[] {
-  const remaining =
+  const remainingFields =
     code === "left-behind"
-      ? findLeftovers(snapshot).filter(({ clientSide }) => !clientSide)
+      ? findLeftovers(snapshot).filter(({ isFromClientSide }) => !isFromClientSide)
       : findManualEdits(snapshot).filter(({ sent, isDeleted }) => sent === undefined && !isDeleted);
-  const reported = remaining.find((field) => equalPaths(field.path, path));
+  const reportedField = remainingFields.find((field) => equalPaths(field.path, path));
   return (
-    (reported && groupByAncestor<{ readonly path: FieldPath }>(snapshot, remaining).find((group) => group.includes(reported)))?.map(
-      (field) => field.path,
-    ) ?? []
+    (
+      reportedField &&
+      groupByAncestor<{ readonly path: FieldPath }>(snapshot, remainingFields).find((group) => group.includes(reportedField))
+    )?.map((field) => field.path) ?? []
   );
 }
 
@@ -58,18 +61,20 @@ function listRemainingFields({ snapshot, code, path }: FixTarget): readonly Fiel
 function buildRemovalPatch({ object, kind }: Snapshot, live: LiveObject, paths: readonly FieldPath[]): readonly Value[] | undefined {
   const liveFields = paths.map((path) => locateLiveField(live.object, path, kind.type));
   if (liveFields.length === 0 || !liveFields.every((liveField) => liveField !== undefined)) return undefined;
-  const version = stringAt(live.object, "metadata", "resourceVersion");
-  if (version === undefined) return undefined;
-  const tests =
+  const resourceVersion = stringAt(live.object, "metadata", "resourceVersion");
+  if (resourceVersion === undefined) return undefined;
+  const testOperations =
     object.kind === "Secret"
-      ? [createPatchOperation("test", ["metadata", "resourceVersion"], version)]
-      : liveFields.flatMap(({ tests: keys, steps, value }) => [...keys, createPatchOperation("test", steps, value)]);
+      ? [createPatchOperation("test", ["metadata", "resourceVersion"], resourceVersion)]
+      : liveFields.flatMap(({ tests: keyTests, steps, value }) => [...keyTests, createPatchOperation("test", steps, value)]);
   // Remove list items back to front, so that the remaining indexes stay valid.
-  const removals = [...liveFields].sort((a, b) => compareSteps(b.steps, a.steps)).map(({ steps }) => createPatchOperation("remove", steps));
-  return [...tests, ...removals];
+  const removeOperations = [...liveFields]
+    .sort((a, b) => compareSteps(b.steps, a.steps))
+    .map(({ steps }) => createPatchOperation("remove", steps));
+  return [...testOperations, ...removeOperations];
 }
 
-/** A field in the live object. */
+/** A field in the live object, with its JSON pointer steps for a JSON patch. */
 interface LiveField {
   readonly steps: readonly (string | number)[];
   readonly value: Value;
@@ -105,8 +110,8 @@ function findItemIndex(list: readonly Value[], element: FieldPath[number], type:
   if (element.kind === "value") return list.findIndex((item) => equalValues(item, element.value));
   const listType = type && resolve(type)?.list;
   if (type === undefined || listType === undefined) return -1;
-  return itemElements(list, listType, type.schema).findIndex(
-    (answer) => !isProblem(answer) && comparePathElements(answer.element, element) === 0,
+  return getItemElements(list, listType, type.schema).findIndex(
+    (itemResult) => !isElementProblem(itemResult) && comparePathElements(itemResult.element, element) === 0,
   );
 }
 

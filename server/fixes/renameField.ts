@@ -1,5 +1,5 @@
 import { field } from "../../shared/fieldpath/pathElement.ts";
-import { locate, usesAt } from "../../shared/manifest/locate.ts";
+import { findAliasUsesAt, findFieldLocations } from "../../shared/manifest/locate.ts";
 import { suggestFieldName } from "../../shared/ownership/schemaProblems.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { validate } from "../../shared/typed/validate.ts";
@@ -7,8 +7,9 @@ import type { Fix, FixTarget } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /**
- * Renames an unknown field to a similar name from the schema, keeping the key's quotes. Preferred if the value fits that field and the
- * schema is the cluster's own, since a newer cluster may know the original name. It is a guess, so it is never applied automatically.
+ * Renames an unknown field to a similar name from the schema, keeping the key's quotes. Preferred only if the value fits that field and the
+ * schema came from the cluster, since a newer cluster may know the original name. The new name is a guess, so the fix is never applied
+ * automatically.
  */
 export const renameField: Fix = {
   id: "rename-field",
@@ -17,11 +18,11 @@ export const renameField: Fix = {
     const { snapshot, path, ordinal } = target;
     const { object, kind } = snapshot;
     const suggestion = suggestFieldName(snapshot, path);
-    const key = locate(object, path, kind.type).find((location) => location.ordinal === ordinal)?.key;
-    if (suggestion === undefined || key === undefined) return [];
-    const [quote = ""] = /^["']?/.exec(object.source.text.slice(key.start, key.end)) ?? [];
-    const edits = [{ range: key, newText: `${quote}${suggestion}${quote}` }];
-    const isUsedElsewhere = usesAt(object, key.start, path, kind.type).length > 0;
+    const keyRange = findFieldLocations(object, path, kind.type).find((location) => location.ordinal === ordinal)?.key;
+    if (suggestion === undefined || keyRange === undefined) return [];
+    const [quote = ""] = /^["']?/.exec(object.source.text.slice(keyRange.start, keyRange.end)) ?? [];
+    const edits = [{ range: keyRange, newText: `${quote}${suggestion}${quote}` }];
+    const isUsedElsewhere = findAliasUsesAt(object, keyRange.start, path, kind.type).length > 0;
     const preferred = kind.schemaSource === "server" && !isUsedElsewhere && isValidAs(target, suggestion);
     return {
       title: fitTextIntoTitle(suggestion, (name) => `Rename it to ${name} in the file`),

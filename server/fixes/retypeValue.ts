@@ -12,26 +12,34 @@ export const retypeValue: Fix = {
   offer({ snapshot, code, path }) {
     const { object, kind } = snapshot;
     const type = typeAtPath(kind.type, path);
-    const declared = type === undefined ? undefined : resolve(type)?.scalar;
-    const expectedType = declared === "untyped" ? "string" : declared;
-    const written = scalarAt(object, path, kind.type);
-    if (expectedType === undefined || written === undefined || written.shared) return [];
-    const { start, end, style, text } = written.node;
-    const source = object.source.text.slice(start, end);
+    const schemaScalarType = type === undefined ? undefined : resolve(type)?.scalar;
+    const expectedType = schemaScalarType === "untyped" ? "string" : schemaScalarType;
+    const writtenScalar = scalarAt(object, path, kind.type);
+    if (expectedType === undefined || writtenScalar === undefined || writtenScalar.shared) return [];
+    const { start, end, style, text } = writtenScalar.node;
+    const sourceText = object.source.text.slice(start, end);
     const isQuoted = style === "single" || style === "double";
     const addsQuotes = expectedType === "string";
-    if (addsQuotes ? isQuoted || source !== text : !isQuoted || source.slice(1, -1) !== text || !scalarPatterns[expectedType].test(text))
+    if (
+      addsQuotes
+        ? isQuoted || sourceText !== text
+        : !isQuoted || sourceText.slice(1, -1) !== text || !scalarPatterns[expectedType].test(text)
+    )
       return [];
-    const shown = object.kind === "Secret" || object.hidesValues ? undefined : addsQuotes ? `"${text}"` : text;
+    const displayValue = object.kind === "Secret" || object.hidesValues ? undefined : addsQuotes ? `"${text}"` : text;
     const title =
-      shown === undefined
+      displayValue === undefined
         ? `${addsQuotes ? "Add" : "Remove"} the quotes in the file`
-        : fitTextIntoTitle(shown, (value) => `Change the file to ${value}`);
+        : fitTextIntoTitle(displayValue, (value) => `Change the file to ${value}`);
     const link =
-      shown === undefined ? `${addsQuotes ? "Add" : "Remove"} the quotes` : fitTextIntoTitle(shown, (value) => `Change to ${value}`);
+      displayValue === undefined
+        ? `${addsQuotes ? "Add" : "Remove"} the quotes`
+        : fitTextIntoTitle(displayValue, (value) => `Change to ${value}`);
     // Edit only the quotes, so that no Secret value is part of the edit. Plain numbers, booleans and dates need no escaping.
-    const edit = (from: number, to: number): TextEdit => ({ range: { start: from, end: to }, newText: addsQuotes ? '"' : "" });
-    const edits = addsQuotes ? [edit(start, start), edit(end, end)] : [edit(start, start + 1), edit(end - 1, end)];
+    const createQuoteEdit = (from: number, to: number): TextEdit => ({ range: { start: from, end: to }, newText: addsQuotes ? '"' : "" });
+    const edits = addsQuotes
+      ? [createQuoteEdit(start, start), createQuoteEdit(end, end)]
+      : [createQuoteEdit(start, start + 1), createQuoteEdit(end - 1, end)];
     return { title, link, preferred: code !== "yaml-1.1-value", edits };
   },
 };

@@ -3,10 +3,10 @@ import { equalPaths, type FieldPath, field } from "../../shared/fieldpath/pathEl
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList } from "../../shared/fieldpath/value.ts";
 import { dropFields } from "../../shared/manifest/dropFields.ts";
-import { locate } from "../../shared/manifest/locate.ts";
+import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { buildUnverifiedEdits, parsesToValues } from "../../shared/manifest/writeValues.ts";
-import { identifyItem } from "../../shared/ownership/changeText.ts";
+import { getItemIdentity } from "../../shared/ownership/changeText.ts";
 import { explainNotation } from "../../shared/ownership/compareValues.ts";
 import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
@@ -18,8 +18,8 @@ import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle } from "./titles
 
 /**
  * Writes the live value into the manifest, to share ownership of the field or leave an immutable field unchanged. Maps and lists are edited
- * entry by entry to keep comments. Secret values are masked and never written. Preferred if the values are equivalent. For a list with
- * items of its own, the fix can also add just the missing items.
+ * entry by entry to keep comments. Secret values are masked and never written. Preferred if the values are equivalent. If the file's list
+ * has items that the live list lacks, the fix can also add just the missing live items.
  */
 export const useLiveValue: Fix = {
   id: "use-live-value",
@@ -29,10 +29,10 @@ export const useLiveValue: Fix = {
     if (change?.live === undefined || change.live === null || change.sent === undefined || snapshot.object.kind === "Secret") return [];
     const { live, sent } = change;
     if (isInstanceSpecific(snapshot, code, path, live)) return [];
-    const causes = explainNotation(snapshot, path, live, sent);
-    const isEquivalent = causes !== undefined;
-    // Some fields mean different things by 80 and "80": a port's number and its name.
-    const preferred = isEquivalent && !causes.includes("numberOrText");
+    const notationCauses = explainNotation(snapshot, path, live, sent);
+    const isEquivalent = notationCauses !== undefined;
+    // 80 and "80" are not always equivalent: in a port field, one is a number and the other a name.
+    const preferred = isEquivalent && !notationCauses.includes("numberOrText");
     if (preferredOnly && !preferred) return [];
     return listAlternatives(path, live, sent, isEquivalent).flatMap(({ value, ...labels }) => {
       const edits = buildRewriteEdits(snapshot, path, sent, value);
@@ -44,12 +44,12 @@ export const useLiveValue: Fix = {
 };
 
 /** Whether the live value is specific to this instance of the object, such as an injected value or a generated name. */
-function isInstanceSpecific(snapshot: Snapshot, code: string, path: FieldPath, live: Value): boolean {
+function isInstanceSpecific(snapshot: Snapshot, code: string, path: FieldPath, liveValue: Value): boolean {
   const managers = findContestedField(snapshot, path)?.conflict.managers ?? [];
   if (isFilledAnyway(snapshot, path, managers)) return true;
   // Map entries that a controller adds, as to a selector, are instance-specific too. So are a ServiceAccount's secrets.
   return code === "replaces-list"
-    ? isMap(live)
+    ? isMap(liveValue)
     : snapshot.object.kind === "ServiceAccount" && /^\.(imagePullS|s)ecrets$/.test(printPath(path));
 }
 
@@ -58,42 +58,48 @@ interface ValueEdit extends Pick<Proposal, "title" | "link"> {
 }
 
 /** The alternatives to offer: the whole live value, or only the list items that the file lacks. */
-function listAlternatives(path: FieldPath, live: Value, sent: Value, isEquivalent: boolean): readonly ValueEdit[] {
-  const replacement = { value: live, title: composeLiveValueTitle(path, live, sent, isEquivalent), link: composeLiveValueLink(live, sent) };
-  const missing = !isEquivalent && isList(live) && isList(sent) ? listMissingItems(live, sent) : [];
-  if (!isList(sent) || !isList(live) || missing.length === 0) return [replacement];
-  const addition = { title: composeMissingItemsTitle(path, missing.length), link: "Add to file" };
+function listAlternatives(path: FieldPath, liveValue: Value, sentValue: Value, isEquivalent: boolean): readonly ValueEdit[] {
+  const replacement = {
+    value: liveValue,
+    title: composeLiveValueTitle(path, liveValue, sentValue, isEquivalent),
+    link: composeLiveValueLink(liveValue, sentValue),
+  };
+  const missingItems = !isEquivalent && isList(liveValue) && isList(sentValue) ? listMissingItems(liveValue, sentValue) : [];
+  if (!isList(sentValue) || !isList(liveValue) || missingItems.length === 0) return [replacement];
+  const addition = { title: composeMissingItemsTitle(path, missingItems.length), link: "Add to file" };
   // If the file has no items of its own, adding the missing ones gives the live list.
-  const isSubset = sent.every((item) => live.some((other) => equalValues(item, other)));
-  if (isSubset && missing.length + sent.length === live.length) return [{ ...addition, value: live }];
-  // In a command line the position gives a word its meaning, so only a flag with its value can be appended.
-  const isPositional = /\.(?:args|command)$/.test(printPath(path)) && missing.some((item) => !/^-[\w.-]+=/.test(String(item)));
-  return isPositional ? [replacement] : [replacement, { ...addition, value: [...sent, ...missing] }];
+  const isSubset = sentValue.every((item) => liveValue.some((liveItem) => equalValues(item, liveItem)));
+  if (isSubset && missingItems.length + sentValue.length === liveValue.length) return [{ ...addition, value: liveValue }];
+  // Command-line arguments are positional, so only a self-contained `--flag=value` can safely be appended.
+  const isPositional = /\.(?:args|command)$/.test(printPath(path)) && missingItems.some((item) => !/^-[\w.-]+=/.test(String(item)));
+  return isPositional ? [replacement] : [replacement, { ...addition, value: [...sentValue, ...missingItems] }];
 }
 
 /** Builds a title such as "Use the live value …:1.4.1". */
-export function composeLiveValueTitle(path: FieldPath, live: Value, sent: Value, isEquivalent = false): string {
+export function composeLiveValueTitle(path: FieldPath, liveValue: Value, sentValue: Value, isEquivalent = false): string {
   const remark = isEquivalent ? " (equivalent)" : "";
-  if (isMap(live) || isList(live)) return fitFieldIntoTitle(path, (name) => `Use the live value of ${name}${remark}`);
-  return fitValueIntoTitle(live, sent, (value) => `Use the live value ${value}${remark}`);
+  if (isMap(liveValue) || isList(liveValue)) return fitFieldIntoTitle(path, (name) => `Use the live value of ${name}${remark}`);
+  return fitValueIntoTitle(liveValue, sentValue, (value) => `Use the live value ${value}${remark}`);
 }
 
 /** The fix's link text in a hover. */
-export function composeLiveValueLink(live: Value, sent: Value): string {
-  return isMap(live) || isList(live) ? "Use the live value" : fitValueIntoTitle(live, sent, (value) => `Change to ${value}`);
+export function composeLiveValueLink(liveValue: Value, sentValue: Value): string {
+  return isMap(liveValue) || isList(liveValue)
+    ? "Use the live value"
+    : fitValueIntoTitle(liveValue, sentValue, (value) => `Change to ${value}`);
 }
 
 /** The live items whose name matches no item in the file. */
-function listMissingItems(live: ValueList, sent: ValueList): ValueList {
-  const sentIds = new Set(sent.map(identifyItem));
-  return live.filter((item) => !sentIds.has(identifyItem(item)));
+function listMissingItems(liveItems: ValueList, sentItems: ValueList): ValueList {
+  const sentIds = new Set(sentItems.map(getItemIdentity));
+  return liveItems.filter((item) => !sentIds.has(getItemIdentity(item)));
 }
 
 /** Builds a title such as "Add the missing toleration to the file". */
 function composeMissingItemsTitle(path: FieldPath, count: number): string {
-  const list = path.findLast((step) => step.kind === "field")?.name ?? "";
-  const items = list.endsWith("s") ? list : `${list} items`;
-  return fitTextIntoTitle(count === 1 ? items.slice(0, -1) : items, (name) =>
+  const listName = path.findLast((step) => step.kind === "field")?.name ?? "";
+  const pluralNoun = listName.endsWith("s") ? listName : `${listName} items`;
+  return fitTextIntoTitle(count === 1 ? pluralNoun.slice(0, -1) : pluralNoun, (name) =>
     count === 1 ? `Add the missing ${name} to the file` : `Add the ${count} missing ${name} to the file`,
   );
 }
@@ -106,41 +112,46 @@ function findChange(snapshot: Snapshot, code: string, path: FieldPath) {
   return { live: valueAtPath(live.live.object, path, kind.type), sent: valueAtPath(object.value, path, kind.type) };
 }
 
-/** The edits that turn the written value into the live one; undefined where it cannot be done as text. */
+/** Builds the text edits that turn the manifest's value into the live value; undefined if the text cannot be edited that way. */
 function buildRewriteEdits(snapshot: Snapshot, path: FieldPath, sent: Value, live: Value): readonly TextEdit[] | undefined {
   const { object, kind } = snapshot;
   if (isList(sent) && isList(live))
     return editItemsInPlace(snapshot, path, sent, live) ?? buildUnverifiedEdits(object, [{ path, value: live }], kind.type);
   if (!isMap(sent) || !isMap(live)) return isMap(live) ? undefined : buildUnverifiedEdits(object, [{ path, value: live }], kind.type);
-  const childPath = (key: string): FieldPath => [...path, field(key)];
+  const getChildPath = (key: string): FieldPath => [...path, field(key)];
   const removedKeys = [...sent.keys()].filter((key) => !live.has(key));
-  const added = [...live].filter(([key]) => !sent.has(key));
+  const addedEntries = [...live].filter(([key]) => !sent.has(key));
   // New entries are inserted after the last key, so that key must not be removed.
-  const last = [...sent.keys()].at(-1) ?? "";
-  if (removedKeys.length === sent.size || (added.length > 0 && !live.has(last))) return undefined;
-  const dropped = dropFields(object, removedKeys.map(childPath), kind.type);
-  const written = buildUnverifiedEdits(
+  const lastKey = [...sent.keys()].at(-1) ?? "";
+  if (removedKeys.length === sent.size || (addedEntries.length > 0 && !live.has(lastKey))) return undefined;
+  const removalResult = dropFields(object, removedKeys.map(getChildPath), kind.type);
+  const additionEdits = buildUnverifiedEdits(
     object,
-    added.map(([key, value]) => ({ path: childPath(key), value })),
+    addedEntries.map(([key, value]) => ({ path: getChildPath(key), value })),
     kind.type,
   );
-  const changed = [...live].map(([key, value]) => {
+  const changeEdits = [...live].map(([key, value]) => {
     const sentValue = sent.get(key);
-    return sentValue === undefined || equalValues(sentValue, value) ? [] : buildRewriteEdits(snapshot, childPath(key), sentValue, value);
+    return sentValue === undefined || equalValues(sentValue, value) ? [] : buildRewriteEdits(snapshot, getChildPath(key), sentValue, value);
   });
   // A value from a YAML alias or merge key is shared with other fields.
-  const location = locate(object, path, kind.type).find(({ effective }) => effective);
+  const location = findFieldLocations(object, path, kind.type).find(({ effective }) => effective);
   const isUnshared = location !== undefined && location.through === undefined && location.anchor === undefined;
-  const edits = [written, ...changed].filter((fieldEdits) => fieldEdits !== undefined);
-  const isComplete = isUnshared && dropped.refused.length === 0 && edits.length === changed.length + 1;
-  return isComplete ? [...dropped.edits, ...edits.flat()] : undefined;
+  const edits = [additionEdits, ...changeEdits].filter((fieldEdits) => fieldEdits !== undefined);
+  const isComplete = isUnshared && removalResult.refused.length === 0 && edits.length === changeEdits.length + 1;
+  return isComplete ? [...removalResult.edits, ...edits.flat()] : undefined;
 }
 
 /** Edits each list item in place. Undefined unless all items keep their identity. */
-function editItemsInPlace(snapshot: Snapshot, path: FieldPath, sent: ValueList, live: ValueList): readonly TextEdit[] | undefined {
-  if (sent.length !== live.length) return undefined;
-  const edits = sent.map((sentItem, index) => {
-    const liveItem = live[index] ?? null;
+function editItemsInPlace(
+  snapshot: Snapshot,
+  path: FieldPath,
+  sentItems: ValueList,
+  liveItems: ValueList,
+): readonly TextEdit[] | undefined {
+  if (sentItems.length !== liveItems.length) return undefined;
+  const edits = sentItems.map((sentItem, index) => {
+    const liveItem = liveItems[index] ?? null;
     if (equalValues(sentItem, liveItem)) return [];
     const itemPath: FieldPath = [...path, { kind: "index", index }];
     const sharesField =

@@ -1,11 +1,11 @@
-/** Provides cluster access. It is loaded lazily and requires the user's consent and a trusted workspace. */
-import type { TargetAnswer } from "../../shared/messages.ts";
+/** Provides access to clusters. The cluster client is loaded lazily, and requires the user's consent and a trusted workspace. */
+import type { TargetClusterResponse } from "../../shared/messages.ts";
 import { toOneLine } from "../../shared/ownership/words.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { Cluster, ClusterTarget, TargetDescription } from "../cluster/ports.ts";
-import { targetId } from "../documents/targets.ts";
+import { getTargetId } from "../documents/targets.ts";
 import type { FolderSettings, SessionOptions } from "../model/session.ts";
-import { createConsent, switchedOff, untrusted } from "./consent.ts";
+import { connectOffMessage, createConsent, untrustedMessage } from "./consent.ts";
 
 /** The interval at which kubeconfigs are polled for changes. */
 const kubeconfigPollMs = 2_000;
@@ -18,8 +18,8 @@ export interface Clusters {
   /** Returns the cluster client only if it was already loaded. */
   loaded(): Promise<Cluster> | undefined;
   /** Resolves a target and reports whether access to it is allowed. */
-  resolveTarget(target: ClusterTarget): Promise<TargetAnswer>;
-  /** The contexts that a file could be compared with: those of the user's own kubeconfig. */
+  resolveTarget(target: ClusterTarget): Promise<TargetClusterResponse>;
+  /** Lists the contexts that a file could be compared with. They come from the user's own kubeconfig, never from the workspace's. */
   listContexts(target: ClusterTarget): Promise<readonly string[]>;
   /** Calls `onChange` when a target resolves differently than when it was queried. Returns an unsubscribe function. */
   watch(targets: () => readonly ClusterTarget[], onChange: () => void): () => void;
@@ -33,28 +33,28 @@ export function createClusters({ cluster, connected, settings, folders = [], ...
   const consent = createConsent({
     connected,
     mode: settings["cluster.connect"],
-    folders: listPaths(folders),
+    folders: listFolderPaths(folders),
     onQuery: targetChanges.record,
   });
   let { trusted } = options;
   let mode = settings["cluster.connect"];
-  let loading: Promise<Cluster> | undefined;
+  let clusterPromise: Promise<Cluster> | undefined;
 
-  const load = cluster && ((): Promise<Cluster> => (loading ??= cluster().then(consent.guard)));
+  const loadCluster = cluster && ((): Promise<Cluster> => (clusterPromise ??= cluster().then(consent.guard)));
 
   return {
-    load,
-    loadAllowed: () => (trusted && mode !== "off" ? load?.() : undefined),
-    loaded: () => loading,
+    load: loadCluster,
+    loadAllowed: () => (trusted && mode !== "off" ? loadCluster?.() : undefined),
+    loaded: () => clusterPromise,
     async resolveTarget(target) {
-      if (!trusted) return { problem: untrusted };
-      const loaded = mode === "off" ? undefined : await load?.();
-      if (loaded === undefined) return { problem: switchedOff };
-      const description = loaded.describe(target);
+      if (!trusted) return { problem: untrustedMessage };
+      const client = mode === "off" ? undefined : await loadCluster?.();
+      if (client === undefined) return { problem: connectOffMessage };
+      const description = client.describe(target);
       if ("problem" in description) return description;
       const { context, server, identity, allowed } = consent.describe(target, description);
       const { chosenBy } = target;
-      const lines = [
+      const detailLines = [
         ...(chosenBy === undefined ? [] : [describeWorkspaceChoice(chosenBy)]),
         ...describeConnection(server, description.reach),
       ];
@@ -64,27 +64,27 @@ export function createClusters({ cluster, connected, settings, folders = [], ...
         identity,
         connected: allowed,
         question: toOneLine(`Connect to ${context}?`),
-        detail: lines.map(toOneLine).join("\n"),
+        detail: detailLines.map(toOneLine).join("\n"),
       };
     },
     async listContexts({ kubeconfig, chosenBy }) {
       if (!trusted || mode === "off") return [];
-      return (await load?.())?.contexts(chosenBy?.of === "kubeconfig" ? undefined : kubeconfig) ?? [];
+      return (await loadCluster?.())?.listContexts(chosenBy?.of === "kubeconfig" ? undefined : kubeconfig) ?? [];
     },
     watch(targets, onChange) {
       const poll = async (): Promise<void> => {
-        const cluster = await loading;
+        const cluster = await clusterPromise;
         if (cluster === undefined) return;
-        const distinct = new Map(targets().map((target) => [targetId(target), target])).values();
-        if ([...distinct].filter((target) => targetChanges.hasChanged(target, cluster.describe(target))).length > 0) onChange();
+        const distinctTargets = new Map(targets().map((target) => [getTargetId(target), target])).values();
+        if ([...distinctTargets].filter((target) => targetChanges.hasChanged(target, cluster.describe(target))).length > 0) onChange();
       };
       const timer = setInterval(() => void poll().catch(() => undefined), kubeconfigPollMs);
       return () => clearInterval(timer);
     },
     connect: consent.connect,
-    configure(next, nextFolders) {
-      mode = next["cluster.connect"];
-      consent.configure(mode, listPaths(nextFolders));
+    configure(nextSettings, nextFolders) {
+      mode = nextSettings["cluster.connect"];
+      consent.configure(mode, listFolderPaths(nextFolders));
     },
     trust() {
       trusted = true;
@@ -92,7 +92,7 @@ export function createClusters({ cluster, connected, settings, folders = [], ...
   };
 }
 
-function listPaths(folders: readonly FolderSettings[]): readonly string[] {
+function listFolderPaths(folders: readonly FolderSettings[]): readonly string[] {
   return folders.map(({ path }) => path);
 }
 
@@ -102,14 +102,15 @@ function describeWorkspaceChoice({ origin, of }: NonNullable<ClusterTarget["chos
     : `This workspace chose the context (${origin}), not you.`;
 }
 
-/** What connecting to a server involves, one sentence each. */
+/** Describes for the consent prompt what connecting to a server involves, one sentence per fact. */
 function describeConnection(server: string, { proxy, checksCertificate, runs, reads, kubeconfigs }: ConnectionDetails): readonly string[] {
-  const program = runs && [runs.program, ...runs.args].map((part) => (/^[^\s"']+$/.test(part) ? part : JSON.stringify(part))).join(" ");
-  const variables = runs === undefined || runs.env.length === 0 ? "" : `, with ${truncate(runs.env.join(", "))} set`;
+  const commandLine =
+    runs && [runs.program, ...runs.args].map((argument) => (/^[^\s"']+$/.test(argument) ? argument : JSON.stringify(argument))).join(" ");
+  const envNote = runs === undefined || runs.env.length === 0 ? "" : `, with ${truncate(runs.env.join(", "))} set`;
   return [
     `Live objects are read from ${truncate(server)}${checksCertificate ? "" : ", whose certificate isn't checked"}. Nothing is changed there.`,
     ...(proxy === undefined ? [] : [`All of it goes through the proxy ${truncate(proxy)}.`]),
-    ...(program === undefined ? [] : [`To sign in this is run: ${truncate(program)}${variables}`]),
+    ...(commandLine === undefined ? [] : [`To sign in this is run: ${truncate(commandLine)}${envNote}`]),
     ...(reads.length === 0 ? [] : [`To connect these files are read: ${truncate(reads.join(", "))}`]),
     `Kubeconfig: ${truncate(kubeconfigs.join(", "))}`,
   ];
@@ -125,8 +126,8 @@ interface ConnectionDetails {
 
 /** Truncates long text so that it can't push other text off screen, and states how much was cut. */
 function truncate(text: string): string {
-  const max = 400;
-  return text.length <= max ? text : `${text.slice(0, max)}… (and ${text.length - max} more characters)`;
+  const maxLength = 400;
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength)}… (and ${text.length - maxLength} more characters)`;
 }
 
 interface TargetChanges {
@@ -137,21 +138,21 @@ interface TargetChanges {
 }
 
 export function createTargetChanges(): TargetChanges {
-  const recorded = new Map<string, string>();
-  const lastPolled = new Map<string, string>();
+  const queriedByTarget = new Map<string, string>();
+  const lastPolledByTarget = new Map<string, string>();
   return {
     record(target, description) {
-      // Keep the first description: objects read under it may still be on display.
-      if (!recorded.has(targetId(target))) recorded.set(targetId(target), JSON.stringify(description));
+      // Keep the first description, because objects that were read with it may still be displayed.
+      if (!queriedByTarget.has(getTargetId(target))) queriedByTarget.set(getTargetId(target), JSON.stringify(description));
     },
     hasChanged(target, description) {
-      const id = targetId(target);
-      const before = recorded.get(id);
-      const current = JSON.stringify(description);
-      const isSeenTwice = lastPolled.get(id) === current;
-      lastPolled.set(id, current);
-      if (before === undefined || before === current || !isSeenTwice) return false;
-      recorded.delete(id);
+      const id = getTargetId(target);
+      const queriedJson = queriedByTarget.get(id);
+      const currentJson = JSON.stringify(description);
+      const isSeenTwice = lastPolledByTarget.get(id) === currentJson;
+      lastPolledByTarget.set(id, currentJson);
+      if (queriedJson === undefined || queriedJson === currentJson || !isSeenTwice) return false;
+      queriedByTarget.delete(id);
       return true;
     },
   };

@@ -2,21 +2,21 @@
  * Gates cluster access on consent. For a context that the user has not connected to, only the kubeconfig is read: no request is
  * sent and no program runs. The session has no other route to a cluster.
  */
-import type { Connectable, LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import type { ConnectableContext, LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterAnswer, ClusterTarget, TargetDescription } from "../cluster/ports.ts";
 import { isWithin } from "../files/findFiles.ts";
 
 /** Messages that explain why cluster access is disabled. */
-export const switchedOff = "fieldOwnership.cluster.connect is off";
-export const untrusted = "The workspace isn't trusted: no kubeconfig is read and no cluster is asked";
+export const connectOffMessage = "fieldOwnership.cluster.connect is off";
+export const untrustedMessage = "The workspace isn't trusted: no kubeconfig is read and no cluster is asked";
 
 export interface Consent {
   /** Describes the connection that a target needs, and whether the user allowed it. */
-  describe(target: ClusterTarget, description: ResolvedTarget): Connectable & { readonly allowed: boolean };
+  describe(target: ClusterTarget, description: ResolvedTarget): ConnectableContext & { readonly allowed: boolean };
   /** Replaces the set of approved connections. */
   connect(identities: readonly string[]): void;
-  /** Mode `auto` allows all of the user's own contexts. `folders`: the workspace folders. */
-  configure(mode: Mode, folders: readonly string[]): void;
+  /** Updates the connect mode and the workspace folders. Mode `auto` allows all of the user's own contexts. */
+  configure(mode: ConnectMode, folders: readonly string[]): void;
   /** Wraps a cluster client so that every call checks consent. */
   guard(cluster: Cluster): Cluster;
 }
@@ -24,20 +24,20 @@ export interface Consent {
 /** A target that was successfully resolved from a kubeconfig. */
 export type ResolvedTarget = Exclude<TargetDescription, { readonly problem: string }>;
 
-type Mode = "ask" | "auto" | "off";
+type ConnectMode = "ask" | "auto" | "off";
 
 export interface ConsentOptions {
   /** The approved connections; undefined if the editor has no connect UI, in which case `mode` alone decides. */
   readonly connected: readonly string[] | undefined;
-  readonly mode: Mode;
+  readonly mode: ConnectMode;
   readonly folders: readonly string[];
   /** Called with the resolved description whenever a target is queried. */
   readonly onQuery: (target: ClusterTarget, description: TargetDescription) => void;
 }
 
-export function createConsent({ connected: initial, onQuery, ...options }: ConsentOptions): Consent {
-  const canConnect = initial !== undefined;
-  let connected = new Set(initial);
+export function createConsent({ connected: initialIdentities, onQuery, ...options }: ConsentOptions): Consent {
+  const canConnect = initialIdentities !== undefined;
+  let approvedIdentities = new Set(initialIdentities);
   let { mode, folders } = options;
 
   /** Whether the kubeconfig or its credential plugin comes from the workspace. Mode `auto` does not cover those. */
@@ -51,13 +51,13 @@ export function createConsent({ connected: initial, onQuery, ...options }: Conse
     // Consent to a context that the user chose does not extend to the same context chosen by workspace files.
     const identity = JSON.stringify([context, description.identity, target.chosenBy?.origin ?? ""]);
     const isAutoAllowed = mode === "auto" && !(canConnect && isFromWorkspace(target, description));
-    const allowed = mode !== "off" && (isAutoAllowed || connected.has(identity));
+    const allowed = mode !== "off" && (isAutoAllowed || approvedIdentities.has(identity));
     return { context, server, executes: reach.runs?.program, identity, allowed };
   };
 
   /** Pins the target to its current identity, or returns why access is refused. */
   function checkConsent(cluster: Cluster, target: ClusterTarget): ConsentResult {
-    if (mode === "off") return { refusal: { state: "off", message: switchedOff } };
+    if (mode === "off") return { refusal: { state: "off", message: connectOffMessage } };
     const description = cluster.describe(target);
     onQuery(target, description);
     if ("problem" in description) return { refusal: { state: "off", message: description.problem } };
@@ -71,7 +71,7 @@ export function createConsent({ connected: initial, onQuery, ...options }: Conse
   return {
     describe,
     connect(identities) {
-      connected = new Set(identities);
+      approvedIdentities = new Set(identities);
     },
     configure(nextMode, nextFolders) {
       mode = nextMode;
@@ -79,55 +79,56 @@ export function createConsent({ connected: initial, onQuery, ...options }: Conse
     },
     guard: (cluster) => ({
       describe: (target) => cluster.describe(target),
-      contexts: (kubeconfig) => cluster.contexts(kubeconfig),
-      async get(requested, key, signal) {
-        const { target, refusal } = checkConsent(cluster, requested);
-        return refusal ?? withOrigins(await cluster.get(target, key, signal), target, cluster.describe(target));
+      listContexts: (kubeconfig) => cluster.listContexts(kubeconfig),
+      async get(requestedTarget, key, signal) {
+        const { target, refusal } = checkConsent(cluster, requestedTarget);
+        return refusal ?? addSourceOrigins(await cluster.get(target, key, signal), target, cluster.describe(target));
       },
-      prioritize(requested, key) {
-        const { target } = checkConsent(cluster, requested);
+      prioritize(requestedTarget, key) {
+        const { target } = checkConsent(cluster, requestedTarget);
         if (target !== undefined) cluster.prioritize(target, key);
       },
-      watch(requested, key, listener) {
-        const { target } = checkConsent(cluster, requested);
+      watch(requestedTarget, key, listener) {
+        const { target } = checkConsent(cluster, requestedTarget);
         if (target !== undefined) {
-          const answer = (found: ClusterAnswer): void => listener.answer(withOrigins(found, target, cluster.describe(target)));
-          return cluster.watch(target, key, { ...listener, answer });
+          const answer = (clusterAnswer: ClusterAnswer): void =>
+            listener.onAnswer(addSourceOrigins(clusterAnswer, target, cluster.describe(target)));
+          return cluster.watch(target, key, { ...listener, onAnswer: answer });
         }
-        queueMicrotask(() => listener.ended());
+        queueMicrotask(() => listener.onEnded());
         return () => undefined;
       },
-      async kind(requested, apiVersion, kind, signal) {
-        const { target } = checkConsent(cluster, requested);
+      async kind(requestedTarget, apiVersion, kind, signal) {
+        const { target } = checkConsent(cluster, requestedTarget);
         return target && cluster.kind(target, apiVersion, kind, signal);
       },
-      async findKindByName(requested, name, signal) {
-        const { target } = checkConsent(cluster, requested);
+      async findKindByName(requestedTarget, name, signal) {
+        const { target } = checkConsent(cluster, requestedTarget);
         return target && cluster.findKindByName(target, name, signal);
       },
-      async capabilities(requested, signal) {
-        const { target } = checkConsent(cluster, requested);
-        return target === undefined ? {} : cluster.capabilities(target, signal);
+      async getCapabilities(requestedTarget, signal) {
+        const { target } = checkConsent(cluster, requestedTarget);
+        return target === undefined ? {} : cluster.getCapabilities(target, signal);
       },
-      async dryRun(requested, key, request, signal) {
-        const { target, refusal } = checkConsent(cluster, requested);
+      async dryRun(requestedTarget, key, request, signal) {
+        const { target, refusal } = checkConsent(cluster, requestedTarget);
         return refusal ?? cluster.dryRun(target, key, request, signal);
       },
-      async listObjects(requested, resource, signal) {
-        const { target } = checkConsent(cluster, requested);
+      async listObjects(requestedTarget, resource, signal) {
+        const { target } = checkConsent(cluster, requestedTarget);
         return target === undefined ? [] : cluster.listObjects(target, resource, signal);
       },
-      async helmReleases(requested, signal) {
-        const { target } = checkConsent(cluster, requested);
-        return target === undefined ? [] : cluster.helmReleases(target, signal);
+      async listHelmReleases(requestedTarget, signal) {
+        const { target } = checkConsent(cluster, requestedTarget);
+        return target === undefined ? [] : cluster.listHelmReleases(target, signal);
       },
-      async releaseObjects(requested, release, namespaces, signal) {
-        const { target, refusal } = checkConsent(cluster, requested);
-        return target === undefined ? { problem: refusal.message } : cluster.releaseObjects(target, release, namespaces, signal);
+      async findReleaseObjects(requestedTarget, release, namespaces, signal) {
+        const { target, refusal } = checkConsent(cluster, requestedTarget);
+        return target === undefined ? { problem: refusal.message } : cluster.findReleaseObjects(target, release, namespaces, signal);
       },
-      async releasedManifest(requested, release, signal) {
-        const { target, refusal } = checkConsent(cluster, requested);
-        return target === undefined ? { problem: refusal.message } : cluster.releasedManifest(target, release, signal);
+      async readStoredRelease(requestedTarget, release, signal) {
+        const { target, refusal } = checkConsent(cluster, requestedTarget);
+        return target === undefined ? { problem: refusal.message } : cluster.readStoredRelease(target, release, signal);
       },
       refresh: () => cluster.refresh(),
       dispose: () => cluster.dispose(),
@@ -139,12 +140,12 @@ type ConsentResult =
   | { readonly target: ClusterTarget; readonly refusal?: undefined }
   | { readonly target?: undefined; readonly refusal: Extract<LiveAnswer, { readonly state: "off" }> };
 
-/** Annotates an answer with which parts of its location were configured and which were defaults. */
-function withOrigins(answer: ClusterAnswer, target: ClusterTarget, description: TargetDescription): ClusterAnswer {
+/** Adds to an answer's source whether its kubeconfig, context and namespace were configured or are defaults. */
+function addSourceOrigins(answer: ClusterAnswer, target: ClusterTarget, description: TargetDescription): ClusterAnswer {
   if (answer.state === "off" || answer.source.from === "file" || "problem" in description) return answer;
   const { contexts } = description;
   const namespaceFrom = target.namespaceFrom ?? description.namespaceFrom;
   const contextAssumed = contexts > 1 && target.context === undefined;
-  const kubeconfig = target.kubeconfig === undefined ? {} : { kubeconfig: target.kubeconfig };
-  return { ...answer, source: { ...answer.source, ...kubeconfig, ...(contextAssumed && { contextAssumed }), namespaceFrom } };
+  const kubeconfigField = target.kubeconfig === undefined ? {} : { kubeconfig: target.kubeconfig };
+  return { ...answer, source: { ...answer.source, ...kubeconfigField, ...(contextAssumed && { contextAssumed }), namespaceFrom } };
 }

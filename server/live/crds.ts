@@ -20,35 +20,35 @@ export interface CrdLookup {
   hasVariables(path: string): boolean;
   /** Scans the workspace once and resolves when done. */
   scanWorkspace(): Promise<void>;
-  /** Call when files change on disk. Without `changed`, any file may have changed. */
-  filesChanged(changed?: readonly string[]): void;
+  /** Call when files change on disk. Without `changedFiles`, any file may have changed. */
+  filesChanged(changedFiles?: readonly string[]): void;
   /** Resolves when no scan is running. */
   settled(): Promise<void>;
 }
 
-/** A generous cap on cached kinds. Each keystroke can name a new kind; those entries are dropped when files change. */
+/** The maximum number of cached kind lookups, since each keystroke can name a new kind. A full cache is cleared when files change. */
 const maxKinds = 5_000;
 
 /** `onGitOpsChange` is called when the Flux and Argo CD objects change while no caller is waiting for them. */
 export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () => void): CrdLookup {
   /** Lookup results by apiVersion and kind, including misses. */
-  const found = graph.table<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
-  const lookups = new Map<string, Promise<void>>();
-  const [namespaces, variables] = [graph.external(), graph.external()];
+  const resultsByKindId = graph.table<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
+  const lookupsByKindId = new Map<string, Promise<void>>();
+  const [namespacesDependency, variablesDependency] = [graph.external(), graph.external()];
   const isScanned = graph.input(false);
-  const crdScanner = createDiskScanner(async (changed) => {
-    if (!(await files.refreshCustomKinds(changed))) return;
-    namespaces.changed();
-    await Promise.all([...lookups.keys()].map(find));
+  const crdScanner = createDiskScanner(async (changedFiles) => {
+    if (!(await files.refreshCustomKinds(changedFiles))) return;
+    namespacesDependency.markChanged();
+    await Promise.all([...lookupsByKindId.keys()].map(loadCustomKind));
   });
-  const gitOpsScanner = createDiskScanner(async (changed) => {
-    if (!(await files.refreshGitOps(changed))) return;
-    variables.changed();
-    if (!isAwaited) onGitOpsChange();
+  const gitOpsScanner = createDiskScanner(async (changedFiles) => {
+    if (!(await files.refreshGitOps(changedFiles))) return;
+    variablesDependency.markChanged();
+    if (!isGitOpsScanAwaited) onGitOpsChange();
   });
   let firstScan: Promise<void> | undefined;
   let hasScannedGitOps = false;
-  let isAwaited = false;
+  let isGitOpsScanAwaited = false;
 
   function scanWorkspace(): Promise<void> {
     if (firstScan === undefined) crdScanner.scan();
@@ -56,58 +56,58 @@ export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () =
     return firstScan;
   }
 
-  async function find(id: string): Promise<void> {
-    const [apiVersion = "", kind = ""] = id.split(" ");
-    const answer = await files.findCustomKind(apiVersion, kind);
-    if (lookups.has(id)) found.set(id, { kind: answer });
+  async function loadCustomKind(kindId: string): Promise<void> {
+    const [apiVersion = "", kind = ""] = kindId.split(" ");
+    const customKind = await files.findCustomKind(apiVersion, kind);
+    if (lookupsByKindId.has(kindId)) resultsByKindId.set(kindId, { kind: customKind });
   }
 
-  function lookUp(apiVersion: string, kind: string): { readonly kind: CustomKind | undefined } | undefined {
-    const id = `${apiVersion} ${kind}`;
-    if (!lookups.has(id) && lookups.size < maxKinds)
-      lookups.set(
-        id,
-        scanWorkspace().then(() => find(id)),
+  function lookUpCustomKind(apiVersion: string, kind: string): { readonly kind: CustomKind | undefined } | undefined {
+    const kindId = `${apiVersion} ${kind}`;
+    if (!lookupsByKindId.has(kindId) && lookupsByKindId.size < maxKinds)
+      lookupsByKindId.set(
+        kindId,
+        scanWorkspace().then(() => loadCustomKind(kindId)),
       );
-    return found.get(id);
+    return resultsByKindId.get(kindId);
   }
 
   return {
     scanWorkspace,
-    kind: (apiVersion, kind) => files.findGivenKind(apiVersion, kind) ?? lookUp(apiVersion, kind)?.kind,
+    kind: (apiVersion, kind) => files.findGivenKind(apiVersion, kind) ?? lookUpCustomKind(apiVersion, kind)?.kind,
     hasKind(apiVersion, kind) {
       if (files.findGivenKind(apiVersion, kind) !== undefined) return true;
-      const result = lookUp(apiVersion, kind);
+      const result = lookUpCustomKind(apiVersion, kind);
       return result && result.kind !== undefined;
     },
     hasNamespace(name) {
-      namespaces.read();
+      namespacesDependency.trackRead();
       return isScanned.get() ? files.hasNamespace(name) : undefined;
     },
     async scanGitOps(maxMs) {
       if (!hasScannedGitOps) gitOpsScanner.scan();
       hasScannedGitOps = true;
-      isAwaited = true;
+      isGitOpsScanAwaited = true;
       await gitOpsScanner.whenIdleOrTimeout(maxMs);
-      isAwaited = false;
+      isGitOpsScanAwaited = false;
     },
     hasVariables(path) {
-      variables.read();
+      variablesDependency.trackRead();
       return files.hasVariables(path);
     },
-    filesChanged(changed) {
-      if (lookups.size >= maxKinds) {
-        lookups.clear();
-        found.clear();
+    filesChanged(changedFiles) {
+      if (lookupsByKindId.size >= maxKinds) {
+        lookupsByKindId.clear();
+        resultsByKindId.clear();
       }
-      if (firstScan !== undefined) crdScanner.scan(changed);
-      if (hasScannedGitOps) gitOpsScanner.scan(changed);
+      if (firstScan !== undefined) crdScanner.scan(changedFiles);
+      if (hasScannedGitOps) gitOpsScanner.scan(changedFiles);
     },
     async settled() {
       await firstScan;
       await crdScanner.whenIdle();
       await gitOpsScanner.whenIdle();
-      await Promise.all(lookups.values());
+      await Promise.all(lookupsByKindId.values());
     },
   };
 }

@@ -1,15 +1,25 @@
-/** Decides when an object that came from a cluster is shown as it is. In all other cases an export is an ordinary manifest. */
+/**
+ * Decides when an object exported from a cluster is displayed with its own managedFields. Otherwise an export is treated as an ordinary
+ * manifest.
+ */
 import type { ObjectSummary, OpenFile } from "../documents/openFile.ts";
 import type { LiveStore } from "./liveStore.ts";
 
 /** Whether hovers read the object's own managedFields: it is a saved live object, or a dump without a live counterpart. */
-export function showsOwnManagedFields(live: LiveStore, { role, target }: OpenFile, { hasUid, isDump, key }: ObjectSummary): boolean {
+export function showsOwnManagedFields(
+  liveStore: LiveStore,
+  { role, target }: OpenFile,
+  { hasUid, isLiveDump, key }: ObjectSummary,
+): boolean {
   if (!hasUid) return false;
-  return role.kind === "savedLive" || (isDump && (role.kind !== "manifest" || !("live" in live.answer(target, key))));
+  return role.kind === "savedLive" || (isLiveDump && (role.kind !== "manifest" || !("live" in liveStore.answer(target, key))));
 }
 
-/** Whether the object also gets no findings, because no cluster has been asked. A failed read is reported as for any manifest. */
-export function isReadOnlyView(live: LiveStore, file: OpenFile, object: ObjectSummary): boolean {
-  if (!showsOwnManagedFields(live, file, object)) return false;
-  return file.role.kind !== "manifest" || ["off", "untrusted", "pending"].includes(live.answer(file.target, object.key).state);
+/**
+ * Whether an object that shows its own managedFields also gets no findings, because no cluster was queried for it. A failed read is still
+ * reported, as for any manifest.
+ */
+export function isReadOnlyView(liveStore: LiveStore, file: OpenFile, object: ObjectSummary): boolean {
+  if (!showsOwnManagedFields(liveStore, file, object)) return false;
+  return file.role.kind !== "manifest" || ["off", "untrusted", "pending"].includes(liveStore.answer(file.target, object.key).state);
 }

@@ -3,7 +3,7 @@
  * a workspace CRD. Otherwise the schema is deduced and flagged as such.
  * Invariant: built-in kinds never block. The bundled schema is used until the server's arrives, which seldom differs.
  */
-import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
+import { getResetFields } from "../../shared/apply/resetFields.ts";
 import type { KindInfo } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
@@ -24,7 +24,7 @@ export interface Kinds {
    * come sooner.
    */
   request(cluster: Cluster, target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<void>;
-  /** Requests the schemas of the kinds that are still used again. */
+  /** Requests the schemas again for the kinds that are still in use. */
   revalidate(isUsed: (target: ClusterTarget, kind: string) => boolean): void;
   /** Resolves when all schema requests have completed. */
   settled(): Promise<void>;
@@ -38,7 +38,9 @@ export interface KindsOptions {
   /** Called when a cluster's schema for a kind arrives or changes. */
   readonly onChange: () => void;
   readonly log: Log;
-  /** Schemas are read at once, beside the objects, since no first findings are waiting. */
+  /**
+   * In a batch run, schemas are requested immediately, in parallel with the objects, because no editor is waiting for its first findings.
+   */
   readonly isBatch?: boolean;
 }
 
@@ -53,19 +55,19 @@ interface KindRequest {
 const schemaWaitMs = 1_500;
 /** Schema requests are delayed because parsing a schema takes as long as computing an object's findings. */
 const requestDelayMs = 300;
-/** A generous cap on cached kinds, since each keystroke can name a new one. */
+/** The maximum number of cached kinds, since each keystroke can name a new one. */
 const maxKinds = 500;
 
 export function createKinds(graph: Graph, { custom, onChange, log, isBatch = false }: KindsOptions): Kinds {
-  const requested = createLruCache<string, KindRequest>(maxKinds);
+  const requestsByKey = createLruCache<string, KindRequest>(maxKinds);
   const clusterKinds = graph.table<ClusterKind>(isSameKind);
-  const infos = createLruCache<string, Derived<KindInfo>>(maxKinds);
-  const inFlight = new Map<string, Promise<void>>();
-  const delayed = new Map<string, KindRequest>();
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  let abort = new AbortController();
+  const kindInfoCache = createLruCache<string, Derived<KindInfo>>(maxKinds);
+  const fetchesInFlight = new Map<string, Promise<void>>();
+  const delayedRequests = new Map<string, KindRequest>();
+  let delayTimer: ReturnType<typeof setTimeout> | undefined;
+  let abortController = new AbortController();
 
-  function buildInfo(target: ClusterTarget, apiVersion: string, kind: string): KindInfo {
+  function buildKindInfo(target: ClusterTarget, apiVersion: string, kind: string): KindInfo {
     const { type, source } = resolveSchema(target, apiVersion, kind);
     const description =
       clusterKinds.get(getKindKey(target, apiVersion, kind)) ?? findBundledKind(apiVersion, kind) ?? custom(apiVersion, kind);
@@ -75,10 +77,10 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
       type,
       schemaSource: source,
       typeAt: (version) => {
-        const found = resolveSchema(target, version, kind);
-        return found.source === "deduced" ? undefined : found.type;
+        const schema = resolveSchema(target, version, kind);
+        return schema.source === "deduced" ? undefined : schema.type;
       },
-      resetFields: resetFieldsOf(apiVersion, kind, "", subresources.includes("status")),
+      resetFields: getResetFields(apiVersion, kind, "", subresources.includes("status")),
       namespaced: description?.namespaced ?? true,
       subresources,
       ...(served !== undefined && { served }),
@@ -86,52 +88,52 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
   }
 
   function resolveSchema(target: ClusterTarget, apiVersion: string, kind: string): { type: SchemaType; source: KindInfo["schemaSource"] } {
-    const server = clusterKinds.get(getKindKey(target, apiVersion, kind))?.type;
-    const bundled = findBundledKind(apiVersion, kind)?.type;
-    if (server !== undefined) return { type: server, source: "server" };
-    if (bundled !== undefined) return { type: bundled, source: "bundled" };
+    const serverType = clusterKinds.get(getKindKey(target, apiVersion, kind))?.type;
+    const bundledType = findBundledKind(apiVersion, kind)?.type;
+    if (serverType !== undefined) return { type: serverType, source: "server" };
+    if (bundledType !== undefined) return { type: bundledType, source: "bundled" };
     const type = custom(apiVersion, kind)?.type;
     return type === undefined || type === deducedType ? { type: deducedType, source: "deduced" } : { type, source: "workspace" };
   }
 
   async function fetchKind(key: string, kindRequest: KindRequest, signal: AbortSignal): Promise<void> {
-    const found = await kindRequest.cluster.kind(kindRequest.target, kindRequest.apiVersion, kindRequest.kind, signal);
-    const cached = clusterKinds.get(key);
-    if (signal.aborted || found === undefined || (cached !== undefined && isSameKind(cached, found))) return;
-    clusterKinds.set(key, found);
+    const clusterKind = await kindRequest.cluster.kind(kindRequest.target, kindRequest.apiVersion, kindRequest.kind, signal);
+    const cachedKind = clusterKinds.get(key);
+    if (signal.aborted || clusterKind === undefined || (cachedKind !== undefined && isSameKind(cachedKind, clusterKind))) return;
+    clusterKinds.set(key, clusterKind);
     onChange();
   }
 
   function fetchOnce(key: string, kindRequest: KindRequest): Promise<void> {
-    const running = inFlight.get(key);
-    if (running !== undefined) return running;
-    const fetching = fetchKind(key, kindRequest, abort.signal)
+    const runningFetch = fetchesInFlight.get(key);
+    if (runningFetch !== undefined) return runningFetch;
+    const newFetch = fetchKind(key, kindRequest, abortController.signal)
       .catch((error: unknown) => log("error", `The schema of ${kindRequest.kind} could not be read. ${formatStackWithoutMessage(error)}`))
       .finally(() => {
-        if (inFlight.get(key) === fetching) inFlight.delete(key);
+        if (fetchesInFlight.get(key) === newFetch) fetchesInFlight.delete(key);
       });
-    inFlight.set(key, fetching);
-    return fetching;
+    fetchesInFlight.set(key, newFetch);
+    return newFetch;
   }
 
   function fetchLater(key: string, kindRequest: KindRequest): void {
-    delayed.set(key, kindRequest);
-    timer ??= setTimeout(flushDelayed, requestDelayMs);
+    delayedRequests.set(key, kindRequest);
+    delayTimer ??= setTimeout(flushDelayedRequests, requestDelayMs);
   }
 
-  function flushDelayed(): void {
-    clearTimeout(timer);
-    timer = undefined;
-    for (const [key, kindRequest] of delayed) void fetchOnce(key, kindRequest);
-    delayed.clear();
+  function flushDelayedRequests(): void {
+    clearTimeout(delayTimer);
+    delayTimer = undefined;
+    for (const [key, kindRequest] of delayedRequests) void fetchOnce(key, kindRequest);
+    delayedRequests.clear();
   }
 
   return {
     info(target, apiVersion, kind) {
       const key = getKindKey(target, apiVersion, kind);
-      const info = infos.get(key) ?? graph.derived(() => buildInfo(target, apiVersion, kind));
-      infos.set(key, info);
-      return info.get();
+      const derivedKindInfo = kindInfoCache.get(key) ?? graph.derived(() => buildKindInfo(target, apiVersion, kind));
+      kindInfoCache.set(key, derivedKindInfo);
+      return derivedKindInfo.get();
     },
     getClusterKind: (target, apiVersion, kind) =>
       findBundledKind(apiVersion, kind) === undefined ? clusterKinds.get(getKindKey(target, apiVersion, kind)) : undefined,
@@ -139,52 +141,52 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
       if (signal.aborted) return;
       const key = getKindKey(target, apiVersion, kind);
       const kindRequest = { cluster, target, apiVersion, kind };
-      requested.set(key, kindRequest);
-      const isKnown = findBundledKind(apiVersion, kind) !== undefined || clusterKinds.get(key) !== undefined;
-      if (isKnown && isBatch) void fetchOnce(key, kindRequest);
-      else if (isKnown) fetchLater(key, kindRequest);
+      requestsByKey.set(key, kindRequest);
+      const hasSchema = findBundledKind(apiVersion, kind) !== undefined || clusterKinds.get(key) !== undefined;
+      if (hasSchema && isBatch) void fetchOnce(key, kindRequest);
+      else if (hasSchema) fetchLater(key, kindRequest);
       else await waitAtMost(schemaWaitMs, fetchOnce(key, kindRequest), signal);
     },
     revalidate(isUsed) {
-      for (const kindRequest of requested.values()) {
+      for (const kindRequest of requestsByKey.values()) {
         if (isUsed(kindRequest.target, kindRequest.kind))
           void fetchOnce(getKindKey(kindRequest.target, kindRequest.apiVersion, kindRequest.kind), kindRequest);
       }
     },
     async settled() {
-      flushDelayed();
-      while (inFlight.size > 0) await Promise.all(inFlight.values());
+      flushDelayedRequests();
+      while (fetchesInFlight.size > 0) await Promise.all(fetchesInFlight.values());
     },
     clear() {
-      abort.abort();
-      abort = new AbortController();
-      clearTimeout(timer);
-      timer = undefined;
-      for (const cache of [inFlight, delayed, requested, clusterKinds]) cache.clear();
+      abortController.abort();
+      abortController = new AbortController();
+      clearTimeout(delayTimer);
+      delayTimer = undefined;
+      for (const cache of [fetchesInFlight, delayedRequests, requestsByKey, clusterKinds]) cache.clear();
     },
   };
 }
 
-/** Resolves when `done` does, the signal aborts, or `ms` elapse. */
-function waitAtMost(ms: number, done: Promise<void>, signal: AbortSignal): Promise<void> {
+/** Resolves when `promise` resolves, the signal aborts, or `timeoutMs` elapses. */
+function waitAtMost(timeoutMs: number, promise: Promise<void>, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    const end = (): void => {
+    const stopWaiting = (): void => {
       clearTimeout(timer);
-      signal.removeEventListener("abort", end);
+      signal.removeEventListener("abort", stopWaiting);
       resolve();
     };
-    const timer = setTimeout(end, ms);
-    signal.addEventListener("abort", end);
-    void done.then(end);
+    const timer = setTimeout(stopWaiting, timeoutMs);
+    signal.addEventListener("abort", stopWaiting);
+    void promise.then(stopWaiting);
   });
 }
 
 function isSameKind(a: ClusterKind, b: ClusterKind): boolean {
-  const serializeWithoutType = ({ type, ...others }: ClusterKind): string => JSON.stringify(others);
+  const serializeWithoutType = ({ type, ...otherProperties }: ClusterKind): string => JSON.stringify(otherProperties);
   return a.type === b.type && serializeWithoutType(a) === serializeWithoutType(b);
 }
 
-/** A cluster has one description of a kind, whatever the namespace. */
+/** Builds the cache key of a kind. It omits the namespace, because a kind's schema is the same throughout a cluster. */
 function getKindKey({ kubeconfig, context }: ClusterTarget, apiVersion: string, kind: string): string {
   return [kubeconfig ?? "", context ?? "", apiVersion, kind].join("\n");
 }

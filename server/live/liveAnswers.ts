@@ -2,28 +2,28 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { updateOwnershipHistory } from "../../shared/ownership/ownershipChanges.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
-import { decodeLive, type LiveAnswer, type LiveObject } from "../../shared/ownership/snapshot.ts";
+import { decodeLiveObject, type LiveAnswer, type LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { ClusterAnswer, ClusterKind, ObjectKey } from "../cluster/ports.ts";
-import { isSameText } from "../common/graph.ts";
+import { isSameJson } from "../common/graph.ts";
 import { processDigest } from "../files/processDigest.ts";
 import type { SavedObject } from "../files/savedObjects.ts";
 
 /** Decodes a cluster response and masks Secret values. */
 export function decodeClusterAnswer(answer: ClusterAnswer): LiveAnswer {
   if (answer.state !== "live") return answer;
-  return { state: "live", live: decodeLive(maskSecret(answer.object, processDigest)), source: answer.source, readAt: answer.readAt };
+  return { state: "live", live: decodeLiveObject(maskSecret(answer.object, processDigest)), source: answer.source, readAt: answer.readAt };
 }
 
 /** Flags ownership as unknown if the API server does not track managedFields for the object. `kind`: the cluster's description, if any. */
 export function flagUntrackedOwners(answer: LiveAnswer, key: ObjectKey, kind: ClusterKind | undefined): LiveAnswer {
   if (answer.state !== "live" || kind === undefined) return answer;
-  const { kind: name, apiVersion } = key;
+  const { kind: kindName, apiVersion } = key;
   if (!kind.verbs.includes("patch")) {
     return {
       state: "ownersNotTracked",
       source: answer.source,
-      message: `The API server of ${apiVersion} does not let anybody patch a ${name}`,
+      message: `The API server of ${apiVersion} does not let anybody patch a ${kindName}`,
     };
   }
   const hasManagedFields = valueAt(answer.live.object, "metadata", "managedFields") !== undefined;
@@ -31,29 +31,32 @@ export function flagUntrackedOwners(answer: LiveAnswer, key: ObjectKey, kind: Cl
   return {
     state: "ownersNotTracked",
     source: answer.source,
-    message: `The API server of ${apiVersion} publishes no schema and keeps no managed fields of a ${name}`,
+    message: `The API server of ${apiVersion} publishes no schema and keeps no managed fields of a ${kindName}`,
   };
 }
 
-/** Hostile managedFields can name any number of API versions, and each costs requests and a copy of the object. */
-const maxVersions = 8;
+/**
+ * Limits the other API versions that are read: malicious managedFields can name any number, and each costs requests and a copy of the
+ * object.
+ */
+const maxOtherApiVersions = 8;
 
 /** Lists the other API versions in managedFields. Interpreting those entries requires the object at each version. */
 export function listOtherVersions(answer: LiveAnswer, { apiVersion }: ObjectKey): readonly string[] {
   if (answer.state !== "live") return [];
   const versions = new Set(answer.live.managedFields.map((entry) => entry.apiVersion));
-  return [...versions].filter((version) => version !== apiVersion).slice(0, maxVersions);
+  return [...versions].filter((version) => version !== apiVersion).slice(0, maxOtherApiVersions);
 }
 
-/** Attaches the object as read at other API versions. Ignores failed reads and reads of a later write. */
+/** Attaches the object as read at other API versions. Ignores reads that failed or returned a different resourceVersion. */
 export function attachOtherVersions(
   answer: LiveAnswer,
-  others: readonly (readonly [apiVersion: string, answer: LiveAnswer])[],
+  otherVersionAnswers: readonly (readonly [apiVersion: string, answer: LiveAnswer])[],
 ): LiveAnswer {
-  if (answer.state !== "live" || others.length === 0) return answer;
+  if (answer.state !== "live" || otherVersionAnswers.length === 0) return answer;
   const atVersions = new Map<string, Value>();
-  for (const [apiVersion, other] of others) {
-    if (other.state === "live" && isSameAnswer(answer, other)) atVersions.set(apiVersion, other.live.object);
+  for (const [apiVersion, otherAnswer] of otherVersionAnswers) {
+    if (otherAnswer.state === "live" && isSameAnswer(answer, otherAnswer)) atVersions.set(apiVersion, otherAnswer.live.object);
   }
   return { ...answer, live: { ...answer.live, atVersions } };
 }
@@ -71,17 +74,17 @@ export function decodeSavedObject({ file, readAt, value }: SavedObject): AnswerW
  */
 export function toSavedAnswer(object: Value, file: string, readAt: number): AnswerWithObject {
   const hasManagedFields = valueAt(object, "metadata", "managedFields") !== undefined || hasNoOwnableFields(object);
-  return { state: hasManagedFields ? "live" : "ownersUnknown", live: decodeLive(object), source: { from: "file", file }, readAt };
+  return { state: hasManagedFields ? "live" : "ownersUnknown", live: decodeLiveObject(object), source: { from: "file", file }, readAt };
 }
 
 /** Whether an object has only a name and the server's defaults for its kind. */
 function hasNoOwnableFields(object: Value): boolean {
   const isNamespace = stringAt(object, "kind") === "Namespace";
-  const without = (value: Value | undefined, keys: readonly string[]): Value =>
+  const omitKeys = (value: Value | undefined, keys: readonly string[]): Value =>
     isMap(value) ? new Map([...value].filter(([key]) => !keys.includes(key))) : (value ?? null);
-  const own = without(object, ["apiVersion", "kind", "metadata", "status", ...(isNamespace ? ["spec"] : [])]);
-  const metadata = without(valueAt(object, "metadata"), [...identityFields, ...(isNamespace ? ["labels"] : [])]);
-  return isEmpty(own) && isEmpty(metadata);
+  const ownableContent = omitKeys(object, ["apiVersion", "kind", "metadata", "status", ...(isNamespace ? ["spec"] : [])]);
+  const metadata = omitKeys(valueAt(object, "metadata"), [...identityFields, ...(isNamespace ? ["labels"] : [])]);
+  return isEmpty(ownableContent) && isEmpty(metadata);
 }
 
 const identityFields = ["creationTimestamp", "generation", "name", "namespace", "resourceVersion", "selfLink", "uid"];
@@ -93,14 +96,14 @@ function isEmpty(value: Value): boolean {
 /** Whether two answers have the same object version or failure reason. Stale answers never match, since their displayed age changes. */
 export function isSameAnswer(before: LiveAnswer, after: LiveAnswer): boolean {
   if (before.state !== after.state || isStale(before) || isStale(after)) return false;
-  if (!("live" in before) || !("live" in after)) return isSameText(before, after);
+  if (!("live" in before) || !("live" in after)) return isSameJson(before, after);
   return getUid(before.live) === getUid(after.live) && getResourceVersion(before.live) === getResourceVersion(after.live);
 }
 
 /** Whether an answer is an older version of the same object. Watches lag behind reads, and reads can complete out of order. */
-export function isOlder(answer: LiveAnswer, cached: LiveAnswer): boolean {
-  if (answer.state !== "live" || cached.state !== "live" || getUid(answer.live) !== getUid(cached.live)) return false;
-  const [version = "", cachedVersion = ""] = [getResourceVersion(answer.live), getResourceVersion(cached.live)];
+export function isOlder(answer: LiveAnswer, cachedAnswer: LiveAnswer): boolean {
+  if (answer.state !== "live" || cachedAnswer.state !== "live" || getUid(answer.live) !== getUid(cachedAnswer.live)) return false;
+  const [version = "", cachedVersion = ""] = [getResourceVersion(answer.live), getResourceVersion(cachedAnswer.live)];
   return /^\d{1,20}$/.test(version) && /^\d{1,20}$/.test(cachedVersion) && BigInt(version) < BigInt(cachedVersion);
 }
 
@@ -108,22 +111,22 @@ export function isOlder(answer: LiveAnswer, cached: LiveAnswer): boolean {
  * Merges a new answer into the cached one. A newer version records ownership changes; a failed read keeps the last object,
  * flagged as stale.
  */
-export function mergeAnswer(cached: LiveAnswer, answer: LiveAnswer): LiveAnswer {
-  if (cached.state !== "live") return answer;
-  if (answer.state === "live" && getUid(cached.live) === getUid(answer.live)) {
-    const ownershipChanges = updateOwnershipHistory(cached.ownershipChanges ?? [], cached.live, answer.live);
+export function mergeAnswer(cachedAnswer: LiveAnswer, answer: LiveAnswer): LiveAnswer {
+  if (cachedAnswer.state !== "live") return answer;
+  if (answer.state === "live" && getUid(cachedAnswer.live) === getUid(answer.live)) {
+    const ownershipChanges = updateOwnershipHistory(cachedAnswer.ownershipChanges ?? [], cachedAnswer.live, answer.live);
     return ownershipChanges.length === 0 ? answer : { ...answer, ownershipChanges };
   }
   const { state } = answer;
   if (state !== "signedOut" && state !== "unreachable" && state !== "slow") return answer;
-  return { ...cached, stale: { state, message: answer.message } };
+  return { ...cachedAnswer, stale: { state, message: answer.message } };
 }
 
 /** Flags an answer as current at `readAt`. */
 export function markCurrent(answer: LiveAnswer, readAt: number): LiveAnswer {
   if (answer.state !== "live") return answer;
-  const { stale, ...fresh } = answer;
-  return { ...fresh, readAt };
+  const { stale, ...freshAnswer } = answer;
+  return { ...freshAnswer, readAt };
 }
 
 export function isStale(answer: LiveAnswer): boolean {
@@ -144,8 +147,8 @@ function getResourceVersion({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "resourceVersion");
 }
 
-/** If saved live objects are configured, adds that the object was not found among them either. */
-export function noteNotSaved(answer: LiveAnswer, settings: Settings): LiveAnswer {
+/** If saved live objects are configured, extends the "cluster access is off" message to say that no saved object was found either. */
+export function addNotSavedNote(answer: LiveAnswer, settings: Settings): LiveAnswer {
   if (answer.state !== "off" || answer.connect !== undefined || settings["live.files"].length === 0) return answer;
   const remedy = "Save it with kubectl get -o yaml --show-managed-fields, or connect to a cluster";
   return { ...answer, message: `no saved live object of it was found. ${remedy} (${answer.message})` };

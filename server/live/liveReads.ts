@@ -23,7 +23,7 @@ import {
 } from "./liveAnswers.ts";
 
 /** Identifies an object in a cluster. */
-export interface Address {
+export interface ObjectAddress {
   /** The object's cache key. */
   readonly id: string;
   readonly target: ClusterTarget;
@@ -33,17 +33,17 @@ export interface Address {
 export interface LiveReads {
   /** Returns the cached answer; undefined until the object is requested. */
   answer(id: string): LiveAnswer | undefined;
-  /** When the answer was last known to be current. A watched object always is. */
+  /** Returns when the answer was last known to be current. For a watched object this is the present time. */
   readAt(id: string): number | undefined;
-  /** Whether the object needs a new read, given a maximum age in ms. With 0 it always does, unless a read is in flight. */
-  isDue(id: string, olderThan: number): boolean;
-  /** Reads the object. `urgent`: the user is waiting for it. */
-  request(address: Address, urgent: boolean): Promise<void>;
+  /** Whether the object needs a new read, given a maximum age. With `maxAgeMs` 0 it always does, unless a read is in flight. */
+  isDue(id: string, maxAgeMs: number): boolean;
+  /** Reads the object from the cluster. `isUrgent` means that the user is waiting for it. */
+  request(address: ObjectAddress, isUrgent: boolean): Promise<void>;
   /** The read in flight, if any. */
   inFlight(id: string): Promise<void> | undefined;
   /** Watches those of the given objects that have been read, and stops all other watches. */
-  watchOnly(addresses: readonly Address[]): void;
-  /** Evicts all other objects and cancels their reads. */
+  watchOnly(addresses: readonly ObjectAddress[]): void;
+  /** Evicts all objects except those in `ids`, and cancels their reads. */
   keepOnly(ids: ReadonlySet<string>): void;
 }
 
@@ -56,14 +56,14 @@ export interface LiveReadsOptions {
   readonly log: Log;
 }
 
-interface Read {
-  readonly address: Address;
+interface ReadState {
+  readonly address: ObjectAddress;
   readonly abort: AbortController;
   answer: LiveAnswer;
-  /** `now()` of the last answer. */
+  /** The time of the last answer, from `now()`. */
   answeredAt: number;
   /** The number of consecutive failed reads, and the resulting backoff in ms. */
-  failures: number;
+  failureCount: number;
   backoffMs: number;
   inFlight: Promise<void> | undefined;
   watch: Watch | undefined;
@@ -78,8 +78,11 @@ interface Watch {
 }
 
 const firstBackoffMs = 5_000;
-/** The maximum backoff per failure. Permissions seldom change, but a starting server briefly refuses everything. */
-const maxBackoffMs: ReadonlyMap<LiveAnswer["state"], number> = new Map([
+/**
+ * The maximum backoff for each failure state. "denied" is retried too: permissions seldom change, but a starting API server briefly refuses
+ * everything.
+ */
+const maxBackoffMsByState: ReadonlyMap<LiveAnswer["state"], number> = new Map([
   ["unreachable", 120_000],
   ["slow", 120_000],
   ["signedOut", 600_000],
@@ -87,10 +90,10 @@ const maxBackoffMs: ReadonlyMap<LiveAnswer["state"], number> = new Map([
 ]);
 
 export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log }: LiveReadsOptions): LiveReads {
-  const reads = new Map<string, Read>();
-  const answers = graph.table<LiveAnswer>(isSameAnswer);
+  const readsById = new Map<string, ReadState>();
+  const answersById = graph.table<LiveAnswer>(isSameAnswer);
   /** When each object was last known to be current. */
-  const times = graph.table<number | "watched">();
+  const readTimesById = graph.table<number | "watched">();
   let loadedCluster: Cluster | undefined;
 
   async function loadCluster(): Promise<Cluster | undefined> {
@@ -98,102 +101,105 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
     return loadedCluster;
   }
 
-  function recordAnswer(read: Read, answer: LiveAnswer): void {
-    const maxMs = maxBackoffMs.get(answer.state);
-    read.failures = maxMs === undefined ? 0 : read.failures + 1;
-    read.backoffMs = maxMs === undefined ? 0 : computeBackoffMs(read.failures - 1, firstBackoffMs, maxMs);
+  function recordAnswer(read: ReadState, answer: LiveAnswer): void {
+    const backoffLimitMs = maxBackoffMsByState.get(answer.state);
+    read.failureCount = backoffLimitMs === undefined ? 0 : read.failureCount + 1;
+    read.backoffMs = backoffLimitMs === undefined ? 0 : computeBackoffMs(read.failureCount - 1, firstBackoffMs, backoffLimitMs);
     markCurrentUntilNow(read);
     read.answeredAt = now();
-    const next = mergeAnswer(read.answer, answer);
+    const mergedAnswer = mergeAnswer(read.answer, answer);
     // A half-open connection keeps a watch open without delivering events.
-    if (read.watch !== undefined && isUnreachable(next)) read.watch.isFresh = false;
-    set(read, next);
+    if (read.watch !== undefined && isUnreachable(mergedAnswer)) read.watch.isFresh = false;
+    storeAnswer(read, mergedAnswer);
   }
 
-  function set(read: Read, answer: LiveAnswer): void {
+  function storeAnswer(read: ReadState, answer: LiveAnswer): void {
     read.answer = answer;
     if (!isCached(read)) return;
-    answers.set(read.address.id, answer);
-    if (answer.state === "live") times.set(read.address.id, read.watch?.isFresh === true ? "watched" : answer.readAt);
+    answersById.set(read.address.id, answer);
+    if (answer.state === "live") readTimesById.set(read.address.id, read.watch?.isFresh === true ? "watched" : answer.readAt);
   }
 
   /** Call before a watch ends or fails, to record that its last event was current until now. */
-  function markCurrentUntilNow(read: Read): void {
+  function markCurrentUntilNow(read: ReadState): void {
     if (read.watch?.isFresh !== true) return;
     read.answeredAt = now();
     read.answer = markCurrent(read.answer, read.answeredAt);
   }
 
-  const isCached = (read: Read): boolean => reads.get(read.address.id) === read;
+  const isCached = (read: ReadState): boolean => readsById.get(read.address.id) === read;
 
-  async function readFromCluster({ address, abort: { signal } }: Read): Promise<LiveAnswer> {
+  async function readFromCluster({ address, abort: { signal } }: ReadState): Promise<LiveAnswer> {
     const client = await loadCluster();
     if (client === undefined) return { state: "off", message: "No cluster" };
     const { target, key } = address;
-    const [found] = await Promise.all([client.get(target, key, signal), kinds.request(client, target, key.apiVersion, key.kind, signal)]);
-    return withOtherVersions({ cluster: client, kinds }, address, found, signal);
+    const [clusterAnswer] = await Promise.all([
+      client.get(target, key, signal),
+      kinds.request(client, target, key.apiVersion, key.kind, signal),
+    ]);
+    return readOtherVersions({ cluster: client, kinds }, address, clusterAnswer, signal);
   }
 
-  async function onWatchEvent(read: Read, client: Cluster, found: ClusterAnswer): Promise<void> {
+  async function onWatchEvent(read: ReadState, client: Cluster, clusterAnswer: ClusterAnswer): Promise<void> {
     const eventNumber = ++read.eventCount;
-    const answer = await withOtherVersions({ cluster: client, kinds }, read.address, found, read.abort.signal);
+    const answer = await readOtherVersions({ cluster: client, kinds }, read.address, clusterAnswer, read.abort.signal);
     if (isCached(read) && read.eventCount === eventNumber && !isOlder(answer, read.answer)) recordAnswer(read, answer);
   }
 
-  function watch(read: Read, client: Cluster): void {
-    const onEnded = (): void => (read.watch === thisWatch ? unwatch(read) : stop());
+  function startWatch(read: ReadState, client: Cluster): void {
+    const onEnded = (): void => (read.watch === thisWatch ? stopWatch(read) : stop());
     const stop = client.watch(read.address.target, read.address.key, {
-      answer: (found) =>
-        void onWatchEvent(read, client, found).catch((error: unknown) => {
+      onAnswer: (clusterAnswer) =>
+        void onWatchEvent(read, client, clusterAnswer).catch((error: unknown) => {
           log("error", `${formatAddress(read.address)} is not watched any more. ${formatStackWithoutMessage(error)}`);
           onEnded();
         }),
-      fresh(isFresh) {
+      onFreshnessChange(isFresh) {
         markCurrentUntilNow(read);
         thisWatch.isFresh = isFresh;
         if (isFresh) read.answeredAt = now();
-        set(read, isFresh ? markCurrent(read.answer, read.answeredAt) : read.answer);
+        storeAnswer(read, isFresh ? markCurrent(read.answer, read.answeredAt) : read.answer);
       },
-      ended: onEnded,
+      onEnded,
     });
     const thisWatch: Watch = { stop, isFresh: false };
     read.watch = thisWatch;
   }
 
-  function unwatch(read: Read): void {
+  function stopWatch(read: ReadState): void {
     markCurrentUntilNow(read);
-    const { watch: own } = read;
+    const { watch: activeWatch } = read;
     read.watch = undefined;
-    set(read, read.answer);
-    own?.stop();
+    storeAnswer(read, read.answer);
+    activeWatch?.stop();
   }
 
   return {
-    answer: answers.get,
+    answer: answersById.get,
     readAt(id) {
-      const time = times.get(id);
+      const time = readTimesById.get(id);
       return time === "watched" ? clock() : time;
     },
-    isDue(id, olderThan) {
-      const read = reads.get(id);
+    isDue(id, maxAgeMs) {
+      const read = readsById.get(id);
       if (read === undefined) return true;
       if (read.inFlight !== undefined) return false;
-      // Retry an unreachable object as soon as its backoff ends, regardless of `olderThan`.
-      const age = isUnreachable(read.answer) ? read.backoffMs : Math.max(olderThan, read.backoffMs);
-      return olderThan === 0 || (read.watch?.isFresh !== true && now() - read.answeredAt >= age);
+      // Retry an unreachable object as soon as its backoff ends, regardless of `maxAgeMs`.
+      const dueAfterMs = isUnreachable(read.answer) ? read.backoffMs : Math.max(maxAgeMs, read.backoffMs);
+      return maxAgeMs === 0 || (read.watch?.isFresh !== true && now() - read.answeredAt >= dueAfterMs);
     },
-    request(address, urgent) {
-      const before = reads.get(address.id);
-      if (before?.inFlight !== undefined) {
-        if (urgent)
+    request(address, isUrgent) {
+      const existingRead = readsById.get(address.id);
+      if (existingRead?.inFlight !== undefined) {
+        if (isUrgent)
           void cluster()
             ?.then((client) => client.prioritize(address.target, address.key))
             .catch(() => undefined);
-        return before.inFlight;
+        return existingRead.inFlight;
       }
-      const read: Read = before ?? { ...unread, address, abort: new AbortController() };
-      reads.set(address.id, read);
-      set(read, read.answer);
+      const read: ReadState = existingRead ?? { ...initialReadState, address, abort: new AbortController() };
+      readsById.set(address.id, read);
+      storeAnswer(read, read.answer);
       const { eventCount } = read;
       read.inFlight = readFromCluster(read)
         .catch((error: unknown): LiveAnswer => {
@@ -207,41 +213,41 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
         });
       return read.inFlight;
     },
-    inFlight: (id) => reads.get(id)?.inFlight,
+    inFlight: (id) => readsById.get(id)?.inFlight,
     watchOnly(addresses) {
-      const wanted = new Set(addresses.map(({ id }) => id));
-      for (const [id, read] of reads) {
-        if (!wanted.has(id) && read.watch !== undefined) unwatch(read);
-        if (wanted.has(id) && loadedCluster !== undefined && read.watch === undefined && isWatchable(read.answer))
-          watch(read, loadedCluster);
+      const wantedIds = new Set(addresses.map(({ id }) => id));
+      for (const [id, read] of readsById) {
+        if (!wantedIds.has(id) && read.watch !== undefined) stopWatch(read);
+        if (wantedIds.has(id) && loadedCluster !== undefined && read.watch === undefined && isWatchable(read.answer))
+          startWatch(read, loadedCluster);
       }
     },
     keepOnly(ids) {
-      for (const [id, read] of reads) {
+      for (const [id, read] of readsById) {
         if (ids.has(id)) continue;
         read.watch?.stop();
         read.abort.abort();
-        reads.delete(id);
-        answers.delete(id);
-        times.delete(id);
+        readsById.delete(id);
+        answersById.delete(id);
+        readTimesById.delete(id);
       }
     },
   };
 }
 
-function formatAddress({ key: { kind, namespace, name } }: Address): string {
+function formatAddress({ key: { kind, namespace, name } }: ObjectAddress): string {
   return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 }
 
-const unread = {
+const initialReadState = {
   answer: { state: "pending" },
   answeredAt: 0,
-  failures: 0,
+  failureCount: 0,
   backoffMs: 0,
   inFlight: undefined,
   watch: undefined,
   eventCount: 0,
-} as const satisfies Partial<Read>;
+} as const satisfies Partial<ReadState>;
 
 /** Only objects whose last read succeeded can be watched. */
 function isWatchable(answer: LiveAnswer): boolean {
@@ -249,16 +255,16 @@ function isWatchable(answer: LiveAnswer): boolean {
 }
 
 /** Reads the object and its schema at the other API versions that its managedFields name. */
-async function withOtherVersions(
+async function readOtherVersions(
   { cluster, kinds }: { readonly cluster: Cluster; readonly kinds: Pick<Kinds, "request" | "getClusterKind"> },
-  { target, key }: Address,
-  found: ClusterAnswer,
+  { target, key }: ObjectAddress,
+  clusterAnswer: ClusterAnswer,
   signal: AbortSignal,
 ): Promise<LiveAnswer> {
-  const answer = flagUntrackedOwners(decodeClusterAnswer(found), key, kinds.getClusterKind(target, key.apiVersion, key.kind));
-  const asServed = listOtherVersions(answer, key).map(async (apiVersion) => {
+  const answer = flagUntrackedOwners(decodeClusterAnswer(clusterAnswer), key, kinds.getClusterKind(target, key.apiVersion, key.kind));
+  const otherVersionReads = listOtherVersions(answer, key).map(async (apiVersion) => {
     await kinds.request(cluster, target, apiVersion, key.kind, signal);
     return [apiVersion, decodeClusterAnswer(await cluster.get(target, { ...key, apiVersion }, signal))] as const;
   });
-  return attachOtherVersions(answer, await Promise.all(asServed));
+  return attachOtherVersions(answer, await Promise.all(otherVersionReads));
 }

@@ -5,37 +5,42 @@
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
-import { type Derived, type Graph, isSameText } from "../common/graph.ts";
+import { type Derived, type Graph, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { getTargetedObjectId, type SessionConfig, type TargetedKey } from "../documents/targets.ts";
 import type { Files } from "../files/files.ts";
 import type { SavedObject } from "../files/savedObjects.ts";
-import { switchedOff, untrusted } from "./consent.ts";
+import { connectOffMessage, untrustedMessage } from "./consent.ts";
 import type { Kinds } from "./kinds.ts";
-import { decodeSavedObject, noteNotSaved } from "./liveAnswers.ts";
+import { addNotSavedNote, decodeSavedObject } from "./liveAnswers.ts";
 import { createLiveReads } from "./liveReads.ts";
 
 export interface LiveStore {
   answer(target: ClusterTarget, key: ObjectKey): LiveAnswer;
   /** The namespace in which the object was not found; undefined if it exists, its state is unknown, or it is cluster-scoped. */
   findAbsentNamespace(target: ClusterTarget, key: ObjectKey): string | undefined;
-  /** A small token for the answer's source, stable while the answer is unchanged. */
+  /**
+   * Returns the saved object (not decoded) or the cluster's answer. The result keeps its identity while the answer is unchanged, so it is
+   * cheap to compare.
+   */
   stored(target: ClusterTarget, key: ObjectKey): StoredAnswer;
-  /** The saved objects that contain a text and pass a test. Only keys are returned: the values are not redacted yet. */
-  findSaved(target: ClusterTarget, text: string, accepts: (object: Value) => boolean): readonly ObjectKey[];
+  /**
+   * Finds the saved objects that contain `text` and satisfy `predicate`. Only keys are returned, because Secret values are not masked yet.
+   */
+  findSaved(target: ClusterTarget, text: string, predicate: (object: Value) => boolean): readonly ObjectKey[];
   /** When the live object was last known to be current. */
   readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
   /** Whether a cluster read could return newer information. */
-  needsRead(target: ClusterTarget, key: ObjectKey, olderThan: number): boolean;
-  /** Reads the object from the cluster, unless it is saved in a file. `urgent`: the user is waiting for it. */
-  fetch(target: ClusterTarget, key: ObjectKey, urgent?: boolean): Promise<void>;
+  needsRead(target: ClusterTarget, key: ObjectKey, maxAgeMs: number): boolean;
+  /** Reads the object from the cluster, unless it is saved in a file. `isUrgent` means that the user is waiting for it. */
+  fetch(target: ClusterTarget, key: ObjectKey, isUrgent?: boolean): Promise<void>;
   /** The read in flight, if any. */
   inFlight(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
   /** Watches exactly these objects, where the cluster permits it. */
   watchOnly(objects: readonly TargetedKey[]): void;
   /** Call after saved objects were reread from disk. */
   filesChanged(): void;
-  /** Forgets all objects but these (see `getTargetedObjectId`), and stops reading them. */
+  /** Evicts all objects except those in `ids` (see `getTargetedObjectId`), and cancels their reads. */
   keepOnly(ids: ReadonlySet<string>): void;
   dispose(): void;
 }
@@ -53,89 +58,92 @@ export interface LiveStoreOptions {
 export type StoredAnswer = SavedObject | LiveAnswer;
 
 /** The number of decoded saved objects to cache. */
-const maxDecoded = 64;
+const maxDecodedObjects = 64;
 
 export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, clock, log, configured }: LiveStoreOptions): LiveStore {
-  let cluster: Promise<Cluster> | undefined;
-  const reads = createLiveReads(graph, { cluster: () => (cluster ??= loadCluster?.()), kinds, now, clock, log });
-  const disk = graph.external();
-  const objects = new Map<string, { readonly saved: Derived<SavedObject | undefined>; readonly stored: Derived<StoredAnswer> }>();
-  const decoded = createLruCache<SavedObject, LiveAnswer>(maxDecoded);
+  let clusterPromise: Promise<Cluster> | undefined;
+  const liveReads = createLiveReads(graph, { cluster: () => (clusterPromise ??= loadCluster?.()), kinds, now, clock, log });
+  const diskDependency = graph.external();
+  const entriesById = new Map<string, { readonly saved: Derived<SavedObject | undefined>; readonly stored: Derived<StoredAnswer> }>();
+  const decodedAnswers = createLruCache<SavedObject, LiveAnswer>(maxDecodedObjects);
 
   function getEntry(target: ClusterTarget, key: ObjectKey) {
     const id = getTargetedObjectId(target, key);
-    const existing = objects.get(id);
-    if (existing !== undefined) return existing;
+    const existingEntry = entriesById.get(id);
+    if (existingEntry !== undefined) return existingEntry;
     const saved = graph.derived<SavedObject | undefined>(
       () => {
-        disk.read();
+        diskDependency.trackRead();
         // A cluster chosen explicitly in the editor overrides saved objects.
         if (target.insteadOf !== undefined) return undefined;
         return files.findSaved({ ...key, namespace: key.namespace ?? target.namespace });
       },
       (before, after) => before?.version === after?.version,
     );
-    const stored = graph.derived<StoredAnswer>(() => saved.get() ?? explainUnsaved(target, reads.answer(id)), isSameStored);
-    objects.set(id, { saved, stored });
+    const stored = graph.derived<StoredAnswer>(
+      () => saved.get() ?? annotateUnsavedAnswer(target, liveReads.answer(id)),
+      isSameStoredAnswer,
+    );
+    entriesById.set(id, { saved, stored });
     return { saved, stored };
   }
 
   const findSavedObject = (target: ClusterTarget, key: ObjectKey): SavedObject | undefined => getEntry(target, key).saved.get();
 
-  function explainUnsaved({ insteadOf }: ClusterTarget, answer: LiveAnswer = findRefusal() ?? { state: "pending" }): LiveAnswer {
-    return insteadOf === undefined ? noteNotSaved(answer, configured().settings) : answer;
+  function annotateUnsavedAnswer({ insteadOf }: ClusterTarget, answer: LiveAnswer = findRefusal() ?? { state: "pending" }): LiveAnswer {
+    return insteadOf === undefined ? addNotSavedNote(answer, configured().settings) : answer;
   }
 
   /** Returns why cluster access is not allowed, if it isn't. */
   function findRefusal(): Extract<LiveAnswer, { readonly state: "untrusted" | "off" }> | undefined {
     const { settings, trusted } = configured();
-    if (settings["cluster.connect"] === "off") return { state: "off", message: switchedOff };
+    if (settings["cluster.connect"] === "off") return { state: "off", message: connectOffMessage };
     if (loadCluster === undefined) return { state: "off", message: "no cluster is asked here" };
-    if (!trusted) return { state: "untrusted", message: untrusted };
+    if (!trusted) return { state: "untrusted", message: untrustedMessage };
     return undefined;
   }
 
-  /** Saved objects win over the cluster's. */
+  /** Whether the object may be read from the cluster: access is allowed, and there is no saved copy, which would take precedence. */
   function mayFetch(target: ClusterTarget, key: ObjectKey): boolean {
     return findSavedObject(target, key) === undefined && findRefusal() === undefined;
   }
 
   return {
     answer(target, key) {
-      const stored = getEntry(target, key).stored.get();
-      if ("state" in stored) return stored;
-      const answer = decoded.get(stored) ?? decodeSavedObject(stored);
-      decoded.set(stored, answer);
+      const storedAnswer = getEntry(target, key).stored.get();
+      if ("state" in storedAnswer) return storedAnswer;
+      const answer = decodedAnswers.get(storedAnswer) ?? decodeSavedObject(storedAnswer);
+      decodedAnswers.set(storedAnswer, answer);
       return answer;
     },
     stored: (target, key) => getEntry(target, key).stored.get(),
-    findSaved(target, text, accepts) {
-      disk.read();
-      return target.insteadOf === undefined ? files.findSavedMentioning(text).filter(accepts).map(readObjectKey) : [];
+    findSaved(target, text, predicate) {
+      diskDependency.trackRead();
+      return target.insteadOf === undefined ? files.findSavedMentioning(text).filter(predicate).map(readObjectKey) : [];
     },
-    readAt: (target, key) => findSavedObject(target, key)?.readAt ?? reads.readAt(getTargetedObjectId(target, key)),
+    readAt: (target, key) => findSavedObject(target, key)?.readAt ?? liveReads.readAt(getTargetedObjectId(target, key)),
     findAbsentNamespace(target, key) {
       if (findSavedObject(target, key) !== undefined) return undefined;
-      const answer = reads.answer(getTargetedObjectId(target, key));
+      const answer = liveReads.answer(getTargetedObjectId(target, key));
       return answer?.state === "absent" && answer.source.from === "cluster" ? answer.source.namespace : undefined;
     },
-    needsRead: (target, key, olderThan) => mayFetch(target, key) && reads.isDue(getTargetedObjectId(target, key), olderThan),
-    async fetch(target, key, urgent = false) {
-      if (mayFetch(target, key)) await reads.request({ id: getTargetedObjectId(target, key), target, key }, urgent);
+    needsRead: (target, key, maxAgeMs) => mayFetch(target, key) && liveReads.isDue(getTargetedObjectId(target, key), maxAgeMs),
+    async fetch(target, key, isUrgent = false) {
+      if (mayFetch(target, key)) await liveReads.request({ id: getTargetedObjectId(target, key), target, key }, isUrgent);
     },
-    inFlight: (target, key) => reads.inFlight(getTargetedObjectId(target, key)),
+    inFlight: (target, key) => liveReads.inFlight(getTargetedObjectId(target, key)),
     watchOnly(objects) {
-      const fetchable = objects.filter(({ target, key }) => mayFetch(target, key));
-      reads.watchOnly(fetchable.map(({ target, key }) => ({ id: getTargetedObjectId(target, key), target, key })));
+      const fetchableObjects = objects.filter(({ target, key }) => mayFetch(target, key));
+      liveReads.watchOnly(fetchableObjects.map(({ target, key }) => ({ id: getTargetedObjectId(target, key), target, key })));
     },
-    filesChanged: disk.changed,
+    filesChanged: diskDependency.markChanged,
     keepOnly(ids) {
-      reads.keepOnly(ids);
-      for (const id of objects.keys()) if (!ids.has(id)) objects.delete(id);
+      liveReads.keepOnly(ids);
+      for (const id of entriesById.keys()) if (!ids.has(id)) entriesById.delete(id);
     },
     dispose() {
-      reads.keepOnly(new Set());
-      void cluster?.then((client) => client.dispose()).catch(() => undefined);
+      liveReads.keepOnly(new Set());
+      void clusterPromise?.then((client) => client.dispose()).catch(() => undefined);
     },
   };
 }
@@ -145,8 +153,8 @@ export function readObjectKey(object: Value): ObjectKey {
   return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "", namespace, name };
 }
 
-function isSameStored(before: StoredAnswer, after: StoredAnswer): boolean {
+function isSameStoredAnswer(before: StoredAnswer, after: StoredAnswer): boolean {
   if (before === after) return true;
   if (!("state" in before) || !("state" in after)) return !("state" in before || "state" in after) && before.version === after.version;
-  return !("live" in before) && !("live" in after) && isSameText(before, after);
+  return !("live" in before) && !("live" in after) && isSameJson(before, after);
 }

@@ -8,19 +8,17 @@ import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
 import type { Graph } from "../common/graph.ts";
 import { getTargetedObjectId, type TargetedKey } from "../documents/targets.ts";
-import { type Address, createLiveReads } from "./liveReads.ts";
+import { createLiveReads, type ObjectAddress } from "./liveReads.ts";
 import type { LiveStore } from "./liveStore.ts";
 
 export interface Namespaces {
-  /**
-   * Returns the namespace problem of an absent object. `isProvided`: whether its apply set creates the namespace.
-   */
-  findProblem(object: TargetedKey, isProvided: (namespace: string) => boolean): Snapshot["namespaceProblem"];
-  /** Reads the objects' namespaces whose cached state is older than `ageMs`. */
-  fetch(objects: readonly TargetedKey[], ageMs: number): Promise<void>;
+  /** Returns the namespace problem of an absent object. `isCreatedByApply` tells whether the same apply set creates the namespace. */
+  findProblem(object: TargetedKey, isCreatedByApply: (namespace: string) => boolean): Snapshot["namespaceProblem"];
+  /** Reads the objects' namespaces whose cached state is older than `maxAgeMs`. */
+  fetch(objects: readonly TargetedKey[], maxAgeMs: number): Promise<void>;
   /** Watches exactly these objects' namespaces, where the cluster permits it. */
   watchOnly(objects: readonly TargetedKey[]): void;
-  /** Evicts the namespaces of all other objects. */
+  /** Evicts all cached namespaces except those of these objects. */
   keepOnly(objects: readonly TargetedKey[]): void;
 }
 
@@ -36,40 +34,42 @@ export interface NamespacesOptions {
 
 /** Namespaces that the API server refuses to delete. */
 const undeletableNamespaces: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
-/** Reading a Namespace needs no schema. */
-const noKinds = { request: async () => undefined, getClusterKind: () => undefined };
+/** A stub for schema lookups, since reading a Namespace needs no schema. */
+const noopKinds = { request: async () => undefined, getClusterKind: () => undefined };
 
 export function createNamespaces(graph: Graph, { live, scanWorkspace, ...options }: NamespacesOptions): Namespaces {
-  const reads = createLiveReads(graph, { ...options, kinds: noKinds });
+  const namespaceReads = createLiveReads(graph, { ...options, kinds: noopKinds });
 
   /** The namespace in which the object would be created; undefined if it needs no check. */
-  function findAddress({ target, key }: TargetedKey): Address | undefined {
+  function findNamespaceAddress({ target, key }: TargetedKey): ObjectAddress | undefined {
     const name = live.findAbsentNamespace(target, key);
     if (name === undefined || undeletableNamespaces.has(name)) return undefined;
-    const context: ClusterTarget = { kubeconfig: target.kubeconfig, context: target.context, namespace: undefined };
+    const clusterTarget: ClusterTarget = { kubeconfig: target.kubeconfig, context: target.context, namespace: undefined };
     const namespaceKey: ObjectKey = { apiVersion: "v1", kind: "Namespace", namespace: undefined, name };
-    return { id: getTargetedObjectId(context, namespaceKey), target: context, key: namespaceKey };
+    return { id: getTargetedObjectId(clusterTarget, namespaceKey), target: clusterTarget, key: namespaceKey };
   }
 
-  const listAddresses = (objects: readonly TargetedKey[]): readonly Address[] => [
-    ...new Map(objects.flatMap((object) => findAddress(object) ?? []).map((address) => [address.id, address])).values(),
+  const listNamespaceAddresses = (objects: readonly TargetedKey[]): readonly ObjectAddress[] => [
+    ...new Map(objects.flatMap((object) => findNamespaceAddress(object) ?? []).map((address) => [address.id, address])).values(),
   ];
 
   return {
-    findProblem(object, isProvided) {
-      const address = findAddress(object);
-      const problem = address && findNamespaceProblem(reads.answer(address.id));
-      return address !== undefined && problem === "missing" && isProvided(address.key.name) ? undefined : problem;
+    findProblem(object, isCreatedByApply) {
+      const address = findNamespaceAddress(object);
+      const problem = address && findNamespaceProblem(namespaceReads.answer(address.id));
+      return address !== undefined && problem === "missing" && isCreatedByApply(address.key.name) ? undefined : problem;
     },
-    async fetch(objects, ageMs) {
-      const addresses = listAddresses(objects);
+    async fetch(objects, maxAgeMs) {
+      const addresses = listNamespaceAddresses(objects);
       await Promise.all(
-        addresses.map((address) => (reads.isDue(address.id, ageMs) ? reads.request(address, false) : reads.inFlight(address.id))),
+        addresses.map((address) =>
+          namespaceReads.isDue(address.id, maxAgeMs) ? namespaceReads.request(address, false) : namespaceReads.inFlight(address.id),
+        ),
       );
-      if (addresses.some(({ id }) => findNamespaceProblem(reads.answer(id)) === "missing")) await scanWorkspace();
+      if (addresses.some(({ id }) => findNamespaceProblem(namespaceReads.answer(id)) === "missing")) await scanWorkspace();
     },
-    watchOnly: (objects) => reads.watchOnly(listAddresses(objects)),
-    keepOnly: (objects) => reads.keepOnly(new Set(listAddresses(objects).map(({ id }) => id))),
+    watchOnly: (objects) => namespaceReads.watchOnly(listNamespaceAddresses(objects)),
+    keepOnly: (objects) => namespaceReads.keepOnly(new Set(listNamespaceAddresses(objects).map(({ id }) => id))),
   };
 }
 

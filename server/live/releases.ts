@@ -10,7 +10,7 @@ import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { mayApply } from "../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { Cluster, ClusterTarget, HelmRelease, ObjectKey, ReleaseAnswer, SeenRelease } from "../cluster/ports.ts";
+import type { Cluster, ClusterTarget, DiscoveredRelease, HelmRelease, ObjectKey, ReleaseAnswer } from "../cluster/ports.ts";
 import type { Derived, Graph } from "../common/graph.ts";
 import { type DeployerConfig, isSameTracker, type LastRelease, type Tracker } from "../deployers/deployer.ts";
 import { helmCommand } from "../deployers/helm/command.ts";
@@ -18,19 +18,22 @@ import { hideSecrets } from "../documents/documentCache.ts";
 import { getTargetedObjectId, type TargetedKey } from "../documents/targets.ts";
 import type { DecidingRelease, ReadableRelease } from "../model/plan.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
-import { switchedOff } from "./consent.ts";
+import { connectOffMessage } from "./consent.ts";
 import { type LiveStore, readObjectKey } from "./liveStore.ts";
 
 export interface Releases {
-  /** Undefined where it was neither given nor read, or Helm has upgraded since. */
+  /**
+   * Returns a release's last manifest. Undefined if it was neither supplied by the user nor read from the cluster, or if Helm has upgraded
+   * the release since.
+   */
   findLast(target: ClusterTarget, release: Tracker | undefined): LastRelease | undefined;
-  /** Adds what is known about the release of an object to its deployer's configuration. */
+  /** Returns the deployer configuration with the upgrade flags and the last release of the object added. */
   complete(config: DeployerConfig, object: TargetedKey): DeployerConfig;
-  /** Reads a release's Secret, unless the caller has its answer already. Returns the problem if it cannot be read. */
+  /** Reads a release's Secret, unless the caller passes `knownAnswer`. Returns an error message if it cannot be read. */
   read(target: ClusterTarget, release: ReadableRelease, knownAnswer?: ReleaseAnswer): Promise<string | undefined>;
-  /** The releases in that cluster, if the user connected to it. */
-  all(target: ClusterTarget): Promise<readonly SeenRelease[]>;
-  /** Forgets the releases that none of these objects belongs to; see `getTargetedObjectId`. */
+  /** Lists the Helm releases in the target's cluster; empty unless the user has connected to it. */
+  all(target: ClusterTarget): Promise<readonly DiscoveredRelease[]>;
+  /** Evicts the releases that contain none of the objects in `ids` (see `getTargetedObjectId`). */
   keepOnly(ids: ReadonlySet<string>): void;
 }
 
@@ -44,16 +47,16 @@ export interface ReleasesOptions {
   readonly objects: () => readonly TargetedKey[];
 }
 
-interface ReadRelease extends HelmRelease {
+interface LoadedRelease extends HelmRelease {
   readonly target: ClusterTarget;
   readonly members: readonly TargetedKey[];
-  /** Becomes undefined once Helm writes to a member again. */
-  readonly current: Derived<LastRelease | undefined>;
+  /** The parsed release. Becomes undefined once Helm writes to one of its `members` again. */
+  readonly lastRelease: Derived<LastRelease | undefined>;
 }
 
 export function createReleases(graph: Graph, { given, upgradeFlags, live, cluster, objects }: ReleasesOptions): Releases {
   const givenRelease = given === "" ? undefined : parseRelease(given, undefined);
-  const read = graph.input<readonly ReadRelease[]>([]);
+  const loadedReleases = graph.input<readonly LoadedRelease[]>([]);
 
   function findLiveObject({ target, key }: TargetedKey): LiveObject | undefined {
     const answer = live.answer(target, key);
@@ -61,17 +64,18 @@ export function createReleases(graph: Graph, { given, upgradeFlags, live, cluste
   }
 
   const findLast: Releases["findLast"] = (target, release) =>
-    read
+    loadedReleases
       .get()
-      .find((one) => isReadAs(one, target, release))
-      ?.current.get() ?? givenRelease;
+      .find((loadedRelease) => isSameReleaseInCluster(loadedRelease, target, release))
+      ?.lastRelease.get() ?? givenRelease;
 
   return {
     findLast,
-    complete(own, object) {
-      const config = upgradeFlags === undefined ? own : { ...own, upgradeFlags: { ...own.upgradeFlags, ...upgradeFlags } };
-      // Saves decoding the live object in the usual case.
-      if (givenRelease === undefined && read.get().length === 0) return config;
+    complete(baseConfig, object) {
+      const config =
+        upgradeFlags === undefined ? baseConfig : { ...baseConfig, upgradeFlags: { ...baseConfig.upgradeFlags, ...upgradeFlags } };
+      // Return early in the usual case of no known release, to avoid decoding the live object.
+      if (givenRelease === undefined && loadedReleases.get().length === 0) return config;
       return {
         ...config,
         lastRelease: findLast(object.target, config.release ?? readReleaseAnnotations(findLiveObject(object)?.object)),
@@ -79,25 +83,31 @@ export function createReleases(graph: Graph, { given, upgradeFlags, live, cluste
     },
     async read(target, { name, namespace, storageNamespace }, knownAnswer) {
       const query = { name, namespace: storageNamespace };
-      const answer = knownAnswer ?? (await (await cluster())?.releasedManifest(target, query, new AbortController().signal));
-      if (answer === undefined) return switchedOff;
+      const answer = knownAnswer ?? (await (await cluster())?.readStoredRelease(target, query, new AbortController().signal));
+      if (answer === undefined) return connectOffMessage;
       if ("problem" in answer) return answer.problem;
-      const identity = { name, namespace, target };
-      const last = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
+      const releaseIdentity = { name, namespace, target };
+      const parsedRelease = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
       const members = objects().filter((object) =>
-        isReadAs(identity, object.target, readReleaseAnnotations(findLiveObject(object)?.object)),
+        isSameReleaseInCluster(releaseIdentity, object.target, readReleaseAnnotations(findLiveObject(object)?.object)),
       );
-      const lastWrites = members.map((member) => findLastWrite(findLiveObject(member)));
-      const isUpgraded = (): boolean => members.some((member, index) => findLastWrite(findLiveObject(member)) > (lastWrites[index] ?? ""));
-      const current = graph.derived(() => (isUpgraded() ? undefined : last));
-      read.set([...read.get().filter((one) => !isReadAs(one, target, identity)), { ...identity, members, current }]);
+      const lastWriteTimes = members.map((member) => findLastWriteTime(findLiveObject(member)));
+      const isUpgraded = (): boolean =>
+        members.some((member, index) => findLastWriteTime(findLiveObject(member)) > (lastWriteTimes[index] ?? ""));
+      const current = graph.derived(() => (isUpgraded() ? undefined : parsedRelease));
+      loadedReleases.set([
+        ...loadedReleases.get().filter((loadedRelease) => !isSameReleaseInCluster(loadedRelease, target, releaseIdentity)),
+        { ...releaseIdentity, members, lastRelease: current },
+      ]);
       return undefined;
     },
     // The timeout is short because a menu is waiting for the list.
-    all: async (target) => (await (await cluster())?.helmReleases(target, AbortSignal.timeout(3_000))) ?? [],
+    all: async (target) => (await (await cluster())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],
     keepOnly(ids) {
-      const kept = read.get().filter(({ members }) => members.some(({ target, key }) => ids.has(getTargetedObjectId(target, key))));
-      if (kept.length < read.get().length) read.set(kept);
+      const keptReleases = loadedReleases
+        .get()
+        .filter(({ members }) => members.some(({ target, key }) => ids.has(getTargetedObjectId(target, key))));
+      if (keptReleases.length < loadedReleases.get().length) loadedReleases.set(keptReleases);
     },
   };
 }
@@ -106,56 +116,64 @@ export function describeRelease(name: string, context: string, namespace: string
   return `release ${name} (context ${context}, namespace ${namespace})`;
 }
 
-/** The release whose last manifest decides what a client-side upgrade does to the object. */
+/** Finds the Helm release whose last manifest determines what a client-side (Helm 3) upgrade does to the object. */
 export function findDecidingRelease({ applier, live, released }: Snapshot): DecidingRelease | undefined {
   if (!applier.decided || applier.with !== "helm3" || live.state !== "live") return undefined;
   const release = readReleaseAnnotations(live.live.object);
   return release && { ...release, isKnown: released !== undefined };
 }
 
-/** The release that applies the object, by either method, and the namespace of its Secret. */
+/** Finds the Helm release that applies the object, client-side or server-side, and the namespace of its release Secret. */
 export function findReadableRelease({ applier, live, policy, released }: Snapshot): ReadableRelease | undefined {
   if (!applier.decided || !helmCommand.isApplier(applier) || live.state !== "live") return undefined;
   const { object } = live.live;
   const release = readReleaseAnnotations(object);
   if (release === undefined || !isSameTracker(release, policy?.release ?? release)) return undefined;
-  const ofHelmRelease = stringAt(object, "metadata", "labels", "helm.toolkit.fluxcd.io/namespace");
+  const helmReleaseNamespace = stringAt(object, "metadata", "labels", "helm.toolkit.fluxcd.io/namespace");
   return {
     ...release,
-    storageNamespace: policy?.release?.storageNamespace ?? ofHelmRelease ?? release.namespace,
+    storageNamespace: policy?.release?.storageNamespace ?? helmReleaseNamespace ?? release.namespace,
     isKnown: released !== undefined,
   };
 }
 
-function isReadAs(read: HelmRelease & { readonly target: ClusterTarget }, target: ClusterTarget, release: Tracker | undefined): boolean {
-  const isSameCluster = read.target.kubeconfig === target.kubeconfig && read.target.context === target.context;
-  return isSameCluster && release !== undefined && isSameTracker(read, release);
+function isSameReleaseInCluster(
+  loadedRelease: HelmRelease & { readonly target: ClusterTarget },
+  target: ClusterTarget,
+  release: Tracker | undefined,
+): boolean {
+  const isSameCluster = loadedRelease.target.kubeconfig === target.kubeconfig && loadedRelease.target.context === target.context;
+  return isSameCluster && release !== undefined && isSameTracker(loadedRelease, release);
 }
 
-/** The time of the newest write that may be Helm's. Programs that embed Helm write under any name. */
-function findLastWrite(live: LiveObject | undefined): string {
+/** Returns the time of the newest managedFields entry that may be Helm's. Programs that embed Helm can use any field manager name. */
+function findLastWriteTime(live: LiveObject | undefined): string {
   const entries = (live?.managedFields ?? []).filter(({ manager, subresource }) => subresource === "" && mayApply(manager));
   return entries.reduce((newest, { time = "" }) => (time > newest ? time : newest), "");
 }
 
 function parseRelease(manifest: string, method: LastRelease["method"]): LastRelease {
-  const values = splitDocuments(manifest).flatMap(({ text }) => hideSecrets(parseDocument(text)).objects.map(({ value }) => value));
-  // The API version may have changed since.
-  const getId = ({ apiVersion, kind, name }: ObjectKey): string =>
+  const releaseObjects = splitDocuments(manifest).flatMap(({ text }) => hideSecrets(parseDocument(text)).objects.map(({ value }) => value));
+  // Identify objects by API group without the version, which may have changed since the release.
+  const getVersionlessId = ({ apiVersion, kind, name }: ObjectKey): string =>
     [apiVersion.slice(0, apiVersion.indexOf("/") + 1), kind, name].join("\n");
-  const byId = new Map<string, Map<string | undefined, Value>>();
-  for (const value of values) {
+  const objectsById = new Map<string, Map<string | undefined, Value>>();
+  for (const value of releaseObjects) {
     const key = readObjectKey(value);
-    byId.set(getId(key), (byId.get(getId(key)) ?? new Map<string | undefined, Value>()).set(key.namespace, value));
+    objectsById.set(
+      getVersionlessId(key),
+      (objectsById.get(getVersionlessId(key)) ?? new Map<string | undefined, Value>()).set(key.namespace, value),
+    );
   }
   return {
     method,
-    keys: values.map(readObjectKey).filter(({ name }) => name !== ""),
+    keys: releaseObjects.map(readObjectKey).filter(({ name }) => name !== ""),
     find(key) {
-      const byNamespace = byId.get(getId(key));
-      // The release's own namespace need not be written on either side.
+      const objectsByNamespace = objectsById.get(getVersionlessId(key));
+      // Either the release's manifest or the requested key may omit the release's own namespace.
       return (
-        byNamespace?.get(key.namespace) ?? (key.namespace === undefined ? byNamespace?.values().next().value : byNamespace?.get(undefined))
+        objectsByNamespace?.get(key.namespace) ??
+        (key.namespace === undefined ? objectsByNamespace?.values().next().value : objectsByNamespace?.get(undefined))
       );
     },
   };

@@ -5,24 +5,27 @@ import type { InitializationOptions } from "../../shared/messages.ts";
 export interface ClientAbilities {
   /** The client supports pull diagnostics with refresh; otherwise diagnostics are pushed. */
   readonly pullsDiagnostics: boolean;
-  readonly versionedEdits: boolean;
+  readonly supportsVersionedEdits: boolean;
   /** The client supports `workspace/configuration`. */
-  readonly configuration: boolean;
+  readonly supportsConfiguration: boolean;
   readonly watchesFiles: boolean;
   /** The client supports code lens refresh. */
   readonly refreshesLenses: boolean;
   readonly refreshesInlayHints: boolean;
   /** The workspace was trusted from the start. */
   readonly trusted: boolean;
-  /** Documents that an earlier server hung on. */
-  readonly leftAlone: readonly string[];
+  /** The URIs of documents on which a previous server process hung. They are skipped until edited. */
+  readonly skippedUris: readonly string[];
   /** The client implements our copy-to-clipboard command. */
   readonly supportsCopy: boolean;
   /** Returns a rule's documentation URL; undefined if the client can't show it. */
   readonly getRuleDocsUrl: (code: string) => string | undefined;
 }
 
-/** Recognizes our own extension by its connection list. Other clients implement none of our commands. */
+/**
+ * Whether the client is this project's VS Code extension, recognized by the `connected` initialization option. Other clients implement none
+ * of its commands.
+ */
 export function isOurClient(initializationOptions: unknown): boolean {
   return (initializationOptions as Partial<InitializationOptions> | undefined)?.connected !== undefined;
 }
@@ -32,19 +35,19 @@ export function readClientAbilities({
   initializationOptions,
 }: InitializeParams): ClientAbilities {
   const { ruleDocs, trusted, leftAlone = [] } = (initializationOptions ?? {}) as Partial<InitializationOptions>;
-  const links =
+  const supportsDocLinks =
     textDocument?.publishDiagnostics?.codeDescriptionSupport === true || textDocument?.diagnostic?.codeDescriptionSupport === true;
   return {
     // Without refresh support, pulled diagnostics would not update when the live object arrives.
     pullsDiagnostics: textDocument?.diagnostic !== undefined && workspace?.diagnostics?.refreshSupport === true,
-    versionedEdits: workspace?.workspaceEdit?.documentChanges === true,
-    configuration: workspace?.configuration === true,
+    supportsVersionedEdits: workspace?.workspaceEdit?.documentChanges === true,
+    supportsConfiguration: workspace?.configuration === true,
     watchesFiles: workspace?.didChangeWatchedFiles?.dynamicRegistration === true,
     trusted: trusted === true,
-    leftAlone,
+    skippedUris: leftAlone,
     supportsCopy: isOurClient(initializationOptions),
     refreshesLenses: workspace?.codeLens?.refreshSupport === true,
     refreshesInlayHints: !isOurClient(initializationOptions) && workspace?.inlayHint?.refreshSupport === true,
-    getRuleDocsUrl: (code) => (links && ruleDocs !== undefined ? `${ruleDocs}/${code}.md` : undefined),
+    getRuleDocsUrl: (code) => (supportsDocLinks && ruleDocs !== undefined ? `${ruleDocs}/${code}.md` : undefined),
   };
 }

@@ -1,9 +1,14 @@
-/** Quick fixes and source actions, and the request behind the diff of "Remove Fields I Don't Own". */
+/** Handles quick fixes, source actions, and the request that previews "Remove Fields I Don't Own" as a diff. */
 import { type CodeAction, CodeActionKind, type CodeActionParams } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { formatCount, formatList, toOneLine } from "../../shared/ownership/words.ts";
-import { removeUnownedCommand, type UnownedPreview, type UnownedScope, unownedFieldsRequest } from "../../shared/protocol/fixes.ts";
-import { touches } from "../analysis/locations.ts";
+import {
+  removeUnownedCommand,
+  type UnownedFieldsPreview,
+  type UnownedFieldsScope,
+  unownedFieldsRequest,
+} from "../../shared/protocol/fixes.ts";
+import { rangesTouch } from "../analysis/locations.ts";
 import { describeNewCluster } from "../fixes/unowned/summary.ts";
 import type { Session } from "../model/session.ts";
 import type { UnownedRemoval } from "../model/unowned.ts";
@@ -15,22 +20,30 @@ import {
   removeUnownedKind,
   toCodeAction,
   toEdit,
-  toFixAll,
+  toFixAllAction,
   toProtocolEdits,
 } from "./protocol.ts";
 
 export function handleCodeActions(context: FeatureContext): void {
   const { connection, client, documents, answer } = context;
 
-  /** Our client opens the diff. Other editors get the edit that removes the ticked fields. */
-  function toUnownedActions(document: TextDocument, removal: UnownedRemoval | undefined, kind: string, scope: UnownedScope): CodeAction[] {
-    if (removal === undefined || !hasRemovable(removal)) return [];
+  /**
+   * Builds the action that removes unowned fields. In the VS Code extension it opens a diff; other editors get an edit that removes the
+   * preselected fields.
+   */
+  function toUnownedActions(
+    document: TextDocument,
+    removal: UnownedRemoval | undefined,
+    kind: string,
+    scope: UnownedFieldsScope,
+  ): CodeAction[] {
+    if (removal === undefined || !hasRemovableField(removal)) return [];
     const title = getTitle(removal);
     if (client.supportsCopy) return [{ title: `${title}…`, kind, command: { title, command: removeUnownedCommand, arguments: [scope] } }];
-    const count = removal.fields.filter(({ state }) => state === "ticked").length;
-    return count === 0
+    const tickedCount = removal.fields.filter(({ state }) => state === "ticked").length;
+    return tickedCount === 0
       ? []
-      : [{ title: `${title} (${formatCount(count, "field")})`, kind, ...toEdit(document, removal, client.versionedEdits) }];
+      : [{ title: `${title} (${formatCount(tickedCount, "field")})`, kind, ...toEdit(document, removal, client.supportsVersionedEdits) }];
   }
 
   async function findQuickFixes(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
@@ -38,24 +51,29 @@ export function handleCodeActions(context: FeatureContext): void {
     const range = fromProtocolRange(document, params.range);
     const fixes = (await session.fixesAt(uri, range))
       .filter(({ copies }) => copies === undefined || client.supportsCopy)
-      .map((fix) => toCodeAction(document, fix, params.context.diagnostics, client.versionedEdits));
+      .map((fix) => toCodeAction(document, fix, params.context.diagnostics, client.supportsVersionedEdits));
     const removal = await session.getUnownedFields(uri, { offset: range.start });
-    const inRange = removal?.fields.filter((field) => field.state !== "locked" && touches(field.range, range)) ?? [];
-    if (!removal?.isExport && inRange.length === 0) return fixes;
-    const unowned = toUnownedActions(document, removal, CodeActionKind.QuickFix, { uri, position: params.range.start });
-    return [...fixes, ...unowned];
+    const fieldsInRange = removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
+    if (!removal?.isExport && fieldsInRange.length === 0) return fixes;
+    const unownedActions = toUnownedActions(document, removal, CodeActionKind.QuickFix, { uri, position: params.range.start });
+    return [...fixes, ...unownedActions];
   }
 
   async function findSourceActions(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
     const { uri } = document;
-    const [wanted, isExplicit] = [readRequestedKinds(params.context.only), isExplicitlyInvoked(params.context)];
-    const all = wanted.fixAll ? await session.getFixAll(uri, isExplicit) : undefined;
-    // Never on save: the file loses content that the user has to see first.
-    const removal = wanted.removeUnowned && isExplicit ? await session.getUnownedFields(uri, {}) : undefined;
+    const [requestedKinds, isExplicit] = [readRequestedKinds(params.context.only), isExplicitlyInvoked(params.context)];
+    const combinedFix = requestedKinds.fixAll ? await session.getFixAll(uri, isExplicit) : undefined;
+    // Never remove unowned fields on save: the user must first review what the file will lose.
+    const removal = requestedKinds.removeUnowned && isExplicit ? await session.getUnownedFields(uri, {}) : undefined;
     return [
-      ...(all === undefined
+      ...(combinedFix === undefined
         ? []
-        : [toFixAll(document, all, { versioned: client.versionedEdits, previews: client.supportsCopy && isExplicit })]),
+        : [
+            toFixAllAction(document, combinedFix, {
+              supportsVersionedEdits: client.supportsVersionedEdits,
+              showsPreview: client.supportsCopy && isExplicit,
+            }),
+          ]),
       ...toUnownedActions(document, removal, removeUnownedKind, { uri }),
     ];
   }
@@ -78,7 +96,7 @@ export function handleCodeActions(context: FeatureContext): void {
     if (ticked === undefined) await session.settled(uri);
     const removal = document && (await session.getUnownedFields(uri, { offset: position && document.offsetAt(position), ticked }));
     if (document === undefined || removal === undefined) return { problem: "Open a manifest first" };
-    return hasRemovable(removal) ? toPreview(document, removal) : { problem: toOneLine(explainNothingToRemove(removal)) };
+    return hasRemovableField(removal) ? toPreview(document, removal) : { problem: toOneLine(explainNothingToRemove(removal)) };
   });
 }
 
@@ -86,7 +104,7 @@ function getTitle({ isExport }: UnownedRemoval): string {
   return isExport ? "Turn into a manifest" : "Remove fields I don't own";
 }
 
-function hasRemovable({ fields }: UnownedRemoval): boolean {
+function hasRemovableField({ fields }: UnownedRemoval): boolean {
   return fields.some(({ state }) => state !== "locked");
 }
 
@@ -96,7 +114,7 @@ function explainNothingToRemove({ fields, problems: [problem] }: UnownedRemoval)
   return `Cannot remove ${formatList(fields.map(({ name, reason }) => `${name} (${reason})`))}`;
 }
 
-function toPreview(document: TextDocument, removal: UnownedRemoval): UnownedPreview {
+function toPreview(document: TextDocument, removal: UnownedRemoval): UnownedFieldsPreview {
   const { version, fields, problems } = removal;
   return {
     uri: document.uri,

@@ -19,7 +19,7 @@ export interface Display {
   report(session: Session, uri: string, previousResultId: string | undefined): Promise<DocumentDiagnosticReport>;
   /** Answers a code lens request. */
   lenses(session: Session, uri: string): Promise<CodeLens[]>;
-  /** Whether the editor's diagnostics are outdated. Most writes to a live object change nothing visible. */
+  /** Whether the editor's diagnostics are outdated. Most writes to a live object change no diagnostic, so they need no refresh. */
   isOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
   /** Whether the editor's code lenses are outdated. */
   areLensesOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
@@ -28,17 +28,17 @@ export interface Display {
 }
 
 export function createDisplay(connection: Connection, client: ClientAbilities, documents: ReadonlyMap<string, TextDocument>): Display {
-  const statuses = new Map<string, string>();
-  const results = new Map<string, { readonly resultId: string; readonly text: string }>();
-  const lensTexts = new Map<string, string>();
-  let resultIds = 0;
+  const statusJsonByUri = new Map<string, string>();
+  const lastReportsByUri = new Map<string, { readonly resultId: string; readonly text: string }>();
+  const lensJsonByUri = new Map<string, string>();
+  let lastResultId = 0;
 
   async function computeDiagnostics(session: Session, uri: string): Promise<Diagnostic[]> {
     const [findings, problems] = [await session.getDiagnostics(uri), await session.getRulesProblems(uri)];
     const document = documents.get(uri);
     if (document === undefined) return [];
     return [
-      ...foldEach(findings).map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
+      ...foldFindingsPerObject(findings).map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
       ...problems.map((problem) => toProblemDiagnostic(document, problem)),
     ];
   }
@@ -49,7 +49,7 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
     return document === undefined ? [] : lenses.map((lens) => toCodeLens(document, lens));
   }
 
-  async function push(session: Session, uri: string): Promise<void> {
+  async function pushDiagnostics(session: Session, uri: string): Promise<void> {
     const diagnostics = await computeDiagnostics(session, uri);
     const version = documents.get(uri)?.version;
     if (version !== undefined) await connection.sendDiagnostics({ uri, version, diagnostics });
@@ -59,62 +59,62 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
     const status = await session.getStatus(uri);
     if (!documents.has(uri)) return;
     const params: StatusParams = status === undefined ? { uri } : { uri, status };
-    const text = JSON.stringify(params);
-    if ((statuses.get(uri) ?? JSON.stringify({ uri })) === text) return;
-    statuses.set(uri, text);
+    const statusJson = JSON.stringify(params);
+    if ((statusJsonByUri.get(uri) ?? JSON.stringify({ uri })) === statusJson) return;
+    statusJsonByUri.set(uri, statusJson);
     await connection.sendNotification(statusNotification, params);
   }
 
   return {
     async show(session, uri) {
-      if (!client.pullsDiagnostics) await push(session, uri);
+      if (!client.pullsDiagnostics) await pushDiagnostics(session, uri);
       await sendStatus(session, uri);
     },
     async report(session, uri, previousResultId) {
       const items = await computeDiagnostics(session, uri);
       const text = JSON.stringify(items);
-      const last = results.get(uri);
-      if (last !== undefined && last.resultId === previousResultId && last.text === text) {
-        return { kind: DocumentDiagnosticReportKind.Unchanged, resultId: last.resultId };
+      const lastReport = lastReportsByUri.get(uri);
+      if (lastReport !== undefined && lastReport.resultId === previousResultId && lastReport.text === text) {
+        return { kind: DocumentDiagnosticReportKind.Unchanged, resultId: lastReport.resultId };
       }
-      const resultId = String(++resultIds);
-      results.set(uri, { resultId, text });
+      const resultId = String(++lastResultId);
+      lastReportsByUri.set(uri, { resultId, text });
       return { kind: DocumentDiagnosticReportKind.Full, resultId, items };
     },
     async isOutdated(session, uris) {
       for (const uri of uris) {
-        if (documents.has(uri) && JSON.stringify(await computeDiagnostics(session, uri)) !== results.get(uri)?.text) return true;
+        if (documents.has(uri) && JSON.stringify(await computeDiagnostics(session, uri)) !== lastReportsByUri.get(uri)?.text) return true;
       }
       return false;
     },
     async lenses(session, uri) {
       const lenses = await computeLenses(session, uri);
-      lensTexts.set(uri, JSON.stringify(lenses));
+      lensJsonByUri.set(uri, JSON.stringify(lenses));
       return lenses;
     },
     async areLensesOutdated(session, uris) {
       for (const uri of uris) {
-        if (documents.has(uri) && JSON.stringify(await computeLenses(session, uri)) !== (lensTexts.get(uri) ?? "[]")) return true;
+        if (documents.has(uri) && JSON.stringify(await computeLenses(session, uri)) !== (lensJsonByUri.get(uri) ?? "[]")) return true;
       }
       return false;
     },
     async clear(uri) {
-      lensTexts.delete(uri);
-      statuses.delete(uri);
-      results.delete(uri);
+      lensJsonByUri.delete(uri);
+      statusJsonByUri.delete(uri);
+      lastReportsByUri.delete(uri);
       if (!client.pullsDiagnostics) await connection.sendDiagnostics({ uri, diagnostics: [] });
     },
   };
 }
 
 /** Applies `foldFindings` to each object's findings. */
-function foldEach(findings: readonly LocatedFinding[]): readonly LocatedFinding[] {
-  const objects = new Map<string, LocatedFinding[]>();
+function foldFindingsPerObject(findings: readonly LocatedFinding[]): readonly LocatedFinding[] {
+  const findingsByObject = new Map<string, LocatedFinding[]>();
   for (const finding of findings) {
-    const id = `${finding.document} ${finding.item}`;
-    const group = objects.get(id);
-    if (group === undefined) objects.set(id, [finding]);
-    else group.push(finding);
+    const objectId = `${finding.document} ${finding.item}`;
+    const objectFindings = findingsByObject.get(objectId);
+    if (objectFindings === undefined) findingsByObject.set(objectId, [finding]);
+    else objectFindings.push(finding);
   }
-  return [...objects.values()].flatMap((own) => foldFindings(own));
+  return [...findingsByObject.values()].flatMap((objectFindings) => foldFindings(objectFindings));
 }

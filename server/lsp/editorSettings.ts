@@ -5,7 +5,7 @@
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Connection, WorkspaceFolder } from "vscode-languageserver";
-import { type Setting, type Settings, settings } from "../../shared/settings.ts";
+import { type SettingDefinition, type Settings, settings } from "../../shared/settings.ts";
 import type { Log } from "../cluster/ports.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { FolderSettings } from "../model/session.ts";
@@ -22,18 +22,18 @@ export async function requestSettings(
   folders: readonly WorkspaceFolder[],
   log: Log,
 ): Promise<AllSettings | undefined> {
-  const onDisk = folders.flatMap(({ uri }) => {
+  const foldersOnDisk = folders.flatMap(({ uri }) => {
     const root = toFilePath(uri);
     return root === undefined ? [] : [{ uri, root }];
   });
   const section = "fieldOwnership";
   try {
-    const items = [{ section }, ...onDisk.map(({ uri }) => ({ scopeUri: uri, section }))];
-    const [own, ...perFolder] = (await connection.workspace.getConfiguration(items)) as readonly unknown[];
-    if (own === undefined || own === null) return undefined;
+    const items = [{ section }, ...foldersOnDisk.map(({ uri }) => ({ scopeUri: uri, section }))];
+    const [windowSettings, ...folderSettings] = (await connection.workspace.getConfiguration(items)) as readonly unknown[];
+    if (windowSettings === undefined || windowSettings === null) return undefined;
     return {
-      settings: readSettings(own),
-      folders: onDisk.map(({ root }, index) => ({ path: root, settings: readSettings(perFolder[index] ?? own) })),
+      settings: readSettings(windowSettings),
+      folders: foldersOnDisk.map(({ root }, index) => ({ path: root, settings: readSettings(folderSettings[index] ?? windowSettings) })),
     };
   } catch (error) {
     log("warn", `The editor did not send its settings. ${formatStackWithoutMessage(error)}`);
@@ -51,7 +51,7 @@ export function listWorkspaceRoots(folders: readonly WorkspaceFolder[] | null | 
   return (folders ?? []).flatMap(({ uri }) => toFilePath(uri) ?? []);
 }
 
-/** The path of a file's URI; undefined for buffers that no file holds. */
+/** Converts a `file:` URI to a path; undefined for other URIs, such as unsaved buffers. */
 export function toFilePath(uri: string): string | undefined {
   try {
     return uri.startsWith("file:") ? path.normalize(fileURLToPath(uri)) : undefined;
@@ -61,33 +61,35 @@ export function toFilePath(uri: string): string | undefined {
 }
 
 /** Converts the editor's raw JSON to typed settings. */
-export function readSettings(sent: unknown): Settings {
-  const table = Object.entries<Setting<unknown>>(settings);
-  const read = Object.fromEntries(
-    table.map(([name, setting]) => [name, acceptSetting(readNested(sent, name), setting)]),
+export function readSettings(rawSettings: unknown): Settings {
+  const settingDefinitions = Object.entries<SettingDefinition<unknown>>(settings);
+  const parsedSettings = Object.fromEntries(
+    settingDefinitions.map(([name, setting]) => [name, toValidSetting(readNestedSetting(rawSettings, name), setting)]),
   ) as unknown as Settings;
-  const chosen = readNested(sent, "cluster.chosenByWorkspace");
-  return chosen === "kubeconfig" || chosen === "context" ? { ...read, "cluster.chosenByWorkspace": chosen } : read;
+  const chosenByWorkspace = readNestedSetting(rawSettings, "cluster.chosenByWorkspace");
+  return chosenByWorkspace === "kubeconfig" || chosenByWorkspace === "context"
+    ? { ...parsedSettings, "cluster.chosenByWorkspace": chosenByWorkspace }
+    : parsedSettings;
 }
 
-function readNested(sent: unknown, name: string): unknown {
-  let value = sent;
-  for (const key of name.split(".")) {
+function readNestedSetting(rawSettings: unknown, dottedName: string): unknown {
+  let value = rawSettings;
+  for (const key of dottedName.split(".")) {
     if (typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return undefined;
     value = (value as Readonly<Record<string, unknown>>)[key];
   }
   return value;
 }
 
-function acceptSetting(value: unknown, setting: Setting<unknown>): unknown {
+function toValidSetting(value: unknown, setting: SettingDefinition<unknown>): unknown {
   if (Array.isArray(setting.default)) return Array.isArray(value) ? value.filter((item) => typeof item === "string") : setting.default;
-  if (typeof setting.default === "object") return readTexts(value);
+  if (typeof setting.default === "object") return readStringMap(value);
   const isValid = typeof value === typeof setting.default && (setting.values?.includes(value) ?? true);
   return isValid ? value : setting.default;
 }
 
 /** Reads a map of strings, dropping other values. */
-function readTexts(value: unknown): Readonly<Record<string, string>> {
+function readStringMap(value: unknown): Readonly<Record<string, string>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return {};
   return Object.fromEntries(Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string"));
 }

@@ -1,4 +1,4 @@
-/** What a feature's request handlers get from the language server. */
+/** The context that the language server passes to each feature's request handlers. */
 import type { CancellationToken, Connection } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import type { RequestType } from "../../shared/protocol/request.ts";
@@ -12,7 +12,7 @@ export interface FeatureContext {
   readonly documents: ReadonlyMap<string, TextDocument>;
   /** Runs `work` once the session has started. Returns `fallback` if the request is cancelled or fails; failures are logged. */
   answer<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T>;
-  /** From now on the client is notified when answers about this document change without an edit. */
+  /** Subscribes the client to notifications for this document, sent when its live data changes without an edit. */
   follow(uri: string): void;
 }
 

@@ -16,47 +16,47 @@ import {
 import { TextDocument } from "vscode-languageserver-textdocument";
 import {
   type ApplyFixParams,
-  aliveRequest,
+  type ApprovedClustersParams,
   applyFixRequest,
+  approvedClustersNotification,
+  type BeforeAfterPreview,
   type ChosenContextsParams,
-  type ComparedStates,
-  type ConnectedParams,
+  type ClusterHelmRelease,
   chosenContextsNotification,
-  connectedNotification,
+  type DocumentPositionParams,
+  type DryRunParams,
+  type DryRunPlanResponse,
+  type DryRunResponse,
+  dryRunPlanRequest,
+  dryRunRequest,
   type ExplainWriteParams,
   explainWriteRequest,
   helmReleasesRequest,
-  type LiveObjectAnswer,
   type LiveObjectParams,
+  type LiveObjectResponse,
   type LiveObjectsParams,
+  livenessRequest,
   liveObjectRequest,
   liveObjectsNotification,
-  type Menu,
-  type MigrateFilesAnswer,
   type MigrateFilesParams,
+  type MigrateFilesResponse,
   menuRequest,
   migrateFilesRequest,
   migrationRequest,
-  type RuleEditsAnswer,
   type RuleEditsParams,
+  type RuleEditsResponse,
   readReleaseRequest,
   refreshNotification,
   ruleEditsRequest,
-  type SeenHelmRelease,
+  type StatusMenu,
   type StatusParams,
   statusNotification,
-  type TargetAnswer,
-  type TargetParams,
-  targetRequest,
-  trustedNotification,
-  type VerifyAnswer,
-  type VerifyParams,
-  type VerifyPlanAnswer,
-  type VerifySendParams,
-  type VisibleParams,
-  verifyPlanRequest,
-  verifyRequest,
-  visibleNotification,
+  type TargetClusterParams,
+  type TargetClusterResponse,
+  targetClusterRequest,
+  type VisibleDocumentsParams,
+  visibleDocumentsNotification,
+  workspaceTrustedNotification,
 } from "../../shared/messages.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session } from "../model/session.ts";
@@ -66,30 +66,30 @@ import { createDisplay } from "./display.ts";
 import { listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
 import type { FeatureContext } from "./feature.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
-import { logTo } from "./log.ts";
+import { createConnectionLog } from "./log.ts";
 import { handleOwners } from "./owners.ts";
 import { toCodeAction, toComparedStates, toMenu, toProtocolRange, toRuleEdits, toVerifyAnswer, toVerifyPlanAnswer } from "./protocol.ts";
 import { handleViews } from "./views.ts";
 
 /** The message for a cancelled or failed request. */
-const noAnswer = "The request was cancelled or failed";
+const requestFailedMessage = "The request was cancelled or failed";
 
-export function handle(
+export function registerHandlers(
   connection: Connection,
   client: ClientAbilities,
-  starting: Promise<Session>,
+  sessionPromise: Promise<Session>,
   initialFolders: readonly WorkspaceFolder[],
 ): void {
   let folders = initialFolders;
   let { trusted } = client;
   const documents = new Map<string, TextDocument>();
   const display = createDisplay(connection, client, documents);
-  const log = logTo(connection);
+  const log = createConnectionLog(connection);
 
   /** Runs a request, returning `fallback` if it is cancelled or fails. */
   async function answer<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T> {
     try {
-      const session = await starting;
+      const session = await sessionPromise;
       return token?.isCancellationRequested ? fallback : await work(session);
     } catch (error) {
       log("error", formatStackWithoutMessage(error));
@@ -97,16 +97,16 @@ export function handle(
     }
   }
 
-  /** Notifications reach the session in the order in which they came. */
+  /** Queues work on the session, so that notifications are processed in the order in which they arrived. */
   const enqueue = (work: (session: Session) => void | Promise<void>): void =>
     void answer(undefined, undefined, async (session) => work(session));
-  const show = (uris: readonly string[]): void => {
+  const publishResults = (uris: readonly string[]): void => {
     for (const uri of uris) enqueue((session) => display.show(session, uri));
   };
 
   /** Documents for which the client shows live data: a live object, owners or a preview. */
-  const followed = new Set<string>();
-  /** The editor rejected a refresh request, so it won't fetch the new results. */
+  const followedUris = new Set<string>();
+  /** Logs that the editor rejected a refresh request, and so will not fetch the new results. */
   const logRefreshFailure = (error: unknown): void =>
     log("warn", `The editor may show what is out of date. ${formatStackWithoutMessage(error)}`);
   enqueue((session) => {
@@ -121,22 +121,24 @@ export function handle(
           if (await display.areLensesOutdated(session, uris)) connection.sendRequest(CodeLensRefreshRequest.type).catch(logRefreshFailure);
         });
       }
-      const read = uris.filter((uri) => followed.has(uri));
-      if (read.length > 0) {
-        void connection.sendNotification(liveObjectsNotification, { uris: read } satisfies LiveObjectsParams).catch(logRefreshFailure);
+      const changedFollowedUris = uris.filter((uri) => followedUris.has(uri));
+      if (changedFollowedUris.length > 0) {
+        void connection
+          .sendNotification(liveObjectsNotification, { uris: changedFollowedUris } satisfies LiveObjectsParams)
+          .catch(logRefreshFailure);
       }
-      show(uris);
+      publishResults(uris);
     });
   });
 
-  const follow = (uri: string): void => void (documents.has(uri) && followed.add(uri));
-  const features: FeatureContext = { connection, client, documents, answer, follow };
-  handleCodeActions(features);
-  handleOwners(features);
-  const views = handleViews(features);
+  const follow = (uri: string): void => void (documents.has(uri) && followedUris.add(uri));
+  const featureContext: FeatureContext = { connection, client, documents, answer, follow };
+  handleCodeActions(featureContext);
+  handleOwners(featureContext);
+  const views = handleViews(featureContext);
 
   // Document synchronization.
-  const skippedUris = new Set(client.leftAlone);
+  const skippedUris = new Set(client.skippedUris);
   connection.onDidOpenTextDocument(({ textDocument: { uri, languageId, version, text } }) => {
     const document = TextDocument.create(uri, languageId, version, text);
     documents.set(uri, document);
@@ -152,7 +154,7 @@ export function handle(
       return enqueue(() => connection.sendNotification(statusNotification, params));
     }
     enqueue((session) => session.open({ uri, path: toFilePath(uri), text, version }));
-    show([uri]);
+    publishResults([uri]);
   });
   connection.onDidChangeTextDocument(({ textDocument: { uri, version }, contentChanges }) => {
     const document = documents.get(uri);
@@ -161,12 +163,12 @@ export function handle(
     enqueue((session) =>
       skippedUris.delete(uri) ? session.open({ uri, path: toFilePath(uri), text, version }) : session.change(uri, text, version),
     );
-    show([uri]);
+    publishResults([uri]);
   });
   connection.onDidSaveTextDocument(({ textDocument: { uri } }) => enqueue((session) => session.save(uri)));
   connection.onDidCloseTextDocument(({ textDocument: { uri } }) => {
     documents.delete(uri);
-    followed.delete(uri);
+    followedUris.delete(uri);
     enqueue((session) => {
       session.close(uri);
       return display.clear(uri);
@@ -176,17 +178,17 @@ export function handle(
   // Standard LSP requests.
   connection.onHover(({ textDocument: { uri }, position }, token) =>
     answer<Hover | null>(token, null, async (session) => {
-      const requested = documents.get(uri);
-      const found = requested && (await session.hoverAt(uri, requested.offsetAt(position)));
+      const documentAtRequest = documents.get(uri);
+      const hover = documentAtRequest && (await session.hoverAt(uri, documentAtRequest.offsetAt(position)));
       const document = documents.get(uri);
-      if (found === undefined || document === undefined) return null;
+      if (hover === undefined || document === undefined) return null;
       const links = trusted
-        ? formatHoverLinks(found, { uri, position: document.positionAt(found.linksAt) }, client.supportsCopy)
+        ? formatHoverLinks(hover, { uri, position: document.positionAt(hover.linksAt) }, client.supportsCopy)
         : undefined;
-      const value = [found.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
+      const value = [hover.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
       if (value === "") return null;
       const contents = { kind: MarkupKind.Markdown, value };
-      return found.range === undefined ? { contents } : { contents, range: toProtocolRange(document, found.range) };
+      return hover.range === undefined ? { contents } : { contents, range: toProtocolRange(document, hover.range) };
     }),
   );
   connection.languages.diagnostics.on(({ textDocument: { uri }, previousResultId }, token) =>
@@ -197,83 +199,91 @@ export function handle(
   connection.onCodeLens(({ textDocument: { uri } }, token) => answer<CodeLens[]>(token, [], (session) => display.lenses(session, uri)));
 
   // Custom requests and notifications from our extension.
-  connection.onRequest(aliveRequest, () => inspectorUrl() !== undefined);
-  const getOffset = ({ uri, position }: VerifyParams): number => documents.get(uri)?.offsetAt(position) ?? 0;
-  connection.onRequest<VerifyPlanAnswer, void>(verifyPlanRequest, (params: VerifyParams, token: CancellationToken) =>
-    answer<VerifyPlanAnswer>(token, { problem: noAnswer }, async (session) => {
+  connection.onRequest(livenessRequest, () => inspectorUrl() !== undefined);
+  const getOffset = ({ uri, position }: DocumentPositionParams): number => documents.get(uri)?.offsetAt(position) ?? 0;
+  connection.onRequest<DryRunPlanResponse, void>(dryRunPlanRequest, (params: DocumentPositionParams, token: CancellationToken) =>
+    answer<DryRunPlanResponse>(token, { problem: requestFailedMessage }, async (session) => {
       const offset = getOffset(params);
       const plan = await session.verifyPlanAt(params.uri, offset);
       const object = (await session.getObjects(params.uri)).findLast(({ range }) => range.start <= offset);
       return toVerifyPlanAnswer(plan, documents.get(params.uri)?.positionAt(object?.range.start ?? offset) ?? params.position);
     }),
   );
-  connection.onRequest<VerifyAnswer, void>(verifyRequest, (params: VerifySendParams, token: CancellationToken) =>
-    answer<VerifyAnswer>(token, { summary: noAnswer, details: [], severity: "warning" }, async (session) =>
+  connection.onRequest<DryRunResponse, void>(dryRunRequest, (params: DryRunParams, token: CancellationToken) =>
+    answer<DryRunResponse>(token, { summary: requestFailedMessage, details: [], severity: "warning" }, async (session) =>
       toVerifyAnswer(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
     ),
   );
-  connection.onRequest<LiveObjectAnswer, void>(liveObjectRequest, (params: LiveObjectParams, token: CancellationToken) =>
-    answer<LiveObjectAnswer>(token, { problem: noAnswer }, (session) => {
+  connection.onRequest<LiveObjectResponse, void>(liveObjectRequest, (params: LiveObjectParams, token: CancellationToken) =>
+    answer<LiveObjectResponse>(token, { problem: requestFailedMessage }, (session) => {
       follow(params.uri);
       return session.getLiveObject(params.uri, "id" in params ? params.id : getOffset(params), params.manager);
     }),
   );
-  connection.onRequest<ComparedStates, void>(migrationRequest, (params: VerifyParams, token: CancellationToken) =>
-    answer<ComparedStates>(token, { problem: noAnswer }, (session) => session.migrationAt(params.uri, getOffset(params))),
+  connection.onRequest<BeforeAfterPreview, void>(migrationRequest, (params: DocumentPositionParams, token: CancellationToken) =>
+    answer<BeforeAfterPreview>(token, { problem: requestFailedMessage }, (session) => session.migrationAt(params.uri, getOffset(params))),
   );
-  connection.onRequest<MigrateFilesAnswer, void>(migrateFilesRequest, (params: MigrateFilesParams, token: CancellationToken) =>
-    answer<MigrateFilesAnswer>(token, { problem: noAnswer }, async (session) =>
+  connection.onRequest<MigrateFilesResponse, void>(migrateFilesRequest, (params: MigrateFilesParams, token: CancellationToken) =>
+    answer<MigrateFilesResponse>(token, { problem: requestFailedMessage }, async (session) =>
       (await import("./migration.ts")).migrateFiles(session, params, { token, log }),
     ),
   );
-  connection.onRequest<readonly SeenHelmRelease[], void>(
+  connection.onRequest<readonly ClusterHelmRelease[], void>(
     helmReleasesRequest,
     ({ uri }: { readonly uri: string }, token: CancellationToken) =>
-      answer<readonly SeenHelmRelease[]>(token, [], async (session) =>
+      answer<readonly ClusterHelmRelease[]>(token, [], async (session) =>
         (await session.listHelmReleases(uri)).map(({ chart, ...release }) => ({ ...release, ...(chart !== undefined && { chart }) })),
       ),
   );
-  connection.onRequest<string | null, void>(readReleaseRequest, (params: VerifyParams, token: CancellationToken) =>
-    answer<string | null>(token, noAnswer, async (session) => (await session.readReleaseAt(params.uri, getOffset(params))) ?? null),
+  connection.onRequest<string | null, void>(readReleaseRequest, (params: DocumentPositionParams, token: CancellationToken) =>
+    answer<string | null>(
+      token,
+      requestFailedMessage,
+      async (session) => (await session.readReleaseAt(params.uri, getOffset(params))) ?? null,
+    ),
   );
-  connection.onRequest<ComparedStates, void>(explainWriteRequest, (params: ExplainWriteParams, token: CancellationToken) =>
-    answer<ComparedStates>(token, { problem: noAnswer }, async (session) =>
+  connection.onRequest<BeforeAfterPreview, void>(explainWriteRequest, (params: ExplainWriteParams, token: CancellationToken) =>
+    answer<BeforeAfterPreview>(token, { problem: requestFailedMessage }, async (session) =>
       toComparedStates(await session.explainWriteAt(params.uri, getOffset(params), params)),
     ),
   );
-  connection.onRequest<Menu | null, void>(menuRequest, (params: VerifyParams, token: CancellationToken) =>
-    answer<Menu | null>(token, null, async (session) => {
+  connection.onRequest<StatusMenu | null, void>(menuRequest, (params: DocumentPositionParams, token: CancellationToken) =>
+    answer<StatusMenu | null>(token, null, async (session) => {
       const menu = await session.menuAt(params.uri, getOffset(params));
       const document = documents.get(params.uri);
       return menu === undefined || document === undefined ? null : toMenu(document, menu);
     }),
   );
-  connection.onRequest<RuleEditsAnswer, void>(ruleEditsRequest, (params: RuleEditsParams) => toRuleEdits(params));
-  connection.onRequest<TargetAnswer, void>(targetRequest, ({ uri }: TargetParams, token: CancellationToken) =>
-    answer<TargetAnswer>(token, { problem: noAnswer }, (session) => session.getTarget(uri)),
+  connection.onRequest<RuleEditsResponse, void>(ruleEditsRequest, (params: RuleEditsParams) => toRuleEdits(params));
+  connection.onRequest<TargetClusterResponse, void>(targetClusterRequest, ({ uri }: TargetClusterParams, token: CancellationToken) =>
+    answer<TargetClusterResponse>(token, { problem: requestFailedMessage }, (session) => session.getTarget(uri)),
   );
   connection.onRequest<string | null, void>(applyFixRequest, ({ uri, position, title }: ApplyFixParams, token: CancellationToken) =>
-    answer<string | null>(token, noAnswer, async (session) => {
-      const gone = "The text or the live object has changed, so this fix is no longer offered";
+    answer<string | null>(token, requestFailedMessage, async (session) => {
+      const fixOutdatedMessage = "The text or the live object has changed, so this fix is no longer offered";
       const offset = getOffset({ uri, position });
-      const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find((offered) => offered.title === title);
+      const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find((offeredFix) => offeredFix.title === title);
       const document = documents.get(uri);
-      if (fix === undefined || document === undefined) return gone;
-      const { edit = {} } = toCodeAction(document, fix, [], client.versionedEdits);
+      if (fix === undefined || document === undefined) return fixOutdatedMessage;
+      const { edit = {} } = toCodeAction(document, fix, [], client.supportsVersionedEdits);
       const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
-      return applied ? null : (failureReason ?? gone);
+      return applied ? null : (failureReason ?? fixOutdatedMessage);
     }),
   );
-  connection.onNotification(connectedNotification, ({ identities }: ConnectedParams) => enqueue((session) => session.connect(identities)));
+  connection.onNotification(approvedClustersNotification, ({ identities }: ApprovedClustersParams) =>
+    enqueue((session) => session.connect(identities)),
+  );
   connection.onNotification(chosenContextsNotification, ({ contexts }: ChosenContextsParams) =>
     enqueue((session) => session.chooseContexts(contexts)),
   );
   connection.onNotification(refreshNotification, () => enqueue((session) => session.refresh()));
-  connection.onNotification(trustedNotification, () => {
+  connection.onNotification(workspaceTrustedNotification, () => {
     trusted = true;
     enqueue((session) => session.trust());
   });
-  connection.onNotification(visibleNotification, ({ uris }: VisibleParams) => enqueue((session) => session.setVisible(uris)));
+  connection.onNotification(visibleDocumentsNotification, ({ uris }: VisibleDocumentsParams) =>
+    enqueue((session) => session.setVisible(uris)),
+  );
 
   // Workspace and configuration changes.
   connection.onDidChangeWatchedFiles(({ changes }) =>
@@ -285,22 +295,25 @@ export function handle(
   );
   connection.onDidChangeConfiguration(({ settings }) =>
     enqueue(async (session) => {
-      const sent = (settings as { readonly fieldOwnership?: unknown } | null)?.fieldOwnership;
-      const fetched = client.configuration ? await requestSettings(connection, folders, log) : undefined;
-      if (fetched !== undefined) session.configure(fetched.settings, fetched.folders);
+      const pushedSettings = (settings as { readonly fieldOwnership?: unknown } | null)?.fieldOwnership;
+      const pulledSettings = client.supportsConfiguration ? await requestSettings(connection, folders, log) : undefined;
+      if (pulledSettings !== undefined) session.configure(pulledSettings.settings, pulledSettings.folders);
       // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace chose.
-      else if (sent !== undefined && !client.configuration) {
-        const { settings: own, folders: each } = shareSettingsAcrossFolders(readSettings(sent), listWorkspaceRoots(folders));
-        session.configure(own, each);
+      else if (pushedSettings !== undefined && !client.supportsConfiguration) {
+        const { settings: windowSettings, folders: folderSettings } = shareSettingsAcrossFolders(
+          readSettings(pushedSettings),
+          listWorkspaceRoots(folders),
+        );
+        session.configure(windowSettings, folderSettings);
       }
     }),
   );
   connection.onNotification(DidChangeWorkspaceFoldersNotification.type, ({ event: { added, removed } }) => {
-    folders = [...folders.filter(({ uri }) => !removed.some((gone) => gone.uri === uri)), ...added];
+    folders = [...folders.filter(({ uri }) => !removed.some((removedFolder) => removedFolder.uri === uri)), ...added];
     enqueue(async (session) => {
-      const fetched = client.configuration ? await requestSettings(connection, folders, log) : undefined;
+      const pulledSettings = client.supportsConfiguration ? await requestSettings(connection, folders, log) : undefined;
       session.setRoots(listWorkspaceRoots(folders));
-      if (fetched !== undefined) session.configure(fetched.settings, fetched.folders);
+      if (pulledSettings !== undefined) session.configure(pulledSettings.settings, pulledSettings.folders);
     });
   });
 }

@@ -7,16 +7,16 @@ import {
   type ApplyFixParams,
   applyFixCommand,
   connectCommand,
+  type DocumentPositionParams,
+  dryRunCommand,
   openLiveObjectCommand,
   refreshCommand,
-  type VerifyParams,
-  verifyCommand,
 } from "../../shared/messages.ts";
 import type { HoverAction } from "../features/hover.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
 import type { LocatedHover } from "../model/session.ts";
 
-/** Fixes beyond these are in the editor's own menu. */
+/** The maximum number of fixes linked in a hover. The others remain available in the editor's quick fix menu. */
 const maxLinkedFixes = 3;
 
 export interface HoverPosition {
@@ -24,34 +24,39 @@ export interface HoverPosition {
   readonly position: Position;
 }
 
-/** Returns the line, or undefined if there are no actions. `linked`: the editor supports our commands. */
+/**
+ * Formats a hover's line of links; undefined if there are no fixes or actions. `supportsCommands`: the editor implements the extension's
+ * commands.
+ */
 export function formatHoverLinks(
   { actions, fixes }: Pick<LocatedHover, "actions" | "fixes">,
   { uri, position }: HoverPosition,
-  linked: boolean,
+  supportsCommands: boolean,
 ): string | undefined {
-  const first = fixes.filter(({ link: label }, i) => fixes.findIndex((other) => other.link === label) === i).slice(0, maxLinkedFixes);
-  const texts = first.map(({ link: label, title }) => {
+  const shownFixes = fixes
+    .filter(({ link: label }, i) => fixes.findIndex((otherFix) => otherFix.link === label) === i)
+    .slice(0, maxLinkedFixes);
+  const fixLinks = shownFixes.map(({ link: label, title }) => {
     const params: ApplyFixParams = { uri, position, title };
-    return linked ? link(label, applyFixCommand, title, params) : escapeMarkdown(label);
+    return supportsCommands ? formatCommandLink(label, applyFixCommand, title, params) : escapeMarkdown(label);
   });
-  const verifyParams: VerifyParams = { uri, position };
-  const others = linked
-    ? actions.map((action) => link(actionLinks[action].label, actionLinks[action].command, undefined, verifyParams))
+  const verifyParams: DocumentPositionParams = { uri, position };
+  const actionLinkTexts = supportsCommands
+    ? actions.map((action) => formatCommandLink(linksByAction[action].label, linksByAction[action].command, undefined, verifyParams))
     : [];
-  return texts.length + others.length === 0 ? undefined : [...texts, ...others].join(" · ");
+  return fixLinks.length + actionLinkTexts.length === 0 ? undefined : [...fixLinks, ...actionLinkTexts].join(" · ");
 }
 
-const actionLinks: Readonly<Record<HoverAction, { readonly label: string; readonly command: string }>> = {
+const linksByAction: Readonly<Record<HoverAction, { readonly label: string; readonly command: string }>> = {
   allFields: { label: "All fields and who sets them", command: openLiveObjectCommand },
-  verify: { label: "Try a dry run", command: verifyCommand },
+  verify: { label: "Try a dry run", command: dryRunCommand },
   refresh: { label: "Refresh", command: refreshCommand },
   connect: { label: "Connect to cluster", command: connectCommand },
 };
 
-function link(label: string, command: string, title: string | undefined, argument: object): string {
+function formatCommandLink(label: string, command: string, title: string | undefined, argument: object): string {
   // encodeURIComponent leaves parentheses, which would end the Markdown link.
-  const args = encodeURIComponent(JSON.stringify([argument])).replace(/[()]/g, (bracket) => (bracket === "(" ? "%28" : "%29"));
-  const hint = title === undefined ? "" : ` "${escapeMarkdown(title).replaceAll('"', "&quot;")}"`;
-  return `[${escapeMarkdown(label)}](command:${command}?${args}${hint})`;
+  const encodedArguments = encodeURIComponent(JSON.stringify([argument])).replace(/[()]/g, (bracket) => (bracket === "(" ? "%28" : "%29"));
+  const tooltipSuffix = title === undefined ? "" : ` "${escapeMarkdown(title).replaceAll('"', "&quot;")}"`;
+  return `[${escapeMarkdown(label)}](command:${command}?${encodedArguments}${tooltipSuffix})`;
 }

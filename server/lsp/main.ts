@@ -4,11 +4,11 @@ import { setFlagsFromString } from "node:v8";
 import { createConnection } from "vscode-languageserver/node";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
-import { logTo } from "./log.ts";
+import { createConnectionLog } from "./log.ts";
 import { serve } from "./serve.ts";
 
 // Parsing a long file allocates heavily, and V8 would permanently grow its young generation to 130 MB. Keep it at its initial
-// size; see `serverFlags`.
+// size; see `serverNodeFlags`.
 setFlagsFromString("--semi-space-growth-factor=1");
 
 cleanUpOnSignals();
@@ -16,7 +16,7 @@ cleanUpOnSignals();
 const connection = createConnection();
 
 /** Log unexpected errors instead of crashing the server. */
-const logUnexpectedError = (error: unknown): void => logTo(connection)("error", formatStackWithoutMessage(error));
+const logUnexpectedError = (error: unknown): void => createConnectionLog(connection)("error", formatStackWithoutMessage(error));
 process.on("uncaughtException", logUnexpectedError);
 process.on("unhandledRejection", logUnexpectedError);
 

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import type { CancellationToken } from "vscode-languageserver";
-import type { MigrateFilesAnswer, MigrateFilesParams, NoLiveObject } from "../../shared/messages.ts";
+import type { MigrateFilesParams, MigrateFilesResponse, NoLiveObject } from "../../shared/messages.ts";
 import { predictMigration } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { sanitizeText } from "../../shared/ownership/words.ts";
@@ -10,7 +10,7 @@ import type { Log } from "../cluster/ports.ts";
 import { buildMigrationDocuments } from "../features/migration.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
-import { writeUndo } from "../migrate/commands.ts";
+import { writeUndoScript } from "../migrate/commands.ts";
 import {
   describeMigrationVerdict,
   describeUndo,
@@ -25,23 +25,23 @@ import { listSentObjects } from "../plan/summary.ts";
 import { explainNoLiveObject } from "../queries/liveDocuments.ts";
 import { toFilePath } from "./editorSettings.ts";
 
-type States = Extract<MigrateFilesAnswer, { readonly states: unknown }>["states"][number];
+type MigrationDiff = Extract<MigrateFilesResponse, { readonly states: unknown }>["states"][number];
 
 /** The maximum number of diffs. The text summary still covers all objects. */
-const maxStates = 100;
-/** Larger than any manifest. */
-const maxBytes = 10 * 1024 * 1024;
+const maxDiffs = 100;
+/** The size limit for one input file, chosen to exceed any real manifest. */
+const maxManifestBytes = 10 * 1024 * 1024;
 
 export async function migrateFiles(
   session: Session,
   { uris, folder: folderUri, writesCommands }: MigrateFilesParams,
   { token, log }: { readonly token: CancellationToken; readonly log: Log },
-): Promise<MigrateFilesAnswer> {
+): Promise<MigrateFilesResponse> {
   const folder = toFilePath(folderUri) ?? "";
   const service = session.createService();
-  const abort = new AbortController();
-  const stopping = token.onCancellationRequested(() => abort.abort());
-  const states: States[] = [];
+  const abortController = new AbortController();
+  const cancelSubscription = token.onCancellationRequested(() => abortController.abort());
+  const states: MigrationDiff[] = [];
   try {
     const inputs = await readManifests(
       uris.flatMap((uri) => toFilePath(uri) ?? []),
@@ -51,27 +51,27 @@ export async function migrateFiles(
     const units = await service.findUnits(inputs, { whole: true });
     const getFileName = (file: string): string => path.relative(folder, file);
     const plans: MigrationPlan[] = [];
-    let unread: NoLiveObject | undefined;
-    for await (const unitPlan of service.analyze(units, { snapshots: true, signal: abort.signal })) {
+    let firstLiveProblem: NoLiveObject | undefined;
+    for await (const unitPlan of service.analyze(units, { snapshots: true, signal: abortController.signal })) {
       plans.push(planMigration(unitPlan, { folder, isForced: false, getFileName }));
       for (const { file, snapshot } of listSentObjects([unitPlan])) {
         if (snapshot === undefined) continue;
-        if (states.length < maxStates) states.push(...toMigrationStates(getFileName(file), snapshot));
+        if (states.length < maxDiffs) states.push(...toMigrationDiffs(getFileName(file), snapshot));
         const { live, object } = snapshot;
-        if (!("live" in live) && live.state !== "absent") unread ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
+        if (!("live" in live) && live.state !== "absent") firstLiveProblem ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
       }
     }
-    if (abort.signal.aborted) return { problem: "Cancelled" };
+    if (abortController.signal.aborted) return { problem: "Cancelled" };
     const plan = mergeMigrationPlans(plans);
-    if (plan.objects.length === 0) return unread ?? { problem: formatMigrationPlan(plan) };
+    if (plan.objects.length === 0) return firstLiveProblem ?? { problem: formatMigrationPlan(plan) };
     const hasCommands = plan.commands.length > 0;
     const summary = sanitizeText(describeMigrationVerdict(plan.objects));
     if (!writesCommands || !hasCommands) return { summary, states, hasCommands };
-    const undo = await writeUndo(plan, { cwd: folder, name: undefined });
+    const undoFile = await writeUndoScript(plan, { cwd: folder, name: undefined });
     // No commands are shown unless the undo file was written.
-    return "problem" in undo ? undo : { summary, states, hasCommands, script: printMigrationScript(plan, folder, undo.name) };
+    return "problem" in undoFile ? undoFile : { summary, states, hasCommands, script: printMigrationScript(plan, folder, undoFile.name) };
   } finally {
-    stopping.dispose();
+    cancelSubscription.dispose();
     service.dispose();
   }
 }
@@ -80,7 +80,7 @@ export async function migrateFiles(
 async function readManifests(paths: readonly string[], folder: string, log: Log): Promise<readonly NamedText[]> {
   const inputs: NamedText[] = [];
   for (const file of paths) {
-    const text = await readRegularFile(file, maxBytes).then(decodeText, (error: unknown) => {
+    const text = await readRegularFile(file, maxManifestBytes).then(decodeText, (error: unknown) => {
       log("warn", `${file} is left out of the migration: it can't be read (${getErrorCode(error)})`);
       return "";
     });
@@ -90,12 +90,12 @@ async function readManifests(paths: readonly string[], folder: string, log: Log)
 }
 
 /** Returns the before and after states if the migration changes more than managedFields. */
-function toMigrationStates(file: string, snapshot: Snapshot): readonly States[] {
+function toMigrationDiffs(file: string, snapshot: Snapshot): readonly MigrationDiff[] {
   const migration = predictMigration(snapshot);
   if (
     migration === undefined ||
     "problem" in migration ||
-    migration.removed.length + migration.changed.length + migration.conflicts.length === 0
+    migration.removedFields.length + migration.changedPaths.length + migration.conflicts.length === 0
   )
     return [];
   const documents = buildMigrationDocuments(snapshot);
@@ -103,15 +103,15 @@ function toMigrationStates(file: string, snapshot: Snapshot): readonly States[] 
 }
 
 /** Formats the plan as a shell script, with the explanations as comments. */
-function printMigrationScript(plan: MigrationPlan, folder: string, undo: string): string {
-  const comment = (text: string): string[] => text.split("\n").map((line) => `# ${sanitizeText(line)}`.trimEnd());
+function printMigrationScript(plan: MigrationPlan, folder: string, undoFileName: string): string {
+  const toCommentLines = (text: string): string[] => text.split("\n").map((line) => `# ${sanitizeText(line)}`.trimEnd());
   return [
-    ...comment(formatMigrationPlan(plan)),
+    ...toCommentLines(formatMigrationPlan(plan)),
     "",
-    ...comment(`To do it, run in this order, in ${folder}:`),
+    ...toCommentLines(`To do it, run in this order, in ${folder}:`),
     ...plan.commands,
     "",
-    ...comment(describeUndo(plan, undo)),
+    ...toCommentLines(describeUndo(plan, undoFileName)),
     "",
   ].join("\n");
 }

@@ -1,4 +1,6 @@
-/** Field managers beside the text: as data for our client's decorations, and as inlay hints for other editors. */
+/**
+ * Serves the field managers shown beside each line: as data for the VS Code extension's decorations, and as inlay hints for other editors.
+ */
 import type { InlayHint } from "vscode-languageserver";
 import { endOfLine } from "../../shared/manifest/lineIndex.ts";
 import { toOneLine } from "../../shared/ownership/words.ts";
@@ -6,19 +8,19 @@ import { type LineOwners, type LineOwnersParams, lineOwnersRequest } from "../..
 import type { Session } from "../model/session.ts";
 import { type FeatureContext, handleRequest } from "./feature.ts";
 
-/** Some editors ask for the hints of a whole file after each keystroke. */
-const maxLines = 2_000;
+/** Limits the lines per request, because some editors request the hints of a whole file after each keystroke. */
+const maxLinesPerRequest = 2_000;
 
 export function handleOwners(context: FeatureContext): void {
   const { connection, client, documents, answer, follow } = context;
 
-  async function findOwners(session: Session, { uri, firstLine, lastLine }: LineOwnersParams): Promise<readonly LineOwners[]> {
+  async function findLineOwners(session: Session, { uri, firstLine, lastLine }: LineOwnersParams): Promise<readonly LineOwners[]> {
     const document = documents.get(uri);
     if (document === undefined) return [];
     const start = document.offsetAt({ line: firstLine, character: 0 });
-    const end = document.offsetAt({ line: Math.min(lastLine, firstLine + maxLines) + 1, character: 0 });
-    const found = await session.ownersIn(uri, { start, end });
-    return found.map(({ offset, note, ...owners }) => ({
+    const end = document.offsetAt({ line: Math.min(lastLine, firstLine + maxLinesPerRequest) + 1, character: 0 });
+    const locatedOwners = await session.ownersIn(uri, { start, end });
+    return locatedOwners.map(({ offset, note, ...owners }) => ({
       ...owners,
       ...(note !== undefined && { note: toOneLine(note) }),
       line: document.positionAt(offset).line,
@@ -27,18 +29,18 @@ export function handleOwners(context: FeatureContext): void {
 
   handleRequest(context, lineOwnersRequest, [], (session, params) => {
     follow(params.uri);
-    return findOwners(session, params);
+    return findLineOwners(session, params);
   });
 
   connection.languages.inlayHint.on(({ textDocument: { uri }, range }, token) =>
     answer<InlayHint[]>(token, [], async (session) => {
       const document = documents.get(uri);
       if (document === undefined || session.settings()["owners.inline"] === "off") return [];
-      const found = await findOwners(session, { uri, firstLine: range.start.line, lastLine: range.end.line });
-      return found.flatMap(({ line, note, isRepeated }) => {
+      const lineOwners = await findLineOwners(session, { uri, firstLine: range.start.line, lastLine: range.end.line });
+      return lineOwners.flatMap(({ line, note, isRepeated }) => {
         if (note === undefined || isRepeated) return [];
-        const end = endOfLine(document.getText(), document.offsetAt({ line, character: 0 }));
-        return [{ position: document.positionAt(end), label: note, paddingLeft: true }];
+        const lineEndOffset = endOfLine(document.getText(), document.offsetAt({ line, character: 0 }));
+        return [{ position: document.positionAt(lineEndOffset), label: note, paddingLeft: true }];
       });
     }),
   );

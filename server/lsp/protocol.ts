@@ -13,29 +13,29 @@ import {
   type TextEdit,
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import { pathToData } from "../../shared/fieldpath/pathElement.ts";
+import { serializePath } from "../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { addRule, type RulesProblem } from "../../shared/manifest/pathRules.ts";
 import {
-  type ComparedStates,
+  type BeforeAfterPreview,
   type CopyParams,
   copyCommand,
-  type Menu,
+  type DryRunPlanResponse,
+  type DryRunResponse,
+  dryRunCommand,
   menuCommand,
-  type PreviewParams,
+  type PreviewFixesParams,
   previewFixesCommand,
-  type RuleEditsAnswer,
   type RuleEditsParams,
-  type VerifyAnswer,
-  type VerifyPlanAnswer,
-  verifyCommand,
+  type RuleEditsResponse,
+  type StatusMenu,
 } from "../../shared/messages.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import { toOneLine } from "../../shared/ownership/words.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../shared/protocol/preview.ts";
-import { writeDocuments } from "../features/explainWrite.ts";
+import { buildWriteDiff } from "../features/explainWrite.ts";
 import type { ExplainedWrite, LocatedFinding, LocatedFix, LocatedLens, LocatedMenu, VerifyPlan, VerifyReport } from "../model/session.ts";
-import { identifyObject } from "../views/identity.ts";
+import { getViewObjectId } from "../views/identity.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
   return { start: document.positionAt(start), end: document.positionAt(end) };
@@ -45,7 +45,7 @@ export function fromProtocolRange(document: TextDocument, { start, end }: Protoc
   return { start: document.offsetAt(start), end: document.offsetAt(end) };
 }
 
-const severities: Readonly<Record<Severity, DiagnosticSeverity>> = {
+const lspSeverities: Readonly<Record<Severity, DiagnosticSeverity>> = {
   error: DiagnosticSeverity.Error,
   warning: DiagnosticSeverity.Warning,
   information: DiagnosticSeverity.Information,
@@ -55,28 +55,30 @@ const severities: Readonly<Record<Severity, DiagnosticSeverity>> = {
 export const diagnosticSource = "field-ownership";
 
 /**
- * `page`: the rule's documentation URL. `others`: open documents that related information may point to. `data` identifies the
- * field by object and path, not position, so that a fix can find it after edits.
+ * Converts a finding to an LSP diagnostic. `openDocuments` are the documents that related information may point to. The diagnostic's `data`
+ * identifies the field by object and path, not position, so that a fix can find it after edits.
  */
 export function toDiagnostic(
   document: TextDocument,
   finding: LocatedFinding,
-  page?: string,
-  others: ReadonlyMap<string, TextDocument> = new Map(),
+  ruleDocsUrl?: string,
+  openDocuments: ReadonlyMap<string, TextDocument> = new Map(),
 ): Diagnostic {
   return {
     range: toProtocolRange(document, finding.range),
-    severity: severities[finding.severity],
+    severity: lspSeverities[finding.severity],
     code: finding.code,
-    ...(page !== undefined && { codeDescription: { href: page } }),
+    ...(ruleDocsUrl !== undefined && { codeDescription: { href: ruleDocsUrl } }),
     source: diagnosticSource,
     message: toOneLine(finding.message),
     relatedInformation: finding.related.flatMap(({ message, range, uri, closedText }) => {
-      const at =
-        uri === undefined ? document : closedText === undefined ? others.get(uri) : TextDocument.create(uri, "yaml", 0, closedText);
-      return at === undefined ? [] : [{ message: toOneLine(message), location: { uri: at.uri, range: toProtocolRange(at, range) } }];
+      const relatedDocument =
+        uri === undefined ? document : closedText === undefined ? openDocuments.get(uri) : TextDocument.create(uri, "yaml", 0, closedText);
+      return relatedDocument === undefined
+        ? []
+        : [{ message: toOneLine(message), location: { uri: relatedDocument.uri, range: toProtocolRange(relatedDocument, range) } }];
     }),
-    data: { object: finding.object, path: pathToData(finding.path), ordinal: finding.ordinal },
+    data: { object: finding.object, path: serializePath(finding.path), ordinal: finding.ordinal },
   };
 }
 
@@ -84,7 +86,7 @@ export function toDiagnostic(
 export function toProblemDiagnostic(document: TextDocument, { range, severity, message }: RulesProblem): Diagnostic {
   return {
     range: toProtocolRange(document, range),
-    severity: severities[severity],
+    severity: lspSeverities[severity],
     code: "path-rules",
     source: diagnosticSource,
     message,
@@ -107,43 +109,52 @@ export function isExplicitlyInvoked({ triggerKind }: CodeActionContext): boolean
 export function readRequestedKinds(
   only: readonly string[] | undefined,
 ): Readonly<Record<"quickFix" | "fixAll" | "removeUnowned", boolean>> {
-  const wants = (kind: string): boolean =>
-    only?.some((requested) => requested === "" || kind === requested || kind.startsWith(`${requested}.`)) === true;
+  const isRequested = (kind: string): boolean =>
+    only?.some((requestedKind) => requestedKind === "" || kind === requestedKind || kind.startsWith(`${requestedKind}.`)) === true;
   return {
-    quickFix: only === undefined || wants(CodeActionKind.QuickFix),
-    fixAll: wants(fixAllKind),
-    removeUnowned: wants(removeUnownedKind),
+    quickFix: only === undefined || isRequested(CodeActionKind.QuickFix),
+    fixAll: isRequested(fixAllKind),
+    removeUnowned: isRequested(removeUnownedKind),
   };
 }
 
-/** `diagnostics`: those in the request. The ones that the fix resolves are attached to the action. */
-export function toCodeAction(document: TextDocument, fix: LocatedFix, diagnostics: readonly Diagnostic[], versioned: boolean): CodeAction {
-  const keys = new Set(fix.findings.map((finding) => getDiagnosticKey(toDiagnostic(document, finding))));
+/** Converts a fix to a code action. Of the request's `diagnostics`, those that the fix resolves are attached to the action. */
+export function toCodeAction(
+  document: TextDocument,
+  fix: LocatedFix,
+  diagnostics: readonly Diagnostic[],
+  supportsVersionedEdits: boolean,
+): CodeAction {
+  const resolvedDiagnosticKeys = new Set(fix.findings.map((finding) => getDiagnosticKey(toDiagnostic(document, finding))));
   return {
     title: toOneLine(fix.title),
     kind: CodeActionKind.QuickFix,
-    diagnostics: diagnostics.filter((diagnostic) => keys.has(getDiagnosticKey(diagnostic))),
+    diagnostics: diagnostics.filter((diagnostic) => resolvedDiagnosticKeys.has(getDiagnosticKey(diagnostic))),
     isPreferred: fix.preferred,
-    ...(fix.copies === undefined ? toEdit(document, fix, versioned) : toCopy(fix.title, fix.copies)),
+    ...(fix.copies === undefined ? toEdit(document, fix, supportsVersionedEdits) : toCopyCommand(fix.title, fix.copies)),
   };
 }
 
-/** The key omits the message, which may include a count of folded findings. */
+/** Identifies a diagnostic by code and position. The message is left out, because it may include a count of hidden findings. */
 function getDiagnosticKey({ code, range }: Diagnostic): string {
   return JSON.stringify([code, range.start.line, range.start.character]);
 }
 
-/** Builds the fix-all action. `previews`: show a preview first if more than one field changes. */
-export function toFixAll(document: TextDocument, fix: LocatedFix, { versioned, previews }: FixAllOptions): CodeAction {
+/** Builds the fix-all action. With `showsPreview`, it opens a preview first if more than one field changes. */
+export function toFixAllAction(
+  document: TextDocument,
+  fix: LocatedFix,
+  { supportsVersionedEdits, showsPreview }: FixAllOptions,
+): CodeAction {
   const { title, version } = fix;
-  if (!previews || fix.findings.length < 2) return { title, kind: fixAllKind, ...toEdit(document, fix, versioned) };
-  const params: PreviewParams = { uri: document.uri, version, title, edits: toProtocolEdits(document, fix) };
+  if (!showsPreview || fix.findings.length < 2) return { title, kind: fixAllKind, ...toEdit(document, fix, supportsVersionedEdits) };
+  const params: PreviewFixesParams = { uri: document.uri, version, title, edits: toProtocolEdits(document, fix) };
   return { title, kind: fixAllKind, command: { title, command: previewFixesCommand, arguments: [params] } };
 }
 
 interface FixAllOptions {
-  readonly versioned: boolean;
-  readonly previews: boolean;
+  readonly supportsVersionedEdits: boolean;
+  readonly showsPreview: boolean;
 }
 
 export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedFix, "edits">): TextEdit[] {
@@ -153,17 +164,19 @@ export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedF
 export function toEdit(
   document: TextDocument,
   fix: Pick<LocatedFix, "edits" | "version" | "otherFile">,
-  versioned: boolean,
+  supportsVersionedEdits: boolean,
 ): Pick<CodeAction, "edit"> {
   const { otherFile } = fix;
-  const edited = otherFile ? TextDocument.create(otherFile.uri ?? pathToFileURL(otherFile.path).href, "yaml", 0, otherFile.text) : document;
-  const edits = toProtocolEdits(edited, fix);
-  const textDocument = { uri: edited.uri, version: otherFile ? null : fix.version };
-  return { edit: versioned ? { documentChanges: [{ textDocument, edits }] } : { changes: { [edited.uri]: edits } } };
+  const editedDocument = otherFile
+    ? TextDocument.create(otherFile.uri ?? pathToFileURL(otherFile.path).href, "yaml", 0, otherFile.text)
+    : document;
+  const edits = toProtocolEdits(editedDocument, fix);
+  const textDocument = { uri: editedDocument.uri, version: otherFile ? null : fix.version };
+  return { edit: supportsVersionedEdits ? { documentChanges: [{ textDocument, edits }] } : { changes: { [editedDocument.uri]: edits } } };
 }
 
 /** Builds a copy-to-clipboard command, which our extension implements. */
-function toCopy(title: string, text: string): Pick<CodeAction, "command"> {
+function toCopyCommand(title: string, text: string): Pick<CodeAction, "command"> {
   const params: CopyParams = { text };
   return { command: { title, command: copyCommand, arguments: [params] } };
 }
@@ -172,31 +185,36 @@ function toCopy(title: string, text: string): Pick<CodeAction, "command"> {
 export function toCodeLens(document: TextDocument, { range, title, opens, unit, object }: LocatedLens): CodeLens {
   const position = document.positionAt(range.start);
   const { uri } = document;
-  const target: PreviewTarget = { uri, ...(unit !== undefined && { unit }), ...(object && { object: identifyObject(object) }) };
-  const action =
+  const target: PreviewTarget = { uri, ...(unit !== undefined && { unit }), ...(object && { object: getViewObjectId(object) }) };
+  const lensCommand =
     opens === "preview" || opens === "answer"
       ? { command: previewApplyCommand, tooltip: "Preview the apply", arguments: [target] }
-      : { command: opens === "menu" ? menuCommand : verifyCommand, arguments: [{ uri, position }] };
-  // VS Code reads `$(name)` in a title as an icon.
-  return { range: { start: position, end: position }, command: { title: toOneLine(title).replaceAll("$(", () => "$\u200a("), ...action } };
+      : { command: opens === "menu" ? menuCommand : dryRunCommand, arguments: [{ uri, position }] };
+  // VS Code renders `$(name)` in a title as an icon, so break the sequence with a hair space.
+  return {
+    range: { start: position, end: position },
+    command: { title: toOneLine(title).replaceAll("$(", () => "$\u200a("), ...lensCommand },
+  };
 }
 
-export function toMenu(document: TextDocument, { appliedBy, ...rest }: LocatedMenu): Menu {
-  const comment = appliedBy?.comment;
+export function toMenu(document: TextDocument, { appliedBy, ...menu }: LocatedMenu): StatusMenu {
+  const commentOffset = appliedBy?.comment;
   return {
-    ...rest,
-    ...(appliedBy && { appliedBy: { ...appliedBy, comment: comment === undefined ? undefined : document.positionAt(comment) } }),
+    ...menu,
+    ...(appliedBy && {
+      appliedBy: { ...appliedBy, comment: commentOffset === undefined ? undefined : document.positionAt(commentOffset) },
+    }),
   };
 }
 
 /** Computes edits to the `.field-ownership.yaml` text that the client sent. */
-export function toRuleEdits({ text, path, chosen }: RuleEditsParams): RuleEditsAnswer {
+export function toRuleEdits({ text, path, chosen }: RuleEditsParams): RuleEditsResponse {
   const document = TextDocument.create("", "yaml", 0, text);
   const edits = addRule(text, { path, ...chosen });
   return edits?.map(({ range, newText }) => ({ ...toProtocolRange(document, range), newText })) ?? null;
 }
 
-export function toVerifyPlanAnswer(plan: VerifyPlan, position: Position): VerifyPlanAnswer {
+export function toVerifyPlanAnswer(plan: VerifyPlan, position: Position): DryRunPlanResponse {
   if ("problem" in plan) return plan;
   return {
     question: toOneLine(`Send a dry run to ${plan.context}?`),
@@ -212,18 +230,18 @@ export function toVerifyPlanAnswer(plan: VerifyPlan, position: Position): Verify
 }
 
 /** Converts a write explanation to a diff, or to the reason why nothing would be written. */
-export function toComparedStates(explained: ExplainedWrite): ComparedStates {
-  if ("problem" in explained) return explained;
-  const { snapshot, explanation } = explained;
+export function toComparedStates(explainedWrite: ExplainedWrite): BeforeAfterPreview {
+  if ("problem" in explainedWrite) return explainedWrite;
+  const { snapshot, explanation } = explainedWrite;
   const { summary, refusal, next } = explanation;
   if (refusal !== undefined) return { problem: toOneLine([`${summary}: ${refusal.message}`, ...next].join(". ")) };
-  const documents = writeDocuments(snapshot, explanation);
+  const documents = buildWriteDiff(snapshot, explanation);
   return documents === undefined
     ? { problem: toOneLine(summary) }
     : { title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents };
 }
 
-export function toVerifyAnswer({ outcome, summary, details }: VerifyReport): VerifyAnswer {
+export function toVerifyAnswer({ outcome, summary, details }: VerifyReport): DryRunResponse {
   return {
     summary: toOneLine(summary),
     details: details.map(toOneLine),

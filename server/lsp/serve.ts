@@ -17,8 +17,8 @@ import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
 import { isOurClient, readClientAbilities } from "./abilities.ts";
 import { type AllSettings, listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders } from "./editorSettings.ts";
-import { handle } from "./handlers.ts";
-import { logTo } from "./log.ts";
+import { registerHandlers } from "./handlers.ts";
+import { createConnectionLog } from "./log.ts";
 import { codeActionKinds } from "./protocol.ts";
 
 export interface ServerPorts {
@@ -28,34 +28,36 @@ export interface ServerPorts {
   readonly timing?: Pick<SessionOptions, "debounceMs" | "objectsPerFile">;
 }
 
-const maxSettingsMs = 2_000;
+const settingsTimeoutMs = 2_000;
 
 export function serve(connection: Connection, ports: ServerPorts): void {
-  const log = logTo(connection);
+  const log = createConnectionLog(connection);
   connection.onInitialize((params): InitializeResult => {
     const client = readClientAbilities(params);
-    const initialized = new Promise<void>((resolve) => {
+    const whenInitialized = new Promise<void>((resolve) => {
       connection.onInitialized(() => {
         if (client.watchesFiles) watchFiles(connection, log);
         resolve();
       });
     });
-    const settings = initialized.then(() => (client.configuration ? requestInitialSettings(connection, params, log) : undefined));
+    const settingsPromise = whenInitialized.then(() =>
+      client.supportsConfiguration ? requestInitialSettings(connection, params, log) : undefined,
+    );
     const onHostNeeded = (host: string): void => {
       if (!isOurClient(params.initializationOptions)) return;
       connection
         .sendNotification(hostNeededNotification, { host } satisfies HostNeededParams)
         .catch((error: unknown) => log("warn", formatStackWithoutMessage(error)));
     };
-    const session = startSession(params, ports, settings, log, onHostNeeded);
-    handle(connection, client, session, params.workspaceFolders ?? []);
-    connection.onShutdown(async () => (await session).dispose());
+    const sessionPromise = startSession(params, ports, settingsPromise, log, onHostNeeded);
+    registerHandlers(connection, client, sessionPromise, params.workspaceFolders ?? []);
+    connection.onShutdown(async () => (await sessionPromise).dispose());
     return {
       serverInfo: { name: "kubernetes-field-ownership" },
       capabilities: {
         textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: { includeText: false } },
         hoverProvider: true,
-        // Lenses run our client's commands. That client draws owner notes itself, so only other editors get inlay hints.
+        // Code lenses need the VS Code extension's commands. The extension draws owner notes itself, so only other editors get inlay hints.
         ...(isOurClient(params.initializationOptions) ? { codeLensProvider: {} } : { inlayHintProvider: true }),
         codeActionProvider: { codeActionKinds: [...codeActionKinds] },
         workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
@@ -65,20 +67,25 @@ export function serve(connection: Connection, ports: ServerPorts): void {
   });
 }
 
-/** Loads the session once the answer to `initialize` is on its way. */
+/** Loads the session after the response to `initialize` has been dispatched. */
 async function startSession(
   params: InitializeParams,
   ports: ServerPorts,
-  requested: Promise<AllSettings | undefined>,
+  settingsPromise: Promise<AllSettings | undefined>,
   log: Log,
   onHostNeeded: (host: string) => void,
 ): Promise<Session> {
   await new Promise((resolve) => setImmediate(resolve));
   const { openSession } = await import("../service/factory.ts");
-  const { trusted = false, connected, contexts, settings: sent } = (params.initializationOptions ?? {}) as Partial<InitializationOptions>;
+  const {
+    trusted = false,
+    connected,
+    contexts,
+    settings: initialSettings,
+  } = (params.initializationOptions ?? {}) as Partial<InitializationOptions>;
   // Load folder settings before any cluster request, since a folder may target a different cluster than the window.
   const roots = listWorkspaceRoots(params.workspaceFolders);
-  const { settings, folders } = (await requested) ?? shareSettingsAcrossFolders(readSettings(sent), roots);
+  const { settings, folders } = (await settingsPromise) ?? shareSettingsAcrossFolders(readSettings(initialSettings), roots);
   return openSession({
     disk: {
       roots,
@@ -109,19 +116,19 @@ function requestInitialSettings(
   { workspaceFolders }: InitializeParams,
   log: Log,
 ): Promise<AllSettings | undefined> {
-  const requested = requestSettings(connection, workspaceFolders ?? [], log);
+  const settingsPromise = requestSettings(connection, workspaceFolders ?? [], log);
   const timeout = new Promise<undefined>((resolve) => {
-    const giveUp = (): void => {
-      log("warn", `The editor did not send its settings within ${maxSettingsMs / 1000} s: the initial ones are used`);
+    const onTimeout = (): void => {
+      log("warn", `The editor did not send its settings within ${settingsTimeoutMs / 1000} s: the initial ones are used`);
       resolve(undefined);
     };
-    const timer = setTimeout(giveUp, maxSettingsMs).unref();
-    void requested.finally(() => clearTimeout(timer));
+    const timer = setTimeout(onTimeout, settingsTimeoutMs).unref();
+    void settingsPromise.finally(() => clearTimeout(timer));
   });
-  return Promise.race([requested, timeout]);
+  return Promise.race([settingsPromise, timeout]);
 }
 
-/** YAML and JSON files on disk hold saved live objects, kustomizations and `.field-ownership.yaml`. */
+/** Registers watchers for YAML and JSON files, which hold saved live objects, kustomizations and `.field-ownership.yaml`. */
 function watchFiles(connection: Connection, log: Log): void {
   const watchers = [{ globPattern: "**/*.{yaml,yml,json}" }, { globPattern: "**/Kustomization" }];
   connection.client.register(DidChangeWatchedFilesNotification.type, { watchers }).catch((error: unknown) => {

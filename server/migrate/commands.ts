@@ -10,7 +10,7 @@ import { printJson } from "../../shared/fieldpath/json.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import {
-  applyCommand,
+  composeApplyCommand,
   composeCommandLine,
   composeKubectl,
   createPatchOperation,
@@ -18,7 +18,7 @@ import {
   toFileTarget,
   toLiveTarget,
 } from "../../shared/ownership/kubectlCommands.ts";
-import { argo, flux } from "../../shared/ownership/managers.ts";
+import { argoManager, fluxManager } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { escapeInvisible } from "../common/invisible.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
@@ -30,16 +30,21 @@ export type MigrationSource = readonly ["-f" | "-k", string] | ChartSource;
 interface ChartSource {
   readonly chart: readonly string[];
   /** True if some Helm arguments are omitted, since they may contain passwords or name temporary files. */
-  readonly isShortened: boolean;
+  readonly omitsArguments: boolean;
 }
 
 export function toChartSource({ chart, values, flags }: AppliedRelease, folder: string): ChartSource {
-  const files = values.filter((source) => typeof source === "string").filter((file) => path.isAbsolute(file) && !file.startsWith("/dev/"));
-  const relative = (file: string): string => path.relative(folder, file) || ".";
-  const isShortened = files.length < values.length || flags.some((flag) => flag.startsWith("--set"));
-  const name = relative(chart);
+  const valuesFiles = values
+    .filter((source) => typeof source === "string")
+    .filter((file) => path.isAbsolute(file) && !file.startsWith("/dev/"));
+  const toRelativePath = (file: string): string => path.relative(folder, file) || ".";
+  const omitsArguments = valuesFiles.length < values.length || flags.some((flag) => flag.startsWith("--set"));
+  const chartPath = toRelativePath(chart);
   // Without `./`, Helm may interpret the path as a repository chart.
-  return { chart: [name.startsWith(".") ? name : `./${name}`, ...files.map((file) => `--values=${relative(file)}`)], isShortened };
+  return {
+    chart: [chartPath.startsWith(".") ? chartPath : `./${chartPath}`, ...valuesFiles.map((file) => `--values=${toRelativePath(file)}`)],
+    omitsArguments,
+  };
 }
 
 /** Returns the shell lines that migrate one manager's objects in an apply, or comments if there is nothing to run. */
@@ -48,13 +53,13 @@ export function composeMigrationCommands(
   snapshots: readonly Snapshot[],
   { manager, force }: { readonly manager: string; readonly force: boolean },
 ): readonly string[] {
-  if (manager === flux) return ["# Flux migrates its objects by itself when it next applies them"];
-  if (manager === argo) return ["# Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true"];
+  if (manager === fluxManager) return ["# Flux migrates its objects by itself when it next applies them"];
+  if (manager === argoManager) return ["# Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true"];
   if (manager === "helm-controller") return ["# Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled"];
   const chart = "chart" in source ? source : undefined;
   if (manager === "helm") return [...new Set(snapshots.flatMap((snapshot) => composeHelmUpgrade(snapshot, force, chart)))];
   const target = toFileTarget(snapshots);
-  const command = target && applyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
+  const command = target && composeApplyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
   if (command === undefined) return [];
   return [...(chart === undefined ? [] : ['# Pipe the output of your usual "helm template" command into this']), command.trimEnd()];
 }
@@ -69,16 +74,16 @@ function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSou
   const command = composeCommandLine(["helm", "upgrade", release.name, ...(source?.chart ?? ["CHART"]), ...flags]);
   if (command === undefined) return [];
   if (source === undefined) return ["# Replace CHART with your usual chart and values", command.trimEnd()];
-  return [...(source.isShortened ? ["# Add your other usual values"] : []), command.trimEnd()];
+  return [...(source.omitsArguments ? ["# Add your other usual values"] : []), command.trimEnd()];
 }
 
-/** Returns one sentence per tool on the extra steps needed to restore its previous behaviour. */
+/** Returns one sentence per deployment tool, describing the extra steps needed to return it to client-side apply after the undo script. */
 export function describeRollbackSteps(objects: readonly { readonly as?: string }[]): readonly string[] {
   const managers = new Set(objects.map(({ as }) => as));
   const advice = [...managers].flatMap((manager) => {
     if (manager === undefined || manager === kubectlManager) return [];
-    if (manager === flux) return ["Suspend Flux for these objects first: it migrates them again at its next run."];
-    if (manager === argo) return ["Remove ServerSideApply=true first, and sync once."];
+    if (manager === fluxManager) return ["Suspend Flux for these objects first: it migrates them again at its next run."];
+    if (manager === argoManager) return ["Remove ServerSideApply=true first, and sync once."];
     if (manager === "helm-controller") return ["Set serverSideApply: disabled in the HelmRelease first."];
     if (manager === "helm") return ["Then upgrade with --server-side=false, or Helm 4 goes on server-side."];
     return ['Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.'];
@@ -98,16 +103,16 @@ export function composeUndoCommand(snapshot: Snapshot): string | undefined {
 }
 
 /** Writes a plan's undo script, or reuses an identical one. Returns its name or an error. */
-export async function writeUndo(
+export async function writeUndoScript(
   { objects, undo: commands }: { readonly objects: readonly { readonly as?: string }[]; readonly undo: readonly string[] },
   { cwd, name }: { readonly cwd: string; readonly name: string | undefined },
 ): Promise<{ readonly name: string } | { readonly problem: string }> {
-  if (commands.reduce((sum, { length }) => sum + length, 0) > maxLength)
+  if (commands.reduce((sum, { length }) => sum + length, 0) > maxUndoFileLength)
     return { problem: "the managedFields of so many objects don't fit into one file: migrate fewer at a time" };
-  const text = `${undoHeader}${describeRollbackSteps(objects)
+  const text = `${undoScriptHeader}${describeRollbackSteps(objects)
     .map((line) => `# ${line}\n`)
     .join("")}${commands.join("")}`;
-  const names = name === undefined ? defaultNames : [name];
+  const names = name === undefined ? defaultUndoFileNames : [name];
   for (const candidate of names) {
     const file = path.resolve(cwd, candidate);
     try {
@@ -123,18 +128,21 @@ export async function writeUndo(
 }
 
 async function hasContent(file: string, text: string): Promise<boolean> {
-  return readRegularFile(file, maxLength).then(
+  return readRegularFile(file, maxUndoFileLength).then(
     (content) => content.toString() === text,
     () => false,
   );
 }
 
-const undoHeader = `# Restores managedFields as they were before the migration to server-side apply. Run it with sh.
+const undoScriptHeader = `# Restores managedFields as they were before the migration to server-side apply. Run it with sh.
 # It does not restore removed values, and it discards the ownership that other managers have gained since.
 `;
 
 /** Candidate file names, tried in order until one is free or has identical content. */
-const defaultNames: readonly string[] = Array.from({ length: 99 }, (_, index) => `undo-migration${index === 0 ? "" : `-${index + 1}`}.sh`);
+const defaultUndoFileNames: readonly string[] = Array.from(
+  { length: 99 },
+  (_, index) => `undo-migration${index === 0 ? "" : `-${index + 1}`}.sh`,
+);
 
 /** The undo file's size limit; enough for tens of thousands of objects. */
-const maxLength = 100 * 1024 * 1024;
+const maxUndoFileLength = 100 * 1024 * 1024;

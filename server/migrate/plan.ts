@@ -6,7 +6,7 @@
 import path from "node:path";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { composeCommandLine } from "../../shared/ownership/kubectlCommands.ts";
-import { conflictsWithItselfOnly, type Migration, type NoMigration, predictMigration } from "../../shared/ownership/migration.ts";
+import { conflictsWithItselfOnly, type Migration, type MigrationProblem, predictMigration } from "../../shared/ownership/migration.ts";
 import { getOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount, formatObjectKey, pluralize, toOneLine } from "../../shared/ownership/words.ts";
@@ -17,13 +17,13 @@ import type { Plan } from "../model/plan.ts";
 import { listSentObjects, type SentObject } from "../plan/summary.ts";
 import { composeMigrationCommands, composeUndoCommand, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
 
-/** The plan retains no live objects, since there may be thousands. */
+/** The effects and commands of a migration to server-side apply. Holds no live objects, since there may be thousands. */
 export interface MigrationPlan {
   /** The objects that were applied client-side. */
   readonly objects: readonly MigratedObject[];
   /** The number of objects whose live state could not be read. */
   readonly unread: number;
-  /** The numbers of objects absent from and present in the cluster. */
+  /** `absent` and `live` count the objects that are missing from the cluster and those that exist in it. */
   readonly absent: number;
   readonly live: number;
   /** Shell commands in execution order. */
@@ -60,27 +60,32 @@ export interface MigrationOptions {
   readonly getFileName: (file: string) => string;
 }
 
-/** The migration of a unit that was planned with snapshots. A kustomization or release migrates as one, plain files one by one. */
+/**
+ * Plans the migration of a unit whose `plan` includes snapshots. A kustomization or Helm release migrates in one apply; plain files migrate
+ * one by one.
+ */
 export function planMigration(plan: Plan, { folder, isForced, getFileName }: MigrationOptions): MigrationPlan {
   const { unit, release } = plan;
   const objects = listSentObjects([plan]);
-  const listSnapshots = (sent: readonly SentObject[]): readonly Snapshot[] => sent.flatMap(({ snapshot }) => snapshot ?? []);
-  const root = release?.chart ?? (unit.source.kind === "kustomization" ? unit.source.folder : undefined);
+  const listSnapshots = (sentObjects: readonly SentObject[]): readonly Snapshot[] => sentObjects.flatMap(({ snapshot }) => snapshot ?? []);
+  const sourceFolder = release?.chart ?? (unit.source.kind === "kustomization" ? unit.source.folder : undefined);
   const isRendered = unit.deployer === undefined || objects.some(({ snapshot }) => snapshot?.rendered !== undefined);
-  const applies: MigrationPlan[] = [];
-  if (root !== undefined && isRendered) {
-    const name = path.relative(folder, root) || ".";
-    applies.push(planApply(name, release ? toChartSource(release, folder) : ["-k", name], listSnapshots(objects), isForced));
+  const applyMigrations: MigrationPlan[] = [];
+  if (sourceFolder !== undefined && isRendered) {
+    const name = path.relative(folder, sourceFolder) || ".";
+    applyMigrations.push(
+      planApplyMigration(name, release ? toChartSource(release, folder) : ["-k", name], listSnapshots(objects), isForced),
+    );
   } else {
     for (const [name, fileObjects] of groupBy(objects, ({ file }) => getFileName(file)))
-      applies.push(planApply(name, ["-f", name === "<stdin>" ? "-" : name], listSnapshots(fileObjects), isForced));
+      applyMigrations.push(planApplyMigration(name, ["-f", name === "<stdin>" ? "-" : name], listSnapshots(fileObjects), isForced));
   }
-  const all = mergeMigrationPlans(applies);
+  const mergedPlan = mergeMigrationPlans(applyMigrations);
   // A unit that could not be rendered must not end in "Nothing to migrate".
-  return objects.length === 0 ? { ...all, unread: plan.gaps.length } : all;
+  return objects.length === 0 ? { ...mergedPlan, unread: plan.gaps.length } : mergedPlan;
 }
 
-function planApply(name: string, source: MigrationSource, snapshots: readonly Snapshot[], isForced: boolean): MigrationPlan {
+function planApplyMigration(name: string, source: MigrationSource, snapshots: readonly Snapshot[], isForced: boolean): MigrationPlan {
   const predictions = snapshots.flatMap((snapshot) => {
     const migration = predictMigration(snapshot);
     return migration === undefined
@@ -93,10 +98,10 @@ function planApply(name: string, source: MigrationSource, snapshots: readonly Sn
   const areOthersConflictFree = snapshots.every(
     (snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot),
   );
-  const undo = predictions.flatMap(({ snapshot }) => composeUndoCommand(snapshot) ?? []);
+  const undoCommands = predictions.flatMap(({ snapshot }) => composeUndoCommand(snapshot) ?? []);
   // Offer no commands unless every object has an undo command.
   const commands =
-    undo.length < predictions.length
+    undoCommands.length < predictions.length
       ? []
       : managers.flatMap((manager) => {
           const managerMigrations = migrations.filter(({ applier }) => applier.manager === manager);
@@ -110,14 +115,17 @@ function planApply(name: string, source: MigrationSource, snapshots: readonly Sn
     absent: snapshots.filter(({ live }) => live.state === "absent").length,
     live: snapshots.filter(({ live }) => live.state === "live").length,
     commands,
-    undo: commands.length === 0 ? [] : undo,
+    undo: commands.length === 0 ? [] : undoCommands,
   };
 }
 
-/** Whether there are conflicts, but none with another party's manager. */
+/**
+ * Whether there are conflicts, and all are with the managedFields entries being migrated, so that forcing takes nothing from other field
+ * managers.
+ */
 function isForceHarmless(migrations: readonly Migration[]): boolean {
-  const contested = migrations.filter(({ conflicts }) => conflicts.length > 0);
-  return contested.length > 0 && contested.every(conflictsWithItselfOnly);
+  const conflictingMigrations = migrations.filter(({ conflicts }) => conflicts.length > 0);
+  return conflictingMigrations.length > 0 && conflictingMigrations.every(conflictsWithItselfOnly);
 }
 
 function isWithoutConflict(snapshot: Snapshot): boolean {
@@ -140,7 +148,7 @@ function forceMigration(migration: Migration): Migration {
   return { ...migration, applier: { ...migration.applier, force: true } };
 }
 
-function toMigratedObject(file: string, snapshot: Snapshot, migration: Migration | NoMigration): MigratedObject {
+function toMigratedObject(file: string, snapshot: Snapshot, migration: Migration | MigrationProblem): MigratedObject {
   const { apiVersion, kind, namespace, name = "" } = snapshot.object;
   const object = { apiVersion, kind, namespace, name };
   if ("problem" in migration) {
@@ -150,16 +158,16 @@ function toMigratedObject(file: string, snapshot: Snapshot, migration: Migration
       : { summary: [`not checked: ${reason}`], notPredicted: reason };
     return { file, object, ...outcome, conflicts: [], takenOver: [], removed: [], changed: [] };
   }
-  const { applier, conflicts, taken, removed, changed } = migration;
+  const { applier, conflicts, migratedEntries, removedFields, changedPaths } = migration;
   return {
     file,
     object,
     as: applier.manager,
     summary: describeMigrationEffects(snapshot, migration),
     conflicts: applier.force === true || conflictsWithItselfOnly(migration) ? [] : conflicts.map(({ path }) => printPath(path)),
-    takenOver: taken.map(({ manager }) => manager),
-    removed: removed.map(({ path }) => printPath(path)),
-    changed: changed.map(printPath),
+    takenOver: migratedEntries.map(({ manager }) => manager),
+    removed: removedFields.map(({ path }) => printPath(path)),
+    changed: changedPaths.map(printPath),
   };
 }
 
@@ -170,37 +178,44 @@ export function hasMigrationProblem({ conflicts, removed, refused }: MigratedObj
 
 /** Formats the plan: the verdict first, then the affected objects. */
 export function formatMigrationPlan({ objects, unread, absent, live }: MigrationPlan): string {
-  const unknown = `${formatCount(unread, "object")} could not be read`;
+  const unreadNote = `${formatCount(unread, "object")} could not be read`;
   if (absent > 0 && live + unread === 0)
     return "Nothing to migrate: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
   if (objects.length === 0)
-    return unread === 0 ? "Nothing to migrate: no object was applied client-side" : `The result of the migration is not known: ${unknown}`;
-  const listed = objects.filter((object) => hasMigrationProblem(object) || object.notPredicted !== undefined);
-  const others = objects.length - listed.length;
+    return unread === 0
+      ? "Nothing to migrate: no object was applied client-side"
+      : `The result of the migration is not known: ${unreadNote}`;
+  const listedObjects = objects.filter((object) => hasMigrationProblem(object) || object.notPredicted !== undefined);
+  const unaffectedCount = objects.length - listedObjects.length;
   return [
     describeMigrationVerdict(objects),
-    ...listed.map(({ file, object, summary }) => [`${file}: ${formatObjectKey(object)}`, ...summary.map((text) => `  ${text}`)].join("\n")),
-    ...(listed.length > 0 && others > 0 ? [`${formatCount(others, "other object")} ${pluralize(others, "keeps", "keep")} all fields`] : []),
-    ...(unread > 0 ? [unknown] : []),
+    ...listedObjects.map(({ file, object, summary }) =>
+      [`${file}: ${formatObjectKey(object)}`, ...summary.map((text) => `  ${text}`)].join("\n"),
+    ),
+    ...(listedObjects.length > 0 && unaffectedCount > 0
+      ? [`${formatCount(unaffectedCount, "other object")} ${pluralize(unaffectedCount, "keeps", "keep")} all fields`]
+      : []),
+    ...(unread > 0 ? [unreadNote] : []),
   ].join("\n\n");
 }
 
 /** Formats the verdict, such as "The migration to server-side apply will remove fields from 3 of 12 objects". */
 export function describeMigrationVerdict(objects: readonly MigratedObject[]): string {
-  const count = (matches: (object: MigratedObject) => boolean): number => objects.filter(matches).length;
-  const all = formatCount(objects.length, "object");
-  const extent = (preposition: string, affected: number): string => (objects.length === 1 ? "" : ` ${preposition} ${affected} of ${all}`);
-  const losing = count(({ removed }) => removed.length > 0);
-  const failing = count(({ conflicts }) => conflicts.length > 0);
-  const refused = count((object) => object.refused !== undefined);
-  const unknown = count(({ notPredicted }) => notPredicted !== undefined);
+  const countObjects = (matches: (object: MigratedObject) => boolean): number => objects.filter(matches).length;
+  const totalText = formatCount(objects.length, "object");
+  const formatShare = (preposition: string, affectedCount: number): string =>
+    objects.length === 1 ? "" : ` ${preposition} ${affectedCount} of ${totalText}`;
+  const losingFieldsCount = countObjects(({ removed }) => removed.length > 0);
+  const conflictingCount = countObjects(({ conflicts }) => conflicts.length > 0);
+  const refusedCount = countObjects((object) => object.refused !== undefined);
+  const notPredictedCount = countObjects(({ notPredicted }) => notPredicted !== undefined);
   const verdicts = [
-    ...(losing > 0 ? [`remove fields${extent("from", losing)}`] : []),
-    ...(failing > 0 ? [`fail${extent("for", failing)} unless forced`] : []),
-    ...(refused > 0 ? [`fail${extent("for", refused)} whatever you do`] : []),
+    ...(losingFieldsCount > 0 ? [`remove fields${formatShare("from", losingFieldsCount)}`] : []),
+    ...(conflictingCount > 0 ? [`fail${formatShare("for", conflictingCount)} unless forced`] : []),
+    ...(refusedCount > 0 ? [`fail${formatShare("for", refusedCount)} whatever you do`] : []),
   ];
-  const rest = unknown === 0 ? "" : ` (${unknown} not checked)`;
-  return `The migration to server-side apply will ${verdicts.join(", and ") || `remove no field${objects.length === 1 ? "" : ` from ${all}`}`}${rest}`;
+  const notCheckedSuffix = notPredictedCount === 0 ? "" : ` (${notPredictedCount} not checked)`;
+  return `The migration to server-side apply will ${verdicts.join(", and ") || `remove no field${objects.length === 1 ? "" : ` from ${totalText}`}`}${notCheckedSuffix}`;
 }
 
 /** Explains how to undo the migration with the written script. */

@@ -11,38 +11,38 @@ import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { Outcome } from "../../shared/ownership/outcome.ts";
-import type { Applier, KindInfo, LiveAnswer, LiveSource, Names, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { Applier, KindInfo, LiveAnswer, LiveSource, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Verification } from "../../shared/ownership/verification.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
-import type { ApplyUnit, NotChecked, SourceLocation } from "../deployers/applyUnit.ts";
-import type { Changes } from "../files/gitChanges.ts";
+import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
+import type { GitChanges } from "../files/gitChanges.ts";
 import type { LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
   readonly unit: ApplyUnit;
-  /** In apply order, deletions last. */
+  /** The unit's objects in apply order, followed by the objects that the apply deletes. */
   readonly objects: readonly PlannedObject[];
-  /** What the apply does beyond `objects` and was not looked at: the whole unit, a remote base, its deletions. */
+  /** Effects of the apply that were not checked and are missing from `objects`, such as the whole unit, a remote base or the deletions. */
   readonly gaps: readonly Gap[];
-  /** Documents among the inputs that the apply does not send. `broken`: the text is invalid. */
+  /** Input YAML documents that the apply does not send. `broken` is true if the document's text is invalid. */
   readonly leftOut: readonly (SourceLocation & { readonly reason: string; readonly broken: boolean })[];
   /** Settings and entries of `.field-ownership.yaml` that have no effect. */
   readonly warnings: readonly string[];
-  /** Assumptions that the rendering rests on, such as the version that a range resolved to. */
+  /** Assumptions made while rendering, such as the version that a version range resolved to. */
   readonly notes?: readonly string[];
   readonly texts: SourceTexts;
-  /** Empty unless `PlanOptions.rewrite` asks for them. */
+  /** Proposed edits to the source files. Empty unless `PlanOptions.rewrite` is set. */
   readonly rewrites?: readonly FileRewrite[];
-  /** The plan has only those objects of the unit that one open file contributes to. */
+  /** True if the plan covers only those objects of the unit that one open file contributes to. */
   readonly isPartial?: boolean;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */
   readonly release?: NonNullable<RenderedUnit["release"]>;
 }
 
-interface Gap extends NotChecked, SourceLocation {
-  /** Only the plan of an open file has this gap: a workspace check closes it. */
+interface Gap extends NotCheckedReason, SourceLocation {
+  /** Set if the gap exists only because the plan is limited to one open file. Check Workspace covers the rest of the unit. */
   readonly isOutsideOpenFile?: true;
 }
 
@@ -51,7 +51,7 @@ export interface SourceTexts {
   /** All files that were read for the unit. */
   readonly files: readonly string[];
   positionAt(file: string, offset: number): Position;
-  /** Whether the plan was made from this text, so that its edits apply to it. */
+  /** Whether `text` is the content that the file had when it was planned, so that the plan's edits are still valid. */
   isCurrent(file: string, text: string): boolean;
   /** The file as a code frame may show it: whatever may be secret is blanked, and offsets are unchanged. */
   redactedLines(file: string): LineIndex;
@@ -59,28 +59,34 @@ export interface SourceTexts {
 
 export type PlanAction = "create" | "update" | "replace" | "delete" | "unchanged" | "fail" | "notChecked";
 
-/** What the apply does to an object that it sends, and what the prediction rests on. */
+/** What the apply does to an object that it sends, and the inputs that the prediction is based on. */
 export interface ObjectOutcome {
   readonly action: PlanAction;
-  /** The apply fails, but the user lowered or ignores the findings that say so, or they are uncertain. The exit code follows them. */
+  /**
+   * Set if the apply fails, but the findings that report the failure are uncertain, or the user downgraded or ignored them. The exit code
+   * follows the findings, not the action.
+   */
   readonly isFailureWaived?: true;
-  /** Present exactly where the action is `notChecked`. */
-  readonly notChecked?: NotChecked;
+  /** Why the object was not checked. Present if and only if `action` is `notChecked`. */
+  readonly notChecked?: NotCheckedReason;
   readonly applier: Applier;
   readonly live: LiveStatus;
   readonly schemaSource: KindInfo["schemaSource"];
-  /** Undefined where there is nothing to compare with. */
+  /** The predicted result of the apply; undefined if there is no live state to compare the manifest with. */
   readonly verdict: Outcome["verdict"] | undefined;
-  /** The API server's refusal, byte for byte, where it can be predicted. */
+  /** The exact error message with which the API server would reject the apply, if it can be predicted. */
   readonly serverMessage: string | undefined;
-  /** All reasons why there is no verdict. */
+  /** Every reason why the result of the apply could not be predicted. */
   readonly notJudged: readonly string[];
   /** The Helm release whose last manifest decides what the apply removes. */
   readonly release?: DecidingRelease;
   readonly readableRelease?: ReadableRelease | undefined;
-  /** For an object of a release, whether others wrote to it. `displaced`: Helm's last apply does not own a field that they own and it sends. */
+  /**
+   * For an object of a Helm release, set if other field managers wrote to it. `displaced`: they own a field that Helm sends and that Helm's
+   * last apply does not own.
+   */
   readonly otherWrites?: "elsewhere" | "displaced" | undefined;
-  /** A key of this Secret that is not in the cluster, and without which its chart may refuse to upgrade. */
+  /** A key of this Secret that the live Secret lacks. Without that key the chart may refuse to upgrade. */
   readonly missingKey?: string;
   /** Why no live object was looked up: the name is generated or has a placeholder, or the object is a hook. */
   readonly unnamed?: string;
@@ -92,24 +98,26 @@ export type LiveStatus =
   | { readonly state: "live" | "ownersUnknown"; readonly source: LiveSource };
 
 export interface DecidingRelease extends HelmRelease {
-  /** Whether its last manifest was read. */
+  /** Whether the manifest of the release's last revision was read. */
   readonly isKnown: boolean;
-  /** What the apply also does if that manifest set the replicas: "cut replicas from 5 to 1, the default". */
+  /**
+   * A possible side effect of the apply if the release's last manifest set the replicas, such as "cut replicas from 5 to 1, the default".
+   */
   readonly mayReset?: string;
 }
 
-/** A release whose Secret can be read. Flux keeps it in another namespace than the objects. */
+/** A Helm release whose storage Secret can be read. Flux keeps that Secret in a different namespace from the release's objects. */
 export interface ReadableRelease extends DecidingRelease {
   readonly storageNamespace: string;
 }
 
 /** The result of a server-side dry run. */
 export interface VerifyReport {
-  /** `failed`: there was no answer to compare. */
+  /** How the dry run compares with the prediction; `failed` if the server gave no response to compare. */
   readonly outcome: Verification["outcome"] | "failed";
   /** Whether the server would accept the apply; undefined if no dry run was sent. */
   readonly accepted: boolean | undefined;
-  /** It failed because the cluster did not answer, not because no dry run is possible or permitted. */
+  /** Set if the dry run failed because the cluster did not respond, rather than because it is impossible or not permitted. */
   readonly unreachable?: true;
   readonly summary: string;
   /** One sentence per difference from the prediction. */
@@ -118,31 +126,32 @@ export interface VerifyReport {
   readonly object?: Value;
 }
 
-/** For an object that the unit no longer sends, the outcome has only the action. */
+/** One object's entry in a plan. For an object that the unit no longer sends, `action` is the only `ObjectOutcome` field that is set. */
 export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly object: ObjectKey;
   readonly action: PlanAction;
   readonly verified?: VerifyReport;
-  /** The input of further predictions, such as a migration's; never for output. Present where `PlanOptions.snapshots` asks for it. */
+  /** The input for further predictions, such as a migration. Must never be printed. Present only if `PlanOptions.snapshots` is set. */
   readonly snapshot?: Snapshot;
   readonly findings: readonly PlannedFinding[];
-  /** Present where `PlanOptions.states` asks for it. */
+  /** The object before and after the apply. Present only if `PlanOptions.states` is set. */
   readonly states?: ObjectStates;
 }
 
-/** An object before and after the apply. Secret values are tokens of `maskSecret`. */
+/** An object before and after the apply. `maskSecret` has replaced Secret values with tokens. */
 export interface ObjectStates {
-  /** Undefined where the object does not exist or was not read. */
+  /** The live object; undefined if it does not exist or was not read. */
   readonly before: ObjectState | undefined;
   /**
-   * For a conflict, the result of a forced apply. Undefined where the object is deleted or the result is unknown.
+   * The object after the apply, or after a forced apply if there is a conflict. Undefined if the object is deleted or the result is
+   * unknown.
    */
   readonly after: ObjectState | undefined;
   readonly type: SchemaType;
-  readonly names: Names;
+  readonly names: ManagerNameSettings;
   /** Whether a field's value after the apply is only known at apply time. */
   isUnknown(path: FieldPath): boolean;
-  /** Where a field is written; undefined where the unit does not send it. */
+  /** Returns a field's location in the source files; undefined if the unit does not send the field. */
   locate(path: FieldPath): SourceLocation | undefined;
 }
 
@@ -154,7 +163,7 @@ export interface ObjectState {
 export interface PlannedFinding extends Finding, SourceLocation {
   readonly object: ObjectKey;
   readonly related: readonly { readonly message: string; readonly file: string; readonly range: Range }[];
-  /** In menu order. Present where `PlanOptions.fixes` asks for them. */
+  /** The finding's quick fixes, in menu order. Present only if `PlanOptions.fixes` is set. */
   readonly fixes?: readonly PlannedFix[];
 }
 
@@ -165,11 +174,11 @@ export interface PlannedFix {
   /** The file that `edits` change. */
   readonly file: string;
   readonly edits: readonly TextEdit[];
-  /** A command for the user's own terminal, instead of edits. */
+  /** A shell command that the fix copies for the user to run, instead of making edits. */
   readonly copies?: string;
 }
 
-/** `preferred`: "Fix all". `unowned`: "Remove Fields I Don't Own". */
+/** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
 export type RewriteKind = "preferred" | "unowned";
 
 /** The proposed edits of one file. `text` is not redacted, since it is written back: print it only through `printFileRewrite`. */
@@ -181,21 +190,21 @@ export interface FileRewrite {
   readonly resolved: readonly Finding[];
 }
 
-/** The parts of a plan that cost time or memory, which only some readers need. */
+/** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */
 export interface PlanOptions {
   readonly states?: boolean;
   readonly fixes?: boolean;
   readonly snapshots?: boolean;
   readonly rewrite?: RewriteKind;
-  /** Limits states, fixes and snapshots to some objects. */
+  /** If given, states, fixes and snapshots are computed only for objects for which it returns true. */
   readonly detailsFor?: (object: PlannedObject) => boolean;
   /** Finds the source line of every rendered field, for `ObjectStates.locate`. By default that happens only if there are findings. */
   readonly locations?: boolean;
-  /** Asks for a server-side dry run of each object, and is called before each is sent. */
+  /** If given, a server-side dry run is sent for each object, and this callback is called before each request. */
   readonly onDryRun?: (request: PlannedDryRun) => void;
   /** Allows reading the Secrets in which Helm keeps its releases. `onRead` is called before each is read. */
   readonly readReleases?: { onRead(release: string, parts: "manifest" | "manifest and values"): void; onProblem(problem: string): void };
-  /** `total` grows as units turn out to declare others. */
+  /** Reports how many units have been planned. `total` grows when a unit turns out to declare further units. */
   readonly onProgress?: (done: number, total: number) => void;
   readonly signal?: AbortSignal;
 }
@@ -206,23 +215,23 @@ export interface NamedText {
   readonly name: string;
   /** Absolute; undefined for stdin. */
   readonly path: string | undefined;
-  /** Named by itself, as opposed to found in a folder. */
+  /** True if the user named this file explicitly, false if it was found in a folder. */
   readonly isNamed?: boolean;
   readonly text: string;
 }
 
 export interface UnitFilter {
   /** Keeps the units that these files affect; deleted files count too. */
-  readonly changed?: Changes | undefined;
-  /** Keeps one share of the units. `index` counts from 1. */
+  readonly changed?: GitChanges | undefined;
+  /** Selects one of `count` shards of the units. `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly count: number } | undefined;
 }
 
 /** Plans whole units, whether their files are open or not. */
 export interface OwnershipService {
   /**
-   * The units that these files are a part of, each once, in the order of the files. `only`: the unit that they all belong to.
-   * `whole`: plan all objects of a unit even where only one of its manifests is named.
+   * Finds the distinct units that use these files, in file order. `only` assigns all files to the given unit. `whole` plans all objects of
+   * a unit even if only one of its manifests is named.
    */
   findUnits(
     files: readonly NamedText[],

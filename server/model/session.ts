@@ -3,14 +3,14 @@
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { RulesProblem } from "../../shared/manifest/pathRules.ts";
 import type {
-  AppliedBy,
-  ComparedStates,
-  LiveObjectAnswer,
-  Menu,
+  ApplierMenuRow,
+  BeforeAfterPreview,
+  LiveObjectResponse,
   NoLiveObject,
   PlannedDryRun,
   Status,
-  TargetAnswer,
+  StatusMenu,
+  TargetClusterResponse,
 } from "../../shared/messages.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { WriteRequest } from "../../shared/ownership/predictWrite.ts";
@@ -20,7 +20,7 @@ import type { Settings } from "../../shared/settings.ts";
 import type { DeployerObjectInFile } from "../catalog/deployerObjects.ts";
 import type { ListLiveObjects, UnitCatalog } from "../catalog/model.ts";
 import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
-import type { Capabilities, Cluster, Log, ObjectKey, ReleaseAnswer, SeenRelease } from "../cluster/ports.ts";
+import type { Capabilities, Cluster, DiscoveredRelease, Log, ObjectKey, ReleaseAnswer } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
@@ -54,17 +54,17 @@ export interface SessionOptions {
   readonly together?: "applied" | "found";
   /** Allows objects in namespaces other than `--namespace`, as Helm does. */
   readonly anyNamespace?: boolean;
-  /** What Helm released last, as `helm get manifest` prints it. */
+  /** The manifest of the last Helm release revision, as `helm get manifest` prints it. */
   readonly released?: string;
   /** Flags that apply to every release, in addition to its own. */
   readonly upgradeFlags?: UpgradeFlags | undefined;
   /** Overrides the capabilities that charts would get from the cluster. */
   readonly capabilities?: Capabilities | undefined;
-  /** Until trusted, `cluster` is not called. */
+  /** Whether the workspace is trusted. Until it is, the `cluster` loader is not called. */
   readonly trusted: boolean;
   /** Identities of the clusters that the user is connected to; absent where the editor has no way to connect. */
   readonly connected?: readonly string[];
-  /** See `chooseContexts`. */
+  /** The initial kubeconfig context overrides. See `Session.chooseContexts`. */
   readonly contexts?: Readonly<Record<string, string>>;
   readonly files: Files;
   /** Renders the units that files belong to. If absent, such files are not checked. */
@@ -87,7 +87,7 @@ export interface SessionOptions {
   readonly keepsFresh?: boolean;
   /** Only final answers are wanted: nothing is analyzed until the live objects and the cluster's schemas have arrived. */
   readonly isBatch?: boolean;
-  /** Every object's snapshot will be asked for after the analysis, so more of them are cached. */
+  /** Set if the caller will request every object's snapshot after the analysis, so that more snapshots are cached. */
   readonly keepsSnapshots?: boolean;
 }
 
@@ -154,7 +154,7 @@ export interface LocatedHover {
   readonly actions: readonly HoverAction[];
   /** Text fixes for the findings at this position that are already computed. */
   readonly fixes: readonly Required<Pick<LocatedFix, "title" | "link">>[];
-  /** The offset at which the fixes are offered. */
+  /** The file offset at which the linked quick fixes are requested. */
   readonly linksAt: number;
 }
 
@@ -165,16 +165,16 @@ export interface LocatedFix {
   /** The fix's link text in a hover; absent if it is only offered in the menu. */
   readonly link?: string;
   readonly preferred: boolean;
-  /** Findings that it resolves. */
+  /** The findings that this fix resolves. */
   readonly findings: readonly LocatedFinding[];
-  /** The consequences that the title names in brackets, as far as they fit. */
+  /** The fix's side effects. The title lists as many of them in brackets as fit. */
   readonly remarks?: readonly string[];
   /** The title without its remarks. */
   readonly shortTitle?: string;
-  /** The file that `edits` change, unless it is the one that was asked about. `uri` is set if it is open. */
+  /** The file that `edits` change, if it is not the file for which fixes were requested. `uri` is set if that file is open. */
   readonly otherFile?: { readonly path: string; readonly uri: string | undefined; readonly text: string };
   readonly edits: readonly TextEdit[];
-  /** A command for the user's own terminal, instead of edits. */
+  /** A shell command that the fix copies for the user to run, instead of making edits. */
   readonly copies?: string;
   readonly version: number;
 }
@@ -187,7 +187,7 @@ export interface Session {
   close(uri: string): void;
   /** Sets the visible files. Only they trigger cluster reads. */
   setVisible(uris: readonly string[]): void;
-  /** The settings of the window. */
+  /** Returns the window-level settings, without workspace folder overrides. */
   settings(): Settings;
   configure(settings: Settings, folders?: readonly FolderSettings[]): void;
   /** Marks the workspace as trusted, which allows cluster access. */
@@ -198,8 +198,8 @@ export interface Session {
   connect(identities: readonly string[]): void;
   /** Sets the context overrides chosen in the editor, keyed by the context that they replace. */
   chooseContexts(contexts: Readonly<Record<string, string>>): void;
-  /** Rereads saved live objects, kustomizations, `.field-ownership.yaml` and CRDs. Without `changed`, any file may have changed. */
-  filesChanged(changed?: readonly string[]): void;
+  /** Rereads saved live objects, kustomizations, `.field-ownership.yaml` and CRDs. Without `changedPaths`, any file may have changed. */
+  filesChanged(changedPaths?: readonly string[]): void;
   /** A service for files that are not open, with this session's settings and connections. The caller disposes it. */
   createService(): OwnershipService;
   /** Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are analyzed. */
@@ -211,17 +211,20 @@ export interface Session {
   getObjects(uri: string): Promise<readonly ObjectReport[]>;
   getSkipped(uri: string): Promise<readonly SkippedDocument[]>;
   getSnapshots(uri: string): Promise<readonly LocatedSnapshot[]>;
-  /** The plans of the units that a file is part of or declares; of a shared base, one for each overlay that may be meant. */
+  /** Returns the plans of the units that a file belongs to or declares. A shared kustomize base gets one plan per candidate overlay. */
   getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
   readonly listLiveObjects: ListLiveObjects;
   /** The plan of a unit that consists of these open files and renderings. */
   planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan>;
-  /** What a generator deletes, given its own entry in a plan; undefined for nothing. The cluster is listed once in a session. */
+  /**
+   * Plans the deletion of objects that a generator, such as an ApplicationSet, no longer generates; undefined if there are none. `planned`
+   * is the generator's own plan entry. The cluster is listed once per session.
+   */
   planUngenerated(
     request: { readonly unit: ApplyUnit; readonly generator: DeployerObjectInFile; readonly planned: PlannedObject },
     options: PlanOptions,
   ): Promise<Plan | undefined>;
-  /** Waits at most 250 ms for a live object that was not read yet. */
+  /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */
   hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
   /** The field managers of the lines in a range, at most one entry per line. */
   ownersIn(uri: string, range: Range): Promise<readonly LocatedOwners[]>;
@@ -233,7 +236,7 @@ export interface Session {
    * save.
    */
   getFixAll(uri: string, isExplicit: boolean): Promise<LocatedFix | undefined>;
-  /** "Remove Fields I Don't Own"; undefined if the file is not open. */
+  /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
   getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedRemoval | undefined>;
   /** Warnings, with locations, about ineffective entries in the file's `.field-ownership.yaml`. */
   getRuleWarnings(uri: string): readonly string[];
@@ -244,15 +247,15 @@ export interface Session {
   /** Describes the dry run for the object at an offset, so that the user can confirm it before it is sent. */
   verifyPlanAt(uri: string, offset: number): Promise<VerifyPlan>;
   /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
-  verifyAt(uri: string, offset: number, agreed: PlannedDryRun): Promise<VerifyReport>;
-  /** Returns a live object for display. `which` is an offset, or an ID from an earlier response. */
-  getLiveObject(uri: string, which: number | string, extractFor?: string): Promise<LiveObjectAnswer>;
-  /** The kind that kubectl would take for a name such as "deploy", in the file's cluster. */
-  findKind(uri: string, type: string): Promise<Pick<ObjectKey, "apiVersion" | "kind"> | undefined>;
+  verifyAt(uri: string, offset: number, confirmedDryRun: PlannedDryRun): Promise<VerifyReport>;
+  /** Returns a live object for display. `offsetOrId` is an offset in the file, or an object ID from an earlier response. */
+  getLiveObject(uri: string, offsetOrId: number | string, extractForManager?: string): Promise<LiveObjectResponse>;
+  /** Resolves a resource name such as "deploy" to a kind, as kubectl would in the file's target cluster. */
+  findKind(uri: string, resourceName: string): Promise<Pick<ObjectKey, "apiVersion" | "kind"> | undefined>;
   /** Previews the migration to server-side apply for the object at an offset. */
-  migrationAt(uri: string, offset: number): Promise<ComparedStates>;
+  migrationAt(uri: string, offset: number): Promise<BeforeAfterPreview>;
   /** Lists the Helm releases in the file's target cluster. */
-  listHelmReleases(uri: string): Promise<readonly SeenRelease[]>;
+  listHelmReleases(uri: string): Promise<readonly DiscoveredRelease[]>;
   /** Reads the Helm release Secret for the object at an offset. Returns an error message on failure. */
   readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
   /**
@@ -260,14 +263,14 @@ export interface Session {
    * caller has made.
    */
   readRelease(uri: string, release: ReadableRelease, knownAnswer?: ReleaseAnswer): Promise<string | undefined>;
-  /** What a write would do to the live object of the object at an offset; sends nothing. */
+  /** Predicts how a write request would change the live state of the object at an offset. Sends nothing to the cluster. */
   explainWriteAt(uri: string, offset: number, write: GivenWrite): Promise<ExplainedWrite>;
   /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
   getStatus(uri: string): Promise<Status | undefined>;
-  /** What the status item's menu offers; `offset`: the cursor's. Undefined where the file is not open. */
+  /** Returns the status bar item's menu for a cursor at `offset`; undefined if the file is not open. */
   menuAt(uri: string, offset: number): Promise<LocatedMenu | undefined>;
   /** The cluster that a file is compared with, as its kubeconfig describes it. */
-  getTarget(uri: string): Promise<TargetAnswer>;
+  getTarget(uri: string): Promise<TargetClusterResponse>;
   /** Resolves when all permitted live reads for a visible file have succeeded or failed. */
   settled(uri: string): Promise<void>;
   /** Calls the listener when results for files change without an edit. Returns an unsubscribe function. */
@@ -280,21 +283,21 @@ export interface LocatedLens {
   /** The object's range in the file. */
   readonly range: Range;
   readonly title: string;
-  /** The id of the unit and the object to preview; absent for all of the file's. */
+  /** `unit` (an ID) and `object` select what to preview. Both are absent to preview everything in the file. */
   readonly unit?: string;
   readonly object?: ObjectKey;
-  /** `check`: a dry run. `answer`: the preview with the result of the last dry run. */
+  /** What a click on the lens opens. `check` starts a dry run, and `answer` opens the preview with the result of the last dry run. */
   readonly opens: "preview" | "menu" | "check" | "answer";
 }
 
 /** The status item's menu, with offsets instead of positions. */
-export type LocatedMenu = Omit<Menu, "appliedBy"> & {
-  readonly appliedBy?: Omit<AppliedBy, "comment"> & { readonly comment: number | undefined };
+export type LocatedMenu = Omit<StatusMenu, "appliedBy"> & {
+  readonly appliedBy?: Omit<ApplierMenuRow, "comment"> & { readonly comment: number | undefined };
 };
 
 /** A write request that the user wants explained. */
 export interface GivenWrite extends Omit<WriteRequest, "body"> {
-  /** The body, as YAML or JSON; absent: the object as the file has it. */
+  /** The request body as YAML or JSON. If absent, the object in the file is used. */
   readonly text?: string;
 }
 

@@ -1,10 +1,10 @@
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
-import type { UnownedRow } from "../../shared/protocol/fixes.ts";
+import type { UnownedFieldRow } from "../../shared/protocol/fixes.ts";
 
 export interface RemoveUnownedFieldsOptions {
   /** An offset in the object to clean up. Absent: all objects of the file. */
   readonly offset?: number | undefined;
-  /** The ids of the fields to remove. Absent: those that are safe. */
+  /** The IDs of the fields that the user selected for removal. If absent, all fields that are safe to remove are selected. */
   readonly ticked?: readonly string[] | undefined;
 }
 
@@ -19,8 +19,8 @@ export interface UnownedRemoval {
   readonly version: number;
 }
 
-export interface LocatedUnownedField extends UnownedRow {
+export interface LocatedUnownedField extends UnownedFieldRow {
   readonly range: Range;
-  /** What a new cluster would lack without the field. */
+  /** What the object would lack if it were created on a new cluster without this field. */
   readonly lack: string | undefined;
 }

@@ -1,4 +1,4 @@
-/** The part of a plan that one file or one rendering contributes, and how the parts become a plan. */
+/** Assembles a plan from fragments. Each file or rendering of a unit contributes one fragment. */
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
@@ -14,15 +14,15 @@ export interface PlanFragment extends Partial<Pick<Plan, "objects" | "gaps" | "l
   readonly texts?: ReadonlyMap<string, string>;
 }
 
-/** What planning reads of a session. */
+/** The session state and queries that planning needs. */
 export interface PlanContext {
   readonly analysis: Analysis;
   readonly sources: SnapshotSources;
-  /** The open file at a path, or else a detached one with this text. */
+  /** Returns the open file with this path and text, or else creates a detached file that is not part of the session. */
   fileAt(path: string, text: string): OpenFile;
   /** The quick fixes in a range of a file; `build`: the rendered unit that the file is an input of. */
   fixesAt(file: OpenFile, range: Range, build?: Build): readonly LocatedFix[];
-  /** The name in a plan of the open file with this URI. */
+  /** Converts an open file's URI to the file name that plans use. */
   getFileName(uri: string): string;
   getDryRun(object: LocatedObject): VerifyReport | undefined;
 }
@@ -46,7 +46,7 @@ export function getPlanFileName({ path, uri }: Pick<OpenFile, "path" | "uri">): 
   return path ?? uri;
 }
 
-/** Selects the fixes that resolve a finding from those at its range, which other findings may share. */
+/** Selects the fixes for the finding with this `code` from all fixes at its range, since other findings may share that range. */
 export function selectFixes(fixes: readonly LocatedFix[], code: string, file: string): readonly PlannedFix[] {
   return fixes
     .filter(({ findings }) => findings.length === 0 || findings.some((finding) => finding.code === code))

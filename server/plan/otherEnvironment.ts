@@ -1,13 +1,16 @@
-/** A search of a repository also finds the overlays of other clusters. Their missing namespace is no error. */
+/**
+ * A recursive search of a repository also finds overlays meant for other clusters. Their namespace is missing from this cluster, which must
+ * not be reported as an error.
+ */
 import type { Plan } from "../model/plan.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 import { listFindings, listSentObjects } from "./summary.ts";
 
 /** Marks a unit's objects as not checked if none of them exists and the only error is their missing namespace. */
-export function excuseOtherEnvironment(plan: Plan): Plan {
+export function skipIfOtherEnvironment(plan: Plan): Plan {
   const errors = listFindings([plan]).filter(({ severity }) => severity === "error");
-  const isAbsent = listSentObjects([plan]).every(({ live }) => live.state === "absent");
-  if (!isAbsent || errors.length === 0 || errors.some(({ code }) => code !== namespaceMissing.code)) return plan;
+  const areAllAbsent = listSentObjects([plan]).every(({ live }) => live.state === "absent");
+  if (!areAllAbsent || errors.length === 0 || errors.some(({ code }) => code !== namespaceMissing.code)) return plan;
   const notChecked = {
     reason: `neither the objects of ${plan.unit.name} nor their namespace are in this cluster`,
     nextStep: "Check it against its own context, or name it without -R",

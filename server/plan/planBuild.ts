@@ -26,7 +26,7 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
       return text === undefined ? [] : selectFixes(context.fixesAt(context.fileAt(file, text), range, build), code, file);
     },
   });
-  const stored = reportStoredValues(
+  const storedValuesReport = reportStoredValues(
     build,
     fragment.objects ?? [],
     (context.sources.pruning.getRemovals(build.file)?.objects.length ?? 0) > 0,
@@ -37,53 +37,62 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
   return {
     ...fragment,
     objects: [...planChartCrds(context, build, fragment.objects ?? [], options), ...(fragment.objects ?? [])],
-    notes: [...(build.rendering.notes ?? []), ...stored.notes],
-    gaps: [...(fragment.gaps ?? []), ...renderGaps, ...listOmitted(build), ...stored.gaps, ...listMissingKeys(fragment.objects ?? [])],
+    notes: [...(build.rendering.notes ?? []), ...storedValuesReport.notes],
+    gaps: [
+      ...(fragment.gaps ?? []),
+      ...renderGaps,
+      ...listOmittedObjectGaps(build),
+      ...storedValuesReport.gaps,
+      ...listMissingKeyGaps(fragment.objects ?? []),
+    ],
   };
 }
 
-const openOthers = "Open them, or run Check Workspace";
+const openOtherFilesStep = "Open them, or run Check Workspace";
 
-export function listOmitted({ unit, omittedObjects = 0 }: RenderedUnit): Plan["gaps"] {
+export function listOmittedObjectGaps({ unit, omittedObjects = 0 }: RenderedUnit): Plan["gaps"] {
   if (omittedObjects === 0) return [];
   return [
     {
       reason: `${unit.name} also applies ${formatCount(omittedObjects, "object")} from other files`,
       isOutsideOpenFile: true,
-      nextStep: openOthers,
+      nextStep: openOtherFilesStep,
       ...unit.declaredAt,
     },
   ];
 }
 
 /**
- * `helm upgrade` without any values reuses those of the last release, which only its Secret holds. If the chart's
- * defaults render what Helm alone wrote, the stored values have no effect and nothing is reported.
+ * Reports when the prediction depends on a release's stored values: `helm upgrade` without values reuses them, and only the release Secret
+ * holds them. Reports nothing if the chart's defaults already render the live objects and only Helm wrote to those.
  */
 function reportStoredValues(
   { unit, release, rendering }: Build,
   objects: readonly PlannedObject[],
   hasDeletions: boolean,
 ): Required<Pick<Plan, "notes" | "gaps">> {
-  const nothing = { notes: [], gaps: [] };
-  if (unit.tool !== "helm" || release === undefined || rendering.storedValues === undefined) return nothing;
+  const emptyReport = { notes: [], gaps: [] };
+  if (unit.tool !== "helm" || release === undefined || rendering.storedValues === undefined) return emptyReport;
   if (rendering.storedValues === "read") return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
-  if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return nothing;
+  if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
   const nextStep = `Use --read-release, or give the output of "helm get values ${release.name} -n ${release.namespace} -o yaml" as values`;
-  // The defaults agree with another manager, so only a stored value can tell whether Helm conflicts with it.
-  const displaced = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
-  if (displaced !== undefined) {
-    const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(displaced.object)}`;
+  // The chart's defaults match what another field manager set, so only the stored values can tell whether Helm will conflict with it.
+  const displacedObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
+  if (displacedObject !== undefined) {
+    const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(displacedObject.object)}`;
     return { notes: [], gaps: [{ reason, nextStep, ...unit.declaredAt }] };
   }
-  const isSettled = ({ action, otherWrites }: PlannedObject): boolean =>
+  const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>
     (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
-  if (!hasDeletions && objects.every(isSettled)) return nothing;
+  if (!hasDeletions && objects.every(isUnaffected)) return emptyReport;
   return { notes: [`checked with the chart's defaults, but an upgrade without values reuses the stored ones. ${nextStep}`], gaps: [] };
 }
 
-/** Many charts generate passwords on the first install only, and fail an upgrade that would need a new one. */
-function listMissingKeys(objects: readonly PlannedObject[]): Plan["gaps"] {
+/**
+ * Lists a gap for each key that a live Secret lacks. Many charts generate passwords on the first install only, and fail an upgrade that
+ * would need a new one.
+ */
+function listMissingKeyGaps(objects: readonly PlannedObject[]): Plan["gaps"] {
   if (!objects.some(({ readableRelease }) => readableRelease !== undefined)) return [];
   return objects.flatMap(({ missingKey, object, file, range }) => {
     if (missingKey === undefined) return [];
@@ -92,33 +101,33 @@ function listMissingKeys(objects: readonly PlannedObject[]): Plan["gaps"] {
   });
 }
 
-/** What a unit applies that is missing from its rendering: all of it, or the parts that could not be rendered. */
+/** Lists a gap for whatever is missing from a unit's rendering: the whole unit, or the inputs that could not be rendered. */
 export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] {
-  if (unit.source.kind === "unavailable") return [describeUnrendered(unit)];
+  if (unit.source.kind === "unavailable") return [createUnrenderedGap(unit)];
   return [rendering.refusal ?? [], rendering.leftOut ?? []].flat().map((refusal) => ({
     reason: refusal.message,
-    nextStep: refusal.nextStep ?? nextSteps[refusal.code],
+    nextStep: refusal.nextStep ?? nextStepByRefusalCode[refusal.code],
     ...(/\.\w+$|Kustomization$/.test(refusal.file) ? { file: refusal.file, range: refusal.range } : unit.declaredAt),
   }));
 }
 
-/** The gap of a unit that is declared and was not rendered. */
-export function describeUnrendered({ source, declaredAt, name }: ApplyUnit): Plan["gaps"][number] {
+/** Creates the gap for a unit that is declared but was not rendered. */
+export function createUnrenderedGap({ source, declaredAt, name }: ApplyUnit): Plan["gaps"][number] {
   if (source.kind !== "unavailable")
-    return { reason: `the objects that ${name} applies are in other files`, nextStep: openOthers, ...declaredAt };
-  return { reason: source.reason, nextStep: source.nextStep ?? renderYourself, ...declaredAt };
+    return { reason: `the objects that ${name} applies are in other files`, nextStep: openOtherFilesStep, ...declaredAt };
+  return { reason: source.reason, nextStep: source.nextStep ?? renderYourselfStep, ...declaredAt };
 }
 
-const renderYourself = "Render it yourself and pipe the result into: kubectl ownership check -f -";
-const correctInput = "Correct this and check again";
+const renderYourselfStep = "Render it yourself and pipe the result into: kubectl ownership check -f -";
+const correctInputStep = "Correct this and check again";
 
-const nextSteps: Readonly<Record<Refusal["code"], string>> = {
-  remote: renderYourself,
-  plugin: renderYourself,
-  helm: renderYourself,
-  outside: renderYourself,
-  tooLarge: renderYourself,
+const nextStepByRefusalCode: Readonly<Record<Refusal["code"], string>> = {
+  remote: renderYourselfStep,
+  plugin: renderYourselfStep,
+  helm: renderYourselfStep,
+  outside: renderYourselfStep,
+  tooLarge: renderYourselfStep,
   kubectl: "Make the program available and check again",
-  broken: correctInput,
-  failed: correctInput,
+  broken: correctInputStep,
+  failed: correctInputStep,
 };

@@ -1,60 +1,65 @@
-import { decodeLive } from "../../shared/ownership/snapshot.ts";
+import { decodeLiveObject } from "../../shared/ownership/snapshot.ts";
 import type { Removals } from "../analysis/pruning.ts";
 import { locateRemoval } from "../analysis/removalFindings.ts";
-import type { NotChecked, SourceLocation } from "../deployers/applyUnit.ts";
+import type { NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
 import { compareByDataLoss } from "../rules/removesObject.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 
-/** `applied`: the plain file or the rendering that is analyzed. `texts`: the unit's files. */
+/**
+ * Plans the objects that the apply prunes. `appliedFile` is the analyzed manifest or rendering, and `texts` holds the unit's source files
+ * by path.
+ */
 export function planDeletions(
   context: PlanContext,
-  applied: OpenFile,
+  appliedFile: OpenFile,
   texts: ReadonlyMap<string, string>,
   options: PlanOptions,
 ): PlanFragment {
-  const removals = context.sources.pruning.getRemovals(applied);
+  const removals = context.sources.pruning.getRemovals(appliedFile);
   if (removals === undefined) return {};
-  const objects = planRemovals(context, applied, removals, texts, options);
+  const objects = planRemovals(context, appliedFile, removals, texts, options);
   const { gap } = removals;
-  const outcomes = gap === undefined ? [] : context.analysis.getFile(applied).flatMap((document) => document.outcomes);
-  // Where no object could be checked, the plan says so already.
+  const outcomes = gap === undefined ? [] : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
+  // If no object could be checked, the plan already says so, and a gap for the deletions would add nothing.
   if (gap === undefined || (outcomes.length > 0 && outcomes.every((outcome) => outcome?.action === "notChecked"))) return { objects };
-  const location = applied.unit?.declaredAt ?? { file: getPlanFileName(applied), range: { start: 0, end: 0 } };
+  const location = appliedFile.unit?.declaredAt ?? { file: getPlanFileName(appliedFile), range: { start: 0, end: 0 } };
   return { objects, gaps: [toDeletionGap(gap, location)] };
 }
 
-export function toDeletionGap(gap: NotChecked, location: SourceLocation): NotChecked & SourceLocation {
+export function toDeletionGap(gap: NotCheckedReason, location: SourceLocation): NotCheckedReason & SourceLocation {
   return { ...gap, reason: `deletions were not checked: ${gap.reason}`, ...location };
 }
 
-/** The plan's entries for removed objects, those that hold data first. */
+/** Creates the plan entries for removed objects. Objects whose deletion loses data come first. */
 export function planRemovals(
   { sources: { kinds }, fileAt }: PlanContext,
-  applied: OpenFile,
+  appliedFile: OpenFile,
   removals: Removals,
   texts: ReadonlyMap<string, string>,
   options: PlanOptions,
 ): readonly PlannedObject[] {
-  const withoutFinding = new Set(removals.cascaded);
-  const files = new Map([...new Set(removals.objects.map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]));
+  const cascadedRemovals = new Set(removals.cascaded);
+  const filesByPath = new Map(
+    [...new Set(removals.objects.map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
+  );
   return [...removals.objects.toSorted(compareByDataLoss), ...removals.cascaded].map((removal): PlannedObject => {
     const { key, live, keptBecause, file, successor } = removal;
     const finding =
-      successor === undefined && !withoutFinding.has(removal) ? locateRemoval(files.get(file) ?? applied, removal) : undefined;
+      successor === undefined && !cascadedRemovals.has(removal) ? locateRemoval(filesByPath.get(file) ?? appliedFile, removal) : undefined;
     const findings = finding === undefined ? [] : [{ ...finding, file, related: [] }];
     const isKept = keptBecause !== undefined;
-    const before = options.states ? decodeLive(live) : undefined;
-    const { type } = kinds.info(applied.target, key.apiVersion, key.kind);
-    const common = { type, names: applied.names, isUnknown: () => false, locate: () => undefined };
+    const stateBefore = options.states ? decodeLiveObject(live) : undefined;
+    const { type } = kinds.info(appliedFile.target, key.apiVersion, key.kind);
+    const commonStateFields = { type, names: appliedFile.names, isUnknown: () => false, locate: () => undefined };
     return {
       object: key,
       action: isKept ? "unchanged" : "delete",
       file,
       range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },
       findings,
-      ...(before && { states: { ...common, before, after: isKept ? before : undefined } }),
+      ...(stateBefore && { states: { ...commonStateFields, before: stateBefore, after: isKept ? stateBefore : undefined } }),
     };
   });
 }

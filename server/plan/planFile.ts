@@ -1,11 +1,11 @@
 /** Plans the objects of an analyzed file. A source map says where they are written: for a plain manifest, in the file itself. */
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { locate } from "../../shared/manifest/locate.ts";
+import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
-import { isCompared } from "../documents/documentCache.ts";
+import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { LocatedFinding } from "../model/session.ts";
@@ -13,7 +13,7 @@ import { getPlanFileName, type PlanContext, type PlanFragment, selectFixes } fro
 import { listSkippedDocuments } from "./skipping.ts";
 import { predictStates } from "./states.ts";
 
-/** From the analyzed text to the user's files. `document` is the index of a YAML document in that text. */
+/** Maps positions in the analyzed text to the user's source files. `document` is the index of a YAML document in the analyzed text. */
 export interface SourceMap {
   readonly texts: ReadonlyMap<string, string>;
   locateObject(document: number, range: Range): SourceLocation;
@@ -26,84 +26,98 @@ export function planFile(
   context: PlanContext,
   file: OpenFile,
   options: PlanOptions,
-  sourceMap: SourceMap = createIdentityMap(context, file),
+  sourceMap: SourceMap = createIdentitySourceMap(context, file),
 ): PlanFragment {
   const { analysis, sources } = context;
 
-  function planObject(object: LocatedObject, document: number, outcome: ObjectOutcome, found: readonly LocatedFinding[]): PlannedObject {
-    const findings = found.map(sourceMap.locateFinding).sort((a, b) => a.file.localeCompare(b.file) || a.range.start - b.range.start);
-    const verified = context.getDryRun(object);
-    const planned: PlannedObject = {
-      ...(verified?.accepted === false ? asRefused(outcome) : outcome),
-      ...sourceMap.locateObject(document, shiftRange(object.range, object.part.start)),
+  function planObject(
+    object: LocatedObject,
+    document: number,
+    outcome: ObjectOutcome,
+    locatedFindings: readonly LocatedFinding[],
+  ): PlannedObject {
+    const findings = locatedFindings
+      .map(sourceMap.locateFinding)
+      .sort((a, b) => a.file.localeCompare(b.file) || a.range.start - b.range.start);
+    const dryRunReport = context.getDryRun(object);
+    const plannedObject: PlannedObject = {
+      ...(dryRunReport?.accepted === false ? toRefusedOutcome(outcome) : outcome),
+      ...sourceMap.locateObject(document, shiftRange(object.range, object.yamlDocument.start)),
       object: object.summary.key,
       findings,
-      ...(verified && { verified }),
+      ...(dryRunReport && { verified: dryRunReport }),
     };
-    if (options.detailsFor?.(planned) === false) return planned;
-    const snapshot = options.states || options.snapshots ? analysis.snapshots(file, object.part)[object.item] : undefined;
+    if (options.detailsFor?.(plannedObject) === false) return plannedObject;
+    const snapshot = options.states || options.snapshots ? analysis.getSnapshots(file, object.yamlDocument)[object.objectIndex] : undefined;
     return {
-      ...planned,
+      ...plannedObject,
       ...(options.fixes && { findings: findings.map((finding) => ({ ...finding, fixes: sourceMap.listFixes(finding) })) }),
       ...(snapshot && options.states && { states: predictStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)) }),
       ...(snapshot && options.snapshots && { snapshot }),
     };
   }
 
-  const analyzed = analysis.getFile(file);
+  const analyzedDocuments = analysis.getFileAnalysis(file);
   const objects: PlannedObject[] = [];
-  const skipped = file.parts.flatMap((part, document) => {
-    const findings = locateDocumentFindings(analyzed[document], part, document);
-    const reasons = listSkippedDocuments(sources, file, part, undefined);
-    const byRange = new Map(reasons.map((one) => [one.range.start, one]));
-    const listed = new Set<unknown>();
-    for (const object of analysis.objects(file, part)) {
-      const outcome = analyzed[document]?.outcomes[object.item];
+  const skippedDocuments = file.parts.flatMap((yamlDocument, document) => {
+    const findings = locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
+    const skipReasons = listSkippedDocuments(sources, file, yamlDocument, undefined);
+    const skipReasonsByOffset = new Map(skipReasons.map((skipReason) => [skipReason.range.start, skipReason]));
+    const attachedReasons = new Set<unknown>();
+    for (const object of analysis.listObjects(file, yamlDocument)) {
+      const outcome = analyzedDocuments[document]?.outcomes[object.objectIndex];
       if (outcome === undefined) continue;
-      const reason = isCompared(object.summary, file.role) ? undefined : byRange.get(object.range.start + part.start);
-      listed.add(reason);
-      const own = findings.filter(({ item }) => item === object.item);
-      objects.push(planObject(object, document, reason === undefined ? outcome : asUnnamed(outcome, reason), own));
+      const reason = isComparedWithLive(object.summary, file.role)
+        ? undefined
+        : skipReasonsByOffset.get(object.range.start + yamlDocument.start);
+      attachedReasons.add(reason);
+      const objectFindings = findings.filter(({ item }) => item === object.objectIndex);
+      objects.push(planObject(object, document, reason === undefined ? outcome : toUnnamedOutcome(outcome, reason), objectFindings));
     }
-    return reasons.flatMap((one) => (listed.has(one) ? [] : { ...one, ...sourceMap.locateObject(document, one.range) }));
+    return skipReasons.flatMap((skipReason) =>
+      attachedReasons.has(skipReason) ? [] : { ...skipReason, ...sourceMap.locateObject(document, skipReason.range) },
+    );
   });
   return {
     objects,
-    gaps: skipped
+    gaps: skippedDocuments
       .filter(({ isApplied }) => isApplied)
-      .map(({ reason, nextStep = pipeResult, file, range }) => ({ reason, nextStep, file, range })),
-    leftOut: skipped.filter(({ isApplied }) => !isApplied),
+      .map(({ reason, nextStep = pipeManifestStep, file, range }) => ({ reason, nextStep, file, range })),
+    leftOut: skippedDocuments.filter(({ isApplied }) => !isApplied),
     warnings: file.ruleWarnings,
     texts: sourceMap.texts,
   };
 }
 
-/** The server's answer to a dry run overrides the prediction. */
-function asRefused({ notChecked: _, ...outcome }: ObjectOutcome): ObjectOutcome {
+/** Marks an outcome as failed because the server rejected the dry run, which overrides the prediction. */
+function toRefusedOutcome({ notChecked: _, ...outcome }: ObjectOutcome): ObjectOutcome {
   return { ...outcome, action: "fail" };
 }
 
-const pipeResult = "Pipe the final manifest into: kubectl ownership check -f -";
+const pipeManifestStep = "Pipe the final manifest into: kubectl ownership check -f -";
 
-/** A hook or a generated name is created each time. A name with a placeholder may be any object. */
-function asUnnamed(
+/**
+ * Adjusts the outcome of an object that cannot be looked up by name. A hook or an object with a generated name is created on every apply. A
+ * name with a placeholder could be any object, so it is not checked.
+ */
+function toUnnamedOutcome(
   { notChecked: _, ...outcome }: ObjectOutcome,
   { reason, isApplied }: { readonly reason: string; readonly isApplied?: boolean },
 ): ObjectOutcome {
-  const unnamed = { ...outcome, unnamed: reason, notJudged: [] };
-  if (outcome.action === "fail") return unnamed;
-  return isApplied ? { ...unnamed, notChecked: { reason, nextStep: pipeResult } } : { ...unnamed, action: "create" };
+  const unnamedOutcome = { ...outcome, unnamed: reason, notJudged: [] };
+  if (outcome.action === "fail") return unnamedOutcome;
+  return isApplied ? { ...unnamedOutcome, notChecked: { reason, nextStep: pipeManifestStep } } : { ...unnamedOutcome, action: "create" };
 }
 
-function createIdentityMap(context: PlanContext, open: OpenFile): SourceMap {
-  const file = getPlanFileName(open);
-  const starts = open.parts.map(({ start }) => start);
+function createIdentitySourceMap(context: PlanContext, openFile: OpenFile): SourceMap {
+  const file = getPlanFileName(openFile);
+  const documentOffsets = openFile.parts.map(({ start }) => start);
   return {
-    texts: new Map([[file, open.text]]),
+    texts: new Map([[file, openFile.text]]),
     locateObject: (_, range) => ({ file, range }),
     locateField(document, { object, kind }, path) {
-      const found = locate(object, path, kind.type).at(-1);
-      return found && { file, range: shiftRange(found.key ?? found.value, starts[document] ?? 0) };
+      const fieldLocation = findFieldLocations(object, path, kind.type).at(-1);
+      return fieldLocation && { file, range: shiftRange(fieldLocation.key ?? fieldLocation.value, documentOffsets[document] ?? 0) };
     },
     locateFinding: (finding) => ({
       ...finding,
@@ -114,6 +128,6 @@ function createIdentityMap(context: PlanContext, open: OpenFile): SourceMap {
         file: uri === undefined ? file : context.getFileName(uri),
       })),
     }),
-    listFixes: ({ range, code }) => selectFixes(context.fixesAt(open, range), code, file),
+    listFixes: ({ range, code }) => selectFixes(context.fixesAt(openFile, range), code, file),
   };
 }

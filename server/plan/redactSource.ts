@@ -13,66 +13,71 @@ export function redactSecrets(text: string): string {
 
 function redactDocument(text: string): string {
   const { kind, objects } = parseDocument(text);
-  if (kind !== "objects") return mayBeSecret(text) ? replaceWithDots(text, { shown: [], hidden: [] }) : text;
-  const found: RedactionRanges = { shown: [], hidden: [] };
+  if (kind !== "objects") return mayBeSecret(text) ? replaceWithDots(text, { shownRanges: [], hiddenRanges: [] }) : text;
+  const ranges: RedactionRanges = { shownRanges: [], hiddenRanges: [] };
   let holdsSecret = false;
   for (const { source, value } of objects) {
-    const masked = maskSecret(value, String, mentionsSecretKind(source.root));
-    if (masked === value) found.shown.push({ start: findItemStart(text, source.root.start), end: source.root.end });
+    const maskedValue = maskSecret(value, String, mentionsSecretKind(source.root));
+    if (maskedValue === value) ranges.shownRanges.push({ start: findItemStart(text, source.root.start), end: source.root.end });
     else {
       holdsSecret = true;
-      classifyRanges(source.root, value, masked, found);
+      classifyRanges(source.root, value, maskedValue, ranges);
     }
   }
-  return holdsSecret ? replaceWithDots(text, found) : text;
+  return holdsSecret ? replaceWithDots(text, ranges) : text;
 }
 
 /** Moves an offset back over the indentation and the list dash before it. */
 function findItemStart(text: string, start: number): number {
-  let from = start;
-  while (text[from - 1] === " " || text[from - 1] === "-") from--;
-  return from;
+  let itemStart = start;
+  while (text[itemStart - 1] === " " || text[itemStart - 1] === "-") itemStart--;
+  return itemStart;
 }
 
-/** Guesses for a text that cannot be read as an object. In a quoted kind, an escape may stand for any letter. */
+/**
+ * Guesses whether text that cannot be parsed as an object may hold a Secret. An escape sequence in a quoted `kind` counts, since it could
+ * stand for any letter.
+ */
 function mayBeSecret(text: string): boolean {
   return /\bSecret\b|[sS]tring[dD]ata|secretGenerator/.test(text) || /\bkind\b.{0,100}(?:secret|\\)/i.test(text);
 }
 
 interface RedactionRanges {
-  readonly shown: Range[];
-  /** The targets of aliases in hidden values. They override `shown`. */
-  readonly hidden: Range[];
+  readonly shownRanges: Range[];
+  /** The anchored values that aliases in masked values refer to. They stay hidden even inside `shownRanges`. */
+  readonly hiddenRanges: Range[];
 }
 
 /** Marks keys and unmasked values as shown, and the targets of masked aliases as hidden. */
-function classifyRanges(node: YamlNode, value: Value, masked: Value, found: RedactionRanges): void {
-  if (node.kind === "map" && isMap(value) && isMap(masked)) {
+function classifyRanges(node: YamlNode, value: Value, maskedValue: Value, ranges: RedactionRanges): void {
+  if (node.kind === "map" && isMap(value) && isMap(maskedValue)) {
     // For a duplicate key, only the last value was compared.
-    const last = new Map(node.entries.map((entry) => [entry.name, entry]));
+    const lastEntryByKey = new Map(node.entries.map((entry) => [entry.name, entry]));
     for (const entry of node.entries) {
       const { key, name = "", value: child } = entry;
-      const [own, shown] = [value.get(name), masked.get(name)];
+      const [originalChild, maskedChild] = [value.get(name), maskedValue.get(name)];
       // Include the key's colon.
-      if (key !== undefined && shown !== undefined) found.shown.push({ start: key.start, end: key.end + 1 });
-      if (own !== undefined && shown !== undefined && last.get(name) === entry) classifyRanges(child, own, shown, found);
-      else hideTargets(child, found);
+      if (key !== undefined && maskedChild !== undefined) ranges.shownRanges.push({ start: key.start, end: key.end + 1 });
+      if (originalChild !== undefined && maskedChild !== undefined && lastEntryByKey.get(name) === entry)
+        classifyRanges(child, originalChild, maskedChild, ranges);
+      else hideAliasTargets(child, ranges);
     }
-  } else if (node.kind === "list" && isList(value) && isList(masked) && value.length === masked.length) {
-    for (const [index, { value: item }] of node.entries.entries()) classifyRanges(item, value[index] ?? null, masked[index] ?? null, found);
-  } else if (equalValues(value, masked)) found.shown.push(node);
-  else hideTargets(node, found);
+  } else if (node.kind === "list" && isList(value) && isList(maskedValue) && value.length === maskedValue.length) {
+    for (const [index, { value: item }] of node.entries.entries())
+      classifyRanges(item, value[index] ?? null, maskedValue[index] ?? null, ranges);
+  } else if (equalValues(value, maskedValue)) ranges.shownRanges.push(node);
+  else hideAliasTargets(node, ranges);
 }
 
-function hideTargets(node: YamlNode, found: RedactionRanges): void {
-  if (node.kind === "alias") found.hidden.push(resolveAlias(node));
-  else if (node.kind !== "scalar") for (const { value } of node.entries) hideTargets(value, found);
+function hideAliasTargets(node: YamlNode, ranges: RedactionRanges): void {
+  if (node.kind === "alias") ranges.hiddenRanges.push(resolveAlias(node));
+  else if (node.kind !== "scalar") for (const { value } of node.entries) hideAliasTargets(value, ranges);
 }
 
-function replaceWithDots(text: string, { shown, hidden }: RedactionRanges): string {
+function replaceWithDots(text: string, { shownRanges, hiddenRanges }: RedactionRanges): string {
   const isShown = new Uint8Array(text.length).fill(0);
   if (text.startsWith("---")) isShown.fill(1, 0, 3);
-  for (const { start, end } of shown) isShown.fill(1, start, end);
-  for (const { start, end } of hidden) isShown.fill(0, start, end);
-  return text.replace(/\S/g, (character, at: number) => (isShown[at] === 1 ? character : "•"));
+  for (const { start, end } of shownRanges) isShown.fill(1, start, end);
+  for (const { start, end } of hiddenRanges) isShown.fill(0, start, end);
+  return text.replace(/\S/g, (character, offset: number) => (isShown[offset] === 1 ? character : "•"));
 }

@@ -1,4 +1,7 @@
-/** Finds new objects that two units of one run both create. An existing object shows by its tracking labels that it is shared. */
+/**
+ * Finds new objects that two units of one run would both create. Sharing of existing objects is detected from their tracking labels
+ * instead.
+ */
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { describeController } from "../deployers/deployer.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
@@ -6,22 +9,24 @@ import { createTextFinding } from "../rules/check.ts";
 import { releaseOwnership } from "../rules/releaseOwnership.ts";
 import { describeSharedObject, sharedObject } from "../rules/sharedObject.ts";
 
-/** The returned function takes the plans in turn, and adds the finding to the later one. */
-export function createSharedCreationCheck(configOf: (file: string) => Pick<Snapshot, "levels" | "ignores">): (plan: Plan) => Plan {
-  const creators = new Map<string, string>();
+/** Returns a function to call with each plan in turn. It adds a finding to any object that an earlier plan also creates. */
+export function createSharedCreationCheck(getFileConfig: (file: string) => Pick<Snapshot, "levels" | "ignores">): (plan: Plan) => Plan {
+  const creatorByObjectId = new Map<string, string>();
 
-  function checkObject(planned: PlannedObject, unit: string): PlannedObject {
-    const { live, object, file, range } = planned;
-    if (live?.state !== "absent" || live.source.from !== "cluster") return planned;
+  function checkObject(plannedObject: PlannedObject, unit: string): PlannedObject {
+    const { live, object, file, range } = plannedObject;
+    if (live?.state !== "absent" || live.source.from !== "cluster") return plannedObject;
     const group = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
     const id = [live.source.context, live.source.namespace, group, object.kind, object.name].join("\n");
-    const creator = creators.get(id) ?? unit;
-    creators.set(id, creator);
-    // Units of one name are variants for different clusters.
-    if (creator === unit) return planned;
-    const found = { ...describeSharedObject(object.kind, creator), range: { start: range.start, end: range.start } };
-    const finding = createTextFinding({ ...configOf(file), text: "" }, sharedObject, found);
-    return finding === undefined ? planned : { ...planned, findings: [...planned.findings, { ...finding, object, file, related: [] }] };
+    const creator = creatorByObjectId.get(id) ?? unit;
+    creatorByObjectId.set(id, creator);
+    // Units with the same name are variants for different clusters, so they do not collide.
+    if (creator === unit) return plannedObject;
+    const findingDraft = { ...describeSharedObject(object.kind, creator), range: { start: range.start, end: range.start } };
+    const finding = createTextFinding({ ...getFileConfig(file), text: "" }, sharedObject, findingDraft);
+    return finding === undefined
+      ? plannedObject
+      : { ...plannedObject, findings: [...plannedObject.findings, { ...finding, object, file, related: [] }] };
   }
 
   return (plan) => {
@@ -33,7 +38,10 @@ export function createSharedCreationCheck(configOf: (file: string) => Pick<Snaps
   };
 }
 
-/** Such an object shows that its unit deploys to the compared cluster, and not to another environment. */
+/**
+ * Whether the object exists and belongs to its unit, which shows that the unit deploys to the compared cluster and not to another
+ * environment.
+ */
 function isOwnLiveObject({ live, findings }: PlannedObject): boolean {
   return live?.state === "live" && !findings.some(({ code }) => code === sharedObject.code || code === releaseOwnership.code);
 }

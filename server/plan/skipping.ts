@@ -14,39 +14,49 @@ import type { SkippedDocument } from "../model/session.ts";
 
 export const formatNotChecked = (reason: string): string => `Not checked: ${reason}`;
 
-/** `problem`: why the file's rendered output is unknown. */
+/**
+ * Lists why a YAML document, or objects in it, are not checked. `problem` is the reason why the file's rendered output is unknown, if it
+ * is.
+ */
 export function listSkippedDocuments(
   { documentCache, live }: Pick<SnapshotSources, "documentCache" | "live">,
   file: OpenFile,
-  part: YamlDocument,
+  yamlDocument: YamlDocument,
   problem: string | undefined,
 ): readonly SkippedDocument[] {
-  const { kind, objects, ranges, lacks } = documentCache.summary(part);
-  const documentRange: Range = { start: part.start, end: part.start + part.text.length };
+  const { kind, objects, ranges, lacks } = documentCache.summary(yamlDocument);
+  const documentRange: Range = { start: yamlDocument.start, end: yamlDocument.start + yamlDocument.text.length };
   if (file.role.kind === "rules") return listSkippedConfig(file);
   if (kind === "empty") return [];
-  const misconfigured = file.role.kind === "misconfigured";
+  const isMisconfigured = file.role.kind === "misconfigured";
   const fileReason = problem ?? describeSkippedRole(file.role);
-  if (fileReason !== undefined && (kind === "objects" || (kind !== "broken" && !misconfigured))) {
+  if (fileReason !== undefined && (kind === "objects" || (kind !== "broken" && !isMisconfigured))) {
     const isApplied = problem !== undefined || ["overlayInput", "template", "unread"].includes(file.role.kind);
-    return [{ range: documentRange, reason: fileReason, broken: misconfigured, isApplied }];
+    return [{ range: documentRange, reason: fileReason, broken: isMisconfigured, isApplied }];
   }
-  const incomplete = lacks !== undefined && file.role.kind === "manifest" ? [describeIncomplete(lacks, documentRange)] : [];
-  if (kind === "other" && incomplete.length > 0) return incomplete;
+  const incompleteDocuments = lacks !== undefined && file.role.kind === "manifest" ? [describeIncomplete(lacks, documentRange)] : [];
+  if (kind === "other" && incompleteDocuments.length > 0) return incompleteDocuments;
   if (kind !== "objects") {
-    const broken = kind === "broken";
+    const isBroken = kind === "broken";
     return [
-      { range: documentRange, reason: describeSkippedDocument(documentCache, file, part), broken, isApplied: !broken && kind !== "other" },
+      {
+        range: documentRange,
+        reason: describeSkippedDocument(documentCache, file, yamlDocument),
+        broken: isBroken,
+        isApplied: !isBroken && kind !== "other",
+      },
     ];
   }
-  const skipped = objects.flatMap((object, item) => {
-    const isView = isReadOnlyView(live, file, object) || file.role.kind === "savedLive";
-    const reason = isView ? "this is a live object" : object.namelessReason;
+  const skippedObjects = objects.flatMap((object, item) => {
+    const isLiveObjectView = isReadOnlyView(live, file, object) || file.role.kind === "savedLive";
+    const reason = isLiveObjectView ? "this is a live object" : object.namelessReason;
     // A hook or an object with a generated name is new each time, so it cannot conflict.
-    const isApplied = !isView && Object.values(object.key).some((name = "") => isPlaceholderName(name));
-    return reason === undefined ? [] : [{ range: shiftRange(ranges[item] ?? documentRange, part.start), reason, broken: false, isApplied }];
+    const isApplied = !isLiveObjectView && Object.values(object.key).some((name = "") => isPlaceholderName(name));
+    return reason === undefined
+      ? []
+      : [{ range: shiftRange(ranges[item] ?? documentRange, yamlDocument.start), reason, broken: false, isApplied }];
   });
-  return [...skipped, ...incomplete];
+  return [...skippedObjects, ...incompleteDocuments];
 }
 
 function describeIncomplete(field: string, range: Range): SkippedDocument {
@@ -63,7 +73,7 @@ function listSkippedConfig(file: OpenFile): readonly SkippedDocument[] {
   }));
 }
 
-/** Why nothing of a file is checked; undefined for manifests. */
+/** Explains why a file with this role is not checked at all; undefined for manifests. */
 export function describeSkippedRole(role: FileRole): string | undefined {
   switch (role.kind) {
     case "overlayInput":
@@ -89,8 +99,8 @@ export function describeSkippedRole(role: FileRole): string | undefined {
   }
 }
 
-function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, part: YamlDocument): string {
-  const { kind, problems } = documentCache.parse(part);
+function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, yamlDocument: YamlDocument): string {
+  const { kind, problems } = documentCache.parse(yamlDocument);
   switch (kind) {
     case "template":
       return "a template, which is rendered before it is applied";
@@ -99,9 +109,9 @@ function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, p
     case "tooLarge":
       return "larger than 3 MiB";
     case "broken": {
-      const [first] = problems;
-      if (first === undefined) return "does not parse";
-      return prefixLineNumber(file, part.start + first.range.start, first.message);
+      const [firstProblem] = problems;
+      if (firstProblem === undefined) return "does not parse";
+      return prefixLineNumber(file, yamlDocument.start + firstProblem.range.start, firstProblem.message);
     }
     case "other":
     case "objects":
@@ -111,10 +121,10 @@ function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, p
 }
 
 function prefixLineNumber({ parts, text }: OpenFile, offset: number, problem: string): string {
-  const lines = lineIndexes.get(parts) ?? createLineIndex(text);
-  lineIndexes.set(parts, lines);
+  const lines = lineIndexCache.get(parts) ?? createLineIndex(text);
+  lineIndexCache.set(parts, lines);
   return `line ${lines.positionAt(offset).line + 1}: ${problem}`;
 }
 
 /** Line indexes, cached by the documents that make up the text. */
-const lineIndexes = new WeakMap<readonly YamlDocument[], LineIndex>();
+const lineIndexCache = new WeakMap<readonly YamlDocument[], LineIndex>();

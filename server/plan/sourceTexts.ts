@@ -1,11 +1,11 @@
-/** A plan's view of its source files. The raw texts stay in here: readers get positions and redacted lines. */
+/** Gives a plan access to its source files. The raw texts never leave this module: callers get only positions and redacted lines. */
 
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { PlannedObject, SourceTexts } from "../model/plan.ts";
-import { redactForFrames } from "./redactValues.ts";
+import { redactForCodeFrames } from "./redactValues.ts";
 
 export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
-  const findingsIn = (file: string) => objects.flatMap(({ findings }) => findings.filter((finding) => finding.file === file));
+  const listFileFindings = (file: string) => objects.flatMap(({ findings }) => findings.filter((finding) => finding.file === file));
   const getLineIndex = cacheByFile((file) => createLineIndex(texts.get(file) ?? ""));
   return {
     files: [...texts.keys()],
@@ -13,7 +13,7 @@ export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: r
     isCurrent: (file, text) => texts.get(file) === text,
     redactedLines: cacheByFile((file) => {
       const text = texts.get(file) ?? "";
-      return createLineIndex(redactForFrames(file, text, findingsIn(file)));
+      return createLineIndex(redactForCodeFrames(file, text, listFileFindings(file)));
     }),
   };
 }

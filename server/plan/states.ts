@@ -14,10 +14,10 @@ import type { ObjectState, ObjectStates } from "../model/plan.ts";
 
 export function predictStates(snapshot: Snapshot, locate: ObjectStates["locate"]): ObjectStates {
   const { live, kind, object, names } = snapshot;
-  const before = "live" in live ? live.live : undefined;
+  const stateBefore = "live" in live ? live.live : undefined;
   return {
-    before,
-    after: predictAfter(snapshot, before),
+    before: stateBefore,
+    after: predictStateAfter(snapshot, stateBefore),
     type: kind.type,
     names,
     isUnknown: (path) =>
@@ -26,24 +26,29 @@ export function predictStates(snapshot: Snapshot, locate: ObjectStates["locate"]
   };
 }
 
-function predictAfter(snapshot: Snapshot, before: ObjectState | undefined): ObjectState | undefined {
+function predictStateAfter(snapshot: Snapshot, stateBefore: ObjectState | undefined): ObjectState | undefined {
   const { verdict, result, forced } = predict(snapshot);
-  const byForce = result === undefined ? forced?.() : undefined;
-  const state = byForce?.verdict === "accepted" ? byForce : result;
+  const forcedResult = result === undefined ? forced?.() : undefined;
+  const state = forcedResult?.verdict === "accepted" ? forcedResult : result;
   if (state === undefined) {
-    if (verdict === "unchanged") return before;
+    if (verdict === "unchanged") return stateBefore;
     return snapshot.live.state === "absent"
       ? { object: convertMaskedStringData(getDeployedObject(snapshot)), managedFields: [] }
       : undefined;
   }
-  const merged = convertMaskedStringData(state.object);
-  // The server fills defaults in again: without them a diff would show removals that never happen.
-  const object = before === undefined ? merged : withDefaults(snapshot, [], merged, before.object).value;
+  const mergedObject = convertMaskedStringData(state.object);
+  // The server sets default values again. Add them here too, or the diff would show removals that never happen.
+  const object = stateBefore === undefined ? mergedObject : withDefaults(snapshot, [], mergedObject, stateBefore.object).value;
   return { object, managedFields: state.managedFields };
 }
 
-/** A field that renders as its live value is not shown as a change, whatever it depends on. */
+/**
+ * Whether the rendered value of a field differs from its live value. If they are equal, the field is not shown as a change, even if it
+ * depends on an unknown input.
+ */
 function differsFromLive({ live, object, kind }: Snapshot, path: FieldPath): boolean {
-  const rendered = valueAtPath(object.value, path, kind.type);
-  return "live" in live && rendered !== undefined && !equalValues(rendered, valueAtPath(live.live.object, path, kind.type) ?? null);
+  const renderedValue = valueAtPath(object.value, path, kind.type);
+  return (
+    "live" in live && renderedValue !== undefined && !equalValues(renderedValue, valueAtPath(live.live.object, path, kind.type) ?? null)
+  );
 }

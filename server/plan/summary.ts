@@ -1,9 +1,9 @@
-/** Counts over plans. All surfaces count here, so that they show the same numbers. */
+/** Counts and lists over plans. Every report and view uses these functions, so that they all show the same numbers. */
 import type { ObjectOutcome, Plan, PlanAction, PlannedFinding, PlannedObject } from "../model/plan.ts";
 
 export type ActionCounts = Readonly<Record<PlanAction, number>>;
 
-/** In the order of a summary. */
+/** The label of each action, in the order in which a summary lists them. */
 const actionLabels: Readonly<Record<PlanAction, string>> = {
   fail: "will fail",
   create: "to create",
@@ -14,7 +14,7 @@ const actionLabels: Readonly<Record<PlanAction, string>> = {
   notChecked: "not checked",
 };
 
-/** Gaps and documents that do not parse count as not checked. */
+/** Counts the objects per action. Gaps and documents that do not parse count as not checked. */
 export function countActions(plans: readonly Plan[]): ActionCounts {
   const counts = { fail: 0, create: 0, update: 0, replace: 0, delete: 0, unchanged: 0, notChecked: 0 };
   for (const { objects, gaps, leftOut } of plans) {
@@ -24,7 +24,7 @@ export function countActions(plans: readonly Plan[]): ActionCounts {
   return counts;
 }
 
-/** "2 to update, 1 to delete, 14 unchanged, 1 not checked"; empty where there is nothing. */
+/** Formats the counts, such as "2 to update, 1 to delete, 14 unchanged, 1 not checked". Empty if all counts are zero. */
 export function describeActions(counts: ActionCounts): string {
   const actions = Object.keys(actionLabels) as PlanAction[];
   return actions.flatMap((action) => (counts[action] === 0 ? [] : `${counts[action]} ${actionLabels[action]}`)).join(", ");
@@ -34,11 +34,13 @@ export function listFindings(plans: readonly Plan[]): readonly PlannedFinding[] 
   return plans.flatMap(({ objects }) => objects.flatMap(({ findings }) => findings));
 }
 
-/** An object that the apply sends and whose live object was looked up. Hooks and generated names have none. */
+/** An object that the apply sends and whose live object was looked up. This excludes hooks and objects with generated names. */
 export type SentObject = PlannedObject & ObjectOutcome;
 
 export function listSentObjects(plans: readonly Plan[]): readonly SentObject[] {
-  return plans.flatMap(({ objects }) => objects.filter((one): one is SentObject => one.live !== undefined && one.unnamed === undefined));
+  return plans.flatMap(({ objects }) =>
+    objects.filter((object): object is SentObject => object.live !== undefined && object.unnamed === undefined),
+  );
 }
 
 /** One reason for each object and each gap that was not checked. */

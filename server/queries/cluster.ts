@@ -24,16 +24,16 @@ export type ClusterQueries = Pick<
 >;
 
 export function createClusterQueries(context: QueryContext): ClusterQueries {
-  const { open, analysis, builds, sources, releases, verifications, clusters, withFile, findPositionAt, withObjectAt } = context;
+  const { openFiles, analysis, builds, sources, releases, verifications, clusters, withFile, findPositionAt, withObjectAt } = context;
 
   return {
-    getLiveObject: (uri, which, manager) =>
+    getLiveObject: (uri, offsetOrId, manager) =>
       withFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) => {
-        const position = typeof which === "number" ? findPositionAt(file, which) : undefined;
-        const applied = builds.getBuild(file)?.file ?? file;
-        const object = position?.object ?? listObjects(analysis, applied).find(({ summary }) => summary.id === which);
+        const position = typeof offsetOrId === "number" ? findPositionAt(file, offsetOrId) : undefined;
+        const appliedFile = builds.getBuild(file)?.file ?? file;
+        const object = position?.object ?? listObjects(analysis, appliedFile).find(({ summary }) => summary.id === offsetOrId);
         if (object === undefined) return { problem: noObjectHere };
-        return openLiveDocument(analysis, sources, object, position && position.offset - object.part.start, manager);
+        return openLiveDocument(analysis, sources, object, position && position.offset - object.yamlDocument.start, manager);
       }),
     findKind: (uri, type) =>
       withFile(
@@ -49,17 +49,17 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
       withFile<string | undefined>(uri, noObjectHere, (file) => releases.read(file.target, release, knownAnswer)),
     readReleaseAt: (uri, offset) =>
       withObjectAt<string | undefined>(uri, offset, noObjectHere, (object) => {
-        const snapshot = analysis.snapshot(object);
+        const snapshot = analysis.getSnapshot(object);
         const release = snapshot && findReadableRelease(snapshot);
         return release === undefined ? "Helm doesn't apply this object" : releases.read(object.file.target, release);
       }),
     explainWriteAt: (uri, offset, write) =>
       withObjectAt(uri, offset, { problem: noObjectHere }, (object) => explainGivenWrite(analysis, sources, object, write)),
     verifyPlanAt: (uri, offset) => withObjectAt(uri, offset, { problem: noObjectHere }, verifications.plan),
-    verifyAt: (uri, offset, agreed) =>
-      withObjectAt(uri, offset, createFailedReport(noObjectHere), (object) => verifications.run(object, agreed)),
+    verifyAt: (uri, offset, confirmedDryRun) =>
+      withObjectAt(uri, offset, createFailedReport(noObjectHere), (object) => verifications.run(object, confirmedDryRun)),
     async getTarget(uri) {
-      const file = open.get(uri);
+      const file = openFiles.get(uri);
       return file === undefined ? { problem: "The document is not open" } : clusters.resolveTarget(file.target);
     },
   };

@@ -3,7 +3,7 @@ import type { Range } from "../../shared/manifest/model.ts";
 import type { Analysis, DocumentFinding } from "../analysis/analysis.ts";
 import type { ChangeEvents } from "../analysis/changeEvents.ts";
 import { findObjectAt } from "../analysis/fileObjects.ts";
-import { touches } from "../analysis/locations.ts";
+import { rangesTouch } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { OpenFiles } from "../documents/openFiles.ts";
@@ -20,7 +20,7 @@ import type { Verifications } from "./verifications.ts";
 export const noObjectHere = "There is no Kubernetes object here";
 
 export interface QueriesOptions {
-  readonly open: OpenFiles;
+  readonly openFiles: OpenFiles;
   readonly analysis: Analysis;
   readonly builds: Builds;
   readonly sources: SnapshotSources;
@@ -31,9 +31,12 @@ export interface QueriesOptions {
   readonly changeEvents: Pick<ChangeEvents, "markDelivered" | "notify" | "notifyLater">;
   readonly files: Pick<Files, "isSaved" | "getRules" | "index">;
   /** Resolves when disk reads have finished or timed out. */
-  readonly ready: () => Promise<void>;
-  /** Like `ready`, but does not wait for a render that typing started: the last rendering follows the edits until that one arrives. */
-  readonly readyWhileTyping: () => Promise<void>;
+  readonly waitUntilReady: () => Promise<void>;
+  /**
+   * Like `waitUntilReady`, but does not wait for a render triggered by typing. Until that render finishes, the previous rendering is
+   * adjusted to the edits.
+   */
+  readonly waitUntilReadyWhileTyping: () => Promise<void>;
   /** The idle time after which typing counts as paused; 0 in non-interactive use. */
   readonly typingPauseMs: number;
   readonly tick: () => void;
@@ -41,13 +44,13 @@ export interface QueriesOptions {
 }
 
 export interface QueryContext extends QueriesOptions {
-  /** The file, analyzed in its newest text. `isFinished`: the user has stopped typing. */
-  getUpToDate(uri: string, isFinished: boolean): Promise<OpenFile | undefined>;
-  /** Like `getUpToDate`, without waiting for the disk or a render. */
-  analyzeNow(uri: string, isFinished: boolean): Promise<OpenFile | undefined>;
-  /** Calls `answer` with the up-to-date file, or returns `fallback` if it is not open. */
-  withFile<T>(uri: string, fallback: T, answer: (file: OpenFile) => T | Promise<T>, isFinished?: boolean): Promise<T>;
-  withObjectAt<T>(uri: string, offset: number, fallback: T, answer: (object: LocatedObject) => T | Promise<T>): Promise<T>;
+  /** Returns the file once its latest text is analyzed. `isTypingFinished` is true if the user has stopped typing. */
+  getUpToDateFile(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined>;
+  /** Like `getUpToDateFile`, but without waiting for the disk or a render. */
+  analyzeNow(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined>;
+  /** Calls `runQuery` with the up-to-date file, or returns `fallback` if the file is not open. */
+  withFile<T>(uri: string, fallback: T, runQuery: (file: OpenFile) => T | Promise<T>, isTypingFinished?: boolean): Promise<T>;
+  withObjectAt<T>(uri: string, offset: number, fallback: T, runQuery: (object: LocatedObject) => T | Promise<T>): Promise<T>;
   /** The rendered unit that the text at an offset contributes to. */
   findBuildAt(file: OpenFile, offset: number): Build | undefined;
   /** The object at an offset. For an input of a rendered unit it is the rendered object, with the offset in the rendered text. */
@@ -57,47 +60,50 @@ export interface QueryContext extends QueriesOptions {
 type ObjectPosition = RenderedPosition | Pick<RenderedPosition, "object" | "offset">;
 
 export function createQueryContext(options: QueriesOptions): QueryContext {
-  const { open, analysis, builds, changeEvents, ready, tick, typingPauseMs } = options;
+  const { openFiles, analysis, builds, changeEvents, waitUntilReady, tick, typingPauseMs } = options;
   const { documentCache } = options.sources;
 
-  async function getUpToDate(uri: string, isFinished: boolean): Promise<OpenFile | undefined> {
-    await ready();
-    return analyzeNow(uri, isFinished);
+  async function getUpToDateFile(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined> {
+    await waitUntilReady();
+    return analyzeNow(uri, isTypingFinished);
   }
 
-  async function analyzeNow(uri: string, isFinished: boolean): Promise<OpenFile | undefined> {
+  async function analyzeNow(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined> {
     tick();
-    const file = open.get(uri);
-    if (file !== undefined) await analyzeFile(file, isFinished);
-    if (open.get(uri) !== file || file === undefined) return undefined;
+    const file = openFiles.get(uri);
+    if (file !== undefined) await analyzeFile(file, isTypingFinished);
+    if (openFiles.get(uri) !== file || file === undefined) return undefined;
     changeEvents.markDelivered(file);
     return file;
   }
 
-  async function analyzeFile(file: OpenFile, isFinished: boolean): Promise<void> {
-    const msUntilPause = isFinished ? 0 : file.editedAt + typingPauseMs - performance.now();
+  async function analyzeFile(file: OpenFile, isTypingFinished: boolean): Promise<void> {
+    const msUntilPause = isTypingFinished ? 0 : file.editedAt + typingPauseMs - performance.now();
     if (msUntilPause <= 0) documentCache.onTypingPaused(file);
     await analysis.bringUpToDate(file);
-    const unfinished = msUntilPause <= 0 ? [] : listUnfinishedDocuments(analysis, file);
-    if (unfinished.length === 0) return;
-    documentCache.hold(file, unfinished);
+    const unfinishedDocuments = msUntilPause <= 0 ? [] : listUnfinishedDocuments(analysis, file);
+    if (unfinishedDocuments.length === 0) return;
+    documentCache.holdLastValidParse(file, unfinishedDocuments);
     changeEvents.notifyLater(file.uri, msUntilPause);
     await analysis.bringUpToDate(file);
   }
 
-  async function withFile<T>(uri: string, fallback: T, answer: (file: OpenFile) => T | Promise<T>, isFinished = false): Promise<T> {
-    const file = await getUpToDate(uri, isFinished);
-    return file === undefined ? fallback : answer(file);
+  async function withFile<T>(uri: string, fallback: T, runQuery: (file: OpenFile) => T | Promise<T>, isTypingFinished = false): Promise<T> {
+    const file = await getUpToDateFile(uri, isTypingFinished);
+    return file === undefined ? fallback : runQuery(file);
   }
 
   function findBuildAt(file: OpenFile, offset: number): Build | undefined {
     const cursor = { start: offset, end: offset };
-    const isFound = (build: Build): boolean => listFindingsFromFile(analysis, build, file).some(({ range }) => touches(range, cursor));
-    const [own, configured] = [builds.getBuild(file), builds.listConfiguredBy(file)];
-    const setsField = (build: Build): boolean => findRenderedFieldAt(analysis, build, file, offset) !== undefined;
-    // A generator's input is one string to its own unit, but each of its lines is a value to a release.
-    const releases = own !== undefined && isGeneratorInput(own, file) ? configured.filter(({ release }) => release !== undefined) : [];
-    return configured.find(isFound) ?? releases.find(setsField) ?? own;
+    const hasFindingAtCursor = (build: Build): boolean =>
+      listFindingsFromFile(analysis, build, file).some(({ range }) => rangesTouch(range, cursor));
+    const [ownBuild, configuredBuilds] = [builds.getBuild(file), builds.listConfiguredBuilds(file)];
+    const setsFieldAtCursor = (build: Build): boolean => findRenderedFieldAt(analysis, build, file, offset) !== undefined;
+    // A ConfigMap or Secret generator treats its input file as one string, but a Helm release that uses the file reads each line as a
+    // value.
+    const releaseBuilds =
+      ownBuild !== undefined && isGeneratorInput(ownBuild, file) ? configuredBuilds.filter(({ release }) => release !== undefined) : [];
+    return configuredBuilds.find(hasFindingAtCursor) ?? releaseBuilds.find(setsFieldAtCursor) ?? ownBuild;
   }
 
   function findPositionAt(file: OpenFile, offset: number): ObjectPosition | undefined {
@@ -107,14 +113,14 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
     return object && { object, offset };
   }
 
-  function withObjectAt<T>(uri: string, offset: number, fallback: T, answer: (object: LocatedObject) => T | Promise<T>): Promise<T> {
+  function withObjectAt<T>(uri: string, offset: number, fallback: T, runQuery: (object: LocatedObject) => T | Promise<T>): Promise<T> {
     return withFile(uri, fallback, (file) => {
       const object = findPositionAt(file, offset)?.object;
-      return object === undefined ? fallback : answer(object);
+      return object === undefined ? fallback : runQuery(object);
     });
   }
 
-  return { ...options, getUpToDate, analyzeNow, withFile, withObjectAt, findBuildAt, findPositionAt };
+  return { ...options, getUpToDateFile, analyzeNow, withFile, withObjectAt, findBuildAt, findPositionAt };
 }
 
 export function isRenderedPosition(position: ObjectPosition): position is RenderedPosition {
@@ -123,13 +129,13 @@ export function isRenderedPosition(position: ObjectPosition): position is Render
 
 /** Returns documents with a format error on the line being typed. A half-typed word should not be reported yet. */
 function listUnfinishedDocuments(analysis: Analysis, file: OpenFile): readonly YamlDocument[] {
-  const found = analysis.getFile(file);
+  const analyzedDocuments = analysis.getFileAnalysis(file);
   return file.parts.filter(
     ({ editedLine, lastValidParse }, index) =>
-      editedLine !== undefined && lastValidParse == null && hasMalformedInputAt(editedLine, found[index]?.findings ?? []),
+      editedLine !== undefined && lastValidParse == null && hasMalformedInputAt(editedLine, analyzedDocuments[index]?.findings ?? []),
   );
 }
 
-function hasMalformedInputAt(typed: Range, findings: readonly DocumentFinding[]): boolean {
-  return findings.some(({ finding }) => isMalformedInputFinding(finding) && touches(typed, finding.range));
+function hasMalformedInputAt(editedLine: Range, findings: readonly DocumentFinding[]): boolean {
+  return findings.some(({ finding }) => isMalformedInputFinding(finding) && rangesTouch(editedLine, finding.range));
 }

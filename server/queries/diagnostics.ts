@@ -8,61 +8,75 @@ import type { Build } from "../units/builds.ts";
 import { listChartNotes, listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
-/** Files with more objects than this are not analyzed ahead of the rest of their overlay. */
-const maxObjectsAhead = 10;
+/** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
+const maxObjectsLoadedEarly = 10;
 
 export type DiagnosticQueries = Pick<Session, "getDiagnostics" | "getRuleWarnings" | "getRulesProblems">;
 
 export function createDiagnosticQueries(context: QueryContext): DiagnosticQueries {
-  const { open, analysis, builds, sources, changeEvents, readyWhileTyping, typingPauseMs, isVisible, analyzeNow } = context;
+  const { openFiles, analysis, builds, sources, changeEvents, waitUntilReadyWhileTyping, typingPauseMs, isVisible, analyzeNow } = context;
   const { live, pruning } = sources;
 
-  const answered = new WeakSet<OpenFile>();
+  const filesAlreadyQueried = new WeakSet<OpenFile>();
 
   /**
    * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns undefined
    * if the rest of the overlay affects their applier or a new object's prerequisites.
    */
-  async function loadAheadOfBuild(uri: string): Promise<OpenFile | undefined> {
-    const file = open.get(uri);
+  async function loadOwnObjectsEarly(uri: string): Promise<OpenFile | undefined> {
+    const file = openFiles.get(uri);
     const build = file && builds.getBuild(file);
-    if (file === undefined || build === undefined || typingPauseMs === 0 || answered.has(file) || !isVisible(file)) return undefined;
-    answered.add(file);
-    const parts = listDocumentsFromFile(build, file);
-    if (parts.length > maxObjectsAhead || parts.length === build.file.parts.length) return undefined;
-    const own = parts.flatMap((part) => analysis.objects(build.file, part));
-    const unread = own.filter((object) => analysis.snapshot(object)?.live.state === "pending");
-    const reading = Promise.all(unread.map(({ summary }) => live.fetch(build.file.target, summary.key, true)));
-    if (unread.length > 0) await Promise.race([reading, analysis.bringUpToDate(file)]);
-    const isKnown = (snapshot: Snapshot | undefined): boolean => snapshot?.live.state === "live" && snapshot.applier.decided;
-    if (open.get(uri) !== file || builds.getBuild(file) !== build || !own.map(analysis.snapshot).every(isKnown)) return undefined;
+    if (file === undefined || build === undefined || typingPauseMs === 0 || filesAlreadyQueried.has(file) || !isVisible(file))
+      return undefined;
+    filesAlreadyQueried.add(file);
+    const ownDocuments = listDocumentsFromFile(build, file);
+    if (ownDocuments.length > maxObjectsLoadedEarly || ownDocuments.length === build.file.parts.length) return undefined;
+    const ownObjects = ownDocuments.flatMap((yamlDocument) => analysis.listObjects(build.file, yamlDocument));
+    const pendingObjects = ownObjects.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
+    const liveReads = Promise.all(pendingObjects.map(({ summary }) => live.fetch(build.file.target, summary.key, true)));
+    if (pendingObjects.length > 0) await Promise.race([liveReads, analysis.bringUpToDate(file)]);
+    const hasLiveObjectAndApplier = (snapshot: Snapshot | undefined): boolean =>
+      snapshot?.live.state === "live" && snapshot.applier.decided;
+    if (
+      openFiles.get(uri) !== file ||
+      builds.getBuild(file) !== build ||
+      !ownObjects.map(analysis.getSnapshot).every(hasLiveObjectAndApplier)
+    )
+      return undefined;
     // Make the editor request diagnostics again once the full result is ready.
     changeEvents.notify(uri);
     return file;
   }
 
   function listBuildFindings(build: Build, file: OpenFile): readonly LocatedFinding[] {
-    const moved = build.closedConfig === undefined ? [] : pruning.listMovedFrom(build.closedConfig, file, build.file);
+    const movedObjectFindings = build.closedConfigPath === undefined ? [] : pruning.listMovedFrom(build.closedConfigPath, file, build.file);
     return [
       ...listFindingsFromFile(analysis, build, file),
-      ...pruning.findingsIn(file, build.file),
-      ...moved.map((finding) => ({ ...finding, related: listChartNotes(build) })),
+      ...pruning.listFindingsIn(file, build.file),
+      ...movedObjectFindings.map((finding) => ({ ...finding, related: listChartNotes(build) })),
     ];
   }
 
   return {
     async getDiagnostics(uri) {
-      await readyWhileTyping();
-      const file = (await loadAheadOfBuild(uri)) ?? (await analyzeNow(uri, false));
+      await waitUntilReadyWhileTyping();
+      const file = (await loadOwnObjectsEarly(uri)) ?? (await analyzeNow(uri, false));
       if (file === undefined) return [];
       const build = builds.getBuild(file);
-      const own =
-        build === undefined ? [...listObjectFindings(analysis, file), ...pruning.findingsIn(file, file)] : listBuildFindings(build, file);
-      return [...own, ...[...builds.listCandidates(file), ...builds.listConfiguredBy(file)].flatMap((one) => listBuildFindings(one, file))];
+      const ownFindings =
+        build === undefined
+          ? [...listObjectFindings(analysis, file), ...pruning.listFindingsIn(file, file)]
+          : listBuildFindings(build, file);
+      return [
+        ...ownFindings,
+        ...[...builds.listCandidateBuilds(file), ...builds.listConfiguredBuilds(file)].flatMap((otherBuild) =>
+          listBuildFindings(otherBuild, file),
+        ),
+      ];
     },
-    getRuleWarnings: (uri) => open.get(uri)?.ruleWarnings ?? [],
+    getRuleWarnings: (uri) => openFiles.get(uri)?.ruleWarnings ?? [],
     async getRulesProblems(uri) {
-      const file = open.get(uri);
+      const file = openFiles.get(uri);
       return file?.role.kind === "rules" ? readPathRules(file.text).problems : [];
     },
   };

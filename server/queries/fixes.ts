@@ -16,15 +16,15 @@ export function createFixQueries(context: QueryContext): FixQueries {
     fixesAt: (uri, range) =>
       withFile(uri, [], async (file) => {
         const build = builds.getBuild(file);
-        const ofOtherBuilds = [...builds.listCandidates(file), ...builds.listConfiguredBy(file)].flatMap((one) =>
-          listRenderedFixes(context, one, file, range, false),
+        const otherBuildFixes = [...builds.listCandidateBuilds(file), ...builds.listConfiguredBuilds(file)].flatMap((otherBuild) =>
+          listRenderedFixes(context, otherBuild, file, range, false),
         );
         if (build !== undefined)
-          return [...listRenderedFixes(context, build, file, range, await isUnitSaved(context, file)), ...ofOtherBuilds];
-        const source = (await isUnitSaved(context, file)) && file.path !== undefined ? (["-f", file.path] as const) : undefined;
-        return [...listFixesInRange(analysis, file, range, source), ...ofOtherBuilds];
+          return [...listRenderedFixes(context, build, file, range, await isUnitSaved(context, file)), ...otherBuildFixes];
+        const sourceArguments = (await isUnitSaved(context, file)) && file.path !== undefined ? (["-f", file.path] as const) : undefined;
+        return [...listFixesInRange(analysis, file, range, sourceArguments), ...otherBuildFixes];
       }),
-    // Saving or fixing a whole file means that the user has finished the last word.
+    // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
     getFixAll: (uri, isExplicit) =>
       withFile(
         uri,
@@ -32,7 +32,7 @@ export function createFixQueries(context: QueryContext): FixQueries {
         (file) => {
           const build = builds.getBuild(file);
           if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
-          if (builds.isHeld(build.file)) return undefined;
+          if (builds.isKeptWhileTyping(build.file)) return undefined;
           return mergeFixes(listSafeSourceFixes(analysis, build, file, isExplicit));
         },
         true,
@@ -40,25 +40,33 @@ export function createFixQueries(context: QueryContext): FixQueries {
   };
 }
 
-/** Whether the open files of a unit match the disk. Only a unit with conflicts is compared, since only its fixes are commands. */
+/**
+ * Whether a unit's open files match the disk. Returns false without comparing if the unit has no conflict, since only conflict fixes are
+ * commands that read the saved files.
+ */
 export async function isUnitSaved({ analysis, builds, files }: QueryContext, file: OpenFile): Promise<boolean> {
-  const built = builds.getBuild(file)?.file;
-  if (!hasConflict(analysis, built ?? file)) return false;
-  const texts = built === undefined ? [file] : builds.listSourceFiles(built);
-  const all = await Promise.all(texts.map(({ path, text }) => path !== undefined && files.isSaved(path, text)));
-  return all.every((one) => one);
+  const renderedFile = builds.getBuild(file)?.file;
+  if (!hasConflict(analysis, renderedFile ?? file)) return false;
+  const sourceFiles = renderedFile === undefined ? [file] : builds.listSourceFiles(renderedFile);
+  const savedFlags = await Promise.all(sourceFiles.map(({ path, text }) => path !== undefined && files.isSaved(path, text)));
+  return savedFlags.every((isSaved) => isSaved);
 }
 
-/** `canName`: a command can name the kustomization, since all of it is saved. */
+/**
+ * Lists the quick fixes in a source file of a rendered unit. If `isSaved`, all of the unit is on disk, so a fix may be a `kubectl -k`
+ * command.
+ */
 export function listRenderedFixes(
   { analysis, builds }: QueryContext,
   build: Build,
   file: OpenFile,
   range: Range,
-  canName: boolean,
+  isSaved: boolean,
 ): readonly LocatedFix[] {
-  if (builds.isHeld(build.file)) return [];
+  if (builds.isKeptWhileTyping(build.file)) return [];
   const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
-  const saved = canName && build.deployer === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
-  return listSourceFixes(analysis, build, file, range, (renderedRange) => listFixesInRange(analysis, build.file, renderedRange, saved));
+  const sourceArguments = isSaved && build.deployer === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
+  return listSourceFixes(analysis, build, file, range, (renderedRange) =>
+    listFixesInRange(analysis, build.file, renderedRange, sourceArguments),
+  );
 }

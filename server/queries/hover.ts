@@ -1,11 +1,11 @@
 /** The hover at an offset of an open file. */
 
-import { decodeLive, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { decodeLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { listFixesInRange } from "../analysis/fileFixes.ts";
-import { shiftRange, touches } from "../analysis/locations.ts";
+import { rangesTouch, shiftRange } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
-import { isCompared } from "../documents/documentCache.ts";
+import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { isReadWithGaps, mapOffsetToLastParse, mapRangeToCurrentText } from "../documents/unfinished.ts";
 import { buildHover, buildLiveObjectHover, type Hover } from "../features/hover.ts";
@@ -23,24 +23,24 @@ import { listRenderedFixes } from "./fixes.ts";
 /** The longest that a hover waits for a live object. */
 const hoverWaitMs = 250;
 /** How many differences between a dry run and the prediction a hover lists. */
-const maxDetails = 5;
+const maxDryRunDetails = 5;
 
 export type HoverQueries = Pick<Session, "hoverAt">;
 
 export function createHoverQueries(context: QueryContext): HoverQueries {
-  const { open, analysis, builds, sources, verifications, readyWhileTyping, findBuildAt, findPositionAt } = context;
+  const { openFiles, analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findPositionAt } = context;
   const { live, documentCache } = sources;
 
   return {
     async hoverAt(uri, offset) {
-      await readyWhileTyping();
-      const file = open.get(uri);
+      await waitUntilReadyWhileTyping();
+      const file = openFiles.get(uri);
       const overlay = file && chooseOverlay(context, file, offset);
       const build = overlay ?? (file && findBuildAt(file, offset));
-      const pruned = file && findRemovalHover(context, file, build, offset);
-      if (pruned !== undefined) return pruned;
-      const replaced = file && build && describeOverriddenValue(analysis, documentCache, build, file, offset);
-      if (replaced !== undefined) return replaced;
+      const removalHover = file && findRemovalHover(context, file, build, offset);
+      if (removalHover !== undefined) return removalHover;
+      const overrideHover = file && build && describeOverriddenValue(analysis, documentCache, build, file, offset);
+      if (overrideHover !== undefined) return overrideHover;
       const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findPositionAt(file, offset));
       if (file === undefined || position === undefined) return undefined;
       // A kustomization line that sets no field belongs to no object.
@@ -49,48 +49,53 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
       const { version } = file;
       const { object } = position;
       const { role, target } = object.file;
-      if (isCompared(object.summary, role) && live.answer(target, object.summary.key).state === "pending") {
+      if (isComparedWithLive(object.summary, role) && live.answer(target, object.summary.key).state === "pending") {
         await Promise.race([live.fetch(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
       }
-      if (open.get(uri) !== file || file.version !== version) return undefined;
-      const found = buildObjectHover(analysis, sources, object, position.offset, builds.getProblem(file));
-      if (build !== undefined && found !== undefined && isRenderedPosition(position))
+      if (openFiles.get(uri) !== file || file.version !== version) return undefined;
+      const hover = buildObjectHover(analysis, sources, object, position.offset, builds.getProblem(file));
+      if (build !== undefined && hover !== undefined && isRenderedPosition(position))
         return adaptHoverToSource(
-          found,
+          hover,
           position,
           build,
           selectLinkedFixes(listRenderedFixes(context, build, file, position.range, false)),
         );
-      return found && prependDryRunReport(found, verifications.getReport(object));
+      return hover && prependDryRunReport(hover, verifications.getReport(object));
     },
   };
 }
 
-/** Of several overlays that may apply a file, the one with an error at the offset, or else the first. The hover names it. */
+/**
+ * Among the overlays that may apply a file, chooses one with an error at the offset, or else the first. The hover names the chosen overlay.
+ */
 function chooseOverlay({ analysis, builds }: QueryContext, file: OpenFile, offset: number): Build | undefined {
-  const overlays = builds.listCandidates(file);
+  const overlays = builds.listCandidateBuilds(file);
   return overlays.find((build) => hasErrorAt(analysis, build, file, offset)) ?? overlays[0];
 }
 
 function hasErrorAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): boolean {
   return listFindingsFromFile(analysis, build, file).some(
-    ({ range, severity }) => severity === "error" && touches(range, { start: offset, end: offset }),
+    ({ range, severity }) => severity === "error" && rangesTouch(range, { start: offset, end: offset }),
   );
 }
 
-/** A chart's version line can carry both a deletion and an error. The error comes first, since its hover links to the fixes. */
+/**
+ * Returns the hover about deleted objects, unless there is also an error at the offset, as can happen on a chart's version line. The
+ * error's hover wins because it links to the fixes.
+ */
 function findRemovalHover(
   { analysis, builds, sources: { pruning } }: QueryContext,
   file: OpenFile,
   build: Build | undefined,
   offset: number,
 ): LocatedHover | undefined {
-  const applied = [build?.file ?? file, ...builds.listConfiguredBy(file).map((one) => one.file)];
-  const [hover] = applied.flatMap((one) => pruning.hoverAt(file, one, offset) ?? []);
+  const appliedFiles = [build?.file ?? file, ...builds.listConfiguredBuilds(file).map((configuredBuild) => configuredBuild.file)];
+  const [hover] = appliedFiles.flatMap((appliedFile) => pruning.hoverAt(file, appliedFile, offset) ?? []);
   return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
 }
 
-/** `problem`: why the object's rendered form is unknown. */
+/** Builds the hover for an offset in an object. `problem` is the reason why the object's rendered form is unknown, if it is. */
 function buildObjectHover(
   analysis: Analysis,
   sources: SnapshotSources,
@@ -98,39 +103,42 @@ function buildObjectHover(
   offset: number,
   problem?: string,
 ): LocatedHover | undefined {
-  const { file, part, item, summary } = object;
-  const within = mapOffsetToLastParse(part.lastValidParse, offset - part.start);
-  const isView = showsOwnManagedFields(sources.live, file, summary);
-  if (!isView && isCompared(summary, file.role)) {
-    const snapshot = analysis.snapshot(object);
+  const { file, yamlDocument, objectIndex, summary } = object;
+  const documentOffset = mapOffsetToLastParse(yamlDocument.lastValidParse, offset - yamlDocument.start);
+  const isLiveObjectView = showsOwnManagedFields(sources.live, file, summary);
+  if (!isLiveObjectView && isComparedWithLive(summary, file.role)) {
+    const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) return undefined;
-    const objectFindings = analysis.getFile(file)[file.parts.indexOf(part)]?.findings.filter((found) => found.item === item) ?? [];
-    const found = buildHover(
-      isReadWithGaps(part) ? withoutPrediction(snapshot) : snapshot,
-      within,
+    const objectFindings =
+      analysis
+        .getFileAnalysis(file)
+        [file.parts.indexOf(yamlDocument)]?.findings.filter((documentFinding) => documentFinding.objectIndex === objectIndex) ?? [];
+    const hover = buildHover(
+      isReadWithGaps(yamlDocument) ? withoutPrediction(snapshot) : snapshot,
+      documentOffset,
       objectFindings.map(({ finding }) => finding),
       { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key) },
     );
-    const located = locateHover(part, found);
-    const [first] = found?.findings ?? [];
-    if (located?.range === undefined || first === undefined) return located;
+    const locatedHover = locateHover(yamlDocument, hover);
+    const [firstFinding] = hover?.findings ?? [];
+    if (locatedHover?.range === undefined || firstFinding === undefined) return locatedHover;
     // The finding's range may cover a different word than the hovered one.
-    const { start } = shiftRange(mapRangeToCurrentText(part.lastValidParse, first.range), part.start);
+    const { start } = shiftRange(mapRangeToCurrentText(yamlDocument.lastValidParse, firstFinding.range), yamlDocument.start);
     const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined, listLinkedFixes);
-    return { ...located, fixes: selectLinkedFixes(fixes), linksAt: start };
+    return { ...locatedHover, fixes: selectLinkedFixes(fixes), linksAt: start };
   }
-  const document = sources.documentCache.document(part);
-  const own = document.objects[item];
-  if (own === undefined) return undefined;
-  if (isView) {
-    const common = {
+  const document = sources.documentCache.document(yamlDocument);
+  const parsedObject = document.objects[objectIndex];
+  if (parsedObject === undefined) return undefined;
+  if (isLiveObjectView) {
+    const hoverContext = {
       document,
-      object: own,
-      kind: sources.kinds.info(file.target, own.apiVersion, own.kind),
+      object: parsedObject,
+      kind: sources.kinds.info(file.target, parsedObject.apiVersion, parsedObject.kind),
       now: sources.clock(),
       names: file.names,
     };
-    return locateHover(part, buildLiveObjectHover(common, decodeLive(own.value), within));
+    return locateHover(yamlDocument, buildLiveObjectHover(hoverContext, decodeLiveObject(parsedObject.value), documentOffset));
   }
   const reason = problem ?? describeSkippedRole(file.role) ?? summary.namelessReason;
   return reason === undefined
@@ -144,15 +152,16 @@ function selectLinkedFixes(fixes: readonly LocatedFix[]): LocatedHover["fixes"] 
 }
 
 /** Prepends the dry-run result, if any, to a hover on the whole object. */
-function prependDryRunReport(found: LocatedHover, report: VerifyReport | undefined): LocatedHover {
-  if (report === undefined || !found.actions.includes("verify")) return found;
-  const more = report.details.length - maxDetails;
-  const details = [...report.details.slice(0, maxDetails), ...(more > 0 ? [`and ${more} more`] : [])];
-  // The server lists each manager on one line and its fields on the next: joined, a field would seem to belong to the next manager.
+function prependDryRunReport(hover: LocatedHover, report: VerifyReport | undefined): LocatedHover {
+  if (report === undefined || !hover.actions.includes("verify")) return hover;
+  const omittedCount = report.details.length - maxDryRunDetails;
+  const details = [...report.details.slice(0, maxDryRunDetails), ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])];
+  // Keep the line breaks: the server lists each manager on one line and its fields on the next, so on a single line a field would seem to
+  // belong to the next manager.
   const summary = report.summary.split("\n").map((line) => escapeMarkdown(line).replace(/^- /, "• "));
   const lines = [summary.join("  \n"), ...details.map((detail) => `- ${escapeMarkdown(detail)}`)];
-  const actions = report.outcome === "failed" ? found.actions : found.actions.filter((action) => action !== "verify");
-  return { ...found, markdown: `${lines.join("\n")}\n\n${found.markdown}`, actions };
+  const actions = report.outcome === "failed" ? hover.actions : hover.actions.filter((action) => action !== "verify");
+  return { ...hover, markdown: `${lines.join("\n")}\n\n${hover.markdown}`, actions };
 }
 
 /** Disables the apply prediction, which is impossible for a partly parsed document. */
@@ -160,8 +169,8 @@ function withoutPrediction(snapshot: Snapshot): Snapshot {
   return { ...snapshot, applier: { decided: false, ask: false, candidates: [], evidence: "does not parse" } };
 }
 
-function locateHover(part: YamlDocument, found: Hover | undefined): LocatedHover | undefined {
-  if (found === undefined) return undefined;
-  const range = shiftRange(mapRangeToCurrentText(part.lastValidParse, found.range), part.start);
-  return { markdown: found.markdown, actions: found.actions, range, fixes: [], linksAt: range.start };
+function locateHover(yamlDocument: YamlDocument, hover: Hover | undefined): LocatedHover | undefined {
+  if (hover === undefined) return undefined;
+  const range = shiftRange(mapRangeToCurrentText(yamlDocument.lastValidParse, hover.range), yamlDocument.start);
+  return { markdown: hover.markdown, actions: hover.actions, range, fixes: [], linksAt: range.start };
 }

@@ -1,4 +1,4 @@
-/** The lenses of an open file: a verdict above each object for each overlay that may apply it, or one for the whole unit. */
+/** The code lenses of an open file: above each object, one verdict per overlay that may apply it, or else one lens for the whole unit. */
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedLens } from "../model/session.ts";
 import type { Build } from "../units/builds.ts";
@@ -22,7 +22,7 @@ export function listLenses(
   if (build === undefined) {
     const overlays = statuses.listOverlays(file);
     if (overlays.length === 0) return verifications.listLenses(file);
-    // A dry run needs one overlay to be chosen.
+    // Omit the dry-run lenses, since a dry run requires the user to choose one overlay.
     return overlays.flatMap((overlay) => listObjectLenses(overlay.build).filter(({ opens }) => opens === "preview" || opens === "menu"));
   }
   const lenses = listObjectLenses(build);

@@ -4,13 +4,13 @@
  */
 
 import { pathAt } from "../../shared/manifest/locate.ts";
-import type { ComparedStates, LiveObjectAnswer, NoLiveObject } from "../../shared/messages.ts";
+import type { BeforeAfterPreview, LiveObjectResponse, NoLiveObject } from "../../shared/messages.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameLiveSource } from "../../shared/ownership/words.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import { raceAbort } from "../common/orAborted.ts";
-import { isCompared } from "../documents/documentCache.ts";
+import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
 import type { DescribedLiveObject } from "../features/liveObject.ts";
 import { buildMigrationDocuments } from "../features/migration.ts";
@@ -19,38 +19,46 @@ import { type AnswerWithObject, toSavedAnswer } from "../live/liveAnswers.ts";
 import { describeSkippedRole, formatNotChecked } from "../plan/skipping.ts";
 import { presentLiveObject } from "../views/liveObject.ts";
 
-/** A command reports a slow cluster instead of appearing to hang. The read continues. */
-const maxWaitMs = 3_000;
+/** After this time an editor command reports a slow cluster instead of appearing to hang. The read continues in the background. */
+const maxLiveReadWaitMs = 3_000;
 
-/** `offset`: in the object's document; the field there is shown first. Waits for a live object that was not read yet. */
+/**
+ * Returns the live object for display, waiting for it to be read if necessary. The field at `offset`, which is relative to the object's
+ * YAML document, is shown first.
+ */
 export async function openLiveDocument(
   analysis: Analysis,
   sources: SnapshotSources,
-  located: LocatedObject,
+  locatedObject: LocatedObject,
   offset = 0,
   manager?: string,
-): Promise<LiveObjectAnswer> {
-  const { file, part, item, summary } = located;
+): Promise<LiveObjectResponse> {
+  const { file, yamlDocument, objectIndex, summary } = locatedObject;
   const { key, id } = summary;
-  const object = sources.documentCache.document(part).objects[item];
+  const object = sources.documentCache.document(yamlDocument).objects[objectIndex];
   const path = object && pathAt(object, offset, sources.kinds.info(file.target, key.apiVersion, key.kind).type)?.path;
-  const answer = (described: DescribedLiveObject): LiveObjectAnswer => presentLiveObject(described, id, path ?? [], manager);
+  const toAnswer = (describedObject: DescribedLiveObject): LiveObjectResponse =>
+    presentLiveObject(describedObject, id, path ?? [], manager);
 
   if (object !== undefined && showsOwnManagedFields(sources.live, file, summary)) {
     const kind = sources.kinds.info(file.target, object.apiVersion, object.kind);
     const name = (file.path ?? file.uri).replace(/^.*[\\/]/s, "");
-    return answer({ object, kind, names: file.names, live: toSavedAnswer(object.value, name, Number.NaN) });
+    return toAnswer({ object, kind, names: file.names, live: toSavedAnswer(object.value, name, Number.NaN) });
   }
-  const found = await waitForLiveObject(analysis, sources, located);
-  return "problem" in found ? found : answer(found);
+  const snapshotOrProblem = await waitForLiveObject(analysis, sources, locatedObject);
+  return "problem" in snapshotOrProblem ? snapshotOrProblem : toAnswer(snapshotOrProblem);
 }
 
 /** Returns the live object before and after migration to server-side apply, for a diff view. */
-export async function previewMigration(analysis: Analysis, sources: SnapshotSources, located: LocatedObject): Promise<ComparedStates> {
-  const found = await waitForLiveObject(analysis, sources, located);
-  if ("problem" in found) return found;
-  const title = formatTitle(located);
-  const migration = buildMigrationDocuments(found);
+export async function previewMigration(
+  analysis: Analysis,
+  sources: SnapshotSources,
+  locatedObject: LocatedObject,
+): Promise<BeforeAfterPreview> {
+  const snapshotOrProblem = await waitForLiveObject(analysis, sources, locatedObject);
+  if ("problem" in snapshotOrProblem) return snapshotOrProblem;
+  const title = formatTitle(locatedObject);
+  const migration = buildMigrationDocuments(snapshotOrProblem);
   return "problem" in migration ? { problem: `${title}: ${migration.problem}` } : { title, ...migration };
 }
 
@@ -62,32 +70,34 @@ function formatTitle({ summary: { key } }: LocatedObject): string {
 async function waitForLiveObject(
   analysis: Analysis,
   sources: SnapshotSources,
-  located: LocatedObject,
+  locatedObject: LocatedObject,
 ): Promise<(Snapshot & { readonly live: AnswerWithObject }) | NoLiveObject> {
-  const snapshot = await waitForSnapshot(analysis, sources, located);
+  const snapshot = await waitForSnapshot(analysis, sources, locatedObject);
   if ("problem" in snapshot) return snapshot;
   const { live } = snapshot;
-  return "live" in live ? { ...snapshot, live } : { problem: describeMissingLiveObject(live, formatTitle(located)), next: "chooseCluster" };
+  return "live" in live
+    ? { ...snapshot, live }
+    : { problem: describeMissingLiveObject(live, formatTitle(locatedObject)), next: "chooseCluster" };
 }
 
 /** Returns the snapshot once the live object is read or known to be absent; otherwise the reason why not. */
 export async function waitForSnapshot(
   analysis: Analysis,
   sources: SnapshotSources,
-  located: LocatedObject,
+  locatedObject: LocatedObject,
 ): Promise<Snapshot | NoLiveObject> {
-  const { file, summary } = located;
+  const { file, summary } = locatedObject;
   const { key } = summary;
-  if (isCompared(summary, file.role) && sources.live.answer(file.target, key).state === "pending") {
-    await raceAbort(sources.live.fetch(file.target, key, true), AbortSignal.timeout(maxWaitMs));
+  if (isComparedWithLive(summary, file.role) && sources.live.answer(file.target, key).state === "pending") {
+    await raceAbort(sources.live.fetch(file.target, key, true), AbortSignal.timeout(maxLiveReadWaitMs));
     await analysis.bringUpToDate(file);
   }
-  const snapshot = analysis.snapshot(located);
+  const snapshot = analysis.getSnapshot(locatedObject);
   if (snapshot === undefined)
     return { problem: formatNotChecked(describeSkippedRole(file.role) ?? summary.namelessReason ?? "it has no name") };
   const { live } = snapshot;
   if ("live" in live || live.state === "absent") return snapshot;
-  return explainNoLiveObject(live, formatTitle(located));
+  return explainNoLiveObject(live, formatTitle(locatedObject));
 }
 
 export function explainNoLiveObject(live: Exclude<LiveAnswer, { readonly live: unknown }>, title: string): NoLiveObject {

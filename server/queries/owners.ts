@@ -1,9 +1,9 @@
 /** The field managers of the lines in a range of an open file. Only the documents in that range are read. */
 import { endOfLine, startOfLine } from "../../shared/manifest/lineIndex.ts";
-import { locate, pathAt } from "../../shared/manifest/locate.ts";
+import { findFieldLocations, pathAt } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Analysis } from "../analysis/analysis.ts";
-import { touches } from "../analysis/locations.ts";
+import { rangesTouch } from "../analysis/locations.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapOffsetToLastParse } from "../documents/unfinished.ts";
 import { describeOwners } from "../features/ownerNote.ts";
@@ -19,30 +19,37 @@ export function createOwnerQueries({ analysis, builds, withFile }: QueryContext)
     ownersIn: (uri, range) =>
       withFile(uri, [], (file) => {
         const build = builds.getBuild(file);
-        const all = build === undefined ? builds.listCandidates(file) : [build];
-        if (all.length === 0) return file.parts.flatMap((part) => findWrittenOwners(analysis, file, part, range));
-        const found = all.flatMap((one) =>
-          findRenderedOwners(analysis, one, file, range).map((owners) => (build === undefined ? inOverlay(owners, one) : owners)),
+        const applyingBuilds = build === undefined ? builds.listCandidateBuilds(file) : [build];
+        if (applyingBuilds.length === 0) return file.parts.flatMap((part) => findManifestOwners(analysis, file, part, range));
+        const lineOwners = applyingBuilds.flatMap((applyingBuild) =>
+          findRenderedOwners(analysis, applyingBuild, file, range).map((owners) =>
+            build === undefined ? prefixNoteWithOverlay(owners, applyingBuild) : owners,
+          ),
         );
-        return pickOnePerLine(found, file.text);
+        return pickOnePerLine(lineOwners, file.text);
       }),
   };
 }
 
-function findWrittenOwners(analysis: Analysis, file: OpenFile, part: YamlDocument, range: Range): readonly LocatedOwners[] {
-  const [start, end] = [Math.max(range.start, part.start), Math.min(range.end, part.start + part.text.length)];
+function findManifestOwners(analysis: Analysis, file: OpenFile, yamlDocument: YamlDocument, range: Range): readonly LocatedOwners[] {
+  const [start, end] = [Math.max(range.start, yamlDocument.start), Math.min(range.end, yamlDocument.start + yamlDocument.text.length)];
   if (start >= end) return [];
-  const snapshots = analysis.snapshots(file, part);
+  const snapshots = analysis.getSnapshots(file, yamlDocument);
   return [...file.text.slice(start, end).matchAll(/.+/g)].flatMap(({ 0: line, index }) => {
     const column = line.search(/[^\s-]/);
     const offset = start + index + column;
-    const within = mapOffsetToLastParse(part.lastValidParse, offset - part.start);
-    const snapshot = snapshots.find((one) => one !== undefined && touches(one.object.range, { start: within, end: within }));
-    const at = snapshot && column >= 0 ? pathAt(snapshot.object, within, snapshot.kind.type) : undefined;
-    const location = snapshot && at && locate(snapshot.object, at.path, snapshot.kind.type)[at.ordinal];
+    const documentOffset = mapOffsetToLastParse(yamlDocument.lastValidParse, offset - yamlDocument.start);
+    const snapshot = snapshots.find(
+      (candidate) => candidate !== undefined && rangesTouch(candidate.object.range, { start: documentOffset, end: documentOffset }),
+    );
+    const fieldAtOffset = snapshot && column >= 0 ? pathAt(snapshot.object, documentOffset, snapshot.kind.type) : undefined;
+    const location =
+      snapshot && fieldAtOffset && findFieldLocations(snapshot.object, fieldAtOffset.path, snapshot.kind.type)[fieldAtOffset.ordinal];
     if (snapshot === undefined || location === undefined) return [];
-    const owners = describeOwners(snapshot, location.path, location.value.end > within - column + line.length);
-    return owners === undefined ? [] : [{ ...owners, offset, isRepeated: owners.isRepeated || location.entry.start < within - column }];
+    const owners = describeOwners(snapshot, location.path, location.value.end > documentOffset - column + line.length);
+    return owners === undefined
+      ? []
+      : [{ ...owners, offset, isRepeated: owners.isRepeated || location.entry.start < documentOffset - column }];
   });
 }
 
@@ -50,10 +57,10 @@ function findRenderedOwners(analysis: Analysis, build: Build, file: OpenFile, ra
   return build.rendering.objects.flatMap(({ sources }, index) =>
     [...sources].flatMap(([pointer, source]) => {
       const location = source.file === file.path ? source : source.writtenBy;
-      const part = build.file.parts[index];
-      if (location === undefined || location.file !== file.path || part === undefined || pointer === "") return [];
+      const yamlDocument = build.file.parts[index];
+      if (location === undefined || location.file !== file.path || yamlDocument === undefined || pointer === "") return [];
       const offset = (location.key ?? location.value).start;
-      const snapshot = offset >= range.start && offset < range.end ? analysis.snapshots(build.file, part)[0] : undefined;
+      const snapshot = offset >= range.start && offset < range.end ? analysis.getSnapshots(build.file, yamlDocument)[0] : undefined;
       if (snapshot === undefined) return [];
       const path = toFieldPath(snapshot.object.value, pointer, snapshot.kind.type);
       // A template line's range ends with the line, even where the YAML below it belongs to the same field.
@@ -64,14 +71,16 @@ function findRenderedOwners(analysis: Analysis, build: Build, file: OpenFile, ra
   );
 }
 
-function inOverlay(owners: LocatedOwners, { name }: Build): LocatedOwners {
+function prefixNoteWithOverlay(owners: LocatedOwners, { name }: Build): LocatedOwners {
   return owners.note === undefined ? owners : { ...owners, note: `${name}: ${owners.note}` };
 }
 
-/** One source line can set many fields. The one that another manager owns is the one worth showing. */
-function pickOnePerLine(found: readonly LocatedOwners[], text: string): readonly LocatedOwners[] {
-  const rank = ({ others, isOwn, isRepeated }: LocatedOwners): number =>
+/** Keeps one entry per source line. A line can set many fields, and one that another field manager owns is preferred. */
+function pickOnePerLine(lineOwners: readonly LocatedOwners[], text: string): readonly LocatedOwners[] {
+  const getPriority = ({ others, isOwn, isRepeated }: LocatedOwners): number =>
     (others.length > 0 ? 4 : 0) + (isOwn ? 0 : 2) + (isRepeated ? 0 : 1);
-  const byLine = new Map(found.toSorted((a, b) => rank(a) - rank(b)).map((owners) => [startOfLine(text, owners.offset), owners]));
-  return [...byLine.values()].sort((a, b) => a.offset - b.offset);
+  const ownersByLineStart = new Map(
+    lineOwners.toSorted((a, b) => getPriority(a) - getPriority(b)).map((owners) => [startOfLine(text, owners.offset), owners]),
+  );
+  return [...ownersByLineStart.values()].sort((a, b) => a.offset - b.offset);
 }

@@ -1,4 +1,7 @@
-/** The plans of open files. They are assembled from cached per-document results, so a keystroke still costs one document. */
+/**
+ * Queries for the plans of open files. Plans are assembled from cached per-document results, so a keystroke reanalyzes only one YAML
+ * document.
+ */
 
 import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
@@ -7,7 +10,7 @@ import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlanOptions, VerifyReport } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
-import { describeUnrendered, listOmitted, listRenderGaps, planBuild } from "../plan/planBuild.ts";
+import { createUnrenderedGap, listOmittedObjectGaps, listRenderGaps, planBuild } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import type { Build } from "../units/builds.ts";
@@ -19,41 +22,43 @@ import { createFailedReport } from "./verifications.ts";
 export type PlanQueries = Pick<Session, "getPlans" | "objectKeyAt" | "planUnit">;
 
 export function createPlanQueries(context: QueryContext): PlanQueries {
-  const { builds, withFile, withObjectAt, getUpToDate } = context;
+  const { builds, withFile, withObjectAt, getUpToDateFile } = context;
   return {
     getPlans: (uri, options = {}) =>
       withFile(uri, [], async (file) => {
-        const saved = options.fixes === true && (await isUnitSaved(context, file));
-        return planOpenFile(context, file, options, saved);
+        const isSaved = options.fixes === true && (await isUnitSaved(context, file));
+        return planOpenFile(context, file, options, isSaved);
       }),
     objectKeyAt: (uri, offset) => withObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
     async planUnit(unit, uris, options) {
       const fragments: PlanFragment[] = [];
       for (const uri of uris) {
-        const file = await getUpToDate(uri, true);
+        const file = await getUpToDateFile(uri, true);
         if (file === undefined) continue;
-        const reports = await runDryRuns(context, file, options);
+        const dryRunsByPosition = await runDryRuns(context, file, options);
         const planContext = {
           ...createPlanContext(context),
-          getDryRun: ({ part, item }: LocatedObject) => reports.get(`${part.start}/${item}`),
+          getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) => dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
         };
-        const build = builds.getPinned(file);
+        const build = builds.getPinnedBuild(file);
         if (options.rewrite !== undefined)
           fragments.push({ rewrites: planRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
-        fragments.push(...(build === undefined ? [planFile(planContext, file, options)] : planRendered(planContext, build, options)));
+        fragments.push(
+          ...(build === undefined ? [planFile(planContext, file, options)] : planBuildWithDeletions(planContext, build, options)),
+        );
       }
       return assemblePlan(unit, fragments);
     },
   };
 }
 
-/** The plans of an up-to-date file: its own unit, or one per overlay that may be meant; then the units that it declares. */
+/** Plans an up-to-date file: first its own unit, or one unit per candidate overlay, then the units that the file declares. */
 export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}, isSaved = false): readonly Plan[] {
   const { builds } = context;
   const planContext = createPlanContext(context, isSaved);
   const texts = new Map([[getPlanFileName(file), file.text]]);
   const planUnitBuild = (build: Build): Plan => ({
-    ...assemblePlan(build.unit, planRendered(planContext, build, options)),
+    ...assemblePlan(build.unit, planBuildWithDeletions(planContext, build, options)),
     isPartial: builds.isPartial(build.file),
   });
 
@@ -64,27 +69,37 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
     return assemblePlan(unit, [planFile(planContext, file, options), planDeletions(planContext, file, texts, options)]);
   }
 
-  const own = [builds.getBuild(file) ?? builds.listCandidates(file)].flat().map(planUnitBuild);
-  const refused = builds
-    .listRefused(file)
-    .map((one) => assemblePlan(one.unit, [{ gaps: [...listRenderGaps(one), ...listOmitted(one)], texts: one.rendering.files }, { texts }]));
-  const plans = [...(own.length > 0 ? own : [planAsWritten()]), ...builds.listConfiguredBy(file).map(planUnitBuild), ...refused];
-  const unrendered = builds.listDeclaredUnits(file).filter(({ id }) => !plans.some(({ unit }) => unit.id === id));
-  return [...plans, ...unrendered.map((unit) => assemblePlan(unit, [{ gaps: [describeUnrendered(unit)], texts }]))];
+  const ownPlans = [builds.getBuild(file) ?? builds.listCandidateBuilds(file)].flat().map(planUnitBuild);
+  const refusedPlans = builds
+    .listUnrenderedUnits(file)
+    .map((refusedUnit) =>
+      assemblePlan(refusedUnit.unit, [
+        { gaps: [...listRenderGaps(refusedUnit), ...listOmittedObjectGaps(refusedUnit)], texts: refusedUnit.rendering.files },
+        { texts },
+      ]),
+    );
+  const plans = [
+    ...(ownPlans.length > 0 ? ownPlans : [planAsWritten()]),
+    ...builds.listConfiguredBuilds(file).map(planUnitBuild),
+    ...refusedPlans,
+  ];
+  const unrenderedUnits = builds.listDeclaredUnits(file).filter(({ id }) => !plans.some(({ unit }) => unit.id === id));
+  return [...plans, ...unrenderedUnits.map((unit) => assemblePlan(unit, [{ gaps: [createUnrenderedGap(unit)], texts }]))];
 }
 
-function planRendered(planContext: PlanContext, build: Build, options: PlanOptions): readonly PlanFragment[] {
+function planBuildWithDeletions(planContext: PlanContext, build: Build, options: PlanOptions): readonly PlanFragment[] {
   return [planBuild(planContext, build, options), planDeletions(planContext, build.file, build.rendering.files, options)];
 }
 
-/** `isSaved`: the texts are those on disk, so a fix may be a command that names them. */
+/** Creates the planning context. `isSaved` means that the open texts match the disk, so a fix may be a command that reads the files. */
 export function createPlanContext(context: QueryContext, isSaved = false): PlanContext {
-  const { analysis, sources, open, verifications } = context;
+  const { analysis, sources, openFiles, verifications } = context;
   return {
     analysis,
     sources,
-    fileAt: (path, text) => open.all().find((file) => file.path === path && file.text === text) ?? open.createDetached(path, text),
-    getFileName: (uri) => open.get(uri)?.path ?? uri,
+    fileAt: (path, text) =>
+      openFiles.listAll().find((file) => file.path === path && file.text === text) ?? openFiles.createDetached(path, text),
+    getFileName: (uri) => openFiles.get(uri)?.path ?? uri,
     fixesAt: (file, range, build) =>
       build
         ? listRenderedFixes(context, build, file, range, isSaved && !context.builds.isPartial(build.file))
@@ -93,22 +108,22 @@ export function createPlanContext(context: QueryContext, isSaved = false): PlanC
   };
 }
 
-/** The server's answers by the position of each object; none unless the caller asks for dry runs. */
+/** Sends a dry run for each object if `onDryRun` is set, and returns the reports keyed by the object's position in the file. */
 async function runDryRuns(
   { analysis, verifications }: QueryContext,
   file: OpenFile,
   { onDryRun }: PlanOptions,
 ): Promise<ReadonlyMap<string, VerifyReport>> {
-  const reports = new Map<string, VerifyReport>();
-  if (onDryRun === undefined) return reports;
+  const dryRunsByPosition = new Map<string, VerifyReport>();
+  if (onDryRun === undefined) return dryRunsByPosition;
   for (const object of listObjects(analysis, file)) {
-    if (analysis.snapshot(object) === undefined) continue;
+    if (analysis.getSnapshot(object) === undefined) continue;
     const request = await verifications.plan(object);
     if (!("problem" in request)) onDryRun(request);
-    reports.set(
-      `${object.part.start}/${object.item}`,
+    dryRunsByPosition.set(
+      `${object.yamlDocument.start}/${object.objectIndex}`,
       "problem" in request ? createFailedReport(request.problem) : await verifications.run(object, request),
     );
   }
-  return reports;
+  return dryRunsByPosition;
 }

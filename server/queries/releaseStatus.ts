@@ -11,11 +11,13 @@ import { planOpenFile } from "./plans.ts";
 
 /** Whether this is a chart's file, or looks like a values file, and no release is known for it. */
 export function needsRelease({ builds, sources }: QueryContext, file: OpenFile): boolean {
-  if (builds.isBuilt(file)) return false;
+  if (builds.isBuildSource(file)) return false;
   if (["chart", "values", "template"].includes(file.role.kind)) return true;
   const hasValuesFileName = /values[\w.-]{0,100}\.ya?ml$/.test(path.basename(file.path ?? ""));
   return (
-    hasValuesFileName && file.role.kind === "manifest" && file.parts.every((part) => sources.documentCache.summary(part).kind === "other")
+    hasValuesFileName &&
+    file.role.kind === "manifest" &&
+    file.parts.every((yamlDocument) => sources.documentCache.summary(yamlDocument).kind === "other")
   );
 }
 
@@ -28,27 +30,27 @@ export const releaseNeededStatus: Status = {
 /** One lens for each release that the file is an input of. */
 export function listReleaseLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
   const { builds } = context;
-  const releases = [builds.getBuild(file) ?? builds.listCandidates(file), builds.listConfiguredBy(file)]
+  const releaseBuilds = [builds.getBuild(file) ?? builds.listCandidateBuilds(file), builds.listConfiguredBuilds(file)]
     .flat()
     .filter(({ release }) => release !== undefined);
-  if (releases.length === 0) return [];
+  if (releaseBuilds.length === 0) return [];
   const plans = planOpenFile(context, file);
-  return releases.flatMap(({ unit, name, release }) => {
-    const plan = plans.find((one) => one.unit.id === unit.id);
+  return releaseBuilds.flatMap(({ unit, name, release }) => {
+    const plan = plans.find((candidate) => candidate.unit.id === unit.id);
     if (plan === undefined || plan.objects.some(({ live }) => live?.state === "pending")) return [];
-    const isAmbiguous = releases.filter((other) => other.name === name).length > 1;
-    const target = isAmbiguous ? ` in ${[release?.rules?.context, release?.namespace].filter(Boolean).join("/")}` : "";
+    const isAmbiguous = releaseBuilds.filter((otherBuild) => otherBuild.name === name).length > 1;
+    const targetSuffix = isAmbiguous ? ` in ${[release?.rules?.context, release?.namespace].filter(Boolean).join("/")}` : "";
     const isDeclaredHere = unit.declaredAt.file === file.path && (unit.declaration !== undefined || file.role.kind === "rules");
     const start = isDeclaredHere ? unit.declaredAt.range.start : 0;
-    return { range: { start, end: start }, title: toOneLine(describePlan(plan, name + target)), opens: "preview", unit: unit.id };
+    return { range: { start, end: start }, title: toOneLine(describePlan(plan, name + targetSuffix)), opens: "preview", unit: unit.id };
   });
 }
 
-/** "Upgrade of shop will fail: 4 conflicts" */
+/** Formats the title of a release's code lens, such as "Upgrade of shop will fail: 4 conflicts". */
 function describePlan(plan: Plan, name: string): string {
   const counts = countActions([plan]);
-  const isNew = counts.create > 0 && counts.create === plan.objects.length;
-  const subject = `${plan.unit.tool === "argo" ? "Sync" : isNew ? "Install" : "Upgrade"} of ${name}`;
+  const isFirstInstall = counts.create > 0 && counts.create === plan.objects.length;
+  const subject = `${plan.unit.tool === "argo" ? "Sync" : isFirstInstall ? "Install" : "Upgrade"} of ${name}`;
   if (counts.fail > 0) {
     const errors = listFindings([plan]).filter(({ severity }) => severity === "error");
     const noun = errors.every(({ code }) => code === "apply-conflict" || code === "self-conflict") ? "conflict" : "error";

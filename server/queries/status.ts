@@ -25,10 +25,10 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
   const statuses = createUnitStatuses(context, statusItems);
 
   function listOverlayChoices(file: OpenFile): Pick<LocatedMenu, "overlays"> {
-    const [now, candidates] = [builds.getBuild(file)?.chosen, statuses.listOverlays(file)];
+    const [chosenOverlay, candidates] = [builds.getBuild(file)?.chosen, statuses.listOverlays(file)];
     const overlays = builds.listFolders(file).map((path) => {
       const status = candidates.find(({ build }) => build.chosen === path);
-      return { path, isNow: path === now, ...(status && { would: status.text }) };
+      return { path, isNow: path === chosenOverlay, ...(status && { would: status.text }) };
     });
     return overlays.length > 1 ? { overlays } : {};
   }
@@ -39,8 +39,8 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
       withFile(uri, undefined, async (file) => {
         const build = builds.getBuild(file);
         const errors = listErrors(planOpenFile(context, file));
-        const object = builds.listCandidates(file).length > 0 ? undefined : findPositionAt(file, offset)?.object;
-        const menu = await statusItems.menu(build?.file ?? file, object);
+        const object = builds.listCandidateBuilds(file).length > 0 ? undefined : findPositionAt(file, offset)?.object;
+        const menu = await statusItems.buildMenu(build?.file ?? file, object);
         return {
           ...menu,
           ...listOverlayChoices(file),
@@ -53,19 +53,19 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
   };
 }
 
-/** The Problems panel has the rest. */
-const maxErrors = 20;
+/** The most errors that the status bar menu lists. The Problems panel shows all of them. */
+const maxMenuErrors = 20;
 
 function listErrors(plans: readonly Plan[]): Pick<LocatedMenu, "errors" | "errorCount"> {
-  const all = plans.flatMap((plan) =>
+  const allErrors = plans.flatMap((plan) =>
     listShownFindings(plan)
       .filter(({ severity }) => severity === "error")
       .map((finding) => ({ plan, finding })),
   );
-  const errors = all.slice(0, maxErrors).map(({ plan, finding }) => {
+  const errors = allErrors.slice(0, maxMenuErrors).map(({ plan, finding }) => {
     const { uri, range } = toFileLocation(plan, finding);
-    const unit = plans.length > 1 ? `${plan.unit.name}: ` : "";
-    return { message: toOneLine(unit + composeShortHeadline(finding)), uri, position: range.start };
+    const unitPrefix = plans.length > 1 ? `${plan.unit.name}: ` : "";
+    return { message: toOneLine(unitPrefix + composeShortHeadline(finding)), uri, position: range.start };
   });
-  return { errors, errorCount: all.length };
+  return { errors, errorCount: allErrors.length };
 }

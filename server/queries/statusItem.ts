@@ -1,6 +1,6 @@
 /** Computes a file's status bar item, which summarizes all its objects, and the item's menu. */
 
-import type { AppliedBy, ApplierChoice, ComparedWith, Status, StatusIcon } from "../../shared/messages.ts";
+import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, Status, StatusIcon } from "../../shared/messages.ts";
 import { getApplyMethod, mayApply } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -16,7 +16,7 @@ import {
 import type { Analysis } from "../analysis/analysis.ts";
 import type { Pruning } from "../analysis/pruning.ts";
 import type { ClusterTarget } from "../cluster/ports.ts";
-import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
+import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { describeApplier, type ObjectState, type ObjectStatus, objectStates } from "../features/objectStatus.ts";
 import type { Files } from "../files/files.ts";
@@ -30,15 +30,15 @@ import { formatNotChecked, listSkippedDocuments } from "../plan/skipping.ts";
 import type { Builds } from "../units/builds.ts";
 
 export interface FileStatus extends Status {
-  /** The text without the cluster's name, where the result is known: "2 apply conflicts". */
+  /** The status text without the cluster's name, such as "2 apply conflicts". Present only if the result of the apply is known. */
   readonly verdict?: string;
 }
 
 export interface StatusItems {
   /** Returns undefined if the file has no Kubernetes objects. */
   getStatus(file: OpenFile): FileStatus | undefined;
-  /** `object` is the object at the cursor. */
-  menu(file: OpenFile, object: LocatedObject | undefined): Promise<Omit<LocatedMenu, "errors" | "errorCount">>;
+  /** Builds the status bar item's menu. `object` is the object at the cursor. */
+  buildMenu(file: OpenFile, object: LocatedObject | undefined): Promise<Omit<LocatedMenu, "errors" | "errorCount">>;
 }
 
 export interface StatusItemsOptions {
@@ -54,35 +54,49 @@ export interface StatusItemsOptions {
 export function createStatusItems(options: StatusItemsOptions): StatusItems {
   const { analysis, pruning, clusters, files } = options;
   const listStatuses = (file: OpenFile): readonly ObjectStatus[] =>
-    analysis.getFile(file).flatMap(({ statuses }) => statuses.filter((status) => status !== undefined));
+    analysis.getFileAnalysis(file).flatMap(({ statuses }) => statuses.filter((status) => status !== undefined));
 
   function getStatus(file: OpenFile): FileStatus | undefined {
-    const own = listStatuses(file);
-    const deleted = pruning.summarizeDeletions(file);
-    const deletionStatus = { state: "deletes", sentence: undefined, place: own[0]?.place, appliedBy: undefined, canMove: false } as const;
-    const all = deleted === undefined ? own : [...own, { ...deletionStatus, ...deleted }];
-    return all.length > 0 ? combineStatuses(all, file.ruleWarnings) : explainSkippedFile(options, file);
+    const objectStatuses = listStatuses(file);
+    const deletionSummary = pruning.summarizeDeletions(file);
+    const deletionStatus = {
+      state: "deletes",
+      sentence: undefined,
+      place: objectStatuses[0]?.place,
+      appliedBy: undefined,
+      canMove: false,
+    } as const;
+    const allStatuses = deletionSummary === undefined ? objectStatuses : [...objectStatuses, { ...deletionStatus, ...deletionSummary }];
+    return allStatuses.length > 0 ? combineStatuses(allStatuses, file.ruleWarnings) : explainSkippedFile(options, file);
   }
 
   /** Picks the object whose applier the user must choose, else the one at the cursor, else the first. */
-  function chooseSubject(file: OpenFile, atCursor: LocatedObject | undefined): Snapshot | undefined {
-    const all = file.parts.flatMap((part) => analysis.objects(file, part)).filter(({ summary }) => isCompared(summary, file.role));
-    const states = analysis.getFile(file).flatMap(({ statuses }) => statuses);
-    const asking = file.parts.flatMap((part) => analysis.objects(file, part))[states.findIndex((status) => status?.state === "asks")];
-    const chosen = asking ?? atCursor ?? all[0];
-    return chosen && analysis.snapshot(chosen);
+  function chooseMenuSnapshot(file: OpenFile, objectAtCursor: LocatedObject | undefined): Snapshot | undefined {
+    const comparedObjects = file.parts
+      .flatMap((part) => analysis.listObjects(file, part))
+      .filter(({ summary }) => isComparedWithLive(summary, file.role));
+    const objectStatuses = analysis.getFileAnalysis(file).flatMap(({ statuses }) => statuses);
+    const undecidedObject = file.parts.flatMap((part) => analysis.listObjects(file, part))[
+      objectStatuses.findIndex((status) => status?.state === "asks")
+    ];
+    const chosenObject = undecidedObject ?? objectAtCursor ?? comparedObjects[0];
+    return chosenObject && analysis.getSnapshot(chosenObject);
   }
 
   return {
     getStatus,
-    async menu(file, object) {
-      const snapshot = chooseSubject(file, object);
+    async buildMenu(file, object) {
+      const snapshot = chooseMenuSnapshot(file, object);
       const status = getStatus(file);
       const { target, path } = file;
       const rules = path === undefined ? undefined : files.getRules(path);
       const { live } = snapshot ?? {};
-      const readable = snapshot && findReadableRelease(snapshot);
-      const release = readable && { name: readable.name, namespace: readable.namespace, isKnown: readable.isKnown };
+      const readableRelease = snapshot && findReadableRelease(snapshot);
+      const release = readableRelease && {
+        name: readableRelease.name,
+        namespace: readableRelease.namespace,
+        isKnown: readableRelease.isKnown,
+      };
       const isFresh = live?.state === "absent" || (live?.state === "live" && live.stale === undefined);
       return {
         ...(status?.icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
@@ -114,13 +128,13 @@ function describeAppliedBy(applier: Parameters<typeof describeApplier>[0]): stri
 }
 
 function buildAppliedByRow({ applier, live }: Snapshot, text: string, rules: FileRules | undefined): NonNullable<LocatedMenu["appliedBy"]> {
-  const comment = text.search(/^#[ \t]*field-manager:/m);
+  const commentOffset = text.search(/^#[ \t]*field-manager:/m);
   return {
     text: toOneLine(applier.decided ? describeAppliedBy(applier) : applier.isExempt ? "nobody" : "not known"),
     evidence: toOneLine(applier.evidence),
     choices: listApplierChoices(live),
     isSetByProjectConfig: rules?.manager !== undefined,
-    comment: comment < 0 ? undefined : comment,
+    comment: commentOffset < 0 ? undefined : commentOffset,
   };
 }
 
@@ -133,29 +147,29 @@ function buildNamespaceRow(
   { live }: Snapshot,
   { namespace }: ClusterTarget,
   rules: FileRules | undefined,
-): NonNullable<ComparedWith["namespace"]> {
+): NonNullable<ClusterMenuRow["namespace"]> {
   const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
   const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${describeNamespaceOrigin(source)})`;
   return { name: source?.namespace ?? namespace ?? "", text: toOneLine(text), isSetByProjectConfig: rules?.namespace !== undefined };
 }
 
 /** Lists candidate appliers: the object's field managers, most fields first, then kubectl. */
-function listApplierChoices(live: Snapshot["live"]): AppliedBy["choices"] {
+function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
   const entries =
     live.state === "live" ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApply(manager)) : [];
-  const seen = entries.map(({ manager, operation }): ApplierChoice => {
+  const liveManagerChoices = entries.map(({ manager, operation }): ApplierChoice => {
     const applyWith = operation === "Apply" ? "server-side" : getApplyMethod(manager);
     return { manager, applyWith, text: toOneLine(describeAppliedBy({ manager, with: applyWith })), detail: "seen on the object" };
   });
-  const kubectl: readonly ApplierChoice[] = [
+  const kubectlChoices: readonly ApplierChoice[] = [
     { manager: "kubectl", applyWith: "server-side", text: "server-side as kubectl", detail: "kubectl apply --server-side" },
     { manager: "kubectl-client-side-apply", applyWith: "client-side", text: "client-side by kubectl", detail: "kubectl apply" },
   ];
-  const all = [...seen, ...kubectl];
-  return all.filter((choice, index) => all.findIndex(({ text }) => text === choice.text) === index);
+  const choices = [...liveManagerChoices, ...kubectlChoices];
+  return choices.filter((choice, index) => choices.findIndex(({ text }) => text === choice.text) === index);
 }
 
-function findContext(live: Snapshot["live"] | undefined): Pick<ComparedWith, "context"> {
+function findContext(live: Snapshot["live"] | undefined): Pick<ClusterMenuRow, "context"> {
   if (live?.state === "off" && live.connect !== undefined) return { context: live.connect.context };
   return live !== undefined && "source" in live && live.source.from === "cluster" ? { context: live.source.context } : {};
 }
@@ -171,36 +185,41 @@ function describeComparisonTarget(snapshot: Snapshot | undefined): string {
 }
 
 /** Combines object statuses into the most important one, with a count of the objects in that state. */
-function combineStatuses(all: readonly ObjectStatus[], warnings: readonly string[]): FileStatus {
-  const state = objectStates.find((one) => all.some((status) => status.state === one)) ?? "unchanged";
-  const inState = all.filter((status) => status.state === state);
-  const count = inState.reduce((sum, status) => sum + status.count, 0);
-  const targets = [...new Set(inState.flatMap(({ place }) => place ?? []))];
-  const [first] = inState;
-  const errors = count === 0 ? 0 : inState.reduce((sum, status) => sum + (status.errors ?? 0), 0);
-  const isUnfinished = state === "unchanged" && inState.length < all.length;
-  const verdict = `${errors > 0 ? `${formatCount(errors, "error")} and ` : ""}${describeState(state, count, inState.length)}${isUnfinished ? " so far" : ""}`;
-  const isKnown = state === "deletes" || first?.effect !== undefined;
-  const text = first?.text ?? [verdict, ...(state === "asks" || targets.length !== 1 ? [] : targets)].join(" · ");
-  const appliers = [...new Set(all.flatMap(({ appliedBy }) => appliedBy ?? []))];
+function combineStatuses(statuses: readonly ObjectStatus[], warnings: readonly string[]): FileStatus {
+  const state = objectStates.find((candidate) => statuses.some((status) => status.state === candidate)) ?? "unchanged";
+  const statusesInState = statuses.filter((status) => status.state === state);
+  const count = statusesInState.reduce((sum, status) => sum + status.count, 0);
+  const targets = [...new Set(statusesInState.flatMap(({ place }) => place ?? []))];
+  const [firstStatus] = statusesInState;
+  const errorCount = count === 0 ? 0 : statusesInState.reduce((sum, status) => sum + (status.errors ?? 0), 0);
+  const isUnfinished = state === "unchanged" && statusesInState.length < statuses.length;
+  const verdict = `${errorCount > 0 ? `${formatCount(errorCount, "error")} and ` : ""}${describeState(state, count, statusesInState.length)}${isUnfinished ? " so far" : ""}`;
+  const hasVerdict = state === "deletes" || firstStatus?.effect !== undefined;
+  const text = firstStatus?.text ?? [verdict, ...(state === "asks" || targets.length !== 1 ? [] : targets)].join(" · ");
+  const appliers = [...new Set(statuses.flatMap(({ appliedBy }) => appliedBy ?? []))];
   const lines = [
     "Read-only: never applies anything",
     ...(appliers.length === 0 ? [] : [`Applied ${formatList(appliers, 2)}`]),
-    ...[all.find((status) => status.state === "deletes")?.reason, describeMostCommonReason(all), ...warnings, describeProgress(all)]
+    ...[
+      statuses.find((status) => status.state === "deletes")?.reason,
+      describeMostCommonReason(statuses),
+      ...warnings,
+      describeProgress(statuses),
+    ]
       .flatMap((line) => line ?? [])
       .slice(0, 1),
   ];
-  const canMove = all.some((status) => status.canMove);
+  const canMove = statuses.some((status) => status.canMove);
   return {
-    icon: isUnfinished ? "information" : icons[state],
-    ...(isKnown && { verdict }),
+    icon: isUnfinished ? "information" : iconByState[state],
+    ...(hasVerdict && { verdict }),
     text: toOneLine(text),
     tooltip: lines.map(toOneLine).join("\n"),
     ...(canMove && { canMove }),
   };
 }
 
-function describeState(state: ObjectState, count: number, objects: number): string {
+function describeState(state: ObjectState, count: number, objectCount: number): string {
   switch (state) {
     case "fails":
       return count === 0 ? "apply will fail" : formatCount(count, "apply conflict");
@@ -209,9 +228,9 @@ function describeState(state: ObjectState, count: number, objects: number): stri
     case "deletes":
       return `${formatCount(count, "object")} would be deleted`;
     case "changes":
-      return `${count === 0 ? formatCount(objects, "object") : formatCount(count, "field")} would change`;
+      return `${count === 0 ? formatCount(objectCount, "object") : formatCount(count, "field")} would change`;
     case "creates":
-      return formatCount(objects, "new object");
+      return formatCount(objectCount, "new object");
     case "unchanged":
       return "no change";
     case "reading":
@@ -221,7 +240,7 @@ function describeState(state: ObjectState, count: number, objects: number): stri
   }
 }
 
-const icons: Readonly<Record<ObjectState, StatusIcon>> = {
+const iconByState: Readonly<Record<ObjectState, StatusIcon>> = {
   fails: "fails",
   asks: "question",
   deletes: "changes",
@@ -235,42 +254,50 @@ const icons: Readonly<Record<ObjectState, StatusIcon>> = {
 };
 
 /** Describes progress in a long file, whose objects are not all read at once. */
-function describeProgress(all: readonly ObjectStatus[]): string | undefined {
-  const compared = all.filter(({ state }) => state !== "reading").length;
-  return compared === 0 || compared === all.length ? undefined : `${compared} of ${all.length} objects checked so far`;
+function describeProgress(statuses: readonly ObjectStatus[]): string | undefined {
+  const checkedCount = statuses.filter(({ state }) => state !== "reading").length;
+  return checkedCount === 0 || checkedCount === statuses.length
+    ? undefined
+    : `${checkedCount} of ${statuses.length} objects checked so far`;
 }
 
 /** Describes the most common reason, such as "35 objects: connection refused". */
-function describeMostCommonReason(all: readonly ObjectStatus[]): string | undefined {
-  const { text: reason, count } = findMostCommon(all.map((status) => status.reason).filter((one) => one !== undefined));
-  return count === 0 ? undefined : pluralize(all.length, reason, `${formatCount(count, "object")}: ${reason}`);
+function describeMostCommonReason(statuses: readonly ObjectStatus[]): string | undefined {
+  const { text: reason, count } = findMostCommon(
+    statuses.map((status) => status.reason).filter((statusReason) => statusReason !== undefined),
+  );
+  return count === 0 ? undefined : pluralize(statuses.length, reason, `${formatCount(count, "object")}: ${reason}`);
 }
 
 /** Explains why a file that looks like Kubernetes manifests is not checked. */
 function explainSkippedFile({ documentCache, live, builds }: StatusItemsOptions, file: OpenFile): Status | undefined {
   const problem = builds.getProblem(file);
-  const isOpen = problem !== undefined && builds.listFolders(file).length > 1;
-  for (const part of file.parts) {
-    const { kind, objects } = documentCache.summary(part);
+  const needsOverlayChoice = problem !== undefined && builds.listFolders(file).length > 1;
+  for (const yamlDocument of file.parts) {
+    const { kind, objects } = documentCache.summary(yamlDocument);
     if (kind === "other" || kind === "empty") continue;
     if (kind === "objects" && objects.some((object) => isReadOnlyView(live, file, object)))
       return { icon: "information", text: "live object", tooltip: "A live object: hovers show who set its fields" };
-    const [skipped] = listSkippedDocuments({ documentCache, live }, file, part, problem);
-    if (isOpen && skipped !== undefined)
-      return { icon: "question", text: "choose an overlay", tooltip: toOneLine(formatNotChecked(skipped.reason)) };
-    if (skipped === undefined || !part.text.includes("apiVersion")) continue;
-    const isBroken = file.role.kind === "misconfigured";
-    const isOfChart = file.role.kind === "template";
-    const text = isBroken ? ".field-ownership.yaml is broken" : kind === "objects" || isOfChart ? "not checked" : shortLabels[kind];
-    return { icon: isBroken ? "fails" : "information", text, tooltip: toOneLine(formatNotChecked(skipped.reason)) };
+    const [skippedDocument] = listSkippedDocuments({ documentCache, live }, file, yamlDocument, problem);
+    if (needsOverlayChoice && skippedDocument !== undefined)
+      return { icon: "question", text: "choose an overlay", tooltip: toOneLine(formatNotChecked(skippedDocument.reason)) };
+    if (skippedDocument === undefined || !yamlDocument.text.includes("apiVersion")) continue;
+    const isConfigBroken = file.role.kind === "misconfigured";
+    const isChartTemplate = file.role.kind === "template";
+    const text = isConfigBroken
+      ? ".field-ownership.yaml is broken"
+      : kind === "objects" || isChartTemplate
+        ? "not checked"
+        : labelByDocumentKind[kind];
+    return { icon: isConfigBroken ? "fails" : "information", text, tooltip: toOneLine(formatNotChecked(skippedDocument.reason)) };
   }
-  // A values file has no object that could carry the reason.
+  // A values file contains no objects, so the loop above cannot report why it was not rendered.
   const isUnexplained = problem !== undefined && file.role.kind !== "kustomization";
   return isUnexplained ? { icon: "information", text: "not checked", tooltip: toOneLine(formatNotChecked(problem)) } : undefined;
 }
 
 /** Short labels for the status bar. */
-const shortLabels = {
+const labelByDocumentKind = {
   template: "template: render first",
   encrypted: "encrypted",
   broken: "does not parse",

@@ -9,7 +9,7 @@ import type { ClusterTarget, ListedResource, ObjectKey } from "../cluster/ports.
 import { getOrCompute } from "../common/maps.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
 import { discoveries, hasCascade } from "../deployers/registry.ts";
-import { targetId } from "../documents/targets.ts";
+import { getTargetId } from "../documents/targets.ts";
 import { getIndexKey } from "../files/indexedFile.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { ObjectLists } from "../live/objectLists.ts";
@@ -23,63 +23,86 @@ export type UngeneratedQueries = Pick<Session, "planUngenerated">;
 
 export function createUngeneratedQueries(context: QueryContext): UngeneratedQueries {
   const { live } = context.sources;
-  const lists = new Map<string, ReturnType<ObjectLists["read"]>>();
+  const objectListCache = new Map<string, ReturnType<ObjectLists["read"]>>();
 
-  /** Saved objects win over the cluster's, whose list lacks their status. */
-  async function listOwned(target: ClusterTarget, resource: ListedResource, owner: Value, key: ObjectKey): Promise<readonly Value[]> {
-    const isOwned = (one: Value): boolean =>
-      stringAt(one, "kind") === resource.kind &&
-      isOwnedBy(one, owner) &&
-      (key.namespace === undefined || stringAt(one, "metadata", "namespace") === key.namespace);
-    const listed = await getOrCompute(lists, `${targetId(target)} ${resource.plural}`, () => context.objectLists.read(target, resource));
-    const saved = live.findSaved(target, key.name, isOwned).flatMap((one) => getCurrentObject(live.answer(target, one)) ?? []);
-    const byKey = new Map([...listed.filter(isOwned), ...saved].map((one) => [getIndexKey(one), one]));
-    return [...byKey.values()].filter((one) => stringAt(one, "metadata", "deletionTimestamp") === undefined);
+  /** Lists the live objects that `owner` owns. Objects saved in files take precedence, since the cluster's list omits their status. */
+  async function listOwnedObjects(
+    target: ClusterTarget,
+    resource: ListedResource,
+    owner: Value,
+    key: ObjectKey,
+  ): Promise<readonly Value[]> {
+    const isOwned = (object: Value): boolean =>
+      stringAt(object, "kind") === resource.kind &&
+      isOwnedBy(object, owner) &&
+      (key.namespace === undefined || stringAt(object, "metadata", "namespace") === key.namespace);
+    const clusterObjects = await getOrCompute(objectListCache, `${getTargetId(target)} ${resource.plural}`, () =>
+      context.objectLists.read(target, resource),
+    );
+    const savedObjects = live
+      .findSaved(target, key.name, isOwned)
+      .flatMap((savedKey) => getCurrentObject(live.answer(target, savedKey)) ?? []);
+    const objectsByKey = new Map([...clusterObjects.filter(isOwned), ...savedObjects].map((object) => [getIndexKey(object), object]));
+    return [...objectsByKey.values()].filter((object) => stringAt(object, "metadata", "deletionTimestamp") === undefined);
   }
 
   return {
     async planUngenerated({ unit, generator: { value, file, range, text }, planned }, options) {
-      const { generator, live: resource } = discoveries.find((one) => one.generator?.accepts(value)) ?? {};
+      const { generator, live: resource } = discoveries.find((discovery) => discovery.generator?.accepts(value)) ?? {};
       if (generator === undefined || resource === undefined) return undefined;
       const planContext = createPlanContext(context);
-      const open = planContext.fileAt(file, text);
-      const { target } = open;
-      const owned = await listOwned(target, resource, value, {
+      const generatorFile = planContext.fileAt(file, text);
+      const { target } = generatorFile;
+      const ownedObjects = await listOwnedObjects(target, resource, value, {
         ...planned.object,
         namespace: planned.object.namespace ?? target.namespace,
       });
-      if (owned.length === 0) return undefined;
-      const found = await generator.findUngenerated(value, owned, await context.files.index.getRepository(file));
-      const read = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
-      const keys = found.certain.map(readObjectKey);
-      await read(keys);
+      if (ownedObjects.length === 0) return undefined;
+      const ungeneratedObjects = await generator.findUngenerated(value, ownedObjects, await context.files.index.getRepository(file));
+      const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
+      const certainKeys = ungeneratedObjects.certain.map(readObjectKey);
+      await fetchLiveObjects(certainKeys);
 
       const policy = generator.prunePolicy(value);
-      const doubtful = found.possible.map(readObjectKey);
-      const removals = keys.flatMap((key): readonly Removal[] => {
-        const answer = live.answer(target, key);
-        const object = getCurrentObject(answer);
+      const uncertainKeys = ungeneratedObjects.possible.map(readObjectKey);
+      const removals = certainKeys.flatMap((key): readonly Removal[] => {
+        const liveAnswer = live.answer(target, key);
+        const object = getCurrentObject(liveAnswer);
         // A generator that was not checked may belong to another cluster.
-        if (object === undefined || !("source" in answer) || planned.action === "notChecked") {
-          if (answer.state !== "absent") doubtful.push(key);
+        if (object === undefined || !("source" in liveAnswer) || planned.action === "notChecked") {
+          if (liveAnswer.state !== "absent") uncertainKeys.push(key);
           return [];
         }
         const cause = `${policy.unit} no longer generates it`;
         return [
-          { ...policy, cause, key, live: object, source: answer.source, successor: undefined, file, range, cascades: hasCascade(object) },
+          {
+            ...policy,
+            cause,
+            key,
+            live: object,
+            source: liveAnswer.source,
+            successor: undefined,
+            file,
+            range,
+            cascades: hasCascade(object),
+          },
         ];
       });
-      const follow = () => followCascades(live, target, removals, []);
-      await readInRounds(() => follow().keys, read);
-      const doubt = {
-        reason: `${policy.unit} may no longer generate ${formatList(doubtful.map(formatObjectKey))}`,
+      const findCascades = () => followCascades(live, target, removals, []);
+      await readInRounds(() => findCascades().keys, fetchLiveObjects);
+      const uncertaintyGap = {
+        reason: `${policy.unit} may no longer generate ${formatList(uncertainKeys.map(formatObjectKey))}`,
         nextStep: 'Compare with "argocd appset generate"',
       };
-      const all = joinRemovals(removals, follow(), doubtful.length > 0 && policy.keptBecause === undefined ? doubt : undefined);
-      if (removals.length === 0 && all.gap === undefined) return undefined;
+      const allRemovals = joinRemovals(
+        removals,
+        findCascades(),
+        uncertainKeys.length > 0 && policy.keptBecause === undefined ? uncertaintyGap : undefined,
+      );
+      if (removals.length === 0 && allRemovals.gap === undefined) return undefined;
       const texts = new Map([[file, text]]);
-      const gaps = all.gap ? [toDeletionGap(all.gap, { file, range })] : [];
-      return assemblePlan(unit, [{ objects: planRemovals(planContext, open, all, texts, options), gaps, texts }]);
+      const gaps = allRemovals.gap ? [toDeletionGap(allRemovals.gap, { file, range })] : [];
+      return assemblePlan(unit, [{ objects: planRemovals(planContext, generatorFile, allRemovals, texts, options), gaps, texts }]);
     },
   };
 }

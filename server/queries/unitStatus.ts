@@ -11,9 +11,9 @@ import type { FileStatus, StatusItems } from "./statusItem.ts";
 
 export interface UnitStatuses {
   getStatus(file: OpenFile): Status | undefined;
-  /** "2 apply conflicts"; undefined if nothing was checked. */
+  /** Returns the file's verdict, such as "2 apply conflicts"; undefined if nothing was checked. */
   summarize(file: OpenFile): string | undefined;
-  /** The overlays of a file for which none is chosen, most urgent first. */
+  /** Lists the status of each candidate overlay, most urgent first, for a file whose overlay has not been chosen. */
   listOverlays(file: OpenFile): readonly OverlayStatus[];
 }
 
@@ -21,40 +21,41 @@ interface OverlayStatus extends FileStatus {
   readonly build: Build;
 }
 
-const urgency: readonly StatusIcon[] = ["fails", "question", "changes", "unreachable", "notConnected", "information", "unchanged"];
+const iconsByUrgency: readonly StatusIcon[] = ["fails", "question", "changes", "unreachable", "notConnected", "information", "unchanged"];
 const maxOverlaysInText = 2;
 
-export function createUnitStatuses(context: QueryContext, items: StatusItems): UnitStatuses {
+export function createUnitStatuses(context: QueryContext, statusItems: StatusItems): UnitStatuses {
   const { builds } = context;
 
-  const listOverlays = (file: OpenFile): readonly OverlayStatus[] => listByUrgency(builds.listCandidates(file));
+  const listOverlays = (file: OpenFile): readonly OverlayStatus[] => listByUrgency(builds.listCandidateBuilds(file));
 
-  function listByUrgency(all: readonly Build[]): readonly OverlayStatus[] {
-    const overlays = all.flatMap((build) => {
-      const status = items.getStatus(build.file);
+  function listByUrgency(unitBuilds: readonly Build[]): readonly OverlayStatus[] {
+    const overlays = unitBuilds.flatMap((build) => {
+      const status = statusItems.getStatus(build.file);
       return status === undefined ? [] : { ...status, build };
     });
-    return overlays.sort((a, b) => urgency.indexOf(a.icon) - urgency.indexOf(b.icon));
+    return overlays.sort((a, b) => iconsByUrgency.indexOf(a.icon) - iconsByUrgency.indexOf(b.icon));
   }
 
-  function describe(file: OpenFile): FileStatus | undefined {
-    const status = withConfiguredUnits(describeOwn(file), listByUrgency(builds.listConfiguredBy(file)));
+  function computeStatus(file: OpenFile): FileStatus | undefined {
+    const status = mergeConfiguredUnits(computeOwnUnitStatus(file), listByUrgency(builds.listConfiguredBuilds(file)));
     const configuresUnits =
-      builds.listConfiguredBy(file).length + builds.listDeclaredUnits(file).length + builds.listRefused(file).length > 0;
-    // Typing in a plain file must not assemble a plan.
-    return status?.icon === "unchanged" || (status?.icon === "changes" && configuresUnits) ? withGaps(status, file) : status;
+      builds.listConfiguredBuilds(file).length + builds.listDeclaredUnits(file).length + builds.listUnrenderedUnits(file).length > 0;
+    // Looking for gaps assembles a plan, which must not happen on each keystroke in a plain file, so it is limited to these cases.
+    return status?.icon === "unchanged" || (status?.icon === "changes" && configuresUnits) ? addGapsToStatus(status, file) : status;
   }
 
-  function describeOwn(file: OpenFile): FileStatus | undefined {
+  function computeOwnUnitStatus(file: OpenFile): FileStatus | undefined {
     const build = builds.getBuild(file);
-    const status = combineOverlays(listOverlays(file), builds.listFolders(file).length) ?? items.getStatus(build?.file ?? file);
+    const status =
+      combineOverlayStatuses(listOverlays(file), builds.listFolders(file).length) ?? statusItems.getStatus(build?.file ?? file);
     if (status?.icon === "unchanged") return status;
-    // The counts are those of the unit, which may be more than this file.
+    // Prefix the unit's name, since the counts cover the whole unit and not only this file.
     return build && status?.verdict !== undefined ? { ...status, text: toOneLine(`${build.name}: ${status.text}`) } : status;
   }
 
-  /** A tick is an all-clear, so it needs everything to be checked. */
-  function withGaps(status: FileStatus, file: OpenFile): FileStatus {
+  /** Adds what was not checked to a status. The "unchanged" check mark is shown only if everything was checked. */
+  function addGapsToStatus(status: FileStatus, file: OpenFile): FileStatus {
     const plans = planOpenFile(context, file);
     const { notChecked, fail } = countActions(plans);
     if (fail > 0 && status.icon === "unchanged") return { ...status, icon: "fails", text: "apply will fail", verdict: "apply will fail" };
@@ -68,45 +69,51 @@ export function createUnitStatuses(context: QueryContext, items: StatusItems): U
 
   return {
     listOverlays,
-    summarize: (file) => describe(file)?.verdict,
+    summarize: (file) => computeStatus(file)?.verdict,
     getStatus(file) {
       if (needsRelease(context, file)) return releaseNeededStatus;
-      const described = describe(file);
-      if (described === undefined) return undefined;
-      const { verdict: _, ...status } = described;
+      const fileStatus = computeStatus(file);
+      if (fileStatus === undefined) return undefined;
+      const { verdict: _, ...status } = fileStatus;
       const [note] = builds.getBuild(file)?.release === undefined ? [] : planOpenFile(context, file).flatMap(({ notes = [] }) => notes);
       return note === undefined ? status : { ...status, tooltip: `${status.tooltip}\nNote: ${toOneLine(note)}` };
     },
   };
 }
 
-/** What a HelmRelease or Application does to its objects matters more than the change to itself. `units`: most urgent first. */
-function withConfiguredUnits(own: FileStatus | undefined, units: readonly OverlayStatus[]): FileStatus | undefined {
-  const affected = units.filter(({ icon }) => icon === "fails" || icon === "changes");
-  const [first, ...others] = affected;
-  if (first === undefined || own?.icon === "fails" || (own?.icon === "question" && first.icon !== "fails")) return own;
-  const label = ({ build, text }: OverlayStatus): string => toOneLine(`${build.name}: ${text}`);
+/**
+ * Shows the status of the units that a HelmRelease or Application configures in preference to that of the resource itself. `units` is
+ * sorted most urgent first.
+ */
+function mergeConfiguredUnits(ownStatus: FileStatus | undefined, units: readonly OverlayStatus[]): FileStatus | undefined {
+  const affectedUnits = units.filter(({ icon }) => icon === "fails" || icon === "changes");
+  const [mostUrgentUnit, ...otherUnits] = affectedUnits;
+  if (mostUrgentUnit === undefined || ownStatus?.icon === "fails" || (ownStatus?.icon === "question" && mostUrgentUnit.icon !== "fails"))
+    return ownStatus;
+  const formatLabel = ({ build, text }: OverlayStatus): string => toOneLine(`${build.name}: ${text}`);
   return {
-    ...own,
-    icon: first.icon,
-    verdict: first.verdict ?? first.text,
-    text: others.length === 0 ? label(first) : `${label(first)} · ${others.length} more`,
-    tooltip: others.length === 0 ? first.tooltip : affected.map(label).join("\n"),
+    ...ownStatus,
+    icon: mostUrgentUnit.icon,
+    verdict: mostUrgentUnit.verdict ?? mostUrgentUnit.text,
+    text: otherUnits.length === 0 ? formatLabel(mostUrgentUnit) : `${formatLabel(mostUrgentUnit)} · ${otherUnits.length} more`,
+    tooltip: otherUnits.length === 0 ? mostUrgentUnit.tooltip : affectedUnits.map(formatLabel).join("\n"),
   };
 }
 
-/** `total` includes overlays that could not be rendered. */
-function combineOverlays(overlays: readonly OverlayStatus[], total: number): FileStatus | undefined {
-  const [first] = overlays;
-  if (first === undefined || overlays.every(({ verdict }) => verdict === undefined)) return undefined;
-  const named = overlays.slice(0, maxOverlaysInText).map(({ build, verdict = "not checked" }) => `${build.name}: ${verdict}`);
-  const missing = total - overlays.length;
+/** Combines the overlays' statuses into one. `overlayCount` includes overlays that could not be rendered. */
+function combineOverlayStatuses(overlays: readonly OverlayStatus[], overlayCount: number): FileStatus | undefined {
+  const [mostUrgentOverlay] = overlays;
+  if (mostUrgentOverlay === undefined || overlays.every(({ verdict }) => verdict === undefined)) return undefined;
+  const overlayLabels = overlays.slice(0, maxOverlaysInText).map(({ build, verdict = "not checked" }) => `${build.name}: ${verdict}`);
+  const unrenderedCount = overlayCount - overlays.length;
   return {
-    icon: first.icon === "unchanged" && missing > 0 ? "information" : first.icon,
-    text: toOneLine([...named, ...(total > named.length ? [`${total - named.length} more`] : [])].join(" · ")),
+    icon: mostUrgentOverlay.icon === "unchanged" && unrenderedCount > 0 ? "information" : mostUrgentOverlay.icon,
+    text: toOneLine(
+      [...overlayLabels, ...(overlayCount > overlayLabels.length ? [`${overlayCount - overlayLabels.length} more`] : [])].join(" · "),
+    ),
     tooltip: [
       ...overlays.map(({ build, text }) => toOneLine(`${build.name}: ${text}`)),
-      ...(missing > 0 ? [`${missing} more: not checked`] : []),
+      ...(unrenderedCount > 0 ? [`${unrenderedCount} more: not checked`] : []),
     ].join("\n"),
   };
 }

@@ -4,18 +4,18 @@
  */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { holdsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { getSentObject } from "../../shared/ownership/sentObject.ts";
 import type { Applier, DryRunOutcome, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { type Verification, verify } from "../../shared/ownership/verification.ts";
+import { type Verification, verifyPrediction } from "../../shared/ownership/verification.ts";
 import { describeUnknownApplier, nameInNamespace, nameLiveSource } from "../../shared/ownership/words.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import type { Cluster, ClusterTarget, ObjectKey, TargetDescription } from "../cluster/ports.ts";
-import { areSame, isSameText } from "../common/graph.ts";
-import { isCompared } from "../documents/documentCache.ts";
+import { hasSameElements, isSameJson } from "../common/graph.ts";
+import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { describeVerdict, type ObjectStatus } from "../features/objectStatus.ts";
 import { describeVerification } from "../features/verificationText.ts";
@@ -24,14 +24,14 @@ import type { LiveStore } from "../live/liveStore.ts";
 import type { LocatedLens, VerifyPlan, VerifyReport } from "../model/session.ts";
 
 export interface Verifications {
-  /** `parts` restricts the result to these documents. */
-  listLenses(file: OpenFile, parts?: readonly YamlDocument[], unitName?: string): readonly LocatedLens[];
+  /** Lists a file's code lenses. `yamlDocuments` restricts the result to those documents. */
+  listLenses(file: OpenFile, yamlDocuments?: readonly YamlDocument[], unitName?: string): readonly LocatedLens[];
   plan(object: LocatedObject): Promise<VerifyPlan>;
   /** Returns the dry-run result if it is still valid. */
   getReport(object: LocatedObject): VerifyReport | undefined;
   /** Sends the dry run if it still matches what the user confirmed. At most one runs per object. */
-  run(object: LocatedObject, agreed: PlannedDryRun): Promise<VerifyReport>;
-  /** Verifies the file's objects that have no current result. */
+  run(object: LocatedObject, confirmedDryRun: PlannedDryRun): Promise<VerifyReport>;
+  /** Sends a dry run for each of the file's objects that has no current result. */
   runAll(file: OpenFile): Promise<void>;
   dispose(): void;
 }
@@ -41,7 +41,7 @@ export interface VerificationsOptions {
   readonly live: LiveStore;
   /** Returns undefined if cluster access is not allowed. */
   readonly cluster: () => Promise<Cluster> | undefined;
-  /** See `Builds.isHeld`. */
+  /** Whether a rendered file is outdated because a line of its sources is half typed. See `Builds.isHeld`. */
   readonly isHeld: (file: OpenFile) => boolean;
   /** The maximum number of objects verified per file in one run. */
   readonly maxObjects: number;
@@ -53,131 +53,135 @@ interface CachedVerification {
   readonly dependencies: readonly unknown[];
   /** Undefined while the dry run is in flight. */
   readonly report: VerifyReport | undefined;
-  readonly done: Promise<VerifyReport>;
+  readonly reportPromise: Promise<VerifyReport>;
 }
 
 export function createVerifications({ analysis, live, cluster, isHeld, maxObjects, onChange }: VerificationsOptions): Verifications {
-  const cache = new WeakMap<YamlDocument, Map<number, CachedVerification>>();
-  const shown = new WeakMap<OpenFile, readonly (readonly LocatedLens[])[]>();
-  const stop = new AbortController();
+  const verificationCache = new WeakMap<YamlDocument, Map<number, CachedVerification>>();
+  const lastLensesByFile = new WeakMap<OpenFile, readonly (readonly LocatedLens[])[]>();
+  const abortController = new AbortController();
 
   function getDependencies(object: LocatedObject): CachedVerification["dependencies"] {
-    const found = analysis.snapshot(object);
-    return [live.stored(object.file.target, object.summary.key), found?.applier, found?.namespaceProblem];
+    const snapshot = analysis.getSnapshot(object);
+    return [live.stored(object.file.target, object.summary.key), snapshot?.applier, snapshot?.namespaceProblem];
   }
 
   /** Lists the file's objects that are compared with a live object. */
-  function listComparedObjects(file: OpenFile, parts = file.parts): readonly LocatedObject[] {
-    const all = parts.flatMap((part) => (part.lastValidParse == null ? analysis.objects(file, part) : []));
-    return all.filter((object) => isCompared(object.summary, file.role)).slice(0, maxObjects);
+  function listComparedObjects(file: OpenFile, yamlDocuments = file.parts): readonly LocatedObject[] {
+    const objects = yamlDocuments.flatMap((yamlDocument) =>
+      yamlDocument.lastValidParse == null ? analysis.listObjects(file, yamlDocument) : [],
+    );
+    return objects.filter((object) => isComparedWithLive(object.summary, file.role)).slice(0, maxObjects);
   }
 
-  function canCheck(object: LocatedObject): boolean {
-    const snapshot = isOnServer(object) ? analysis.snapshot(object) : undefined;
+  function canDryRun(object: LocatedObject): boolean {
+    const snapshot = hasFreshClusterState(object) ? analysis.getSnapshot(object) : undefined;
     return snapshot !== undefined && findDryRunObstacle(snapshot) === undefined;
   }
 
-  function isOnServer({ file, summary }: LocatedObject): boolean {
-    const answer = live.answer(file.target, summary.key);
-    const isKnown = answer.state === "absent" || (answer.state === "live" && answer.stale === undefined);
-    return isKnown && answer.source.from === "cluster";
+  function hasFreshClusterState({ file, summary }: LocatedObject): boolean {
+    const liveAnswer = live.answer(file.target, summary.key);
+    const isKnown = liveAnswer.state === "absent" || (liveAnswer.state === "live" && liveAnswer.stale === undefined);
+    return isKnown && liveAnswer.source.from === "cluster";
   }
 
-  function getCached(object: LocatedObject): CachedVerification | undefined {
-    const found = cache.get(object.part)?.get(object.item);
-    return found !== undefined && areSame(found.dependencies, getDependencies(object)) ? found : undefined;
+  function getCachedVerification(object: LocatedObject): CachedVerification | undefined {
+    const cachedVerification = verificationCache.get(object.yamlDocument)?.get(object.objectIndex);
+    return cachedVerification !== undefined && hasSameElements(cachedVerification.dependencies, getDependencies(object))
+      ? cachedVerification
+      : undefined;
   }
 
   function getSubject(object: LocatedObject): VerifySubject | undefined {
-    const snapshot = analysis.snapshot(object);
+    const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) return undefined;
-    const { file, part, item, summary } = object;
+    const { file, yamlDocument, objectIndex, summary } = object;
     const { document } = snapshot;
     // Never send the last valid parse of an unfinished text: it is not what the user would apply.
-    const written =
-      part.lastValidParse == null && !isHeld(file) ? snapshot : { ...snapshot, document: { ...document, kind: "broken" as const } };
-    return { snapshot: written, item, key: summary.key, target: file.target };
+    const subjectSnapshot =
+      yamlDocument.lastValidParse == null && !isHeld(file) ? snapshot : { ...snapshot, document: { ...document, kind: "broken" as const } };
+    return { snapshot: subjectSnapshot, item: objectIndex, key: summary.key, target: file.target };
   }
 
-  async function send(object: LocatedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
+  async function sendDryRun(object: LocatedObject, isConfirmed: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
     const subject = getSubject(object);
     const client = await cluster();
     if (subject === undefined || client === undefined) return createFailedReport(notComparedWithCluster);
     const plan = planDryRun(subject, client.describe(subject.target));
     if ("problem" in plan) return createFailedReport(plan.problem);
-    if (!isWanted(plan)) return createFailedReport("the object or its cluster changed after you confirmed");
-    const result = await verifyOnServer(subject, client, stop.signal);
+    if (!isConfirmed(plan)) return createFailedReport("the object or its cluster changed after you confirmed");
+    const result = await verifyOnServer(subject, client, abortController.signal);
     if ("problem" in result) return { ...createFailedReport(result.problem), ...(result.isUnreachable && { unreachable: true }) };
     const { outcome, answer } = result.verification;
     const accepted = answer.kind === "accepted";
     return { outcome, accepted, ...describeVerification(result.verification), ...(accepted && { object: answer.object }) };
   }
 
-  function start(object: LocatedObject, isWanted: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
-    const { part, item, file } = object;
+  function startDryRun(object: LocatedObject, isConfirmed: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
+    const { yamlDocument, objectIndex, file } = object;
     const dependencies = getDependencies(object);
-    const running = getCached(object);
-    if (running !== undefined && running.report === undefined) return running.done;
-    const ofPart = cache.get(part) ?? new Map<number, CachedVerification>();
-    cache.set(part, ofPart);
-    const done = send(object, isWanted).then((report) => {
-      ofPart.set(item, { dependencies, report, done });
+    const cachedVerification = getCachedVerification(object);
+    if (cachedVerification !== undefined && cachedVerification.report === undefined) return cachedVerification.reportPromise;
+    const verificationsByItem = verificationCache.get(yamlDocument) ?? new Map<number, CachedVerification>();
+    verificationCache.set(yamlDocument, verificationsByItem);
+    const reportPromise = sendDryRun(object, isConfirmed).then((report) => {
+      verificationsByItem.set(objectIndex, { dependencies, report, reportPromise });
       onChange(file.uri);
-      // The returned object is for the preview; reports print only the verdict.
+      // The server's object stays in the cache for the preview. Callers get the report without it, since reports print only the verdict.
       const { object: _, ...verdict } = report;
       return verdict;
     });
-    ofPart.set(item, { dependencies, report: undefined, done });
+    verificationsByItem.set(objectIndex, { dependencies, report: undefined, reportPromise });
     onChange(file.uri);
-    return done;
+    return reportPromise;
   }
 
   /** A temporarily invalid document keeps its lenses, so that lines don't jump while the user types. */
-  function listLenses(file: OpenFile, parts = file.parts, unitName?: string): readonly LocatedLens[] {
-    const objects = listComparedObjects(file, parts);
-    const before = shown.get(file) ?? [];
-    const found = analysis.getFile(file);
-    const current = file.parts.map((part, index) => {
-      if (part.lastValidParse != null || part.summary?.kind === "broken") return before[index] ?? [];
+  function listLenses(file: OpenFile, yamlDocuments = file.parts, unitName?: string): readonly LocatedLens[] {
+    const objects = listComparedObjects(file, yamlDocuments);
+    const previousLenses = lastLensesByFile.get(file) ?? [];
+    const analyzedDocuments = analysis.getFileAnalysis(file);
+    const lensesPerDocument = file.parts.map((yamlDocument, index) => {
+      if (yamlDocument.lastValidParse != null || yamlDocument.summary?.kind === "broken") return previousLenses[index] ?? [];
       return objects
-        .filter((object) => object.part === part)
-        .flatMap((object) => createLenses(object, found[index]?.statuses[object.item], unitName));
+        .filter((object) => object.yamlDocument === yamlDocument)
+        .flatMap((object) => createLenses(object, analyzedDocuments[index]?.statuses[object.objectIndex], unitName));
     });
-    shown.set(file, current);
+    lastLensesByFile.set(file, lensesPerDocument);
     return file.parts.flatMap(({ start }, index) =>
-      (current[index] ?? []).map((lens) => ({ ...lens, range: shiftRange(lens.range, start) })),
+      (lensesPerDocument[index] ?? []).map((lens) => ({ ...lens, range: shiftRange(lens.range, start) })),
     );
   }
 
   function createLenses(object: LocatedObject, status: ObjectStatus | undefined, unitName?: string): readonly LocatedLens[] {
     const title = status && describeVerdict(status, unitName);
     if (title === undefined) return [];
-    const verdict: LocatedLens = {
+    const verdictLens: LocatedLens = {
       range: object.range,
       object: object.summary.key,
       title,
       opens: status?.effect === undefined ? "menu" : "preview",
     };
-    return canCheck(object) ? [verdict, { ...verdict, ...describeDryRunLens(getCached(object)) }] : [verdict];
+    return canDryRun(object) ? [verdictLens, { ...verdictLens, ...describeDryRunLens(getCachedVerification(object)) }] : [verdictLens];
   }
 
   return {
     listLenses,
-    getReport: (object) => getCached(object)?.report,
+    getReport: (object) => getCachedVerification(object)?.report,
     async plan(object) {
       const subject = getSubject(object);
       const client = await cluster();
       if (subject === undefined || client === undefined) return { problem: notComparedWithCluster };
       return planDryRun(subject, client.describe(subject.target));
     },
-    run: (object, agreed) => start(object, (plan) => isSameText(plan, agreed)),
+    run: (object, confirmedDryRun) => startDryRun(object, (plan) => isSameJson(plan, confirmedDryRun)),
     async runAll(file) {
       for (const object of listComparedObjects(file)) {
-        if (isOnServer(object) && getCached(object) === undefined) await start(object, () => true);
+        if (hasFreshClusterState(object) && getCachedVerification(object) === undefined) await startDryRun(object, () => true);
       }
     },
     dispose() {
-      stop.abort();
+      abortController.abort();
     },
   };
 }
@@ -187,9 +191,9 @@ export function createFailedReport(problem: string): VerifyReport {
   return { outcome: "failed", accepted: undefined, summary: `Not checked with the cluster: ${problem}`, details: [] };
 }
 
-function describeDryRunLens(found: CachedVerification | undefined): Pick<LocatedLens, "title" | "opens"> {
-  if (found === undefined) return { title: "Try a dry run", opens: "check" };
-  const { report } = found;
+function describeDryRunLens(verification: CachedVerification | undefined): Pick<LocatedLens, "title" | "opens"> {
+  if (verification === undefined) return { title: "Try a dry run", opens: "check" };
+  const { report } = verification;
   if (report === undefined) return { title: "Dry run: waiting for the cluster …", opens: "check" };
   if (report.outcome === "failed") return { title: "The dry run didn't work: try again", opens: "check" };
   if (report.outcome === "agrees") return { title: "Confirmed by the cluster", opens: "answer" };
@@ -207,7 +211,7 @@ interface VerifySubject {
   readonly target: ClusterTarget;
 }
 
-/** The server's answer beside the prediction, or why there is none. */
+/** The comparison of the dry run with the prediction, or the reason why there is none. */
 type VerifyResult = { readonly verification: Verification } | { readonly problem: string; readonly isUnreachable?: boolean };
 
 /** Describes the dry run and its destination without sending anything. */
@@ -230,18 +234,18 @@ async function verifyOnServer(
   if (problem !== undefined) return { problem };
   const { manager, force } = snapshot.applier as DecidedApplier;
   // Parse again, because Secret values are masked in the snapshot.
-  const readable = parseDocument(snapshot.document.text).objects[item];
-  if (readable === undefined) return { problem: "The text changed" };
-  const object = getSentObject({ ...snapshot, object: readable });
-  const request = { object, manager, force: force === true, creates: snapshot.live.state === "absent" };
+  const unmaskedObject = parseDocument(snapshot.document.text).objects[item];
+  if (unmaskedObject === undefined) return { problem: "The text changed" };
+  const object = getSentObject({ ...snapshot, object: unmaskedObject });
+  const request = { object, manager, force: force === true, createsObject: snapshot.live.state === "absent" };
   const answer = await cluster.dryRun(target, key, request, signal);
   if (answer.state !== "answered") return { problem: answer.message, isUnreachable: answer.state !== "denied" && answer.state !== "off" };
-  return { verification: verify(snapshot, maskEchoedSecrets(answer.outcome, object)) };
+  return { verification: verifyPrediction(snapshot, maskEchoedSecrets(answer.outcome, object)) };
 }
 
 type DecidedApplier = Applier & { readonly decided: true };
 
-/** Why a dry run could not be compared with anything. */
+/** Returns the reason why no dry run can be sent and compared with the prediction, or undefined if one can. */
 function findDryRunObstacle({ applier, live, object, document, definesKind }: Snapshot): string | undefined {
   if (document.kind !== "objects") return "The text does not parse";
   if (definesKind && live.state === "absent") return "Its CRD has not been created yet";
@@ -251,13 +255,13 @@ function findDryRunObstacle({ applier, live, object, document, definesKind }: Sn
   if (!applier.decided) return describeUnknownApplier(applier);
   if (applier.with !== "server-side")
     return `${applier.manager} applies it client-side: a dry run of a server-side apply would not predict its result`;
-  return holdsPlaceholder(object) ? "It has placeholders that are filled in before it is applied" : undefined;
+  return containsPlaceholder(object) ? "It has placeholders that are filled in before it is applied" : undefined;
 }
 
 /** Masks Secret values that the server echoes in its response. */
-function maskEchoedSecrets(outcome: DryRunOutcome, sent: Value): DryRunOutcome {
+function maskEchoedSecrets(outcome: DryRunOutcome, sentObject: Value): DryRunOutcome {
   if (outcome.kind === "accepted") return { kind: "accepted", object: maskSecret(outcome.object, processDigest) };
-  if (maskSecret(sent, processDigest) === sent || outcome.code === 409) return outcome;
+  if (maskSecret(sentObject, processDigest) === sentObject || outcome.code === 409) return outcome;
   const fields = [...new Set(outcome.causes.map(({ field }) => field))].join(", ");
   return { ...outcome, message: `HTTP ${outcome.code}${fields === "" ? "" : `: ${fields}`}`, causes: [] };
 }

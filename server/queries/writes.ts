@@ -1,8 +1,8 @@
 /** Parses a write request from the user and predicts its effect. Secret values are masked as in live objects. */
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
-import { readTrees } from "../../shared/manifest/documents.ts";
+import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
-import { evaluate } from "../../shared/yaml/evaluate.ts";
+import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../shared/yaml/node.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
@@ -14,19 +14,19 @@ import { waitForSnapshot } from "./liveDocuments.ts";
 
 /** Parses a request body or returns the error. Secret values are not yet masked in the result. */
 export function parseRequestBody(text: string): { readonly body: Value } | { readonly problem: string } {
-  const { roots, error } = readTrees(text);
+  const { roots, error } = parseDocumentTrees(text);
   if (error !== undefined) return { problem: error.message };
-  const [root, ...more] = roots;
-  if (root === undefined || more.length > 0) return { problem: root === undefined ? "it is empty" : "it holds several values" };
+  const [root, ...extraRoots] = roots;
+  if (root === undefined || extraRoots.length > 0) return { problem: root === undefined ? "it is empty" : "it holds several values" };
   try {
-    return { body: evaluate(root).value };
-  } catch (thrown) {
-    if (thrown instanceof YamlError) return { problem: thrown.message };
-    throw thrown;
+    return { body: evaluateYaml(root).value };
+  } catch (thrownError) {
+    if (thrownError instanceof YamlError) return { problem: thrownError.message };
+    throw thrownError;
   }
 }
 
-/** Waits for a live object that was not read yet. */
+/** Predicts the effect of a write request on an object, first waiting for its live object if that has not been read yet. */
 export async function explainGivenWrite(
   analysis: Analysis,
   sources: SnapshotSources,
@@ -36,32 +36,35 @@ export async function explainGivenWrite(
   const snapshot = await waitForSnapshot(analysis, sources, object);
   if ("problem" in snapshot) return snapshot;
   const { value, kind } = snapshot.object;
-  const read = text === undefined ? { body: value } : parseRequestBody(text);
-  if ("problem" in read) return { problem: `The request body can't be read: ${read.problem}` };
-  const body = text === undefined ? value : withoutSecrets(read.body, kind);
+  const parsedBody = text === undefined ? { body: value } : parseRequestBody(text);
+  if ("problem" in parsedBody) return { problem: `The request body can't be read: ${parsedBody.problem}` };
+  const body = text === undefined ? value : maskRequestBody(parsedBody.body, kind);
   return { snapshot, explanation: explainWrite(snapshot, { ...write, body }) };
 }
 
 /** Masks Secret values in a body. A patch may omit its kind; JSON patch operations are masked by their target path. */
-function withoutSecrets(body: Value, kind: string): Value {
-  if (isMap(body)) return maskPart(body, kind);
+function maskRequestBody(body: Value, kind: string): Value {
+  if (isMap(body)) return maskPartialObject(body, kind);
   if (!isList(body)) return body;
   return body.map((operation) => {
-    const written = isMap(operation) ? operation.get("value") : undefined;
-    if (!isMap(operation) || written === undefined) return operation;
-    const names = (stringAt(operation, "path") ?? "")
+    const operationValue = isMap(operation) ? operation.get("value") : undefined;
+    if (!isMap(operation) || operationValue === undefined) return operation;
+    const pathSegments = (stringAt(operation, "path") ?? "")
       .split("/")
       .slice(1)
       .map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
-    const nested = names.reduceRight<Value>((below, name) => new Map([[name, below]]), written);
-    if (!isMap(nested)) return operation;
+    const partialObject = pathSegments.reduceRight<Value>((childValue, name) => new Map([[name, childValue]]), operationValue);
+    if (!isMap(partialObject)) return operation;
     // Descend by position, since masking may have renamed the key.
-    const hidden = names.reduce<Value>((at, _) => (isMap(at) ? ([...at.values()][0] ?? null) : null), maskPart(nested, kind));
-    return new Map(operation).set("value", hidden);
+    const maskedValue = pathSegments.reduce<Value>(
+      (parentValue, _) => (isMap(parentValue) ? ([...parentValue.values()][0] ?? null) : null),
+      maskPartialObject(partialObject, kind),
+    );
+    return new Map(operation).set("value", maskedValue);
   });
 }
 
-function maskPart(part: ValueMap, kind: string): Value {
-  const hidden = maskSecret(new Map([["kind", kind], ...part]), processDigest, kind === "Secret");
-  return part.has("kind") || !isMap(hidden) ? hidden : new Map([...hidden].filter(([key]) => key !== "kind"));
+function maskPartialObject(partialObject: ValueMap, kind: string): Value {
+  const maskedObject = maskSecret(new Map([["kind", kind], ...partialObject]), processDigest, kind === "Secret");
+  return partialObject.has("kind") || !isMap(maskedObject) ? maskedObject : new Map([...maskedObject].filter(([key]) => key !== "kind"));
 }

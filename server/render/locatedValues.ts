@@ -1,10 +1,10 @@
 /** Parses YAML into documents, fields and items that carry their source locations. */
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { readTrees, splitDocuments } from "../../shared/manifest/documents.ts";
+import { parseDocumentTrees, splitDocuments } from "../../shared/manifest/documents.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findKeyEntries } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { evaluate } from "../../shared/yaml/evaluate.ts";
+import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
 import { resolveAlias, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
 import { Refused } from "./model.ts";
 
@@ -22,11 +22,11 @@ export interface LocatedValue {
 /** The location of a text: a whole file, or a string inside one. */
 export interface TextLocation {
   readonly file: string;
-  /** True if the whole text maps to one range, because its parts can't be located. */
+  /** True if the whole text maps to one range in the file, because positions inside it cannot be mapped. */
   readonly isSingleRange?: boolean;
   /** True for raw text that is a substring of a value. */
   readonly isText?: boolean;
-  /** Set for a string that is the content of a whole file, such as a generator's input: that file's text. */
+  /** If the string is the content of a whole file, such as a generator's input, that file's text. */
   readonly fileText?: string;
   /** The lines of the file. */
   readonly lines: () => LineIndex;
@@ -39,64 +39,69 @@ export function locateWholeFile(file: string, text: string): TextLocation {
   return { file, toFileRange: ({ start, end }) => ({ start, end }), lines: () => (lines ??= createLineIndex(text)) };
 }
 
-/** Returns a location for generated text that maps all of it to `part`. */
-export function locateGeneratedText(part: LocatedValue): TextLocation {
-  const valueRange = locateValue(part).value;
-  return { file: part.text.file, isSingleRange: true, lines: part.text.lines, toFileRange: () => valueRange };
+/** Returns a location for generated text that maps every range to the value of `anchor`. */
+export function locateGeneratedText(anchor: LocatedValue): TextLocation {
+  const valueRange = locateValue(anchor).value;
+  return { file: anchor.text.file, isSingleRange: true, lines: anchor.text.lines, toFileRange: () => valueRange };
 }
 
-/** Assembles a list from values in several locations, itself located at `at`. */
-export function assembleList(parts: readonly LocatedValue[], at: LocatedValue): LocatedValue {
-  return { ...at, value: parts.map(({ value }) => value), children: parts };
+/** Assembles a list from values in several locations. The list itself is located at `anchor`. */
+export function assembleList(items: readonly LocatedValue[], anchor: LocatedValue): LocatedValue {
+  return { ...anchor, value: items.map(({ value }) => value), children: items };
 }
 
-/** Assembles a map from values in several locations, itself located at `at`. */
-export function assembleMap(parts: ReadonlyMap<string, LocatedValue>, at: LocatedValue): LocatedValue {
-  return { ...at, value: new Map([...parts].map(([name, { value }]) => [name, value])), children: parts };
+/** Assembles a map from values in several locations. The map itself is located at `anchor`. */
+export function assembleMap(fields: ReadonlyMap<string, LocatedValue>, anchor: LocatedValue): LocatedValue {
+  return { ...anchor, value: new Map([...fields].map(([name, { value }]) => [name, value])), children: fields };
 }
 
-/** Combines a template's locations with its expanded values. */
-export function attachExpandedValues(part: LocatedValue, value: Value): LocatedValue {
+/** Gives the value that results from expanding a template the source locations of the template's matching fields. */
+export function attachExpandedValues(template: LocatedValue, value: Value): LocatedValue {
   if (isMap(value)) {
-    const fields = getFields(part);
-    return assembleMap(new Map([...value].map(([name, below]) => [name, attachExpandedValues(fields.get(name) ?? part, below)])), part);
-  }
-  if (isList(value)) {
-    const items = listItems(part);
-    return assembleList(
-      [...value.entries()].map(([index, below]) => attachExpandedValues(items[index] ?? part, below)),
-      part,
+    const fields = getFields(template);
+    return assembleMap(
+      new Map([...value].map(([name, child]) => [name, attachExpandedValues(fields.get(name) ?? template, child)])),
+      template,
     );
   }
-  return value === part.value ? part : { ...part, value, text: locateGeneratedText(part) };
+  if (isList(value)) {
+    const items = listItems(template);
+    return assembleList(
+      [...value.entries()].map(([index, child]) => attachExpandedValues(items[index] ?? template, child)),
+      template,
+    );
+  }
+  return value === template.value ? template : { ...template, value, text: locateGeneratedText(template) };
 }
 
 /** Parses a text's documents. Throws if kustomize would reject them or parse them differently. */
 export function parseLocatedDocuments(text: string, location: TextLocation): readonly LocatedValue[] {
   return splitDocuments(text).flatMap((document) => {
-    const shifted = shift(location, document.start);
-    const fail = ({ message, start, end }: YamlError): never => {
-      throw new Refused("broken", message, location.file, shifted.toFileRange({ start, end }));
+    const documentLocation = shiftLocation(location, document.start);
+    const throwAsRefusal = ({ message, start, end }: YamlError): never => {
+      throw new Refused("broken", message, location.file, documentLocation.toFileRange({ start, end }));
     };
-    const { roots, error } = readTrees(document.text);
-    if (error !== undefined) fail(error);
+    const { roots, error } = parseDocumentTrees(document.text);
+    if (error !== undefined) throwAsRefusal(error);
     try {
       return roots.flatMap((node) => {
-        const { value, lostKeys } = evaluate(node);
-        const [lost] = lostKeys;
-        const key = lost?.entry.key;
+        const { value, lostKeys } = evaluateYaml(node);
+        const [duplicateKey] = lostKeys;
+        const key = duplicateKey?.entry.key;
         if (key !== undefined)
-          fail(new YamlError("bad-value", `"${lost?.name}" is written twice, which kustomize refuses`, key.start, key.end));
-        return value === null ? [] : [{ value, node, key: undefined, text: shifted }];
+          throwAsRefusal(
+            new YamlError("bad-value", `"${duplicateKey?.name}" is written twice, which kustomize refuses`, key.start, key.end),
+          );
+        return value === null ? [] : [{ value, node, key: undefined, text: documentLocation }];
       });
-    } catch (thrown) {
-      if (thrown instanceof YamlError) fail(thrown);
-      throw thrown;
+    } catch (thrownError) {
+      if (thrownError instanceof YamlError) throwAsRefusal(thrownError);
+      throw thrownError;
     }
   });
 }
 
-function shift({ toFileRange, ...location }: TextLocation, delta: number): TextLocation {
+function shiftLocation({ toFileRange, ...location }: TextLocation, delta: number): TextLocation {
   return { ...location, toFileRange: ({ start, end }) => toFileRange({ start: start + delta, end: end + delta }) };
 }
 
@@ -106,18 +111,18 @@ export function getFields({ value, node, text, children }: LocatedValue): Readon
   const fields = new Map<string, LocatedValue>();
   const map = resolveAlias(node);
   if (!isMap(value) || map.kind !== "map") return fields;
-  for (const [name, below] of value) {
+  for (const [name, fieldValue] of value) {
     const entry = findKeyEntries(map, name).find(({ effective }) => effective)?.entry;
-    if (entry !== undefined) fields.set(name, { value: below, node: entry.value, key: entry.key, text });
+    if (entry !== undefined) fields.set(name, { value: fieldValue, node: entry.value, key: entry.key, text });
   }
   return fields;
 }
 
 /** Returns the fields of the map at a key path; empty if there is no such map. */
-export function listFieldsAt(part: LocatedValue, ...names: readonly string[]): ReadonlyMap<string, LocatedValue> {
-  let at: LocatedValue | undefined = part;
-  for (const name of names) at = at && getFields(at).get(name);
-  return at === undefined ? new Map() : getFields(at);
+export function listFieldsAt(root: LocatedValue, ...names: readonly string[]): ReadonlyMap<string, LocatedValue> {
+  let currentValue: LocatedValue | undefined = root;
+  for (const name of names) currentValue = currentValue && getFields(currentValue).get(name);
+  return currentValue === undefined ? new Map() : getFields(currentValue);
 }
 
 /** Returns a list's items; empty for other values. */
@@ -139,42 +144,45 @@ export function locateValue({ node, key, text }: LocatedValue): ValueLocation {
 }
 
 /** Locates a string's suffix, such as the value in `key=value`; undefined if escapes or line breaks prevent it. */
-export function locateSuffix(part: LocatedValue, start: number): ValueLocation | undefined {
-  const node = resolveAlias(part.node);
-  if (node.kind !== "scalar" || part.text.isSingleRange === true) return undefined;
-  const quotes = node.style === "single" || node.style === "double" ? 1 : 0;
-  if (node.end - node.start !== node.text.length + 2 * quotes) return undefined;
-  return { ...locateValue(part), value: part.text.toFileRange({ start: node.start + quotes + start, end: node.end - quotes }) };
+export function locateSuffix(locatedString: LocatedValue, start: number): ValueLocation | undefined {
+  const node = resolveAlias(locatedString.node);
+  if (node.kind !== "scalar" || locatedString.text.isSingleRange === true) return undefined;
+  const quoteLength = node.style === "single" || node.style === "double" ? 1 : 0;
+  if (node.end - node.start !== node.text.length + 2 * quoteLength) return undefined;
+  return {
+    ...locateValue(locatedString),
+    value: locatedString.text.toFileRange({ start: node.start + quoteLength + start, end: node.end - quoteLength }),
+  };
 }
 
 /** Extracts text embedded in a string, such as an inline patch. Only a literal block's lines map back to the file. */
-export function extractEmbeddedText(part: LocatedValue): { readonly text: string; readonly location: TextLocation } {
-  const node = resolveAlias(part.node);
-  const text = typeof part.value === "string" ? part.value : "";
-  const valueRange = part.text.toFileRange(node);
-  const { file, lines } = part.text;
-  if (node.kind !== "scalar" || node.style !== "literal" || part.text.isSingleRange === true)
-    return { text, location: locateGeneratedText(part) };
-  const written = lines();
-  const inner = createLineIndex(text);
-  const first = written.positionAt(valueRange.start).line + 1;
-  const filled = text.split("\n").findIndex((line) => line.trim() !== "");
-  const indent = written.lineText(first + filled).length - inner.lineText(filled).length;
-  const outer = (offset: number): number => {
-    const { line, column } = inner.positionAt(offset);
-    return written.offsetAt({ line: first + line, column: indent + column });
+export function extractEmbeddedText(locatedString: LocatedValue): { readonly text: string; readonly location: TextLocation } {
+  const node = resolveAlias(locatedString.node);
+  const text = typeof locatedString.value === "string" ? locatedString.value : "";
+  const valueRange = locatedString.text.toFileRange(node);
+  const { file, lines } = locatedString.text;
+  if (node.kind !== "scalar" || node.style !== "literal" || locatedString.text.isSingleRange === true)
+    return { text, location: locateGeneratedText(locatedString) };
+  const fileLines = lines();
+  const embeddedLines = createLineIndex(text);
+  const firstLine = fileLines.positionAt(valueRange.start).line + 1;
+  const firstNonBlankLine = text.split("\n").findIndex((line) => line.trim() !== "");
+  const indent = fileLines.lineText(firstLine + firstNonBlankLine).length - embeddedLines.lineText(firstNonBlankLine).length;
+  const toFileOffset = (offset: number): number => {
+    const { line, column } = embeddedLines.positionAt(offset);
+    return fileLines.offsetAt({ line: firstLine + line, column: indent + column });
   };
-  return { text, location: { file, lines, toFileRange: ({ start, end }) => ({ start: outer(start), end: outer(end) }) } };
+  return { text, location: { file, lines, toFileRange: ({ start, end }) => ({ start: toFileOffset(start), end: toFileOffset(end) }) } };
 }
 
 /** Returns a substring with its own location. */
-export function sliceLocatedText(part: LocatedValue, start: number, end: number): LocatedValue {
-  const location = locateSuffix(part, start)?.value;
+export function sliceLocatedText(locatedString: LocatedValue, start: number, end: number): LocatedValue {
+  const location = locateSuffix(locatedString, start)?.value;
   const range = location && { start: location.start, end: location.start + end - start };
-  const value = String(part.value).slice(start, end);
+  const value = String(locatedString.value).slice(start, end);
   return {
-    ...part,
+    ...locatedString,
     value,
-    text: range === undefined ? locateGeneratedText(part) : { ...part.text, isText: true, toFileRange: () => range },
+    text: range === undefined ? locateGeneratedText(locatedString) : { ...locatedString.text, isText: true, toFileRange: () => range },
   };
 }

@@ -5,7 +5,7 @@ import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Rejection, UnknownInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listParts } from "../../shared/typed/atPath.ts";
+import { listValueChildren } from "../../shared/typed/atPath.ts";
 
 export interface Rendering {
   readonly objects: readonly RenderedObject[];
@@ -13,11 +13,14 @@ export interface Rendering {
   readonly files: ReadonlyMap<string, string>;
   /** Inputs that set values without belonging to the unit: variable ConfigMaps, and patches of its Flux or Argo CD object. */
   readonly outside?: ReadonlySet<string>;
-  /** Set if later edits were patched in. Locations that they removed are unknown until the next render. */
+  /**
+   * Set if source ranges were adjusted for edits made after the render. Locations that those edits removed are unknown until the next
+   * render.
+   */
   readonly hasPendingEdits?: true;
-  /** Set if the result may be incomplete, because several sources could patch its deployer object. */
+  /** Set if the rendering may be incomplete, because several sources could patch the Flux or Argo CD object that declares the unit. */
   readonly mayBeIncomplete?: true;
-  /** Why there are no objects. */
+  /** Why rendering failed and `objects` is empty. */
   readonly refusal?: Refusal;
   /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */
   readonly leftOut?: readonly Refusal[];
@@ -25,7 +28,7 @@ export interface Rendering {
   readonly errors?: readonly (Rejection & Pick<Refusal, "file" | "range">)[];
   /** Assumptions that the user should know of, such as the version that a range resolved to. */
   readonly notes?: readonly string[];
-  /** The texts in a chart's `crds/` folders, which Helm installs once and never upgrades. */
+  /** The contents of the files in a chart's `crds/` folders, which Helm installs once and never upgrades. */
   readonly crds?: readonly string[];
   /** Set if `helm upgrade` would reuse the values of the last release. `unread`: the chart's defaults were rendered instead. */
   readonly storedValues?: "read" | "unread";
@@ -33,11 +36,13 @@ export interface Rendering {
 
 export interface RenderedObject {
   readonly value: Value;
-  /** The source of each field by JSON pointer (`/spec/ports/0`); see `sourceAt`. Fields with several or unknown sources are absent. */
+  /**
+   * The source of each field by JSON pointer (`/spec/ports/0`); see `findFieldSource`. Fields with several or unknown sources are absent.
+   */
   readonly sources: ReadonlyMap<string, Source>;
-  /** The parts that the real apply may render differently. */
+  /** The inputs that are unknown offline, each with the fields that the real apply may therefore render differently. */
   readonly unknownInputs?: readonly UnknownInput[];
-  /** Present, even if empty, where the deployer substitutes variables in the object. */
+  /** The variables that have no value. Present, even if empty, whenever the deployer substitutes variables in the object. */
   readonly unsetVariables?: readonly UnsetVariables[];
   /** The entry of `helmCharts` that renders the object, and the kustomization that holds it. */
   readonly chartEntry?: { readonly file: string; readonly value: Value; readonly isFetched?: true };
@@ -66,32 +71,35 @@ export interface Source {
   readonly writtenBy?: Pick<Source, "file" | "value" | "key">;
   /** The chart value that sets the field, where a values file can override it without replacing a list. */
   readonly chartValue?: {
-    /** Its keys in the release's values, a subchart's name included. */
+    /** The value's key path in the release's values, including the subchart's name. */
     readonly path: readonly string[];
     readonly around: Source["around"];
-    /** The release's own values do not set it. */
+    /** True if the value comes from the chart's defaults, because the release's own values do not set it. */
     readonly isDefault: boolean;
-    /** kustomize changes the field or a part of it after Helm, so the chart value alone does not decide it. */
+    /** Set if kustomize changes the field, or part of it, after Helm, so that the chart value alone does not determine it. */
     readonly isTransformed?: true;
   };
-  /** The field is written in a packed or fetched chart, and this is the line that declares that chart: no fix may edit it. */
+  /** Set if this location only declares the field's origin, such as the line that names a packed or fetched chart. No fix may edit it. */
   readonly isDeclaration?: true;
-  /** For a field of a kustomization's remote base, its source in the download cache. It is read to write a patch, and never edited. */
+  /**
+   * For a field of a kustomization's remote base, its source in the download cache. Fixes read that source to write a patch, and never edit
+   * it.
+   */
   readonly inRemoteBase?: Source;
 }
 
 /** Returns the source of an object's field. */
 export function findFieldSource({ value, sources }: RenderedObject, path: FieldPath, objectType: SchemaType): Source | undefined {
-  let [at, found, type]: [string, Value, SchemaType | undefined] = ["", value, objectType];
+  let [pointer, currentValue, type]: [string, Value, SchemaType | undefined] = ["", value, objectType];
   for (const element of path) {
-    const parts = listParts(found, type);
-    const index = parts.findIndex((part) => comparePathElements(part.element, element) === 0);
-    const part = parts[index];
-    if (part === undefined) return undefined;
-    at = appendToPointer(at, element.kind === "field" ? element.name : String(index));
-    [found, type] = [part.value, part.type];
+    const children = listValueChildren(currentValue, type);
+    const index = children.findIndex((candidate) => comparePathElements(candidate.element, element) === 0);
+    const child = children[index];
+    if (child === undefined) return undefined;
+    pointer = appendToPointer(pointer, element.kind === "field" ? element.name : String(index));
+    [currentValue, type] = [child.value, child.type];
   }
-  return sources.get(at);
+  return sources.get(pointer);
 }
 
 /** Whether this file sets any field of the object. */
@@ -102,8 +110,8 @@ export function isSetIn(object: RenderedObject | undefined, file: string): boole
 const listSourceFiles = memoize(({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)));
 
 /** Appends a field name to a JSON pointer. */
-export function appendToPointer(above: string, name: string): string {
-  return `${above}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
+export function appendToPointer(parentPointer: string, name: string): string {
+  return `${parentPointer}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
 
 /**
@@ -112,20 +120,20 @@ export function appendToPointer(above: string, name: string): string {
  */
 export interface Refusal {
   readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "kubectl" | "failed";
-  /** The cause alone. Each output adds its own verdict. */
+  /** The cause of the refusal, without a verdict such as "not checked". Each output format adds its own. */
   readonly message: string;
-  /** The kustomization, or the file that it names. */
+  /** The file at which the refusal is reported: the kustomization, or a file that it references. */
   readonly file: string;
   /** The range in `file`. */
   readonly range: Range;
   readonly nextStep?: string;
-  /** The only kinds of which objects may be missing for this reason, where that is known. Deletions of other kinds stay certain. */
+  /** If known, the only kinds whose objects may be missing because of this refusal. Deletions of other kinds can still be predicted. */
   readonly kinds?: readonly string[];
   /** Set if the problem does not affect the first install of a release. */
   readonly isUpgradeOnly?: true;
 }
 
-/** Thrown within this module, and caught by `render`. */
+/** An error that carries a `Refusal`. Thrown during rendering and caught by `Renderer.render`. */
 export class Refused extends Error {
   readonly refusal: Refusal;
 

@@ -1,21 +1,21 @@
-/** Says why something is not rendered, at the value that causes it. */
+/** Creates refusals, which say why something is not rendered and point at the value that causes it. */
 import { type LocatedValue, locateValue } from "./locatedValues.ts";
 import { type Refusal, Refused, type Rendering } from "./model.ts";
 
-export function createRefusalAt(at: LocatedValue, reason: string, nextStep: string, code: Refusal["code"] = "broken"): Refusal {
-  const { file, key, value } = locateValue(at);
+export function createRefusalAt(offendingValue: LocatedValue, reason: string, nextStep: string, code: Refusal["code"] = "broken"): Refusal {
+  const { file, key, value } = locateValue(offendingValue);
   return { code, message: reason, nextStep, file, range: key ?? value };
 }
 
-export function refuseAt(at: LocatedValue, reason: string, nextStep: string, code?: Refusal["code"]): never {
-  return throwRefusal(createRefusalAt(at, reason, nextStep, code));
+export function refuseAt(offendingValue: LocatedValue, reason: string, nextStep: string, code?: Refusal["code"]): never {
+  return throwRefusal(createRefusalAt(offendingValue, reason, nextStep, code));
 }
 
 export function throwRefusal({ code, message, file, range, nextStep }: Refusal): never {
   throw new Refused(code, message, file, range, nextStep);
 }
 
-/** For `catch`: rethrows every other error. */
+/** Returns the refusal of a caught `Refused` error, and rethrows any other error. */
 export function toRefusal(error: unknown): Refusal {
   if (error instanceof Refused) return error.refusal;
   throw error;

@@ -8,18 +8,21 @@ export interface Renderer<Source, Options extends RenderContext> {
   render(source: Source, options: Options): Promise<Rendering>;
 }
 
-/** What may differ between two renders of one unit. */
+/** The options that may differ between two renders of the same unit. */
 export interface RenderContext {
-  /** Unsaved texts by absolute path; they win over the disk. */
+  /** The texts of unsaved files by absolute path. They take precedence over the files on disk. */
   readonly open?: ReadonlyMap<string, string>;
-  /** `objects` locates only where each object begins (the source of pointer ""), which takes one run of the tool. Default `fields`. */
+  /**
+   * How much to trace to the sources; `fields` by default. `objects` locates only where each object begins (the source of pointer ""),
+   * which needs just one run of the tool.
+   */
   readonly trace?: "objects" | "fields";
   /** Aborting stops the child processes. */
   readonly signal?: AbortSignal;
-  /** Finds remote charts and bases. Without it they are not checked. */
+  /** Resolves remote charts and bases. If absent, they are not checked. */
   readonly sources?: SourceResolver;
-  /** Asks the target cluster. It is called only for a chart that depends on the answer. */
+  /** Fetches the target cluster's version and API versions. Called only for a chart that depends on them. */
   readonly capabilities?: () => Promise<Capabilities>;
-  /** Reads the last release with its values, where the user allows it. It is called only for an upgrade that reuses them. */
+  /** Reads the last Helm release with its values, if the user allows that. Called only for an upgrade that reuses those values. */
   readonly readLastRelease?: (release: HelmRelease) => Promise<StoredRelease | undefined>;
 }

@@ -5,31 +5,34 @@ import path from "node:path";
 import { createSemaphore } from "../common/semaphore.ts";
 import type { Tool, ToolSearch } from "../files/findTool.ts";
 import { getErrorCode } from "../files/regularFile.ts";
-import { hasSucceeded, notStarted, type ProgramEnd, type ProgramRun, runProgram } from "../files/runProgram.ts";
+import { createFailedStartResult, hasSucceeded, type ProgramOptions, type ProgramResult, runProgram } from "../files/runProgram.ts";
 import { withTemporaryFolder, writeFiles } from "../files/temporaryFolder.ts";
 import { createIsolatedEnvironment, createWrapperEnvironment } from "./isolatedEnvironment.ts";
 
-export interface IsolationOptions extends Pick<ToolSearch, "roots" | "env">, Pick<ProgramRun, "signal"> {
+export interface IsolationOptions extends Pick<ToolSearch, "roots" | "env">, Pick<ProgramOptions, "signal"> {
   readonly maxMs?: number;
 }
 
-interface RunOptions extends Pick<ProgramRun, "signal" | "input"> {
+interface RunOptions extends Pick<ProgramOptions, "signal" | "input"> {
   readonly maxMs?: number | undefined;
 }
 
 const defaultMaxMs = 60_000;
-const maxBytes = 64 * 1024 * 1024;
-/** The memory limit in KiB. It is generous because Go reserves far more than it uses. */
-const maxMemory = 3 * 1024 * 1024;
-/** The limit is on CPU time, which does not depend on machine load. */
-const maxSeconds = 10;
+const maxOutputBytes = 64 * 1024 * 1024;
+/** The virtual memory limit of kubectl and helm. It is generous because Go programs reserve far more than they use. */
+const maxMemoryKiB = 3 * 1024 * 1024;
+/** The CPU time limit of kubectl and helm. Unlike wall-clock time, CPU time does not depend on machine load. */
+const maxCpuSeconds = 10;
 
-/** One limit for kustomize and Helm together. */
+/** Limits the number of concurrent kustomize and Helm processes, counted together. */
 const processSlots = createSemaphore(os.availableParallelism());
-/** The next renders' copies are written while others run, but not those of a whole monorepo. */
+/**
+ * Limits concurrent temporary folders. There are more than process slots so that inputs can be copied while other renders run, without
+ * copying a whole monorepo at once.
+ */
 const folderSlots = createSemaphore(4 * os.availableParallelism());
 /** Whether a tool is a wrapper that cannot start without the user's PATH or home folder. Probed after its first failure. */
-const wrappers = new WeakMap<Tool, Promise<boolean>>();
+const isWrapperByTool = new WeakMap<Tool, Promise<boolean>>();
 
 /** Runs `work` in a temporary folder with these files. Calls must not nest. */
 export async function withPrivateFolder<T>(
@@ -43,45 +46,54 @@ export async function withPrivateFolder<T>(
   }
 }
 
-/** Waits for a free core first. After an abort the result's `failure` is `ABORT_ERR`. */
-export async function runIsolated(tool: Tool, args: readonly string[], folder: string, options: RunOptions = {}): Promise<ProgramEnd> {
-  const release = await processSlots.acquire(options.signal);
-  if (release === undefined) return notStarted("ABORT_ERR");
+/** Runs a tool in `folder` once a process slot is free. If the signal aborts, the result's `failure` is `ABORT_ERR`. */
+export async function runIsolated(tool: Tool, args: readonly string[], folder: string, options: RunOptions = {}): Promise<ProgramResult> {
+  const releaseSlot = await processSlots.acquire(options.signal);
+  if (releaseSlot === undefined) return createFailedStartResult("ABORT_ERR");
   try {
-    if (!(await wrappers.get(tool))) {
-      const result = await runLimited(tool, args, folder, createIsolatedEnvironment(folder), options);
+    if (!(await isWrapperByTool.get(tool))) {
+      const result = await runWithLimits(tool, args, folder, createIsolatedEnvironment(folder), options);
       if (result.exitCode === 0 || result.failure !== undefined) return result;
-      if (!wrappers.has(tool)) wrappers.set(tool, probeWrapper(tool));
-      if (!(await wrappers.get(tool))) return result;
+      if (!isWrapperByTool.has(tool)) isWrapperByTool.set(tool, detectWrapperScript(tool));
+      if (!(await isWrapperByTool.get(tool))) return result;
     }
     // A wrapper may call a version manager, which would obey configuration copied from the workspace.
     if ((await readdir(folder)).some((name) => /^\.(?:tool-versions|prototools|config)$|^\.?(?:mise|aqua)\b/i.test(name)))
-      return notStarted("EPERM");
-    return await runLimited(tool, args, folder, createWrapperEnvironment(folder, tool.env), options);
+      return createFailedStartResult("EPERM");
+    return await runWithLimits(tool, args, folder, createWrapperEnvironment(folder, tool.env), options);
   } finally {
-    release();
+    releaseSlot();
   }
 }
 
-/** The probe has no input from the workspace, so a failing render cannot earn itself the wider environment. */
-function probeWrapper(tool: Tool): Promise<boolean> {
+/**
+ * Whether the tool's `version` command fails in the isolated environment. It uses no workspace input, so a failing render cannot get the
+ * less restricted wrapper environment.
+ */
+function detectWrapperScript(tool: Tool): Promise<boolean> {
   const args = tool.name === "kubectl" ? ["version", "--client"] : ["version"];
   return withTemporaryFolder(async (folder) => {
-    const result = await runLimited(tool, args, folder, createIsolatedEnvironment(folder), {});
+    const result = await runWithLimits(tool, args, folder, createIsolatedEnvironment(folder), {});
     return result.failure === undefined && !hasSucceeded(result);
   });
 }
 
-function runLimited(tool: Tool, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv, options: RunOptions): Promise<ProgramEnd> {
+function runWithLimits(
+  tool: Tool,
+  args: readonly string[],
+  cwd: string,
+  env: NodeJS.ProcessEnv,
+  options: RunOptions,
+): Promise<ProgramResult> {
   const { maxMs = defaultMaxMs, signal, input } = options;
-  return runProgram(...addResourceLimits(tool.path, args), { cwd, env, maxMs, maxBytes, signal, input });
+  return runProgram(...addResourceLimits(tool.path, args), { cwd, env, maxMs, maxBytes: maxOutputBytes, signal, input });
 }
 
 /** Limits CPU time and memory through the shell, since a few template lines can use any amount. macOS has no memory limit. */
 function addResourceLimits(program: string, args: readonly string[]): [string, readonly string[]] {
   if (process.platform === "win32") return [program, args];
-  const memory = process.platform === "linux" ? `ulimit -v ${maxMemory} && ` : "";
-  return ["/bin/sh", ["-c", `${memory}ulimit -t ${maxSeconds} && exec "$0" "$@"`, program, ...args]];
+  const memoryLimitCommand = process.platform === "linux" ? `ulimit -v ${maxMemoryKiB} && ` : "";
+  return ["/bin/sh", ["-c", `${memoryLimitCommand}ulimit -t ${maxCpuSeconds} && exec "$0" "$@"`, program, ...args]];
 }
 
 /** Describes why a program did not finish; undefined if it did. */
@@ -91,16 +103,16 @@ export function describeProgramFailure(failure: string | undefined, maxMs: numbe
   return failure === "EFBIG" ? "printed more than 64 MiB" : `did not run to its end (${failure})`;
 }
 
-/** The innermost reason, which such programs print last. Paths of the private folder are removed. */
+/** Describes a tool's error from the last line of its stderr, which has the root cause. Paths of the temporary folder are removed. */
 export function describeLastError(stderr: string): string {
-  const line =
+  const lastLine =
     stderr
       .trim()
       .split("\n")
-      .findLast((one) => one.trim() !== "") ?? "";
-  if (line === "") return "said nothing";
-  const full = line.replace(/^error: |^.*"command failed" err=/i, "");
-  // Whole words only, since a secret is recognized by them.
-  const reason = full.length > 300 ? full.slice(-300).replace(/^\S*\s?/, "") : full;
+      .findLast((stderrLine) => stderrLine.trim() !== "") ?? "";
+  if (lastLine === "") return "said nothing";
+  const fullReason = lastLine.replace(/^error: |^.*"command failed" err=/i, "");
+  // Truncate at a word boundary, because secret masking recognizes only whole words.
+  const reason = fullReason.length > 300 ? fullReason.slice(-300).replace(/^\S*\s?/, "") : fullReason;
   return `says: ${reason.replaceAll(`${os.tmpdir()}${path.sep}`, "").replace(/field-ownership-\w{6}[\\/]/g, "")}`;
 }

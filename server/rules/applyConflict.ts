@@ -3,14 +3,14 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { field, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { compareParts, describeParts, explainEquivalence, formatLiveAndFile } from "../../shared/ownership/changeText.ts";
-import { staysWithout } from "../../shared/ownership/droppedFields.ts";
-import { findExclusions } from "../../shared/ownership/excludedFields.ts";
+import { compareCollections, describeItemsOrKeys, explainEquivalence, formatLiveAndFile } from "../../shared/ownership/changeText.ts";
+import { survivesIfOmitted } from "../../shared/ownership/droppedFields.ts";
+import { findExclusiveFieldPairs } from "../../shared/ownership/excludedFields.ts";
 import { type Advice, adviseRemoval } from "../../shared/ownership/finding.ts";
 import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
-import { isApplyOf, isOwnButNotApply, isSelfConflict, listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { isApplyEntryOf, isOwnButNotApply, isSelfConflict, listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, getServerSideVerdict, nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
@@ -30,17 +30,17 @@ export const applyConflict: Rule = {
   code: "apply-conflict",
   severity: "error",
   check(snapshot, prediction, report) {
-    for (const conflict of prediction.conflicts) if (!isSelfConflict(snapshot, conflict.managers)) report(describe(snapshot, conflict));
+    for (const conflict of prediction.conflicts) if (!isSelfConflict(snapshot, conflict.managers)) report(toFinding(snapshot, conflict));
   },
 };
 
-function describe(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
+function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
   const { path, managers, certainty } = conflict;
   return {
     path,
     verdict: getServerSideVerdict(snapshot),
     detail: describeConflict(snapshot, conflict),
-    ...(adviseSafeResolution(snapshot, conflict) ?? { advice: adviseChoice(snapshot, conflict) }),
+    ...(adviseSafeResolution(snapshot, conflict) ?? { advice: adviseAcceptOrForce(snapshot, conflict) }),
     managers,
     certainty,
     related: locateDifferences(conflict),
@@ -50,38 +50,39 @@ function describe(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
 /** Describes a conflict, such as "the autoscaler sets replicas (live 5, file 3)". */
 function describeConflict(snapshot: Snapshot, conflict: FieldConflict): string {
   const { path, managers, live, sent } = conflict;
-  const [name, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
-  if (isFilledAnyway(snapshot, path, managers)) return `${ownerNames} fills in ${name}`;
-  if (live === undefined && isZero(sent))
-    return `${ownerNames} set ${name} too, but ${shortenValue(sent)} is stored as nothing and looks changed`;
-  const parts = compareParts(live, sent);
+  const [fieldName, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
+  if (isFilledAnyway(snapshot, path, managers)) return `${ownerNames} fills in ${fieldName}`;
+  if (live === undefined && isGoZeroValue(sent))
+    return `${ownerNames} set ${fieldName} too, but ${shortenValue(sent)} is stored as nothing and looks changed`;
+  const itemDiff = compareCollections(live, sent);
   const equivalence = explainEquivalence(snapshot, conflict)?.detail;
-  if (equivalence !== undefined) return parts === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
-  if (parts === undefined) {
-    const values = formatLiveAndFile(live, sent);
-    if (managers.every(({ manager }) => manager === beforeFirstApply)) return `no field manager is recorded for ${name} (${values})`;
+  if (equivalence !== undefined) return itemDiff === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
+  if (itemDiff === undefined) {
+    const valuesText = formatLiveAndFile(live, sent);
+    if (managers.every(({ manager }) => manager === beforeFirstApply))
+      return `no field manager is recorded for ${fieldName} (${valuesText})`;
     return isManualEdit(managers)
-      ? `${name} was changed in the cluster with ${ownerNames} (${values})`
-      : `${ownerNames} ${chooseSetVerb(managers)} ${name} (${values})`;
+      ? `${fieldName} was changed in the cluster with ${ownerNames} (${valuesText})`
+      : `${ownerNames} ${chooseSetVerb(managers)} ${fieldName} (${valuesText})`;
   }
-  const { lacks, adds, differs } = parts;
-  const changed = [
-    ...(adds.length > 0 ? [`adds ${describeParts(parts, adds)}`] : []),
-    ...(differs.length > 0 ? [`changes ${describeParts(parts, differs)}`] : []),
+  const { lacks, adds, differs } = itemDiff;
+  const changePhrases = [
+    ...(adds.length > 0 ? [`adds ${describeItemsOrKeys(itemDiff, adds)}`] : []),
+    ...(differs.length > 0 ? [`changes ${describeItemsOrKeys(itemDiff, differs)}`] : []),
   ];
   const summary =
     lacks.length === 0
-      ? `${ownerNames} set ${name} as a whole`
-      : `${name} is missing ${describeParts(parts, lacks)}, which ${ownerNames} set`;
-  if (changed.length > 0) return `${summary}, and the file ${formatList(changed)}`;
+      ? `${ownerNames} set ${fieldName} as a whole`
+      : `${fieldName} is missing ${describeItemsOrKeys(itemDiff, lacks)}, which ${ownerNames} set`;
+  if (changePhrases.length > 0) return `${summary}, and the file ${formatList(changePhrases)}`;
   return lacks.length > 0 ? summary : `${summary}, and the file has its items in another order`;
 }
 
 /** The manager name that the server gives to fields that existed before it tracked managedFields. */
 const beforeFirstApply = "before-first-apply";
 
-/** Go's zero values, which the server leaves out of many fields. */
-function isZero(value: Value | undefined): value is Value {
+/** Whether the value is a Go zero value, which the API server omits from many fields. */
+function isGoZeroValue(value: Value | undefined): value is Value {
   return value === null || value === false || value === 0 || value === "";
 }
 
@@ -100,16 +101,18 @@ export function chooseSetVerb(managers: readonly ManagedFieldsEntry[]): string {
 /** Up to five related locations for the file's changes inside an atomic list or map. */
 export function locateDifferences({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
   if (isList(sent) && isList(live)) {
-    const added = [...sent.entries()].filter(([, item]) => !live.some((other) => equalValues(other, item)));
-    return added.slice(0, 5).map(([index]) => ({ path: [...path, { kind: "index", index }], message: "not like this in the cluster" }));
+    const addedItems = [...sent.entries()].filter(([, item]) => !live.some((liveItem) => equalValues(liveItem, item)));
+    return addedItems
+      .slice(0, 5)
+      .map(([index]) => ({ path: [...path, { kind: "index", index }], message: "not like this in the cluster" }));
   }
   if (!isMap(sent) || !isMap(live)) return [];
-  const changed = [...sent].flatMap(([key, value]) => {
-    const current = live.get(key);
-    if (current !== undefined && equalValues(current, value)) return [];
-    return [{ path: [...path, field(key)], message: current === undefined ? "not in the cluster" : "another value in the cluster" }];
+  const changedKeyLocations = [...sent].flatMap(([key, value]) => {
+    const liveValue = live.get(key);
+    if (liveValue !== undefined && equalValues(liveValue, value)) return [];
+    return [{ path: [...path, field(key)], message: liveValue === undefined ? "not in the cluster" : "another value in the cluster" }];
   });
-  return changed.slice(0, 5);
+  return changedKeyLocations.slice(0, 5);
 }
 
 /** The advice for a conflict, if there is a single safe resolution. */
@@ -117,28 +120,29 @@ function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advi
   const { path, managers, live } = conflict;
   const { applier } = snapshot;
   if (!applier.decided) return undefined;
-  if (findInvalidFields(snapshot).some((invalid) => isAtOrBelow(invalid.path, path)))
+  if (findInvalidFields(snapshot).some((invalidField) => isAtOrBelow(invalidField.path, path)))
     return { advice: "Use the live value: the server rejects the file's value even with force" };
-  if (findExclusions(snapshot).some((exclusion) => isAtOrBelow(exclusion.path, path)))
+  if (findExclusiveFieldPairs(snapshot).some((exclusion) => isAtOrBelow(exclusion.path, path)))
     return { advice: "Make this change with kubectl edit first: force would leave a field that it excludes" };
   if (isAtOrBelow(path, [field("status")])) return adviseRemoval(": controllers write it", "status from the file");
-  const optOut = adviseOptOut(snapshot, managers);
-  if (optOut !== undefined) return { advice: optOut };
+  const optOutAdvice = adviseOptOut(snapshot, managers);
+  if (optOutAdvice !== undefined) return { advice: optOutAdvice };
   if (managers.some((owner) => isOwnButNotApply(snapshot, owner)))
-    return { advice: `An older managedFields entry of this file owns it too. ${adviseChoice(snapshot, conflict)}` };
+    return { advice: `An older managedFields entry of this file owns it too. ${adviseAcceptOrForce(snapshot, conflict)}` };
   if (isFilledAnyway(snapshot, path, managers)) return adviseRemoval();
-  const spelling = explainEquivalence(snapshot, conflict)?.advice;
-  if (spelling !== undefined) return { advice: spelling };
+  const equivalenceAdvice = explainEquivalence(snapshot, conflict)?.advice;
+  if (equivalenceAdvice !== undefined) return { advice: equivalenceAdvice };
   const forceOption = getForceOption(snapshot);
   const hasOwnApplyEntry =
-    snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry));
-  const isAnonymous = managers.every((owner) => findKnownManager(owner)?.kind === "nobody");
-  if (isAnonymous && hasOwnApplyEntry) return { advice: "Merge the old managedFields entry: force would take only what changes now" };
-  if (isAnonymous && forceOption !== undefined) return { advice: `Force this apply once (${forceOption})` };
+    snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry));
+  const areOwnersAnonymous = managers.every((owner) => findKnownManager(owner)?.kind === "nobody");
+  if (areOwnersAnonymous && hasOwnApplyEntry)
+    return { advice: "Merge the old managedFields entry: force would take only what changes now" };
+  if (areOwnersAnonymous && forceOption !== undefined) return { advice: `Force this apply once (${forceOption})` };
   const [owner] = managers;
   if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
     return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
-  if (!isAutomaticWriter(managers) || !staysWithout(snapshot, conflict)) return undefined;
+  if (!isAutomaticWriter(managers) || !survivesIfOmitted(snapshot, conflict)) return undefined;
   if (!isList(live) && !isMap(live)) return adviseRemoval(`: ${shortenValue(live ?? null, 40)} stays`);
   const noun = isList(live) ? "list" : "map";
   return adviseRemoval(
@@ -147,15 +151,18 @@ function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advi
   );
 }
 
-/** Only the user knows which value is right. Force is no answer to an autoscaler, which writes the field again. */
-function adviseChoice(snapshot: Snapshot, { managers, live, sent }: FieldConflict): string {
-  const force = managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
-  const parts = compareParts(live, sent);
-  // Copying the missing items does not end the conflict while the file has items of its own.
-  if (force !== undefined && parts !== undefined && parts.lacks.length > 0 && parts.adds.length > 0)
-    return `Use the live value, or add its ${parts.noun}s to yours and apply once with ${force}`;
-  const acceptLive = live === undefined ? "Leave the field out" : "Use the live value";
-  return force === undefined ? acceptLive : `${acceptLive}, or overwrite it with ${force}`;
+/**
+ * Advises using the live value or forcing, since only the user knows which value is right. Force is not suggested against an autoscaler,
+ * which would write the field again.
+ */
+function adviseAcceptOrForce(snapshot: Snapshot, { managers, live, sent }: FieldConflict): string {
+  const forceOption = managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
+  const itemDiff = compareCollections(live, sent);
+  // Copying the live items into the manifest does not resolve the conflict if the manifest also adds items.
+  if (forceOption !== undefined && itemDiff !== undefined && itemDiff.lacks.length > 0 && itemDiff.adds.length > 0)
+    return `Use the live value, or add its ${itemDiff.noun}s to yours and apply once with ${forceOption}`;
+  const acceptLiveAdvice = live === undefined ? "Leave the field out" : "Use the live value";
+  return forceOption === undefined ? acceptLiveAdvice : `${acceptLiveAdvice}, or overwrite it with ${forceOption}`;
 }
 
 /** Whether all managers set the field automatically on every cluster that they run in. */
@@ -167,6 +174,6 @@ export function isAutomaticWriter(managers: readonly ManagedFieldsEntry[]): bool
 function wasAppliedByOtherDeployer({ applier, live, object, kind }: Snapshot, owner: ManagedFieldsEntry): boolean {
   const isDeployer = ["release", "deployer"].includes(findKnownManager(owner)?.kind ?? "");
   if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;
-  if (!applier.decided || live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry))) return false;
+  if (!applier.decided || live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return false;
   return [...iteratePaths(listAppliedLeaves([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
 }

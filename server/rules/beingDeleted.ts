@@ -1,5 +1,5 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { stringAt, textsAt } from "../../shared/fieldpath/value.ts";
+import { stringAt, stringsAt } from "../../shared/fieldpath/value.ts";
 import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import { findLateFinalizers } from "../../shared/ownership/stateRefusals.ts";
 import { formatAge, formatList } from "../../shared/ownership/words.ts";
@@ -15,10 +15,10 @@ export const beingDeleted: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { live, now } = snapshot;
-    const current = getCurrentObject(live);
-    const deletionTimestamp = stringAt(current, "metadata", "deletionTimestamp");
+    const liveObject = getCurrentObject(live);
+    const deletionTimestamp = stringAt(liveObject, "metadata", "deletionTimestamp");
     if (deletionTimestamp === undefined) return;
-    const finalizers = textsAt(current, "metadata", "finalizers");
+    const finalizers = stringsAt(liveObject, "metadata", "finalizers");
     const waitNote = finalizers.length === 0 ? "" : `, waits for ${formatList(finalizers)}`;
     report({
       path: fieldPath("kind"),

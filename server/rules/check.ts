@@ -1,14 +1,14 @@
 /**
  * Runs the rules on one object, locates their findings in the text, and applies the user's severities and suppressions.
- * Invariants: only documents that parse have findings, in text order; a field has one finding, the first error or else that of the rule
- * listed first.
+ * Invariants: only documents that parse have findings, and findings are in text order. A field has at most one finding: the first error, or
+ * else the finding of the rule listed first.
  */
 
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { locate } from "../../shared/manifest/locate.ts";
+import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
-import { composeMessage, type Finding, type Statement } from "../../shared/ownership/finding.ts";
+import { composeMessage, type Finding, type FindingStatement } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { findVersionCaveat } from "../../shared/ownership/outcome.ts";
 import { listSnapshotsPerApplier } from "../../shared/ownership/possibleAppliers.ts";
@@ -18,63 +18,65 @@ import { qualifyFinding } from "../../shared/ownership/unknownInputs.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 import { rules } from "./rules.ts";
 
-/** Runs all rules on one object and returns their findings. Memoized, since simulating a fix compares with them. */
-export const check: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
+/**
+ * Runs all rules on one object and returns their findings. Memoized, because each fix simulation compares its result with these findings.
+ */
+export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
   if (snapshot.document.kind !== "objects") return [];
-  const findings = new Map([...findCommonFindings(snapshot), ...runRules(snapshot)]);
-  return [...findings.values()].sort((a, b) => a.range.start - b.range.start);
+  const findingsByField = new Map([...findCommonFindings(snapshot), ...runRules(snapshot)]);
+  return [...findingsByField.values()].sort((a, b) => a.range.start - b.range.start);
 });
 
-/** Whether a rule reports an error or a warning that the apply fails, before the user's levels and ignores are applied. */
+/** Whether any rule reports an error or predicts that the apply fails, regardless of the user's severities and suppressions. */
 export function reportsFailure(snapshot: Snapshot): boolean {
-  const reports: RuleFinding[] = [];
+  const ruleFindings: RuleFinding[] = [];
   for (const rule of rules)
-    rule.check(snapshot, predict(snapshot), (reported) =>
-      reports.push({ ...(rule.severity === "error" && { severity: "error" }), ...reported }),
+    rule.check(snapshot, predict(snapshot), (ruleFinding) =>
+      ruleFindings.push({ ...(rule.severity === "error" && { severity: "error" }), ...ruleFinding }),
     );
   return (
-    reports.some(({ severity, verdict }) => severity === "error" || verdict === "fails" || verdict === "failsServerSide") ||
+    ruleFindings.some(({ severity, verdict }) => severity === "error" || verdict === "fails" || verdict === "failsServerSide") ||
     listSnapshotsPerApplier(snapshot).some(reportsFailure)
   );
 }
 
-/** Where the applier is undecided, the findings that hold for every possible one. */
+/** If the field manager is undecided, returns the findings that all candidate managers have in common. */
 function findCommonFindings(snapshot: Snapshot): readonly (readonly [string, Finding])[] {
-  const [first = [], ...others] = listSnapshotsPerApplier(snapshot).map(runRules);
-  return [...first].filter(([key, { code, verdict }]) =>
-    others.every((other) => other.get(key)?.code === code && other.get(key)?.verdict === verdict),
+  const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map(runRules);
+  return [...firstApplierFindings].filter(([key, { code, verdict }]) =>
+    otherApplierFindings.every((otherFindings) => otherFindings.get(key)?.code === code && otherFindings.get(key)?.verdict === verdict),
   );
 }
 
 /** Runs the enabled rules. The findings are keyed by field, so that each field keeps only one. */
 function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
   const prediction = predict(snapshot);
-  const findings = new Map<string, Finding>();
+  const findingsByField = new Map<string, Finding>();
   const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
   for (const rule of rules) {
     const { code } = rule;
     if ((snapshot.levels[code] ?? rule.severity) === "off") continue;
-    rule.check(snapshot, prediction, (reported) => {
-      const position = findDiagnosticRange(snapshot, reported);
-      const field = printPath(reported.path);
+    rule.check(snapshot, prediction, (ruleFinding) => {
+      const position = findDiagnosticRange(snapshot, ruleFinding);
+      const pathText = printPath(ruleFinding.path);
       // Findings about the whole object are keyed by rule, so they do not displace each other.
-      const key = field === ".kind" ? code : `${position.ordinal} ${field}`;
-      const earlier = findings.get(key);
-      if (earlier?.severity === "error") return;
-      const qualified = qualifyFinding(
+      const key = pathText === ".kind" ? code : `${position.ordinal} ${pathText}`;
+      const existingFinding = findingsByField.get(key);
+      if (existingFinding?.severity === "error") return;
+      const qualifiedFinding = qualifyFinding(
         snapshot,
-        { ...reported, ...position, ...qualifyByVersion(snapshot, rule, reported) },
+        { ...ruleFinding, ...position, ...downgradeIfVersionDependent(snapshot, rule, ruleFinding) },
         rule.severity,
       );
-      const finding = qualified && createTextFinding(config, rule, qualified);
-      if (finding !== undefined && (earlier === undefined || finding.severity === "error")) findings.set(key, finding);
+      const finding = qualifiedFinding && createTextFinding(config, rule, qualifiedFinding);
+      if (finding !== undefined && (existingFinding === undefined || finding.severity === "error")) findingsByField.set(key, finding);
     });
   }
-  return findings;
+  return findingsByField;
 }
 
-/** A failure that depends on the deployer's version is a warning. */
-function qualifyByVersion(snapshot: Snapshot, rule: Rule, { severity, detail }: RuleFinding): Partial<Finding> {
+/** Downgrades an error to a warning if the failure depends on the deployer's version. */
+function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity, detail }: RuleFinding): Partial<Finding> {
   const caveat = (severity ?? rule.severity) === "error" ? findVersionCaveat(snapshot) : undefined;
   return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
 }
@@ -88,28 +90,28 @@ interface RuleConfig extends Pick<Snapshot, "levels" | "ignores"> {
 export function createTextFinding(
   config: RuleConfig,
   { code, severity: defaultSeverity }: Rule,
-  reported: Partial<Finding> & Statement & Pick<Finding, "path" | "range">,
+  partialFinding: Partial<Finding> & FindingStatement & Pick<Finding, "path" | "range">,
 ): Finding | undefined {
-  const severity = config.levels[code] ?? reported.severity ?? defaultSeverity;
-  if (severity === "off" || isIgnored(config, code, printPath(reported.path), reported.range)) return undefined;
-  return { ...defaults, ...reported, code, severity, message: composeMessage(reported) };
+  const severity = config.levels[code] ?? partialFinding.severity ?? defaultSeverity;
+  if (severity === "off" || isIgnored(config, code, printPath(partialFinding.path), partialFinding.range)) return undefined;
+  return { ...findingDefaults, ...partialFinding, code, severity, message: composeMessage(partialFinding) };
 }
 
 /** Defaults for the properties that a rule omits from a finding. */
-const defaults = { ordinal: 0, related: [], managers: [], certainty: { kind: "certain" } } as const;
+const findingDefaults = { ordinal: 0, related: [], managers: [], certainty: { kind: "certain" } } as const;
 
 /**
- * The diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest ancestor. A value that comes
- * from a YAML anchor is marked where it is used, and the anchor is named as related.
+ * Finds the diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest ancestor. A value from a
+ * YAML anchor is marked at the alias, and the anchor becomes a related location.
  */
-function findDiagnosticRange(snapshot: Snapshot, reported: RuleFinding): Pick<Finding, "range" | "ordinal" | "related"> {
+function findDiagnosticRange(snapshot: Snapshot, ruleFinding: RuleFinding): Pick<Finding, "range" | "ordinal" | "related"> {
   const { document, object } = snapshot;
-  if (reported.range !== undefined) return { range: reported.range, ordinal: reported.ordinal ?? 0, related: [] };
-  const related = (reported.related ?? []).flatMap(({ path, ordinal, message }) => {
+  if (ruleFinding.range !== undefined) return { range: ruleFinding.range, ordinal: ruleFinding.ordinal ?? 0, related: [] };
+  const related = (ruleFinding.related ?? []).flatMap(({ path, ordinal, message }) => {
     const location = locateField(snapshot, path, ordinal);
     return location === undefined ? [] : [{ message, range: selectKeyRange(document.text, location) }];
   });
-  const location = locateField(snapshot, reported.path, reported.ordinal) ?? locateNearestAncestor(snapshot, reported.path);
+  const location = locateField(snapshot, ruleFinding.path, ruleFinding.ordinal) ?? locateNearestAncestor(snapshot, ruleFinding.path);
   if (location === undefined) return { range: clipToFirstLine(document.text, object.range), ordinal: 0, related };
   if (location.anchor !== undefined) {
     related.unshift({ message: "the value stands here, at its anchor", range: clipToFirstLine(document.text, location.anchor) });
@@ -125,14 +127,14 @@ function locateNearestAncestor(snapshot: Snapshot, path: FieldPath): FieldLocati
   return undefined;
 }
 
-/** Locates a field. With several occurrences, picks the one with this ordinal, or else the effective one. */
+/** Locates a field in the text. If it occurs several times, picks the occurrence with this ordinal, or else the one that takes effect. */
 function locateField({ object, kind }: Snapshot, path: FieldPath, ordinal?: number): FieldLocation | undefined {
-  const locations = locate(object, path, kind.type);
+  const locations = findFieldLocations(object, path, kind.type);
   const match = locations.find((location) => location.ordinal === ordinal) ?? locations.find((location) => location.effective);
-  const [data, ...rest] = path;
-  if (match !== undefined || object.kind !== "Secret" || data?.kind !== "field" || data.name !== "data") return match;
+  const [firstElement, ...remainingPath] = path;
+  if (match !== undefined || object.kind !== "Secret" || firstElement?.kind !== "field" || firstElement.name !== "data") return match;
   // A key of a Secret's data may be written in stringData.
-  return locate(object, [...fieldPath("stringData"), ...rest], kind.type).find((location) => location.effective);
+  return findFieldLocations(object, [...fieldPath("stringData"), ...remainingPath], kind.type).find((location) => location.effective);
 }
 
 function selectKeyRange(text: string, { key, value }: FieldLocation): Range {
@@ -145,28 +147,28 @@ function clipToFirstLine(text: string, { start, end }: Range): Range {
 }
 
 /** Whether the user ignores this rule here: in `.field-ownership.yaml`, or by a comment at the end of the line or above it. */
-function isIgnored({ text, ignores }: RuleConfig, code: string, field: string, range: Range): boolean {
-  if (ignores.some((ignore) => ignore.code === code && (ignore.field === undefined || ignore.field === field))) return true;
+function isIgnored({ text, ignores }: RuleConfig, code: string, pathText: string, range: Range): boolean {
+  if (ignores.some((ignore) => ignore.code === code && (ignore.field === undefined || ignore.field === pathText))) return true;
   return text.includes("field-ownership-ignore:") && readIgnoreComments(text, range.start).includes(code);
 }
 
 /** Reads the rule codes of `# field-ownership-ignore: CODE reason` comments on or above this line. The reason is required. */
 function readIgnoreComments(text: string, offset: number): readonly string[] {
-  let start = lineStart(text, offset);
+  let start = findLineStart(text, offset);
   const end = text.indexOf("\n", offset);
   const lines = [text.slice(start, end < 0 ? undefined : end)];
-  while (start > 0 && lines.length < maxLines) {
-    const above = text.slice(lineStart(text, start - 1), start);
-    if (!above.trimStart().startsWith("#")) break;
-    lines.push(above);
-    start -= above.length;
+  while (start > 0 && lines.length < maxCommentLines) {
+    const previousLine = text.slice(findLineStart(text, start - 1), start);
+    if (!previousLine.trimStart().startsWith("#")) break;
+    lines.push(previousLine);
+    start -= previousLine.length;
   }
   return lines.flatMap((line) => /#\s*field-ownership-ignore:\s*([a-z0-9.-]+)\s+\S/.exec(line)?.[1] ?? []);
 }
 
 /** The maximum number of comment lines scanned above a field. */
-const maxLines = 50;
+const maxCommentLines = 50;
 
-function lineStart(text: string, offset: number): number {
+function findLineStart(text: string, offset: number): number {
   return offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
 }

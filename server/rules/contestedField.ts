@@ -18,10 +18,11 @@ export const contestedField: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind, live, applier } = snapshot;
     if (live.state !== "live" || live.stale !== undefined || !applier.decided) return;
-    for (const { path, times, between } of live.ownershipChanges ?? []) {
-      if (times < 2 || valueAtPath(object.value, path, kind.type) === undefined || touchesPlaceholder(object, path, kind.type)) continue;
+    for (const { path, changeCount, between } of live.ownershipChanges ?? []) {
+      if (changeCount < 2 || valueAtPath(object.value, path, kind.type) === undefined || touchesPlaceholder(object, path, kind.type))
+        continue;
       const ownerNames = nameOwners(snapshot, between, 4);
-      const detail = `${ownerNames} overwrite each other's ${shortenPath(path)} (${times} times since the file was opened)`;
+      const detail = `${ownerNames} overwrite each other's ${shortenPath(path)} (${changeCount} times since the file was opened)`;
       report({
         path,
         verdict: "reverted",

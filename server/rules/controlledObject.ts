@@ -14,24 +14,28 @@ export const controlledObject: Rule = {
   code: "controlled-object",
   severity: "warning",
   check({ live, object }, { verdict }, report) {
-    const current = getCurrentObject(live);
-    const owner = findController(current);
-    const isExport = ["uid", "resourceVersion", "creationTimestamp"].some((name) => stringAt(object.value, "metadata", name) !== undefined);
-    if (owner === undefined || (!isExport && (verdict === "unchanged" || findController(object.value) !== undefined))) return;
-    const [kind = "", name = ""] = [stringAt(owner, "kind"), stringAt(owner, "name")];
-    // A Deployment names its ReplicaSets after itself and the hash that their pods carry.
-    const suffix = `-${stringAt(current, "metadata", "labels", "pod-template-hash") ?? ""}`;
-    const source = kind === "ReplicaSet" && name.endsWith(suffix) ? `Deployment ${name.slice(0, -suffix.length)}` : `${kind} ${name}`;
+    const liveObject = getCurrentObject(live);
+    const controllerRef = findControllerRef(liveObject);
+    const isClusterExport = ["uid", "resourceVersion", "creationTimestamp"].some(
+      (name) => stringAt(object.value, "metadata", name) !== undefined,
+    );
+    if (controllerRef === undefined || (!isClusterExport && (verdict === "unchanged" || findControllerRef(object.value) !== undefined)))
+      return;
+    const [kind = "", name = ""] = [stringAt(controllerRef, "kind"), stringAt(controllerRef, "name")];
+    // A ReplicaSet is named `<Deployment name>-<pod-template-hash>`, so removing the hash gives the Deployment's name.
+    const hashSuffix = `-${stringAt(liveObject, "metadata", "labels", "pod-template-hash") ?? ""}`;
+    const objectToEdit =
+      kind === "ReplicaSet" && name.endsWith(hashSuffix) ? `Deployment ${name.slice(0, -hashSuffix.length)}` : `${kind} ${name}`;
     report({
       path: fieldPath("kind"),
       verdict: "note",
       detail: `An edit may be reverted: ${kind} ${name} controls this ${object.kind}`,
-      advice: `Change ${source} instead`,
+      advice: `Change ${objectToEdit} instead`,
     });
   },
 };
 
-function findController(object: Value | undefined): Value | undefined {
+function findControllerRef(object: Value | undefined): Value | undefined {
   const references = valueAt(object, "metadata", "ownerReferences");
   return isList(references) ? references.find((reference) => valueAt(reference, "controller") === true) : undefined;
 }

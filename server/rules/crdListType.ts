@@ -1,5 +1,5 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { findUnmergedLists, isCrd, listCrdVersions } from "../../shared/ownership/crdMerging.ts";
+import { findMergeableAtomicLists, isCrd, listCrdVersions } from "../../shared/ownership/crdMerging.ts";
 import { formatList } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -19,20 +19,20 @@ export const crdListType: Rule = {
   check(snapshot, _prediction, report) {
     const { object, live } = snapshot;
     if (!isCrd(object) || live.state === "pending") return;
-    const current = live.state === "live" || live.state === "ownersUnknown" ? listCrdVersions(live.live.object) : [];
+    const liveVersions = live.state === "live" || live.state === "ownersUnknown" ? listCrdVersions(live.live.object) : [];
     for (const version of listCrdVersions(object.value)) {
-      const before = current.find(({ name }) => name === version.name);
-      const lists = findUnmergedLists(version, before);
-      if (lists.length > maxFindings) {
-        const names = lists.map(({ name }) => name.slice(1));
+      const liveVersion = liveVersions.find(({ name }) => name === version.name);
+      const atomicLists = findMergeableAtomicLists(version, liveVersion);
+      if (atomicLists.length > maxFindingsPerVersion) {
+        const listNames = atomicLists.map(({ name }) => name.slice(1));
         report({
           path: [...version.path, ...fieldPath("schema", "openAPIV3Schema")],
           verdict: "note",
-          detail: `Each apply of these objects will replace whole lists: ${lists.length} of them have no x-kubernetes-list-type (${formatList(names, 5)})`,
+          detail: `Each apply of these objects will replace whole lists: ${atomicLists.length} of them have no x-kubernetes-list-type (${formatList(listNames, 5)})`,
         });
         continue;
       }
-      for (const { path, name, nameField } of lists) {
+      for (const { path, name, nameField } of atomicLists) {
         const detail = `Each apply of these objects will replace all of ${name.slice(1)}`;
         report({ path, verdict: "note", detail, advice: `Add x-kubernetes-list-type: map with the key ${nameField}` });
       }
@@ -40,5 +40,5 @@ export const crdListType: Rule = {
   },
 };
 
-/** Limit per CRD version, because operator CRDs may have hundreds of such lists. */
-const maxFindings = 5;
+/** Above this count, a CRD version gets one summary finding, because operator CRDs may have hundreds of lists without a list type. */
+const maxFindingsPerVersion = 5;

@@ -1,12 +1,18 @@
 import { type FieldPath, field, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { type DefinedVersion, isCrd, listCrdVersions, type MergeChange, mergeChanges } from "../../shared/ownership/crdMerging.ts";
-import type { Statement } from "../../shared/ownership/finding.ts";
+import {
+  type CrdVersion,
+  findMergeStrategyChanges,
+  isCrd,
+  listCrdVersions,
+  type MergeStrategyChange,
+} from "../../shared/ownership/crdMerging.ts";
+import type { FindingStatement } from "../../shared/ownership/finding.ts";
 import { getCurrentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findRemovedStoredVersions } from "../../shared/ownership/stateRefusals.ts";
 import { formatList, pluralize } from "../../shared/ownership/words.ts";
-import { quoteCommand } from "./advice/tool.ts";
+import { formatKubectlPipeline } from "./advice/tool.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -31,89 +37,94 @@ export const crdOwnershipChange: Rule = {
     if (!isCrd(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask)) return;
     const reportAt = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
-    const [sent, current] = [listCrdVersions(object.value), listCrdVersions(live.live.object)];
-    if (sent.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return;
-    const names = new Set(sent.map(({ name }) => name));
-    const removedVersions = current.filter(({ name }) => !names.has(name));
-    if (sent.length > 0 && removedVersions.length > 0)
-      reportAt(fieldPath("spec", "versions"), describeRemoved(snapshot, group, removedVersions));
-    for (const version of sent) {
-      const before = current.find(({ name }) => name === version.name);
-      if (before === undefined) continue;
-      if (before.served === true && version.served === false)
-        reportAt([...version.path, field("served")], describeUnserved(`${group}/${version.name}`));
-      const changes = mergeChanges(version, before);
-      if (changes.length > maxFindings)
-        reportAt([...version.path, ...fieldPath("schema", "openAPIV3Schema")], describeMany(version, changes));
-      else for (const change of changes) reportAt(change.path, describeChange(change));
+    const [manifestVersions, liveVersions] = [listCrdVersions(object.value), listCrdVersions(live.live.object)];
+    if (manifestVersions.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return;
+    const manifestVersionNames = new Set(manifestVersions.map(({ name }) => name));
+    const removedVersions = liveVersions.filter(({ name }) => !manifestVersionNames.has(name));
+    if (manifestVersions.length > 0 && removedVersions.length > 0)
+      reportAt(fieldPath("spec", "versions"), describeRemovedVersions(snapshot, group, removedVersions));
+    for (const version of manifestVersions) {
+      const liveVersion = liveVersions.find(({ name }) => name === version.name);
+      if (liveVersion === undefined) continue;
+      if (liveVersion.served === true && version.served === false)
+        reportAt([...version.path, field("served")], describeUnservedVersion(`${group}/${version.name}`));
+      const changes = findMergeStrategyChanges(version, liveVersion);
+      if (changes.length > maxFindingsPerVersion)
+        reportAt([...version.path, ...fieldPath("schema", "openAPIV3Schema")], summarizeMergeChanges(version, changes));
+      else for (const change of changes) reportAt(change.path, describeMergeChange(change));
     }
   },
 };
 
-const keepMerging = "Keep the live merge settings if several managers write these objects";
+const keepMergeSettingsAdvice = "Keep the live merge settings if several managers write these objects";
 
-/** Limit per CRD version; further changes are summarized in one finding. */
-const maxFindings = 5;
+/** Above this count, the changes to a CRD version are summarized in one finding. */
+const maxFindingsPerVersion = 5;
 
-/** Describes the effect on managedFields, as observed on a real server. */
-function describeChange({ name, what, live, sent, becomes }: MergeChange): Statement {
-  const item = what === "list" ? "an item" : "a key";
+/** Describes how a change of merge strategy affects existing managedFields, as observed on a real API server. */
+function describeMergeChange({ name, collectionKind, liveStrategy, sentStrategy, becomes }: MergeStrategyChange): FindingStatement {
+  const itemNoun = collectionKind === "list" ? "an item" : "a key";
   const consequence = {
-    atomic: `applies that set ${item} of it will fail, and forced ones delete what others put there`,
-    granular: `what the next apply lacks will stay in the ${what}, and others can overwrite ${item} without a conflict`,
+    atomic: `applies that set ${itemNoun} of it will fail, and forced ones delete what others put there`,
+    granular: `what the next apply lacks will stay in the ${collectionKind}, and others can overwrite ${itemNoun} without a conflict`,
     rekeyed:
       "the old managedFields entries match no item, so others can overwrite items without a conflict, and items that a file drops will stay",
   }[becomes];
   return {
     verdict: "changes",
-    detail: `change how ${name.slice(1)} merges in existing objects (live ${live}, file ${sent}): ${consequence}`,
-    advice: keepMerging,
+    detail: `change how ${name.slice(1)} merges in existing objects (live ${liveStrategy}, file ${sentStrategy}): ${consequence}`,
+    advice: keepMergeSettingsAdvice,
   };
 }
 
-function describeMany(version: DefinedVersion, changes: readonly MergeChange[]): Statement {
+function summarizeMergeChanges(version: CrdVersion, changes: readonly MergeStrategyChange[]): FindingStatement {
   const fieldNames = changes.map(({ name }) => name.slice(1));
   return {
     verdict: "changes",
     detail: `change how ${changes.length} lists and maps of version ${version.name} merge in existing objects (${formatList(fieldNames, 5)})`,
-    advice: keepMerging,
+    advice: keepMergeSettingsAdvice,
   };
 }
 
-function describeRemoved(snapshot: Snapshot, group: string, removedVersions: readonly DefinedVersion[]): Omit<RuleFinding, "path"> {
-  const stored = findRemovedStoredVersions(snapshot);
-  if (stored.length > 0) {
-    const detail = `${formatList(stored)} can't be removed while status.storedVersions lists ${pluralize(stored.length, "it", "them")}`;
-    return { severity: "error", verdict: "fails", detail, advice: adviseStorageMigration(snapshot, stored) };
+function describeRemovedVersions(snapshot: Snapshot, group: string, removedVersions: readonly CrdVersion[]): Omit<RuleFinding, "path"> {
+  const removedStoredVersions = findRemovedStoredVersions(snapshot);
+  if (removedStoredVersions.length > 0) {
+    const detail = `${formatList(removedStoredVersions)} can't be removed while status.storedVersions lists ${pluralize(removedStoredVersions.length, "it", "them")}`;
+    return { severity: "error", verdict: "fails", detail, advice: adviseStorageMigration(snapshot, removedStoredVersions) };
   }
-  const them = pluralize(removedVersions.length, "it", "them");
+  const pronoun = pluralize(removedVersions.length, "it", "them");
   return {
     verdict: "changes",
-    detail: `remove ${formatList(removedVersions.map(({ name }) => `${group}/${name}`))}: server-side apply then fails for objects last written at ${them}`,
-    advice: `Keep ${them} with served: false`,
+    detail: `remove ${formatList(removedVersions.map(({ name }) => `${group}/${name}`))}: server-side apply then fails for objects last written at ${pronoun}`,
+    advice: `Keep ${pronoun} with served: false`,
   };
 }
 
-/** Rewriting an object stores it at the current storage version, so that must be a version that stays. */
-function adviseStorageMigration(snapshot: Snapshot, removed: readonly string[]): string {
-  const live = getCurrentObject(snapshot.live);
-  const versions = valueAt(live, "spec", "versions");
-  const storage = stringAt(isList(versions) ? versions.find((version) => valueAt(version, "storage") === true) : undefined, "name");
-  if (storage === undefined || removed.includes(storage))
-    return `Keep ${formatList(removed)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`;
-  const rewrite = quoteCommand(snapshot, () => [
+/**
+ * Advises how to migrate stored objects off the removed versions. Rewriting an object stores it at the current storage version, so that
+ * version must not be among them.
+ */
+function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonly string[]): string {
+  const liveCrd = getCurrentObject(snapshot.live);
+  const versions = valueAt(liveCrd, "spec", "versions");
+  const storageVersion = stringAt(isList(versions) ? versions.find((version) => valueAt(version, "storage") === true) : undefined, "name");
+  if (storageVersion === undefined || removedVersionNames.includes(storageVersion))
+    return `Keep ${formatList(removedVersionNames)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`;
+  const rewriteCommand = formatKubectlPipeline(snapshot, () => [
     ["get", snapshot.object.name ?? "", "-A", "-ojson"],
     ["replace", "-f-"],
   ]);
-  const patch = JSON.stringify({ status: { storedVersions: [storage] } });
-  const update = quoteCommand(snapshot, (resource) => [["patch", resource, "--subresource=status", "--type=merge", "-p", patch]]);
-  return `First rewrite the stored objects with ${rewrite ?? "kubectl replace"}, then update the list with ${update ?? "kubectl patch"}`;
+  const patch = JSON.stringify({ status: { storedVersions: [storageVersion] } });
+  const updateStatusCommand = formatKubectlPipeline(snapshot, (resource) => [
+    ["patch", resource, "--subresource=status", "--type=merge", "-p", patch],
+  ]);
+  return `First rewrite the stored objects with ${rewriteCommand ?? "kubectl replace"}, then update the list with ${updateStatusCommand ?? "kubectl patch"}`;
 }
 
-function describeUnserved(version: string): Statement {
+function describeUnservedVersion(groupVersion: string): FindingStatement {
   return {
     verdict: "changes",
-    detail: `stop serving ${version}: kubectl can't apply files at that version then`,
+    detail: `stop serving ${groupVersion}: kubectl can't apply files at that version then`,
     advice: "Move your manifests to a served version first",
   };
 }

@@ -20,7 +20,7 @@ export const deployerOption: Rule = {
     if (!applier.decided || !(live.state === "absent" || (live.state === "live" && live.stale === undefined))) return;
     const path = fieldPath("kind");
     for (const warning of policy?.warnings ?? []) report({ path, ...warning });
-    // With an immutable change, immutable-field reports the recreation.
+    // If an immutable field changes, the immutable-field rule reports the recreation instead.
     if (!isRecreated(snapshot) || findImmutableChanges(snapshot).length > 0) return;
     const detail = `delete the object and create it again: ${policy?.recreation?.because}`;
     const finding = { path, verdict: "changesRepeatedly", detail } as const;

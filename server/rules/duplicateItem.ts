@@ -10,7 +10,7 @@ import {
 } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { getServerSideVerdict, shortenPath } from "../../shared/ownership/words.ts";
-import { listParts, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -27,22 +27,22 @@ export const duplicateItem: Rule = {
   code: "duplicate-item",
   severity: "error",
   check(snapshot, { serverMessage, result }, report) {
-    const isRefused = isServerSide(snapshot) || serverMessage?.includes("$setElementOrder") === true;
+    const isApplyRejected = isServerSide(snapshot) || serverMessage?.includes("$setElementOrder") === true;
     for (const validationError of findValidationErrors(snapshot)) {
       if (validationError.kind !== "duplicate" || validationError.item === undefined) continue;
       const path = getValidationErrorPath(validationError);
-      const damage = isRefused || result === undefined ? undefined : describePatchDamage(snapshot, path, result.object);
-      if (!isRefused && damage === undefined) continue;
-      const list = path.at(-2);
-      const isVariable = list?.kind === "field" && list.name === "env";
+      const patchDamage = isApplyRejected || result === undefined ? undefined : describePatchDamage(snapshot, path, result.object);
+      if (!isApplyRejected && patchDamage === undefined) continue;
+      const listPathElement = path.at(-2);
+      const isEnvVar = listPathElement?.kind === "field" && listPathElement.name === "env";
       report({
         path,
-        ordinal: validationError.item.equalBefore,
-        verdict: damage === undefined ? getServerSideVerdict(snapshot) : "changes",
-        detail: `${damage === undefined ? "" : `${damage}: `}${shortenPath(path)} is there twice${describeSchemaSource(snapshot, validationError.kind)}`,
-        advice: isVariable ? "Containers see the last one: remove the first" : "Remove one of them",
+        ordinal: validationError.item.earlierDuplicateCount,
+        verdict: patchDamage === undefined ? getServerSideVerdict(snapshot) : "changes",
+        detail: `${patchDamage === undefined ? "" : `${patchDamage}: `}${shortenPath(path)} is there twice${describeSchemaSource(snapshot, validationError.kind)}`,
+        advice: isEnvVar ? "Containers see the last one: remove the first" : "Remove one of them",
         ...getSchemaCertainty(snapshot, validationError.kind),
-        ...(!isRefused && { severity: "warning" }),
+        ...(!isApplyRejected && { severity: "warning" }),
         related: [{ path, ordinal: 0, message: "the first one" }],
       });
     }
@@ -50,15 +50,15 @@ export const duplicateItem: Rule = {
 };
 
 /** Describes how a patch damages items with a duplicate key; undefined if the result matches the file. */
-function describePatchDamage({ object, kind }: Snapshot, path: FieldPath, after: Value): string | undefined {
-  const list = path.slice(0, -1);
-  const type = typeAtPath(kind.type, list);
-  const [sent = [], stored = []] = [object.value, after].map((value) =>
-    listParts(valueAtPath(value, list, kind.type), type).filter(({ element }) => equalPaths([...list, element], path)),
+function describePatchDamage({ object, kind }: Snapshot, path: FieldPath, patchedObject: Value): string | undefined {
+  const listPath = path.slice(0, -1);
+  const listType = typeAtPath(kind.type, listPath);
+  const [manifestItems = [], patchedItems = []] = [object.value, patchedObject].map((value) =>
+    listValueChildren(valueAtPath(value, listPath, kind.type), listType).filter(({ element }) => equalPaths([...listPath, element], path)),
   );
-  if (stored.length < sent.length) return "lose one of two equal items";
-  const isMixedUp = sent.some(
-    ({ value, type: item }, index) => item && findFirstDifference(path, value, stored[index]?.value ?? null, item),
+  if (patchedItems.length < manifestItems.length) return "lose one of two equal items";
+  const isMixedUp = manifestItems.some(
+    ({ value, type: itemType }, index) => itemType && findFirstDifference(path, value, patchedItems[index]?.value ?? null, itemType),
   );
   return isMixedUp ? "mix up two equal items" : undefined;
 }

@@ -3,8 +3,8 @@ import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { describeChange } from "../../shared/ownership/changeText.ts";
 import { findDroppedFields } from "../../shared/ownership/droppedFields.ts";
-import { findExclusions } from "../../shared/ownership/excludedFields.ts";
-import { describeFieldGroup, type Group, groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { findExclusiveFieldPairs } from "../../shared/ownership/excludedFields.ts";
+import { describeFieldGroup, groupByAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { findManualEdits, type ManualEdit } from "../../shared/ownership/manualEdits.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -31,42 +31,43 @@ export const editedByHand: Rule = {
     // An unforced server-side apply fails instead of reverting the edit. Without a reportable conflict, the outcome is unknown.
     const revertsEdits = snapshot.applier.with !== "server-side" || snapshot.applier.force === true;
     // For a custom resource Helm 3 sends only what changed in the chart.
-    const stays = ({ path, live }: ManualEdit): boolean =>
+    const survivesApply = ({ path, live }: ManualEdit): boolean =>
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
-    for (const edit of edits) if (edit.sent !== undefined && revertsEdits && !stays(edit)) report(describeChanged(snapshot, edit));
-    // A field that the file excludes has its own finding, and keeping it would not help.
-    const excluded = findExclusions(snapshot).map(({ stays }) => printPath(stays));
-    // An edit below a removed field is reported with that removal.
+    for (const edit of edits)
+      if (edit.sent !== undefined && revertsEdits && !survivesApply(edit)) report(describeChangedField(snapshot, edit));
+    // The excluded-field rule reports a live field that can't be combined with one in the manifest, so skip such fields here.
+    const excludedPaths = findExclusiveFieldPairs(snapshot).map(({ stays }) => printPath(stays));
+    // An edit below a field that the apply removes is covered by the finding for that removal.
     const { removed } = findDroppedFields(snapshot);
     // The server may also drop a field that no longer applies, such as `externalTrafficPolicy` after a Service's type changes.
     const isDroppedByServer = (path: FieldPath): boolean =>
       result !== undefined && valueAtPath(result.object, path, snapshot.kind.type) === undefined;
-    const missing = edits.filter(
+    const editsNotInManifest = edits.filter(
       ({ path, sent, isDeleted }) =>
         sent === undefined &&
-        !excluded.includes(printPath(path)) &&
+        !excludedPaths.includes(printPath(path)) &&
         !removed.some(({ path: removedPath }) => isAtOrBelow(path, removedPath)) &&
         (isDeleted || !isDroppedByServer(path)),
     );
-    for (const goes of [false, true]) {
-      const sameOutcome = missing.filter((edit) => edit.isDeleted === goes);
-      for (const group of groupByAncestor(snapshot, sameOutcome)) report(describeAdded(snapshot, group));
+    for (const isDeletedByApply of [false, true]) {
+      const editsWithOutcome = editsNotInManifest.filter((edit) => edit.isDeleted === isDeletedByApply);
+      for (const group of groupByAncestor(snapshot, editsWithOutcome)) report(describeAddedFields(snapshot, group));
     }
   },
 };
 
-function describeChanged(snapshot: Snapshot, { path, owner, live, sent }: ManualEdit): RuleFinding {
+function describeChangedField(snapshot: Snapshot, { path, owner, live, sent }: ManualEdit): RuleFinding {
   const detail = `undo a change made in the cluster with ${nameOwners(snapshot, [owner])}: ${shortenPath(path)} (${describeChange(snapshot, { path, live, sent })})`;
-  const ignored = findIgnoredField(snapshot, path);
-  return { path, verdict: "changes", detail, managers: [owner], advice: ignored?.isApplied ? ignored.because : undefined };
+  const ignoredField = findIgnoredField(snapshot, path);
+  return { path, verdict: "changes", detail, managers: [owner], advice: ignoredField?.isApplied ? ignoredField.because : undefined };
 }
 
-function describeAdded(snapshot: Snapshot, group: Group<ManualEdit>): RuleFinding {
+function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<ManualEdit>): RuleFinding {
   const [{ path, live, isDeleted }] = group;
   const managers = [...new Set(group.map(({ owner }) => owner))];
-  const added = `${describeFieldGroup(group, live)}, added in the cluster with ${nameOwners(snapshot, managers)}`;
+  const addedFieldsText = `${describeFieldGroup(group, live)}, added in the cluster with ${nameOwners(snapshot, managers)}`;
   const detail = isDeleted
-    ? `delete ${added}: ${snapshot.policy?.adoption?.because}`
-    : `delete ${added}: ${pluralize(group.length, "it is", "they are")} not in the file`;
+    ? `delete ${addedFieldsText}: ${snapshot.policy?.adoption?.because}`
+    : `delete ${addedFieldsText}: ${pluralize(group.length, "it is", "they are")} not in the file`;
   return { path, verdict: isDeleted ? "changes" : "keeps", detail, managers };
 }

@@ -1,5 +1,5 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { findExclusions } from "../../shared/ownership/excludedFields.ts";
+import { findExclusiveFieldPairs } from "../../shared/ownership/excludedFields.ts";
 import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -19,13 +19,13 @@ export const excludedField: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const { object, kind, applier } = snapshot;
-    for (const { path, stays, keepers } of findExclusions(snapshot)) {
+    for (const { path, stays, keepers } of findExclusiveFieldPairs(snapshot)) {
       if (!applier.decided || touchesPlaceholder(object, path, kind.type)) continue;
-      const because = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${nameOwners(snapshot, keepers)} set it`;
+      const reason = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${nameOwners(snapshot, keepers)} set it`;
       report({
         path,
         verdict: "fails",
-        detail: `${shortenPath(path)} can't be combined with ${shortenPath(stays)}, which stays in the cluster (${because})`,
+        detail: `${shortenPath(path)} can't be combined with ${shortenPath(stays)}, which stays in the cluster (${reason})`,
         advice: "Change both fields in the cluster first, in one kubectl edit",
         managers: keepers,
       });

@@ -22,13 +22,13 @@ export const firstApply: Rule = {
     if (!applier.decided || applier.with !== "server-side" || applier.force) return;
     const path = fieldPath("kind");
     if (live.state === "ownersUnknown") {
-      const changed = predict(assumeNoManagedFields(snapshot)).conflicts;
-      if (changed.length === 0) return;
+      const assumedConflicts = predict(assumeNoManagedFields(snapshot)).conflicts;
+      if (assumedConflicts.length === 0) return;
       report({
         path,
         severity: "information",
         verdict: "notChecked",
-        detail: `the saved object has no managedFields. If the live object has none either, the apply will fail on ${formatPaths(changed)} (before-first-apply)`,
+        detail: `the saved object has no managedFields. If the live object has none either, the apply will fail on ${formatPaths(assumedConflicts)} (before-first-apply)`,
         advice: "Force it once",
         certainty: { kind: "serverDecides", reason: "the saved object has no managedFields" },
       });

@@ -1,4 +1,4 @@
-import { findBlockedLists } from "../../shared/ownership/ignoredFields.ts";
+import { findListsWithLostEdits } from "../../shared/ownership/ignoredFields.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../../shared/ownership/missingIgnoredFields.ts";
 import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -19,8 +19,8 @@ export const ignoredField: Rule = {
   code: "ignored-field",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const fails = failsOnMissingIgnoredFields(snapshot);
-    const verdict = fails ? "fails" : "failsLater";
+    const failsNow = failsOnMissingIgnoredFields(snapshot);
+    const verdict = failsNow ? "fails" : "failsLater";
     for (const { path, live, atomicAncestor } of findMissingIgnoredFields(snapshot)) {
       const advice =
         atomicAncestor === undefined ? `Add it (live ${shortenValue(live, 40)})` : `Have it ignore all of ${shortenPath(atomicAncestor)}`;
@@ -29,16 +29,16 @@ export const ignoredField: Rule = {
         verdict,
         detail: `${snapshot.policy?.tool} can't ignore ${shortenPath(path)} where the file lacks it`,
         advice,
-        ...(!fails && { severity: "warning" as const }),
+        ...(!failsNow && { severity: "warning" as const }),
       });
     }
-    for (const { path, hasIgnoredField } of findBlockedLists(snapshot)) {
-      const versions = hasIgnoredField ? "" : " (newer versions apply it and drop the ignored field)";
+    for (const { path, hasIgnoredField } of findListsWithLostEdits(snapshot)) {
+      const versionNote = hasIgnoredField ? "" : " (newer versions apply it and drop the ignored field)";
       report({
         path,
         severity: "warning",
         verdict: "keeps",
-        detail: `change ${shortenPath(path)}: ${snapshot.policy?.tool} keeps the whole live list when it ignores a field in it${versions}`,
+        detail: `change ${shortenPath(path)}: ${snapshot.policy?.tool} keeps the whole live list when it ignores a field in it${versionNote}`,
         advice: "Sync once without the ignore rule, which also resets the ignored field",
       });
     }

@@ -1,8 +1,8 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
-import { mayBecomeLive } from "../../shared/manifest/placeholders.ts";
-import { compareParts, describeChange, formatLiveAndFile } from "../../shared/ownership/changeText.ts";
+import { mayResolveToLiveValue } from "../../shared/manifest/placeholders.ts";
+import { compareCollections, describeChange, formatLiveAndFile } from "../../shared/ownership/changeText.ts";
 import { findImmutableChanges, type ImmutableChange } from "../../shared/ownership/immutable.ts";
 import { isPartlyModelled } from "../../shared/ownership/outcome.ts";
 import { getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
@@ -33,19 +33,19 @@ export const immutableField: Rule = {
     const { applier, live, object, kind } = snapshot;
     if (!applier.decided || live.state !== "live" || live.stale !== undefined) return;
     for (const change of findImmutableChanges(snapshot)) {
-      if (mayBecomeLive(object, change.path, kind.type, change.live)) continue;
-      const label = findNewSelectorLabel(snapshot, change);
+      if (mayResolveToLiveValue(object, change.path, kind.type, change.live)) continue;
+      const newSelectorLabel = findNewSelectorLabel(snapshot, change);
       report({
         path: change.path,
-        ...(label !== undefined && { causePath: fieldPath("spec", "selector", "matchLabels", label) }),
+        ...(newSelectorLabel !== undefined && { causePath: fieldPath("spec", "selector", "matchLabels", newSelectorLabel) }),
         ...(change.isFromCrd && getSchemaCertainty(snapshot)),
-        ...describe(snapshot, change),
+        ...describeOutcome(snapshot, change),
       });
     }
   },
 };
 
-function describe(snapshot: Snapshot, change: ImmutableChange): Omit<RuleFinding, "path"> {
+function describeOutcome(snapshot: Snapshot, change: ImmutableChange): Omit<RuleFinding, "path"> {
   const { recreation } = snapshot.policy ?? {};
   const reason = describeImmutableChange(snapshot, change);
   if (recreation === undefined) {
@@ -60,9 +60,9 @@ function describe(snapshot: Snapshot, change: ImmutableChange): Omit<RuleFinding
 /** Describes the change, such as "image can't change once the object exists (live a, file b)". A CRD rule may add its own message. */
 function describeImmutableChange(snapshot: Snapshot, change: ImmutableChange): string {
   const { path, reason, immutablePath, isFromCrd } = change;
-  const partOf = changesWholeField(change) ? "" : ` is part of ${immutablePath.replace(/^\.(?:spec\.)?/, "")}, which`;
-  const because = isFromCrd ? `: ${reason}` : "";
-  return `${shortenPath(path)}${partOf} can't change once the object exists (${describeDifference(snapshot, change)})${because}`;
+  const partOfClause = changesWholeField(change) ? "" : ` is part of ${immutablePath.replace(/^\.(?:spec\.)?/, "")}, which`;
+  const reasonClause = isFromCrd ? `: ${reason}` : "";
+  return `${shortenPath(path)}${partOfClause} can't change once the object exists (${describeDifference(snapshot, change)})${reasonClause}`;
 }
 
 function describeDifference(snapshot: Snapshot, { path, live, sent }: ImmutableChange): string {
@@ -71,12 +71,12 @@ function describeDifference(snapshot: Snapshot, { path, live, sent }: ImmutableC
   // If items were added or removed, report just the counts, because the items also differ by server defaults.
   if (isList(live) && isList(sent) && live.length !== sent.length)
     return `live ${formatCount(live.length, "item")}, file ${formatCount(sent.length, "item")}`;
-  // Equivalent values are rejected too, because the server compares them literally.
-  return compareParts(live, sent) === undefined ? formatLiveAndFile(live, sent) : describeChange(snapshot, { path, live, sent });
+  // Show the values even if they are equivalent: the server compares immutable fields literally and rejects those too.
+  return compareCollections(live, sent) === undefined ? formatLiveAndFile(live, sent) : describeChange(snapshot, { path, live, sent });
 }
 
-/** Whether the immutable field itself changes, not a part of it; list items in the paths are not compared. */
+/** Whether the immutable field itself changes, rather than a field below it. List keys and indexes in the paths are ignored. */
 function changesWholeField({ path, immutablePath }: ImmutableChange): boolean {
-  const [changed, immutable] = [printPath(path), immutablePath].map((text) => text.replaceAll(/\[[^[\]]*\]/g, "[]"));
-  return changed === immutable;
+  const [changedPattern, immutablePattern] = [printPath(path), immutablePath].map((text) => text.replaceAll(/\[[^[\]]*\]/g, "[]"));
+  return changedPattern === immutablePattern;
 }

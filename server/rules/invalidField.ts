@@ -1,13 +1,13 @@
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
-import { findMovedItems } from "../../shared/ownership/droppedFields.ts";
+import { findRekeyedItems } from "../../shared/ownership/droppedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
-import { findOwners, isApplyOf } from "../../shared/ownership/owners.ts";
+import { findOwners, isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { InvalidField } from "../../shared/ownership/validation/model.ts";
 import { nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
-import type { BrokenBound } from "../../shared/schema/bounds.ts";
+import type { ConstraintViolation } from "../../shared/schema/bounds.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
@@ -27,22 +27,22 @@ export const invalidField: Rule = {
   severity: "error",
   check(snapshot, { forbiddenNull }, report) {
     const { apiVersion, kind } = snapshot.object;
-    const isCustom = findBundledKind(apiVersion, kind) === undefined;
+    const isCustomResource = findBundledKind(apiVersion, kind) === undefined;
     if (forbiddenNull !== undefined) {
       const detail = `${shortenPath(forbiddenNull)} would be null, which its CRD does not allow`;
       const { certainty } = getSchemaCertainty(snapshot);
       report({ path: forbiddenNull, verdict: "fails", detail, advice: "Leave the field out, or give it a value", certainty });
     }
-    for (const invalid of findInvalidFields(snapshot)) {
-      // moved-item reports what follows from a changed key.
-      if (!isInvalidByItself(invalid) && findMovedItems(snapshot).some(({ to }) => isAtOrBelow(invalid.path, to))) continue;
-      const certainty = isCustom && { certainty: getSchemaCertainty(snapshot).certainty };
+    for (const violation of findInvalidFields(snapshot)) {
+      // The moved-item rule reports validation errors that a changed merge key causes.
+      if (!isInvalidByItself(violation) && findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))) continue;
+      const certaintyOverride = isCustomResource && { certainty: getSchemaCertainty(snapshot).certainty };
       report({
-        path: invalid.path,
+        path: violation.path,
         verdict: "fails",
-        detail: describeInvalidField(snapshot, invalid),
-        advice: adviseOnInvalid(snapshot, invalid),
-        ...certainty,
+        detail: describeInvalidField(snapshot, violation),
+        advice: adviseOnInvalidField(snapshot, violation),
+        ...certaintyOverride,
       });
     }
   },
@@ -53,45 +53,45 @@ export function isInvalidByItself({ problem }: InvalidField): boolean {
   return problem.kind === "notAllowed" || problem.kind === "invalidName";
 }
 
-/** Why the apply fails, in one sentence. */
+/** Describes in one sentence why the API server rejects the field. */
 export function describeInvalidField(snapshot: Snapshot, { path, problem }: InvalidField): string {
   const { live, kind, object } = snapshot;
-  const name = shortenPath(path);
+  const fieldName = shortenPath(path);
   switch (problem.kind) {
     case "missing": {
-      const written = valueAtPath(object.value, path, kind.type);
-      // A patch may remove all items of a list that it can't tell apart.
-      if (isList(written) && written.length > 0) return `${name} is required, and nothing of it would stay`;
+      const manifestValue = valueAtPath(object.value, path, kind.type);
+      // A patch may remove all items of a list whose merge keys don't distinguish them.
+      if (isList(manifestValue) && manifestValue.length > 0) return `${fieldName} is required, and nothing of it would stay`;
       const isInLiveObject = live.state === "live" && valueAtPath(live.live.object, path, kind.type) !== undefined;
-      return isInLiveObject ? `${name} is required and no longer in the file` : `${name} is required`;
+      return isInLiveObject ? `${fieldName} is required and no longer in the file` : `${fieldName} is required`;
     }
     case "notAllowed": {
-      const bound = boundDescriptions[problem.keyword]?.(shortenValue(problem.bound, 200)) ?? ", which is not allowed";
-      return `${name} is ${shortenValue(problem.value)}${bound}`;
+      const constraintText = constraintTextByKeyword[problem.keyword]?.(shortenValue(problem.bound, 200)) ?? ", which is not allowed";
+      return `${fieldName} is ${shortenValue(problem.value)}${constraintText}`;
     }
     case "sameName":
       return (
-        describeRemainingItem(snapshot, problem.other, shortenValue(problem.value)) ??
-        `${name} and ${shortenPath(problem.other)} are both ${shortenValue(problem.value)}`
+        describeClashWithLiveItem(snapshot, problem.other, shortenValue(problem.value)) ??
+        `${fieldName} and ${shortenPath(problem.other)} are both ${shortenValue(problem.value)}`
       );
     case "unnamedPort":
-      return `${name} is required beside ${shortenPath(problem.other.slice(0, -1))}${isItemInManifest(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
+      return `${fieldName} is required beside ${shortenPath(problem.other.slice(0, -1))}${isItemInManifest(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
     case "noSuchVolume":
-      return `${name} is ${shortenValue(problem.value)}, and there is no such volume`;
+      return `${fieldName} is ${shortenValue(problem.value)}, and there is no such volume`;
     case "noneOf":
-      return `${name} needs one of ${problem.fields.join(", ")}`;
+      return `${fieldName} needs one of ${problem.fields.join(", ")}`;
     case "excluded":
-      return `${name} can't be combined with ${problem.label}`;
+      return `${fieldName} can't be combined with ${problem.label}`;
     case "invalidName":
-      return `${shortenValue(problem.value)} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${name}`)}`;
+      return `${shortenValue(problem.value)} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${fieldName}`)}`;
     case "noBase64":
-      return `${name} is not base64`;
+      return `${fieldName} is not base64`;
     case "selectsOthers":
       return `the selector requires the label ${problem.label}: ${shortenValue(problem.value)}, which the pod template doesn't have`;
   }
 }
 
-export function adviseOnInvalid(snapshot: Snapshot, { problem }: InvalidField): string {
+export function adviseOnInvalidField(snapshot: Snapshot, { problem }: InvalidField): string {
   switch (problem.kind) {
     case "missing":
       return "Add it to the file";
@@ -120,9 +120,11 @@ export function adviseOnInvalid(snapshot: Snapshot, { problem }: InvalidField): 
   }
 }
 
-function adviseOnValue({ keyword, value, bound }: BrokenBound): string {
+function adviseOnValue({ keyword, value, bound }: ConstraintViolation): string {
   if (keyword === "enum") {
-    const suggestion = isList(bound) ? bound.find((allowed) => String(allowed).toLowerCase() === String(value).toLowerCase()) : undefined;
+    const suggestion = isList(bound)
+      ? bound.find((allowedValue) => String(allowedValue).toLowerCase() === String(value).toLowerCase())
+      : undefined;
     return suggestion === undefined ? "Use one of the allowed values" : `Write ${shortenValue(suggestion)}`;
   }
   return adviceByKeyword[keyword] ?? "Correct the value";
@@ -142,7 +144,7 @@ const adviceByKeyword: Readonly<Record<string, string>> = {
 };
 
 /** Describes the allowed values, keyed by the failed schema keyword or check. */
-const boundDescriptions: Readonly<Record<string, (bound: string) => string>> = {
+const constraintTextByKeyword: Readonly<Record<string, (bound: string) => string>> = {
   enum: (values) => `, allowed: ${values.replace(/^\[|\]$/g, "")}`,
   minimum: (min) => `, and must be at least ${min}`,
   maximum: (max) => `, and must be at most ${max}`,
@@ -151,8 +153,8 @@ const boundDescriptions: Readonly<Record<string, (bound: string) => string>> = {
   minItems: (min) => `, and needs ${min} or more items`,
   maxItems: (max) => `, and takes no more than ${max} items`,
   label: () => ", which is not a valid label value",
-  immutable: (before) => `, and never changes from ${before}`,
-  unbound: (before) => `, and stays ${before} until the claim has a volume`,
+  immutable: (liveValue) => `, and never changes from ${liveValue}`,
+  unbound: (liveValue) => `, and stays ${liveValue} until the claim has a volume`,
   schedule: () => ", which is not a cron schedule (minute hour day month weekday)",
   once: () => ", which may be there only once",
   operator: (operator) => `, but the operator ${operator} takes no values`,
@@ -168,17 +170,17 @@ function isItemInManifest({ object, kind }: Snapshot, path: FieldPath): boolean 
   return valueAtPath(object.value, path.slice(0, -1), kind.type) !== undefined;
 }
 
-/** Explains that a live-only item with the same name remains, and names its managers. */
-function describeRemainingItem(snapshot: Snapshot, path: FieldPath, name: string): string | undefined {
+/** Describes a name clash with a list item that is only in the live object, and names that item's managers. */
+function describeClashWithLiveItem(snapshot: Snapshot, path: FieldPath, name: string): string | undefined {
   const { live, kind, applier } = snapshot;
   if (isItemInManifest(snapshot, path) || live.state !== "live") return undefined;
-  const item = path.slice(0, -1);
-  const { owners, below } = findOwners(live.live, item, kind.type);
-  const others = [...owners, ...below.map(({ owner }) => owner)].map(({ entry }) => entry);
+  const itemPath = path.slice(0, -1);
+  const { owners, descendantOwners } = findOwners(live.live, itemPath, kind.type);
+  const ownerEntries = [...owners, ...descendantOwners.map(({ owner }) => owner)].map(({ entry }) => entry);
   const ownerNames = nameOwners(
     snapshot,
-    others.filter((entry) => !applier.decided || !isApplyOf(applier.manager, entry)),
+    ownerEntries.filter((entry) => !applier.decided || !isApplyEntryOf(applier.manager, entry)),
   );
-  const because = ownerNames === "" ? "" : ownerNames === "this file" ? " (an older apply set it)" : ` (${ownerNames} set it)`;
-  return `${shortenPath(item)} stays beside your new one${because}, and both are named ${name}`;
+  const ownerClause = ownerNames === "" ? "" : ownerNames === "this file" ? " (an older apply set it)" : ` (${ownerNames} set it)`;
+  return `${shortenPath(itemPath)} stays beside your new one${ownerClause}, and both are named ${name}`;
 }

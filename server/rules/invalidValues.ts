@@ -12,7 +12,7 @@ export const invalidValues: Rule = {
   code: "invalid-values",
   severity: "error",
   check({ renderFacts }, _prediction, report) {
-    // The source map moves each finding to its value.
+    // A placeholder range: the source map later moves each finding to the rejected Helm value.
     const range = { start: 0, end: "apiVersion".length };
     for (const [ordinal, { keys, message }] of (renderFacts?.rejections ?? []).entries())
       report({

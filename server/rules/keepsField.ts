@@ -4,16 +4,16 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { difference, hasAtOrBelow, iteratePaths, leaves } from "../../shared/fieldpath/set.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { findDroppedExceptMoved, isPartial, type KeptField } from "../../shared/ownership/droppedFields.ts";
-import { describeFieldGroup, formatPaths, type Group, groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { findDroppedExceptRekeyed, isPartial, type KeptField } from "../../shared/ownership/droppedFields.ts";
+import { describeFieldGroup, formatPaths, groupByAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
 import { findLeftovers } from "../../shared/ownership/leftovers.ts";
-import { isApplyOf } from "../../shared/ownership/owners.ts";
+import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameOwners, pluralize, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import { elementType, resolve } from "../../shared/schema/resolve.ts";
-import { listParts, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
-import { fieldSetOf } from "../../shared/typed/toFieldSet.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { computeFieldSet } from "../../shared/typed/toFieldSet.ts";
 import { chooseSetVerb } from "./applyConflict.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
@@ -33,55 +33,66 @@ export const keepsField: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    const leftovers = new Set(findLeftovers(snapshot).map(({ path }) => printPath(path)));
-    const dropped = findDroppedExceptMoved(snapshot);
-    const kept = dropped.kept.filter(({ path }) => !leftovers.has(printPath(path)));
-    for (const group of groupByAncestor(snapshot, kept)) report(describeFields(snapshot, group));
-    for (const { path, live, from } of dropped.copied) {
-      const detail = `delete ${shortenPath(path)} (live ${shortenValue(live)}): the server copies it back from its old name, ${from}`;
+    const leftoverPaths = new Set(findLeftovers(snapshot).map(({ path }) => printPath(path)));
+    const droppedFields = findDroppedExceptRekeyed(snapshot);
+    const keptFields = droppedFields.kept.filter(({ path }) => !leftoverPaths.has(printPath(path)));
+    for (const group of groupByAncestor(snapshot, keptFields)) report(describeKeptFields(snapshot, group));
+    for (const { path, live, sourceField } of droppedFields.copied) {
+      const detail = `delete ${shortenPath(path)} (live ${shortenValue(live)}): the server copies it back from its old name, ${sourceField}`;
       report({ path, verdict: "keeps", detail, advice: 'Write "default" to reset it', severity: "warning" });
     }
-    for (const uncovered of findUncoveredItems(snapshot)) report(describeItems(uncovered));
+    for (const unownedItems of findUnownedListItems(snapshot)) report(describeUnownedItems(unownedItems));
   },
 };
 
-function describeFields(snapshot: Snapshot, group: Group<KeptField>): RuleFinding {
+function describeKeptFields(snapshot: Snapshot, group: NonEmptyArray<KeptField>): RuleFinding {
   const [{ path, live }] = group;
-  const managers = [...new Set(group.flatMap((field) => field.keepers))];
+  const managers = [...new Set(group.flatMap((field) => field.remainingOwners))];
   const ownerNames = nameOwners(snapshot, managers);
   const detail = `delete ${describeFieldGroup(group, live)}: ${ownerNames} ${chooseSetVerb(managers)} ${pluralize(group.length, "it", "them")} too`;
   return { path, verdict: "keeps", detail, managers };
 }
 
-function describeItems({ list, items, ownEntry }: UncoveredItems): RuleFinding {
-  const detail = `delete ${formatPaths(items)}: the last apply set ${shortenPath(list)} as a whole, and no apply removes its items now`;
-  return { path: items[0]?.path ?? list, verdict: "keeps", detail, managers: [ownEntry] };
+function describeUnownedItems({ listPath, items, applierEntry }: UnownedListItems): RuleFinding {
+  const detail = `delete ${formatPaths(items)}: the last apply set ${shortenPath(listPath)} as a whole, and no apply removes its items now`;
+  return { path: items[0]?.path ?? listPath, verdict: "keeps", detail, managers: [applierEntry] };
 }
 
-/** Items of one list that the manifest lacks and that stay, although its manager once applied the list. */
-interface UncoveredItems {
-  readonly list: FieldPath;
+/** Live list items that the manifest lacks and that no apply removes, because the applier owns the list but not its items. */
+interface UnownedListItems {
+  readonly listPath: FieldPath;
   readonly items: readonly { readonly path: FieldPath }[];
-  /** The manager's managedFields entry. It owns the list as a leaf, from when it was atomic or empty, and so covers no items. */
-  readonly ownEntry: ManagedFieldsEntry;
+  /**
+   * The applier's managedFields entry. It owns the list as a leaf, from when the list was atomic or empty, and so owns none of the items.
+   */
+  readonly applierEntry: ManagedFieldsEntry;
 }
 
-/** Finds uncovered items that no other manager owns, in lists that still have other items in the manifest. */
-function findUncoveredItems(snapshot: Snapshot): readonly UncoveredItems[] {
+/**
+ * Finds live items that the manifest lacks and no manager owns, in lists that the applier owns as a leaf and that are not empty in the
+ * manifest.
+ */
+function findUnownedListItems(snapshot: Snapshot): readonly UnownedListItems[] {
   const { applier, kind, live, object, duplicates } = snapshot;
   if (duplicates !== undefined || kind.schemaSource === "deduced" || !applier.decided || live.state !== "live") return [];
-  const ownEntry = live.live.managedFields.find((entry) => isApplyOf(applier.manager, entry) && entry.apiVersion === object.apiVersion);
-  if (ownEntry === undefined || predict(snapshot).result === undefined || isPartial(snapshot)) return [];
-  const sent = fieldSetOf(object.value, kind.type);
-  return [...iteratePaths(leaves(difference(ownEntry.fields, sent)))].flatMap((list) => {
-    const type = typeAtPath(kind.type, list);
-    const definition = type && resolve(type)?.list;
-    const [current, written] = [live.live.object, object.value].map((value) => valueAtPath(value, list, kind.type));
-    if (type === undefined || definition?.relationship !== "associative" || elementType(type) === undefined) return [];
-    if (!isList(current) || !isList(written) || written.length === 0 || touchesPlaceholder(object, list, kind.type)) return [];
-    const items = listParts(current, type)
-      .flatMap(({ element }) => (element.kind === "index" ? [] : [{ path: [...list, element] }]))
-      .filter(({ path }) => ![sent, ...live.live.managedFields.map(({ fields }) => fields)].some((set) => hasAtOrBelow(set, path)));
-    return items.length === 0 ? [] : [{ list, items, ownEntry }];
+  const applierEntry = live.live.managedFields.find(
+    (entry) => isApplyEntryOf(applier.manager, entry) && entry.apiVersion === object.apiVersion,
+  );
+  if (applierEntry === undefined || predict(snapshot).result === undefined || isPartial(snapshot)) return [];
+  const manifestFields = computeFieldSet(object.value, kind.type);
+  return [...iteratePaths(leaves(difference(applierEntry.fields, manifestFields)))].flatMap((listPath) => {
+    const type = typeAtPath(kind.type, listPath);
+    const listSchema = type && resolve(type)?.list;
+    const [liveList, manifestList] = [live.live.object, object.value].map((value) => valueAtPath(value, listPath, kind.type));
+    if (type === undefined || listSchema?.relationship !== "associative" || elementType(type) === undefined) return [];
+    if (!isList(liveList) || !isList(manifestList) || manifestList.length === 0 || touchesPlaceholder(object, listPath, kind.type))
+      return [];
+    const items = listValueChildren(liveList, type)
+      .flatMap(({ element }) => (element.kind === "index" ? [] : [{ path: [...listPath, element] }]))
+      .filter(
+        ({ path }) =>
+          ![manifestFields, ...live.live.managedFields.map(({ fields }) => fields)].some((fieldSet) => hasAtOrBelow(fieldSet, path)),
+      );
+    return items.length === 0 ? [] : [{ listPath, items, applierEntry }];
   });
 }

@@ -2,9 +2,9 @@ import { kubectlManager, lastAppliedAnnotation } from "../../shared/apply/lastAp
 import { parseLastApplied } from "../../shared/clientside/lastApplied.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { checkAnnotationSize, nameClient, nameServerSideOption } from "../../shared/ownership/clientSideApply.ts";
+import { checkAnnotationSize, getClientName, getServerSideOptionName } from "../../shared/ownership/clientSideApply.ts";
 import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
-import { quoteCommand } from "./advice/tool.ts";
+import { formatKubectlPipeline } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -23,13 +23,13 @@ export const annotationTooLarge: Rule = {
     const { applier, live } = snapshot;
     if (!applier.decided) return;
     const isClientSide = applier.with === "client-side";
-    // For a new object, kubectl and server-side apply are only assumptions.
-    const isAssumed = live.state === "absent" && applier.inferred && applier.manager === kubectlManager;
-    if (!(isClientSide || isAssumed) || checkAnnotationSize(snapshot) === undefined) return;
+    // For a new object, server-side apply by kubectl is only assumed, so it may still be applied client-side.
+    const isApplyMethodAssumed = live.state === "absent" && applier.inferred && applier.manager === kubectlManager;
+    if (!(isClientSide || isApplyMethodAssumed) || checkAnnotationSize(snapshot) === undefined) return;
     report({
       path: fieldPath("kind"),
       verdict: "failsIf",
-      detail: `without ${nameServerSideOption(snapshot)}: the file is too large for kubectl's last-applied annotation`,
+      detail: `without ${getServerSideOptionName(snapshot)}: the file is too large for kubectl's last-applied annotation`,
       advice: "Apply it server-side, which needs no annotation",
       severity: isClientSide ? "error" : "warning",
     });
@@ -49,14 +49,14 @@ export const secretInAnnotation: Rule = {
   severity: "information",
   check({ applier, live, object, names, policy }, _prediction, report) {
     if (!applier.decided || applier.with !== "client-side" || object.kind !== "Secret") return;
-    const isNew = live.state === "absent" || (live.state === "live" && readLastAppliedObject(live.live) === undefined);
-    if (!isNew) return;
+    const lacksAnnotation = live.state === "absent" || (live.state === "live" && readLastAppliedObject(live.live) === undefined);
+    if (!lacksAnnotation) return;
     if (![valueAt(object.value, "data"), valueAt(object.value, "stringData")].some((values) => isMap(values) && values.size > 0)) return;
     report({
       path: fieldPath("kind"),
       verdict: "note",
-      detail: `${nameClient(applier, names)} also stores this Secret's values in an annotation`,
-      advice: `With ${nameServerSideOption({ applier, policy })} it doesn't`,
+      detail: `${getClientName(applier, names)} also stores this Secret's values in an annotation`,
+      advice: `With ${getServerSideOptionName({ applier, policy })} it doesn't`,
     });
   },
 };
@@ -74,7 +74,7 @@ export const unreadableLastApplied: Rule = {
     const { applier, live } = snapshot;
     if (!applier.decided || applier.with !== "client-side" || live.state !== "live" || live.stale !== undefined) return;
     if (parseLastApplied(live.live.object).problem === undefined) return;
-    const command = quoteCommand(snapshot, (resource) => [["annotate", resource, `${lastAppliedAnnotation}-`]]);
+    const command = formatKubectlPipeline(snapshot, (resource) => [["annotate", resource, `${lastAppliedAnnotation}-`]]);
     report({
       path: fieldPath("kind"),
       verdict: "fails",

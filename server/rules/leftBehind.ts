@@ -1,5 +1,5 @@
 import { isAdopted } from "../../shared/ownership/deployers.ts";
-import { describeFieldGroup, type Group, groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { describeFieldGroup, groupByAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
 import { findLeftovers, type Leftover } from "../../shared/ownership/leftovers.ts";
 import { nameManager, writesWholeObjects } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -22,34 +22,34 @@ export const leftBehind: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const leftovers = findLeftovers(snapshot);
-    for (const clientSide of [false, true]) {
-      const sameMethod = leftovers.filter((leftover) => leftover.clientSide === clientSide);
-      for (const group of groupByAncestor(snapshot, sameMethod)) report(describe(snapshot, group));
+    for (const isClientSide of [false, true]) {
+      const leftoversOfMethod = leftovers.filter((leftover) => leftover.isFromClientSide === isClientSide);
+      for (const group of groupByAncestor(snapshot, leftoversOfMethod)) report(describeLeftovers(snapshot, group));
     }
   },
 };
 
-function describe(snapshot: Snapshot, group: Group<Leftover>): RuleFinding {
-  const [first] = group;
+function describeLeftovers(snapshot: Snapshot, group: NonEmptyArray<Leftover>): RuleFinding {
+  const [firstLeftover] = group;
   const managers = [...new Set(group.map(({ owner }) => owner))];
-  const leftover = `${describeFieldGroup(group, first.live)}, left over from ${nameFormerAppliers(snapshot, first)}`;
-  const them = pluralize(group.length, "it", "them");
-  const finding = { path: first.path, managers, advice: `To keep ${them}, add ${them} to the file` };
-  if (isAdopted(snapshot, first.owner))
-    return { ...finding, verdict: "changes", detail: `delete ${leftover}: ${snapshot.policy?.adoption?.because}` };
-  if (first.clientSide)
-    return { ...finding, verdict: "changes", detail: `delete ${leftover}, if kubectl applies it. Other tools leave it` };
+  const leftoverText = `${describeFieldGroup(group, firstLeftover.live)}, left over from ${nameFormerAppliers(snapshot, firstLeftover)}`;
+  const pronoun = pluralize(group.length, "it", "them");
+  const finding = { path: firstLeftover.path, managers, advice: `To keep ${pronoun}, add ${pronoun} to the file` };
+  if (isAdopted(snapshot, firstLeftover.owner))
+    return { ...finding, verdict: "changes", detail: `delete ${leftoverText}: ${snapshot.policy?.adoption?.because}` };
+  if (firstLeftover.isFromClientSide)
+    return { ...finding, verdict: "changes", detail: `delete ${leftoverText}, if kubectl applies it. Other tools leave it` };
   return {
     ...finding,
     verdict: "keeps",
-    detail: `delete ${leftover}`,
-    advice: `Remove ${them} with kubectl edit, or add ${them} to the file`,
+    detail: `delete ${leftoverText}`,
+    advice: `Remove ${pronoun} with kubectl edit, or add ${pronoun} to the file`,
   };
 }
 
 /** Names what left the field behind, such as "an older release" or "older writes as old-cd". */
-function nameFormerAppliers({ names }: Snapshot, { owner, clientSide }: Leftover): string {
-  if (clientSide) return "a client-side apply";
+function nameFormerAppliers({ names }: Snapshot, { owner, isFromClientSide }: Leftover): string {
+  if (isFromClientSide) return "a client-side apply";
   const name = nameManager(owner, names);
   if (writesWholeObjects(owner.manager)) return name;
   return name === "Helm" ? "an older release" : name.startsWith('"') ? `older writes as ${owner.manager}` : `an older ${name}`;

@@ -1,13 +1,13 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { difference, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { nameClient, nameServerSideOption } from "../../shared/ownership/clientSideApply.ts";
+import { getClientName, getServerSideOptionName } from "../../shared/ownership/clientSideApply.ts";
 import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import { findValidationErrors, getValidationErrorPath } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortenPath } from "../../shared/ownership/words.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
-import { existingPart, typeAtPath } from "../../shared/typed/atPath.ts";
+import { findExistingPrefix, typeAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -25,32 +25,39 @@ export const lostItem: Rule = {
     const { applier, live, kind, object } = snapshot;
     if (!applier.decided || applier.with === "server-side" || live.state !== "live" || result === undefined) return;
     if (kind.schemaSource === "deduced") return;
-    // The duplicate-item rule reports duplicates.
-    const reported = findValidationErrors(snapshot).flatMap((validationError) =>
+    // Treat duplicate items as already reported, since the duplicate-item rule covers them.
+    const reportedPaths = findValidationErrors(snapshot).flatMap((validationError) =>
       validationError.kind === "duplicate" ? [getValidationErrorPath(validationError)] : [],
     );
     for (const path of iteratePaths(difference(listAppliedLeaves([object.value], kind), listAppliedLeaves([result.object], kind)))) {
-      const existing = existingPart(result.object, path, kind.type).length;
+      const existingDepth = findExistingPrefix(result.object, path, kind.type).length;
       // If the whole list is lost, report its items.
-      const item = path.slice(0, path[existing]?.kind === "field" && path[existing + 1]?.kind === "key" ? existing + 2 : existing + 1);
-      if (item.at(-1)?.kind !== "key" || reported.some((other) => equalPaths(other, item)) || touchesPlaceholder(object, item, kind.type))
+      const itemPath = path.slice(
+        0,
+        path[existingDepth]?.kind === "field" && path[existingDepth + 1]?.kind === "key" ? existingDepth + 2 : existingDepth + 1,
+      );
+      if (
+        itemPath.at(-1)?.kind !== "key" ||
+        reportedPaths.some((reportedPath) => equalPaths(reportedPath, itemPath)) ||
+        touchesPlaceholder(object, itemPath, kind.type)
+      )
         continue;
-      reported.push(item);
+      reportedPaths.push(itemPath);
       report({
-        path: item,
+        path: itemPath,
         verdict: "changes",
-        detail: `lose ${shortenPath(item)}: ${describeMergeKey(snapshot, item)}`,
-        advice: `Use ${nameServerSideOption(snapshot)}`,
+        detail: `lose ${shortenPath(itemPath)}: ${describeMergeKey(snapshot, itemPath)}`,
+        advice: `Use ${getServerSideOptionName(snapshot)}`,
       });
     }
   },
 };
 
 /** Explains the patch merge key, such as "kubectl apply tells ports apart by number alone". */
-function describeMergeKey({ kind, applier, names }: Snapshot, item: FieldPath): string {
-  const list = item.at(-2);
-  const parentType = typeAtPath(kind.type, item.slice(0, -2));
-  const name = list?.kind === "field" ? list.name : "";
-  const key = (parentType && resolve(parentType)?.map?.fields.get(name)?.patch?.mergeKey) ?? "";
-  return `${nameClient(applier, names)} tells ${name} apart by ${/port$/i.test(key) ? "number" : key} alone`;
+function describeMergeKey({ kind, applier, names }: Snapshot, itemPath: FieldPath): string {
+  const listPathElement = itemPath.at(-2);
+  const parentType = typeAtPath(kind.type, itemPath.slice(0, -2));
+  const listName = listPathElement?.kind === "field" ? listPathElement.name : "";
+  const mergeKey = (parentType && resolve(parentType)?.map?.fields.get(listName)?.patch?.mergeKey) ?? "";
+  return `${getClientName(applier, names)} tells ${listName} apart by ${/port$/i.test(mergeKey) ? "number" : mergeKey} alone`;
 }

@@ -28,7 +28,7 @@ export const missingMergeKey: Rule = {
       report({
         path: getValidationErrorPath(validationError),
         verdict: getServerSideVerdict(snapshot),
-        detail: describe(snapshot, validationError),
+        detail: describeMissingKey(snapshot, validationError),
         advice: "Complete the item, or check its dash and indentation",
         ...getSchemaCertainty(snapshot, validationError.kind),
       });
@@ -36,17 +36,17 @@ export const missingMergeKey: Rule = {
   },
 };
 
-function describe(snapshot: Snapshot, validationError: ValidationError): string {
+function describeMissingKey(snapshot: Snapshot, validationError: ValidationError): string {
   const { kind, object } = snapshot;
-  const type = typeAtPath(kind.type, validationError.path);
-  const keys = (type === undefined ? undefined : resolve(type)?.list?.keys) ?? [];
+  const listType = typeAtPath(kind.type, validationError.path);
+  const mergeKeys = (listType === undefined ? undefined : resolve(listType)?.list?.keys) ?? [];
   const item = valueAtPath(object.value, getValidationErrorPath(validationError), kind.type);
-  const list = shortenPath(validationError.path);
+  const listName = shortenPath(validationError.path);
   const reason =
-    keys.length === 0
-      ? `an item of ${list} must be a single value`
+    mergeKeys.length === 0
+      ? `an item of ${listName} must be a single value`
       : isMap(item)
-        ? `this item of ${list} has no ${formatList(keys)}, which the list uses as its merge key`
-        : `this item of ${list} must be a map with ${formatList(keys)}`;
+        ? `this item of ${listName} has no ${formatList(mergeKeys)}, which the list uses as its merge key`
+        : `this item of ${listName} must be a map with ${formatList(mergeKeys)}`;
   return `${reason}${describeSchemaSource(snapshot, validationError.kind)}`;
 }

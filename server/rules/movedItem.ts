@@ -1,9 +1,9 @@
 import { isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
-import { findMovedItems } from "../../shared/ownership/droppedFields.ts";
+import { findRekeyedItems } from "../../shared/ownership/droppedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import { chooseSetVerb } from "./applyConflict.ts";
-import { adviseOnInvalid, describeInvalidField, isInvalidByItself } from "./invalidField.ts";
+import { adviseOnInvalidField, describeInvalidField, isInvalidByItself } from "./invalidField.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -20,7 +20,7 @@ export const movedItem: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    for (const { from, to, keepers, losers } of findMovedItems(snapshot)) {
+    for (const { from, to, keepers, losers } of findRekeyedItems(snapshot)) {
       const managers = [...keepers, ...losers];
       const [oldItem, newItem] = [shortenPath(from), shortenPath(to)];
       const ownerNames = nameOwners(snapshot, managers);
@@ -31,16 +31,16 @@ export const movedItem: Rule = {
       const copyAdvice = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
       const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : copyAdvice;
       const errors = findInvalidFields(snapshot).filter(({ path }) => isAtOrBelow(path, to));
-      const invalid = errors.find((error) => !isInvalidByItself(error));
-      // A mistyped value is reported at its own line, by invalid-field.
-      if (invalid === undefined && errors.length > 0) continue;
+      const errorFromKeyChange = errors.find((error) => !isInvalidByItself(error));
+      // If the only errors are values that are invalid by themselves, the invalid-field rule reports them at their own lines.
+      if (errorFromKeyChange === undefined && errors.length > 0) continue;
       report({
         path: to,
-        verdict: invalid === undefined ? "changes" : "fails",
-        detail: invalid === undefined ? consequence : describeInvalidField(snapshot, invalid),
-        advice: invalid === undefined ? advice : adviseOnInvalid(snapshot, invalid),
+        verdict: errorFromKeyChange === undefined ? "changes" : "fails",
+        detail: errorFromKeyChange === undefined ? consequence : describeInvalidField(snapshot, errorFromKeyChange),
+        advice: errorFromKeyChange === undefined ? advice : adviseOnInvalidField(snapshot, errorFromKeyChange),
         managers,
-        severity: invalid !== undefined ? "error" : managers.length > 0 ? "warning" : "hint",
+        severity: errorFromKeyChange !== undefined ? "error" : managers.length > 0 ? "warning" : "hint",
       });
     }
   },

@@ -1,5 +1,5 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isOfOtherNamespace } from "../../shared/ownership/outcome.ts";
+import { hasNamespaceMismatch } from "../../shared/ownership/outcome.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { describeNamespaceOrigin } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -15,7 +15,7 @@ export const namespaceMismatch: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const { object, namespaceFlag = "" } = snapshot;
-    if (!isOfOtherNamespace(snapshot)) return;
+    if (!hasNamespaceMismatch(snapshot)) return;
     report({
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",

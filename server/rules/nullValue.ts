@@ -6,12 +6,12 @@ import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { findDefault } from "../../shared/ownership/defaults.ts";
 import type { FindingVerdict } from "../../shared/ownership/finding.ts";
-import { findOwnEntry, findOwners, isApplyOf } from "../../shared/ownership/owners.ts";
-import { isRewritten } from "../../shared/ownership/sentObject.ts";
+import { findOwnEntry, findOwners, isApplyEntryOf } from "../../shared/ownership/owners.ts";
+import { isNormalizedByDeployer } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listParts, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listValueChildren, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -25,12 +25,12 @@ export const nullValue: Rule = {
   severity: "warning",
   check(snapshot, prediction, report) {
     const { object, kind, live } = snapshot;
-    const after = prediction.result?.object;
+    const predictedObject = prediction.result?.object;
     const isStale = live.state === "live" && live.stale !== undefined;
-    // A deployer that rewrites the manifest before it sends it leaves empty fields out.
-    if (after === undefined || isStale || kind.schemaSource === "deduced" || isRewritten(snapshot)) return;
+    // A deployer that rewrites the manifest before sending it omits empty fields.
+    if (predictedObject === undefined || isStale || kind.schemaSource === "deduced" || isNormalizedByDeployer(snapshot)) return;
     for (const { path, written } of findEmptyFields(object.value, kind.type, [])) {
-      const name = shortenPath(path);
+      const fieldName = shortenPath(path);
       const reportField = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {
         if (touchesPlaceholder(object, path, kind.type)) return;
         const advice =
@@ -39,60 +39,62 @@ export const nullValue: Rule = {
             : "Remove those entries where they are set, or with kubectl edit";
         report({ path, verdict, detail, advice, managers });
       };
-      const defaultValue = written === null ? findFieldDefault(snapshot, after, path) : undefined;
+      const defaultValue = written === null ? findFieldDefault(snapshot, predictedObject, path) : undefined;
       if (defaultValue !== undefined) {
-        if (!isApplied(snapshot, path, defaultValue))
-          reportField("changes", `set ${name} to ${shortenValue(defaultValue, 40)}, the default: null does not empty it`, []);
+        if (!isAlreadyDefaulted(snapshot, path, defaultValue))
+          reportField("changes", `set ${fieldName} to ${shortenValue(defaultValue, 40)}, the default: null does not empty it`, []);
         continue;
       }
-      const keepers = listOtherOwnersBelow(snapshot, path);
-      const remaining = valueAtPath(after, path, kind.type);
-      const hasContent = isMap(remaining) ? remaining.size > 0 : isList(remaining) && remaining.length > 0;
-      if (keepers.length > 0 && written === null && remaining === undefined) {
-        const detail = `delete ${name}, including fields owned by ${nameOwners(snapshot, keepers)}: in a patch, null deletes the whole field`;
-        report({ path, verdict: "changes", detail, advice: "Leave the key out where it has no value", managers: keepers });
+      const otherOwners = listOtherOwnersBelow(snapshot, path);
+      const predictedValue = valueAtPath(predictedObject, path, kind.type);
+      const hasContent = isMap(predictedValue) ? predictedValue.size > 0 : isList(predictedValue) && predictedValue.length > 0;
+      if (otherOwners.length > 0 && written === null && predictedValue === undefined) {
+        const detail = `delete ${fieldName}, including fields owned by ${nameOwners(snapshot, otherOwners)}: in a patch, null deletes the whole field`;
+        report({ path, verdict: "changes", detail, advice: "Leave the key out where it has no value", managers: otherOwners });
       }
-      if (keepers.length === 0 || !hasContent) continue;
-      reportField("keeps", `empty ${name}: what ${nameOwners(snapshot, keepers)} set in it stays`, keepers);
+      if (otherOwners.length === 0 || !hasContent) continue;
+      reportField("keeps", `empty ${fieldName}: what ${nameOwners(snapshot, otherOwners)} set in it stays`, otherOwners);
     }
   },
 };
 
-function findFieldDefault(snapshot: Snapshot, after: Value, path: FieldPath): Value | undefined {
-  const siblings = valueAtPath(after, path.slice(0, -1), snapshot.kind.type);
+function findFieldDefault(snapshot: Snapshot, predictedObject: Value, path: FieldPath): Value | undefined {
+  const siblings = valueAtPath(predictedObject, path.slice(0, -1), snapshot.kind.type);
   if (!isMap(siblings)) return undefined;
   const fieldDefault = findDefault(snapshot, path, siblings);
   return typeof fieldDefault === "string" || fieldDefault.value === null ? undefined : fieldDefault.value;
 }
 
 /** Whether the applier already applied the empty field, and the server defaulted it. */
-function isApplied({ live, applier, kind, object }: Snapshot, path: FieldPath, value: Value): boolean {
+function isAlreadyDefaulted({ live, applier, kind, object }: Snapshot, path: FieldPath, value: Value): boolean {
   if (live.state !== "live" || !applier.decided) return false;
-  const current = valueAtPath(live.live.object, path, kind.type);
-  const ownEntry = findOwnEntry({ live, applier, object });
+  const liveValue = valueAtPath(live.live.object, path, kind.type);
+  const applierEntry = findOwnEntry({ live, applier, object });
   return (
-    current !== undefined &&
-    equalValues(current, value) &&
-    live.live.managedFields.some((entry) => (entry === ownEntry || isApplyOf(applier.manager, entry)) && has(entry.fields, path))
+    liveValue !== undefined &&
+    equalValues(liveValue, value) &&
+    live.live.managedFields.some((entry) => (entry === applierEntry || isApplyEntryOf(applier.manager, entry)) && has(entry.fields, path))
   );
 }
 
 function listOtherOwnersBelow({ live, applier, kind, object }: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
   if (live.state !== "live" || !applier.decided) return [];
-  // The entry of a client-side apply also owns the defaults that the server put into an empty map.
-  const ownEntry = findOwnEntry({ live, applier, object });
-  const { below } = findOwners(live.live, path, kind.type);
-  return below.map(({ owner }) => owner.entry).filter((entry) => !isApplyOf(applier.manager, entry) && entry !== ownEntry);
+  // Exclude the applier's entry: after a client-side apply, it also owns the defaults that the server put into an empty map.
+  const applierEntry = findOwnEntry({ live, applier, object });
+  const { descendantOwners } = findOwners(live.live, path, kind.type);
+  return descendantOwners
+    .map(({ owner }) => owner.entry)
+    .filter((entry) => !isApplyEntryOf(applier.manager, entry) && entry !== applierEntry);
 }
 
 /** Finds empty values. Only keyed lists are searched, because other managers cannot own parts of other lists. */
 function findEmptyFields(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; written: Value }[] {
-  if (type === undefined || skippedPaths.some((skipped) => isAtOrBelow(path, skipped))) return [];
+  if (type === undefined || skippedPaths.some((skippedPath) => isAtOrBelow(path, skippedPath))) return [];
   if (value === null) return path.at(-1)?.kind === "field" ? [{ path, written: null }] : [];
   if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0))
     return path.length === 0 ? [] : [{ path, written: value }];
-  return listParts(value, type).flatMap(({ element, value: part, type: partType }) =>
-    element.kind === "index" ? [] : findEmptyFields(part, partType, [...path, element]),
+  return listValueChildren(value, type).flatMap(({ element, value: child, type: childType }) =>
+    element.kind === "index" ? [] : findEmptyFields(child, childType, [...path, element]),
   );
 }
 

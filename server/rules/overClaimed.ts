@@ -24,10 +24,10 @@ export const overClaimed: Rule = {
     const { object, kind } = snapshot;
     if (findServerSetFields(snapshot).length < 2) return;
     for (const path of iteratePaths(listAppliedLeaves([object.value], kind))) {
-      const [value, siblings] = [path, path.slice(0, -1)].map((at) => valueAtPath(object.value, at, kind.type));
+      const [value, siblings] = [path, path.slice(0, -1)].map((lookupPath) => valueAtPath(object.value, lookupPath, kind.type));
       if (value === undefined || !isMap(siblings)) continue;
-      const fallback = findDefault(snapshot, path, siblings);
-      if (fallback === "none" || fallback === "unknown" || !equalValues(fallback.value, value)) continue;
+      const serverDefault = findDefault(snapshot, path, siblings);
+      if (serverDefault === "none" || serverDefault === "unknown" || !equalValues(serverDefault.value, value)) continue;
       const detail = `set ${shortenPath(path)} to its default ${shortenValue(value, 40)}, which an export has put here`;
       report({ path, verdict: "changes", detail, ...adviseRemoval() });
     }

@@ -23,26 +23,26 @@ export const releaseOwnership: Rule = {
     const { live, policy, object } = snapshot;
     const errors = findOwnershipErrors(snapshot);
     if (errors.length === 0 || !("live" in live)) return;
-    const otherRelease = errors.some(({ map }) => map === "annotations") ? readReleaseAnnotations(live.live.object) : undefined;
-    const state =
+    const otherRelease = errors.some(({ section }) => section === "annotations") ? readReleaseAnnotations(live.live.object) : undefined;
+    const ownershipText =
       otherRelease === undefined
         ? `exists and is not part of release ${policy?.release?.name}`
         : `belongs to release ${otherRelease.name} in namespace ${otherRelease.namespace}`;
-    const command = composeAdoption({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, errors);
-    const adopt = `${policy?.advice?.takeOwnership}${command === undefined ? "" : `, or adopt it with \`${command}\``}`;
+    const command = buildAdoptionCommand({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, errors);
+    const adoptionAdvice = `${policy?.advice?.takeOwnership}${command === undefined ? "" : `, or adopt it with \`${command}\``}`;
     report({
       path: fieldPath("kind"),
       verdict: "fails",
-      detail: `${object.kind} ${object.name} ${state} (invalid ownership metadata)`,
-      advice: otherRelease === undefined ? adopt : `Rename it, unless it is to move to this release. ${adopt}`,
+      detail: `${object.kind} ${object.name} ${ownershipText} (invalid ownership metadata)`,
+      advice: otherRelease === undefined ? adoptionAdvice : `Rename it, unless it is to move to this release. ${adoptionAdvice}`,
     });
   },
 };
 
 /** Builds the kubectl commands that add the release's labels and annotations; undefined if a name is unsafe on a command line. */
-function composeAdoption(target: LiveTarget, entries: readonly MetadataEntry[]): string | undefined {
+function buildAdoptionCommand(target: LiveTarget, entries: readonly MetadataEntry[]): string | undefined {
   const commands = Object.entries({ labels: "label", annotations: "annotate" }).flatMap(([map, verb]) => {
-    const pairs = entries.filter((entry) => entry.map === map).map(({ key, value }) => `${key}=${value}`);
+    const pairs = entries.filter((entry) => entry.section === map).map(({ key, value }) => `${key}=${value}`);
     return pairs.length === 0 ? [] : [composeKubectl(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs])?.trimEnd()];
   });
   return commands.includes(undefined) ? undefined : commands.join(" && ");

@@ -1,11 +1,11 @@
 import { fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { findConditionalRemovals } from "../../shared/ownership/conditionalRemovals.ts";
-import { describeRemovals, findDroppedExceptMoved, type RemovedField } from "../../shared/ownership/droppedFields.ts";
-import { formatPaths, type Group, groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { describeRemovals, findDroppedExceptRekeyed, type RemovedField } from "../../shared/ownership/droppedFields.ts";
+import { formatPaths, groupByAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, pluralize, shortenValue } from "../../shared/ownership/words.ts";
-import { describeForgetting } from "./advice/lastApplied.ts";
+import { describeLastAppliedEdit } from "./advice/lastApplied.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -31,37 +31,40 @@ export const removesField: Rule = {
   severity: "information",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    for (const group of groupByAncestor(snapshot, findDroppedExceptMoved(snapshot).removed)) report(describe(snapshot, group));
-    const conditional = findConditionalRemovals(snapshot);
-    const [first] = conditional;
-    if (first === undefined) return;
+    for (const group of groupByAncestor(snapshot, findDroppedExceptRekeyed(snapshot).removed))
+      report(describeRemovedFields(snapshot, group));
+    const conditionalRemovals = findConditionalRemovals(snapshot);
+    const [firstRemoval] = conditionalRemovals;
+    if (firstRemoval === undefined) return;
     report({
-      path: first.path,
+      path: firstRemoval.path,
       verdict: "note",
-      detail: `If this file is all that ${snapshot.applier.manager} applies, the apply ${formatList(describeRemovals(snapshot, conditional, "s"))}`,
+      detail: `If this file is all that ${snapshot.applier.manager} applies, the apply ${formatList(describeRemovals(snapshot, conditionalRemovals, "s"))}`,
       advice: "If not, set partial: true in .field-ownership.yaml",
-      managers: conditional.flatMap(({ others }) => others),
+      managers: conditionalRemovals.flatMap(({ others }) => others),
     });
   },
 };
 
-function describe(snapshot: Snapshot, group: Group<RemovedField>): RuleFinding {
+function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): RuleFinding {
   const { live } = snapshot;
-  const unknown = group.filter(({ becomes }) => becomes === "unknown");
+  const fieldsWithUnknownDefault = group.filter(({ becomes }) => becomes === "unknown");
   const isBeingDeleted = live.state === "live" && stringAt(live.live.object, "metadata", "deletionTimestamp") !== undefined;
-  const removesFinalizer = isBeingDeleted && group.some(({ path }) => isAtOrBelow(path, finalizers));
+  const removesFinalizer = isBeingDeleted && group.some(({ path }) => isAtOrBelow(path, finalizersPath));
   const isReplaced = snapshot.applier.decided && snapshot.applier.with === "replace";
-  const because = isReplaced
+  const reason = isReplaced
     ? `${snapshot.policy?.replaceOption ?? "a replace"} leaves only what the file has`
     : `${pluralize(group.length, "it is", "they are")} no longer in the file`;
   return {
     path: group[0].path,
     verdict: "changes",
-    detail: `${formatList(describeRemovals(snapshot, group))}: ${because}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
+    detail: `${formatList(describeRemovals(snapshot, group))}: ${reason}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
     advice: adviseOnRemoval(snapshot, group),
     managers: group.flatMap(({ others }) => others),
-    ...(unknown.length > 0 && { certainty: { kind: "serverDecides", reason: `the default of ${formatPaths(unknown)} is not known` } }),
-    severity: group.some(isSerious) ? "warning" : "information",
+    ...(fieldsWithUnknownDefault.length > 0 && {
+      certainty: { kind: "serverDecides", reason: `the default of ${formatPaths(fieldsWithUnknownDefault)} is not known` },
+    }),
+    severity: group.some(isRiskyRemoval) ? "warning" : "information",
   };
 }
 
@@ -69,22 +72,22 @@ function describe(snapshot: Snapshot, group: Group<RemovedField>): RuleFinding {
  * Advises how to stop a client-side apply from resetting a field that the file leaves to others. Helm's stored release cannot be edited, so
  * with Helm the reset happens once.
  */
-function adviseOnRemoval(snapshot: Snapshot, group: Group<RemovedField>): string | undefined {
+function adviseOnRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): string | undefined {
   const { applier } = snapshot;
   const [{ path, live, becomes, others }] = group;
-  if (!group.some(isSerious)) return undefined;
-  const them = pluralize(group.length, "it", "them");
-  const restore = `To keep ${them}, add ${them} to the file`;
+  if (!group.some(isRiskyRemoval)) return undefined;
+  const pronoun = pluralize(group.length, "it", "them");
+  const restoreAdvice = `To keep ${pronoun}, add ${pronoun} to the file`;
   if (applier.decided && applier.with === "replace")
-    return `${restore}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}`;
-  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return restore;
-  if (applier.with === "client-side") return `To keep ${shortenValue(live, 40)}, first ${describeForgetting(snapshot, path)}`;
-  return others.length === 0 ? restore : "This happens once, so upgrade at a quiet time";
+    return `${restoreAdvice}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}`;
+  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return restoreAdvice;
+  if (applier.with === "client-side") return `To keep ${shortenValue(live, 40)}, first ${describeLastAppliedEdit(snapshot, path)}`;
+  return others.length === 0 ? restoreAdvice : "This happens once, so upgrade at a quiet time";
 }
 
-function isSerious({ path, becomes, others }: RemovedField): boolean {
-  return typeof becomes !== "string" || others.length > 0 || isAtOrBelow(path, finalizers) || isAtOrBelow(path, ownerReferences);
+function isRiskyRemoval({ path, becomes, others }: RemovedField): boolean {
+  return typeof becomes !== "string" || others.length > 0 || isAtOrBelow(path, finalizersPath) || isAtOrBelow(path, ownerReferencesPath);
 }
 
-const finalizers = fieldPath("metadata", "finalizers");
-const ownerReferences = fieldPath("metadata", "ownerReferences");
+const finalizersPath = fieldPath("metadata", "finalizers");
+const ownerReferencesPath = fieldPath("metadata", "ownerReferences");

@@ -1,9 +1,9 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import type { RemovedObject } from "../../shared/ownership/applyPolicy.ts";
-import type { Finding, Statement } from "../../shared/ownership/finding.ts";
+import type { PrunedObject } from "../../shared/ownership/applyPolicy.ts";
+import type { Finding, FindingStatement } from "../../shared/ownership/finding.ts";
 import { composeKubectl, formatResourceArgument } from "../../shared/ownership/kubectlCommands.ts";
-import { decodeLive, type LiveSource } from "../../shared/ownership/snapshot.ts";
+import { decodeLiveObject, type LiveSource } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, pluralize } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -36,64 +36,69 @@ export const removesObject: Rule = {
 
 /** Describes removed objects; if any is deleted, those that stay are omitted. `source` is the cluster that the advised command targets. */
 export function describeRemoval(
-  objects: readonly RemovedObject[],
+  objects: readonly PrunedObject[],
   source: LiveSource | undefined,
-): Statement & Pick<Finding, "path" | "severity"> {
+): FindingStatement & Pick<Finding, "path" | "severity"> {
   const path = fieldPath("metadata", "name");
-  const deleted = objects.filter(({ keptBecause }) => keptBecause === undefined).sort(compareByDataLoss);
-  const [first] = deleted;
-  if (first === undefined) {
+  const deletedObjects = objects.filter(({ keptBecause }) => keptBecause === undefined).sort(compareByDataLoss);
+  const [firstDeletedObject] = deletedObjects;
+  if (firstDeletedObject === undefined) {
     const reason = objects[0]?.keptBecause;
-    const names = objects.filter(({ keptBecause }) => keptBecause === reason).map(formatObjectName);
-    return { path, severity: "information", verdict: "keeps", detail: `delete ${formatList(names)}, no longer in the files: ${reason}` };
+    const keptNames = objects.filter(({ keptBecause }) => keptBecause === reason).map(formatObjectName);
+    return {
+      path,
+      severity: "information",
+      verdict: "keeps",
+      detail: `delete ${formatList(keptNames)}, no longer in the files: ${reason}`,
+    };
   }
-  const names = deleted.map(
-    (object) => `${formatObjectName(object)}${describeLoss(object) ?? (object.cascades ? " with what it deployed" : "")}`,
+  const deletedNames = deletedObjects.map(
+    (object) => `${formatObjectName(object)}${describeDataLoss(object) ?? (object.cascades ? " with what it deployed" : "")}`,
   );
-  const { unit, cause: otherCause } = deleted.find((object) => object.cause === undefined) ?? first;
-  const cause = otherCause ?? `${pluralize(names.length, "it is", "they are")} no longer part of ${unit}`;
+  const { unit, cause: otherCause } = deletedObjects.find((object) => object.cause === undefined) ?? firstDeletedObject;
+  const cause = otherCause ?? `${pluralize(deletedNames.length, "it is", "they are")} no longer part of ${unit}`;
   return {
     path,
     severity: "warning",
-    verdict: losesData(first) ? "losesData" : "changes",
-    detail: `delete ${formatList(names)}: ${cause}`,
-    advice: adviseKeeping(first, deleted.length === 1 ? source : undefined),
+    verdict: losesData(firstDeletedObject) ? "losesData" : "changes",
+    detail: `delete ${formatList(deletedNames)}: ${cause}`,
+    advice: adviseOnKeepingObject(firstDeletedObject, deletedObjects.length === 1 ? source : undefined),
   };
 }
 
 /** The hover text for a removed object, which no longer has a manifest. */
-export function explainRemoval(object: RemovedObject): readonly string[] {
+export function explainRemoval(object: PrunedObject): readonly string[] {
   if (object.keptBecause !== undefined) return [`It stays in the cluster, and ${object.tool} no longer updates it`];
-  return [`${object.tool} deletes it once it applies these files`, adviseKeeping(object, undefined)];
+  return [`${object.tool} deletes it once it applies these files`, adviseOnKeepingObject(object, undefined)];
 }
 
-/** Sorts objects that hold data first. */
-export function compareByDataLoss(a: RemovedObject, b: RemovedObject): number {
+/** A comparator that puts objects whose deletion loses data first. */
+export function compareByDataLoss(a: PrunedObject, b: PrunedObject): number {
   return Number(losesData(b)) - Number(losesData(a));
 }
 
-export function losesData(object: RemovedObject): boolean {
-  return describeLoss(object) !== undefined;
+export function losesData(object: PrunedObject): boolean {
+  return describeDataLoss(object) !== undefined;
 }
 
-function adviseKeeping(object: RemovedObject, source: LiveSource | undefined): string {
+function adviseOnKeepingObject(object: PrunedObject, source: LiveSource | undefined): string {
   const { live, tool, keepAnnotation, keepsManualAnnotation, keepAdvice } = object;
   if (keepAdvice !== undefined) return keepAdvice;
   if (!keepsManualAnnotation) return `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`;
-  const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLive(live) }), keepAnnotation.replace(": ", "=")];
+  const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLiveObject(live) }), keepAnnotation.replace(": ", "=")];
   const command = source && composeKubectl({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
   return `To keep it, first ${command === undefined ? `annotate the live object with "${keepAnnotation}"` : `run \`${command.trimEnd()}\``}`;
 }
 
-function formatObjectName({ live }: RemovedObject): string {
+function formatObjectName({ live }: PrunedObject): string {
   const [kind = "", namespace, name = ""] = [["kind"], ["metadata", "namespace"], ["metadata", "name"]].map((keys) =>
     stringAt(live, ...keys),
   );
   return formatObjectKey({ kind, namespace, name });
 }
 
-/** What else is lost with an object; undefined where it holds no data. */
-function describeLoss({ live }: RemovedObject): string | undefined {
+/** Describes the data that is lost when the object is deleted; undefined if none is. */
+function describeDataLoss({ live }: PrunedObject): string | undefined {
   switch (stringAt(live, "kind")) {
     case "PersistentVolumeClaim":
       return " (its data may go too)";

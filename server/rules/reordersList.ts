@@ -5,7 +5,7 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { FieldSet } from "../../shared/fieldpath/set.ts";
 import { isList, type Value } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { isApplyOf } from "../../shared/ownership/owners.ts";
+import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import type { Prediction } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
@@ -23,48 +23,48 @@ export const reordersList: Rule = {
   severity: "information",
   check(snapshot, prediction, report) {
     if (!snapshot.applier.decided) return;
-    for (const { path, others } of findReorderedLists(snapshot, prediction)) {
-      const rollsOut = isInTemplate(path);
-      const restart = rollsOut ? ", each time with a restart of the pods" : "";
+    for (const { path, otherManagers } of findReorderedLists(snapshot, prediction)) {
+      const triggersRollout = isInPodTemplate(path);
+      const restartNote = triggersRollout ? ", each time with a restart of the pods" : "";
       report({
         path,
         verdict: "changes",
-        detail: `reorder ${shortenPath(path)}, and ${nameOwners(snapshot, others)} will put the old order back${restart}`,
+        detail: `reorder ${shortenPath(path)}, and ${nameOwners(snapshot, otherManagers)} will put the old order back${restartNote}`,
         advice: "Write the items in the live order",
-        managers: others,
-        severity: rollsOut ? "warning" : "information",
+        managers: otherManagers,
+        severity: triggersRollout ? "warning" : "information",
       });
     }
   },
 };
 
-function isInTemplate(path: FieldPath): boolean {
+function isInPodTemplate(path: FieldPath): boolean {
   return path.slice(0, 2).some((element) => element.kind === "field" && /^(t|jobT)emplate$/.test(element.name));
 }
 
 interface ReorderedList {
   readonly path: FieldPath;
   /** Other managers that apply two or more of the list's items. */
-  readonly others: readonly ManagedFieldsEntry[];
+  readonly otherManagers: readonly ManagedFieldsEntry[];
 }
 
-/** The lists that the apply reorders and does nothing else to. */
+/** Finds lists that another manager also applies and in which this apply changes only the order of the items. */
 function findReorderedLists(snapshot: Snapshot, { result, verdict }: Prediction): readonly ReorderedList[] {
   const { applier, live, kind, object } = snapshot;
   if (!applier.decided || live.state !== "live" || result === undefined || verdict !== "changes" || kind.schemaSource === "deduced")
     return [];
-  const listsByPath = new Map<string, { path: FieldPath; others: ManagedFieldsEntry[] }>();
+  const listsByPath = new Map<string, { path: FieldPath; otherManagers: ManagedFieldsEntry[] }>();
   for (const entry of live.live.managedFields) {
-    if (entry.operation !== "Apply" || isApplyOf(applier.manager, entry) || entry.apiVersion !== object.apiVersion) continue;
-    for (const path of findOwnedLists(entry.fields)) {
-      const existing = listsByPath.get(printPath(path));
-      if (existing !== undefined) existing.others.push(entry);
+    if (entry.operation !== "Apply" || isApplyEntryOf(applier.manager, entry) || entry.apiVersion !== object.apiVersion) continue;
+    for (const path of findMultiItemLists(entry.fields)) {
+      const reorderedList = listsByPath.get(printPath(path));
+      if (reorderedList !== undefined) reorderedList.otherManagers.push(entry);
       else if (
         hasSeveralItems(valueAtPath(object.value, path, kind.type)) &&
         !touchesPlaceholder(object, path, kind.type) &&
         isReordered(valueAtPath(live.live.object, path, kind.type), valueAtPath(result.object, path, kind.type))
       ) {
-        listsByPath.set(printPath(path), { path, others: [entry] });
+        listsByPath.set(printPath(path), { path, otherManagers: [entry] });
       }
     }
   }
@@ -72,9 +72,9 @@ function findReorderedLists(snapshot: Snapshot, { result, verdict }: Prediction)
 }
 
 /** Finds the lists that have at least two items in the field set. */
-function* findOwnedLists(set: FieldSet, path: FieldPath = []): Generator<FieldPath, void, undefined> {
-  if (set.members.filter(({ kind }) => kind === "key" || kind === "value").length > 1) yield path;
-  for (const { element, set: below } of set.children) yield* findOwnedLists(below, [...path, element]);
+function* findMultiItemLists(fieldSet: FieldSet, path: FieldPath = []): Generator<FieldPath, void, undefined> {
+  if (fieldSet.members.filter(({ kind }) => kind === "key" || kind === "value").length > 1) yield path;
+  for (const { element, set: childSet } of fieldSet.children) yield* findMultiItemLists(childSet, [...path, element]);
 }
 
 function hasSeveralItems(value: Value | undefined): boolean {
@@ -84,10 +84,10 @@ function hasSeveralItems(value: Value | undefined): boolean {
 /** Whether two lists have the same items in a different order. */
 function isReordered(before: Value | undefined, after: Value | undefined): boolean {
   if (!isList(before) || !isList(after) || before.length !== after.length || equalValues(before, after)) return false;
-  const unmatched = [...before];
+  const unmatchedItems = [...before];
   return after.every((item) => {
-    const index = unmatched.findIndex((other) => equalValues(other, item));
-    if (index >= 0) unmatched.splice(index, 1);
+    const index = unmatchedItems.findIndex((candidate) => equalValues(candidate, item));
+    if (index >= 0) unmatchedItems.splice(index, 1);
     return index >= 0;
   });
 }

@@ -1,4 +1,4 @@
-import { compareParts, describeParts } from "../../shared/ownership/changeText.ts";
+import { compareCollections, describeItemsOrKeys } from "../../shared/ownership/changeText.ts";
 import type { Advice } from "../../shared/ownership/finding.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -21,14 +21,19 @@ export const replacesList: Rule = {
   check(snapshot, _prediction, report) {
     for (const conflict of listOverwrittenFields(snapshot)) {
       const { path, live, sent, managers, certainty } = conflict;
-      const parts = compareParts(live, sent);
-      if (parts === undefined || parts.lacks.length === 0) continue;
-      const detail = describe(snapshot, conflict, describeParts(parts, parts.lacks), pluralize(parts.lacks.length, "it", "them"));
+      const itemDiff = compareCollections(live, sent);
+      if (itemDiff === undefined || itemDiff.lacks.length === 0) continue;
+      const detail = describeReplacement(
+        snapshot,
+        conflict,
+        describeItemsOrKeys(itemDiff, itemDiff.lacks),
+        pluralize(itemDiff.lacks.length, "it", "them"),
+      );
       report({
         path,
         verdict: "changes",
         detail,
-        ...advise(snapshot, conflict),
+        ...adviseOnReplacement(snapshot, conflict),
         managers,
         certainty,
         related: locateDifferences(conflict),
@@ -37,15 +42,17 @@ export const replacesList: Rule = {
   },
 };
 
-function advise(snapshot: Snapshot, conflict: FieldConflict): Advice {
-  const option = snapshot.policy?.advice?.createOnly;
-  if (option === undefined) return adviseOnOverwrite(snapshot, conflict);
-  return { advice: `${option.insteadOf} does not help, since ${shortenPath(conflict.path)} is replaced as a whole: use ${option.label}` };
+function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advice {
+  const createOnlyOption = snapshot.policy?.advice?.createOnly;
+  if (createOnlyOption === undefined) return adviseOnOverwrite(snapshot, conflict);
+  return {
+    advice: `${createOnlyOption.insteadOf} does not help, since ${shortenPath(conflict.path)} is replaced as a whole: use ${createOnlyOption.label}`,
+  };
 }
 
-function describe(snapshot: Snapshot, { path, managers }: FieldConflict, lost: string, pronoun: string): string {
-  const [name, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
-  if (isAutomaticWriter(managers)) return `briefly remove ${lost} from ${name}: ${ownerNames} adds ${pronoun} back`;
-  if (isManualEdit(managers)) return `remove ${lost} from ${name}, added in the cluster with ${ownerNames}`;
-  return `remove ${lost} from ${name}, which ${ownerNames} set`;
+function describeReplacement(snapshot: Snapshot, { path, managers }: FieldConflict, lostItemsText: string, pronoun: string): string {
+  const [fieldName, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
+  if (isAutomaticWriter(managers)) return `briefly remove ${lostItemsText} from ${fieldName}: ${ownerNames} adds ${pronoun} back`;
+  if (isManualEdit(managers)) return `remove ${lostItemsText} from ${fieldName}, added in the cluster with ${ownerNames}`;
+  return `remove ${lostItemsText} from ${fieldName}, which ${ownerNames} set`;
 }

@@ -1,12 +1,12 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import type { Finding, Severity, Statement } from "../../shared/ownership/finding.ts";
+import type { Finding, FindingStatement, Severity } from "../../shared/ownership/finding.ts";
 import type { Prediction } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 
-/** One diagnostic code. Its doc comment is its page in the documentation. */
+/** A check that reports findings under one diagnostic code. Each rule's page in docs/rules is generated from its doc comment. */
 export interface Rule {
-  /** Kebab-case; never changes. */
+  /** The diagnostic code, in kebab-case. It must never change. */
   readonly code: string;
   /** The default severity. A rule that is `off` must be enabled by the user. */
   readonly severity: Severity | "off";
@@ -18,10 +18,13 @@ export interface Rule {
  * A finding as a rule reports it. The path determines its range; `.kind` means the whole object. An absent field is marked at its nearest
  * ancestor, so rules report absent fields once per ancestor. `certainty` defaults to certain.
  */
-export interface RuleFinding extends Statement, Pick<Finding, "path">, Partial<Pick<Finding, "managers" | "certainty" | "causePath">> {
+export interface RuleFinding
+  extends FindingStatement,
+    Pick<Finding, "path">,
+    Partial<Pick<Finding, "managers" | "certainty" | "causePath">> {
   /** Overrides the rule's default severity. */
   readonly severity?: Severity;
-  /** Which occurrence of the path is meant. Defaults to the one that kubectl sends. */
+  /** Selects the occurrence if the path appears several times in the document. Defaults to the occurrence that kubectl sends. */
   readonly ordinal?: number;
   /** An explicit text range, if the path does not identify it. */
   readonly range?: Range;

@@ -22,11 +22,11 @@ export const sameObjectTwice: Rule = {
   check(snapshot, _prediction, report) {
     if (snapshot.duplicates?.before === undefined) return;
     const { beforeIn } = snapshot.duplicates;
-    const lost = listLostFields(snapshot);
+    const lostFields = listLostFields(snapshot);
     const detail =
-      lost.length === 0
+      lostFields.length === 0
         ? `write this object twice: ${beforeIn ?? "this file"} defines it earlier, and this one wins`
-        : `delete ${formatPaths(lost)}: only ${beforeIn === undefined ? "the same object above" : `the same object in ${beforeIn}`} has ${pluralize(lost.length, "it", "them")}`;
+        : `delete ${formatPaths(lostFields)}: only ${beforeIn === undefined ? "the same object above" : `the same object in ${beforeIn}`} has ${pluralize(lostFields.length, "it", "them")}`;
     report({
       path: fieldPath("metadata", "name"),
       verdict: "changes",
@@ -36,12 +36,12 @@ export const sameObjectTwice: Rule = {
   },
 };
 
-/** The fields that the previous declaration sets and this one lacks. Empty if the schema is deduced. */
+/** Lists the fields that the earlier manifest of the same object sets and this manifest lacks. Empty if the schema is deduced. */
 function listLostFields({ duplicates, object, kind }: Snapshot): readonly { readonly path: FieldPath }[] {
-  const before = duplicates?.before;
-  if (before === undefined || kind.schemaSource === "deduced") return [];
+  const earlierManifest = duplicates?.before;
+  if (earlierManifest === undefined || kind.schemaSource === "deduced") return [];
   const currentFields = listAppliedLeaves([object.value], kind);
-  return [...iteratePaths(recursiveDifference(listAppliedLeaves([before], kind), currentFields))]
+  return [...iteratePaths(recursiveDifference(listAppliedLeaves([earlierManifest], kind), currentFields))]
     .filter((path) => !isDeployerMetadata(path) && !hasAtOrBelow(currentFields, path))
     .map((path) => ({ path }));
 }

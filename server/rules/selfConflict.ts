@@ -23,19 +23,20 @@ export const selfConflict: Rule = {
   severity: "error",
   check(snapshot, prediction, report) {
     for (const conflict of prediction.conflicts) {
-      if (isSelfConflict(snapshot, conflict.managers)) report(describe(snapshot, conflict));
+      if (isSelfConflict(snapshot, conflict.managers)) report(toFinding(snapshot, conflict));
     }
   },
 };
 
-function describe(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
+function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
   const { path, managers, certainty } = conflict;
   const otherFieldCount = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
-  const ownedFields = otherFieldCount === 0 ? shortenPath(path) : `${shortenPath(path)} and ${formatCount(otherFieldCount, "more field")}`;
+  const ownedFieldsText =
+    otherFieldCount === 0 ? shortenPath(path) : `${shortenPath(path)} and ${formatCount(otherFieldCount, "more field")}`;
   return {
     path,
     verdict: getServerSideVerdict(snapshot),
-    detail: `${nameOlderEntry(snapshot, managers)} still owns ${ownedFields}`,
+    detail: `${nameOlderEntry(snapshot, managers)} still owns ${ownedFieldsText}`,
     advice: "Merge that entry: force would take only what changes now",
     managers,
     certainty,

@@ -3,8 +3,8 @@ import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { findNullTemplateTimestamps } from "../../shared/ownership/exportLeftovers.ts";
-import { adviseRemoval, type Severity, type Statement } from "../../shared/ownership/finding.ts";
-import { isApplyOf } from "../../shared/ownership/owners.ts";
+import { adviseRemoval, type FindingStatement, type Severity } from "../../shared/ownership/finding.ts";
+import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
 import { getCurrentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { getServerSideVerdict } from "../../shared/ownership/words.ts";
@@ -24,7 +24,7 @@ export const serverSetField: Rule = {
   severity: "hint",
   check(snapshot, prediction, report) {
     const { object, kind, live, applier } = snapshot;
-    const reportField = (path: FieldPath, severity: Severity, statement: Statement): void => {
+    const reportField = (path: FieldPath, severity: Severity, statement: FindingStatement): void => {
       if (touchesPlaceholder(object, path, kind.type)) return;
       report({ path, severity, ...statement });
     };
@@ -39,8 +39,8 @@ export const serverSetField: Rule = {
       else reportField(path, "hint", { verdict: "ignores", detail: "managedFields: only the server writes it" });
     }
     const [uid, liveUid] = [object.value, getCurrentObject(live)].map((value) => stringAt(value, "metadata", "uid"));
-    const isOtherObject = uid !== undefined && liveUid !== undefined && uid !== liveUid;
-    if (isOtherObject && !has(kind.resetFields, fieldPath("metadata")))
+    const hasUidMismatch = uid !== undefined && liveUid !== undefined && uid !== liveUid;
+    if (hasUidMismatch && !has(kind.resetFields, fieldPath("metadata")))
       reportField(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail: "uid belongs to another object", ...adviseRemoval() });
     for (const name of ["creationTimestamp", "generation", "selfLink"]) {
       const value = valueAt(object.value, "metadata", name) ?? null;
@@ -50,14 +50,14 @@ export const serverSetField: Rule = {
     if (!applier.decided || applier.with !== "server-side" || kind.schemaSource === "deduced") return;
     for (const path of findNullTemplateTimestamps(snapshot)) {
       const isConflict = prediction.conflicts.some((conflict) => equalPaths(conflict.path, path));
-      if (!isConflict && !isApplied(snapshot, path))
+      if (!isConflict && !isOwnedByApplier(snapshot, path))
         reportField(path, "warning", { verdict: "failsLater", detail: "creationTimestamp null counts as set", ...adviseRemoval() });
     }
   },
 };
 
 /** Whether the applier already applied the field, so that applying it again changes nothing. */
-function isApplied({ live, applier }: Snapshot, path: FieldPath): boolean {
+function isOwnedByApplier({ live, applier }: Snapshot, path: FieldPath): boolean {
   if (live.state !== "live" || !applier.decided) return false;
-  return live.live.managedFields.some((entry) => isApplyOf(applier.manager, entry) && has(entry.fields, path));
+  return live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry) && has(entry.fields, path));
 }

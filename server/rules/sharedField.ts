@@ -4,7 +4,7 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { intersection, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { isApplyOf, listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { isApplyEntryOf, listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
@@ -27,8 +27,8 @@ export const sharedField: Rule = {
     if (live.state !== "live" || live.stale !== undefined || kind.schemaSource === "deduced") return;
     if (!applier.decided || applier.with !== "server-side") return;
     for (const { path, managers } of findSharedFields(snapshot, live.live.managedFields, applier.manager)) {
-      const [sent, current] = [object.value, live.live.object].map((value) => valueAtPath(value, path, kind.type));
-      if (sent === undefined || current === undefined || !equalValues(sent, current)) continue;
+      const [manifestValue, liveValue] = [object.value, live.live.object].map((value) => valueAtPath(value, path, kind.type));
+      if (manifestValue === undefined || liveValue === undefined || !equalValues(manifestValue, liveValue)) continue;
       if (touchesPlaceholder(object, path, kind.type)) continue;
       const detail = `Works until you change it: ${nameOwners(snapshot, managers)} ${chooseSetVerb(managers)} ${shortenPath(path)} to the same value`;
       report({ path, verdict: "note", detail, managers });
@@ -43,14 +43,14 @@ interface SharedField {
 
 /** The manifest's leaf fields that other managers own. Entries of other API versions are skipped, since their paths may differ. */
 function findSharedFields({ object, kind }: Snapshot, entries: readonly ManagedFieldsEntry[], manager: string): Iterable<SharedField> {
-  const leaves = listAppliedLeaves([object.value], kind);
+  const manifestLeaves = listAppliedLeaves([object.value], kind);
   const fieldsByPath = new Map<string, SharedField>();
   for (const entry of entries) {
-    if (isApplyOf(manager, entry) || entry.apiVersion !== object.apiVersion) continue;
-    for (const path of iteratePaths(intersection(leaves, entry.fields))) {
-      const existing = fieldsByPath.get(printPath(path));
-      if (existing === undefined) fieldsByPath.set(printPath(path), { path, managers: [entry] });
-      else existing.managers.push(entry);
+    if (isApplyEntryOf(manager, entry) || entry.apiVersion !== object.apiVersion) continue;
+    for (const path of iteratePaths(intersection(manifestLeaves, entry.fields))) {
+      const knownField = fieldsByPath.get(printPath(path));
+      if (knownField === undefined) fieldsByPath.set(printPath(path), { path, managers: [entry] });
+      else knownField.managers.push(entry);
     }
   }
   return fieldsByPath.values();

@@ -1,7 +1,7 @@
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { isRefilled, listChangedFields } from "../../shared/ownership/changedFields.ts";
+import { isRestoredByDefaulting, listChangedFields } from "../../shared/ownership/changedFields.ts";
 import { explainEquivalence } from "../../shared/ownership/changeText.ts";
-import { findOwners, isApplyOf } from "../../shared/ownership/owners.ts";
+import { findOwners, isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -23,12 +23,13 @@ export const spelling: Rule = {
     if (live.state !== "live" || !applier.decided || object.kind === "Secret") return;
     for (const change of listChangedFields(snapshot)) {
       const { path, before, isLeaf } = change;
-      const sent = isLeaf ? valueAtPath(object.value, path, kind.type) : undefined;
-      if (sent === undefined || isRefilled(snapshot, change)) continue;
-      const equivalence = explainEquivalence(snapshot, { path, live: before, sent });
+      const manifestValue = isLeaf ? valueAtPath(object.value, path, kind.type) : undefined;
+      if (manifestValue === undefined || isRestoredByDefaulting(snapshot, change)) continue;
+      const equivalence = explainEquivalence(snapshot, { path, live: before, sent: manifestValue });
       if (equivalence === undefined || touchesPlaceholder(object, path, kind.type)) continue;
       const { owners } = findOwners(live.live, path, kind.type);
-      if (owners.length === 0 || owners.some(({ entry, isSameVersion }) => !isSameVersion || !isApplyOf(applier.manager, entry))) continue;
+      if (owners.length === 0 || owners.some(({ entry, isSameVersion }) => !isSameVersion || !isApplyEntryOf(applier.manager, entry)))
+        continue;
       report({
         path,
         verdict: "changes",

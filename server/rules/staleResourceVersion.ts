@@ -4,7 +4,7 @@ import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { adviseRemoval } from "../../shared/ownership/finding.ts";
 import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import { clearsResourceVersion, isResourceVersionPinned } from "../../shared/ownership/stateRefusals.ts";
-import { describeForgetting } from "./advice/lastApplied.ts";
+import { describeLastAppliedEdit } from "./advice/lastApplied.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -27,17 +27,23 @@ export const staleResourceVersion: Rule = {
         path,
         verdict: "fails",
         detail: "the last apply sent a resourceVersion, so this one clears it, and this kind can't be updated without one",
-        advice: `First ${describeForgetting(snapshot, path)}`,
+        advice: `First ${describeLastAppliedEdit(snapshot, path)}`,
       });
     }
-    const pinned = stringAt(object.value, "metadata", "resourceVersion") ?? "";
-    const current = stringAt(getCurrentObject(live), "metadata", "resourceVersion");
-    if (pinned === "" || current === undefined || pinned === current || touchesPlaceholder(object, path, kind.type)) return;
+    const manifestVersion = stringAt(object.value, "metadata", "resourceVersion") ?? "";
+    const liveVersion = stringAt(getCurrentObject(live), "metadata", "resourceVersion");
+    if (
+      manifestVersion === "" ||
+      liveVersion === undefined ||
+      manifestVersion === liveVersion ||
+      touchesPlaceholder(object, path, kind.type)
+    )
+      return;
     report({
       path,
       verdict: "failsEvenForced",
       detail: "resourceVersion is out of date",
-      ...adviseRemoval(isResourceVersionPinned(snapshot) ? `, and ${describeForgetting(snapshot, path)}` : ""),
+      ...adviseRemoval(isResourceVersionPinned(snapshot) ? `, and ${describeLastAppliedEdit(snapshot, path)}` : ""),
     });
   },
 };

@@ -2,7 +2,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { ignoredStatus } from "../../shared/ownership/words.ts";
+import { ignoredStatusStatement } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -21,17 +21,17 @@ export const statusIgnored: Rule = {
     if (status === undefined || isZeroValue(status, object) || kind.schemaSource === "deduced" || !has(kind.resetFields, path)) return;
     report({
       path,
-      ...ignoredStatus,
+      ...ignoredStatusStatement,
     });
   },
 };
 
 /** Whether a value holds only empty maps and Go zero values. Empty lists count only in a CRD, where controller-gen emits them. */
 function isZeroValue(value: Value, { kind }: Snapshot["object"]): boolean {
-  const isZero = (part: Value): boolean => {
-    if (isMap(part)) return [...part.values()].every(isZero);
-    if (isList(part)) return part.length === 0 && kind === "CustomResourceDefinition";
-    return part === null || part === "" || part === 0 || part === false;
+  const isZero = (nestedValue: Value): boolean => {
+    if (isMap(nestedValue)) return [...nestedValue.values()].every(isZero);
+    if (isList(nestedValue)) return nestedValue.length === 0 && kind === "CustomResourceDefinition";
+    return nestedValue === null || nestedValue === "" || nestedValue === 0 || nestedValue === false;
   };
   return isZero(value);
 }

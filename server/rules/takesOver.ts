@@ -1,5 +1,5 @@
-import { compareParts, describeChange, explainEquivalence } from "../../shared/ownership/changeText.ts";
-import type { Statement } from "../../shared/ownership/finding.ts";
+import { compareCollections, describeChange, explainEquivalence } from "../../shared/ownership/changeText.ts";
+import type { FindingStatement } from "../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -22,16 +22,16 @@ export const takesOver: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { applier } = snapshot;
-    const isPatch = applier.decided && applier.with !== "server-side";
+    const isClientSideApply = applier.decided && applier.with !== "server-side";
     for (const conflict of listOverwrittenFields(snapshot)) {
       const { path, live, sent, managers, certainty } = conflict;
       // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
-      if ((compareParts(live, sent)?.lacks ?? []).length > 0 || (isPatch && isManualEdit(managers))) continue;
-      const spelling = explainEquivalence(snapshot, conflict)?.advice;
+      if ((compareCollections(live, sent)?.lacks ?? []).length > 0 || (isClientSideApply && isManualEdit(managers))) continue;
+      const equivalenceAdvice = explainEquivalence(snapshot, conflict)?.advice;
       report({
         path,
-        ...(spelling === undefined ? adviseOnOverwrite(snapshot, conflict) : { advice: spelling }),
-        ...describe(snapshot, conflict),
+        ...(equivalenceAdvice === undefined ? adviseOnOverwrite(snapshot, conflict) : { advice: equivalenceAdvice }),
+        ...describeOverwrite(snapshot, conflict),
         managers,
         certainty,
         related: locateDifferences(conflict),
@@ -40,22 +40,25 @@ export const takesOver: Rule = {
   },
 };
 
-function describe(snapshot: Snapshot, conflict: FieldConflict): Statement {
+function describeOverwrite(snapshot: Snapshot, conflict: FieldConflict): FindingStatement {
   const { path, live, sent, managers } = conflict;
-  const [name, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
+  const [fieldName, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
   const equivalence = explainEquivalence(snapshot, conflict);
-  const isScalar = compareParts(live, sent) === undefined;
+  const isScalar = compareCollections(live, sent) === undefined;
   if (equivalence !== undefined)
     return isScalar
       ? { verdict: "changes", detail: `change only the spelling: ${equivalence.detail}` }
-      : { verdict: "changes", detail: `overwrite ${name}, which ${ownerNames} set, and change nothing but defaults` };
-  const change = describeChange(snapshot, conflict);
+      : { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set, and change nothing but defaults` };
+  const changeText = describeChange(snapshot, conflict);
   if (isManualEdit(managers))
-    return { verdict: "changes", detail: `undo a change made in the cluster with ${ownerNames}: ${name} (${change})` };
+    return { verdict: "changes", detail: `undo a change made in the cluster with ${ownerNames}: ${fieldName} (${changeText})` };
   if (!managers.every((owner) => findKnownManager(owner)?.reverts === "yes"))
-    return { verdict: "changes", detail: `overwrite ${name}, which ${ownerNames} set (${change})` };
+    return { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText})` };
   if (typeof live !== "number" || typeof sent !== "number")
-    return { verdict: "changesRepeatedly", detail: `overwrite ${name} until ${ownerNames} writes it again (${change})` };
+    return { verdict: "changesRepeatedly", detail: `overwrite ${fieldName} until ${ownerNames} writes it again (${changeText})` };
   const [verb, reverseVerb] = sent < live ? ["cut", "raises"] : ["raise", "lowers"];
-  return { verdict: "changesRepeatedly", detail: `${verb} ${name} from ${live} to ${sent} until ${ownerNames} ${reverseVerb} it again` };
+  return {
+    verdict: "changesRepeatedly",
+    detail: `${verb} ${fieldName} from ${live} to ${sent} until ${ownerNames} ${reverseVerb} it again`,
+  };
 }

@@ -50,25 +50,28 @@ export const textAfterDocumentEnd: Rule = {
   },
 };
 
-/** The object's problems of one code, in text order. */
+/** Lists the YAML problems with this code that lie in the snapshot's object, in text order. */
 function listTextProblems(snapshot: Snapshot, code: ManifestProblem["code"]): readonly RuleFinding[] {
   const { document, object, kind } = snapshot;
-  const problems = (groupByObject(document).get(object.source.root) ?? []).filter((problem) => problem.code === code);
+  const problems = (groupProblemsByObject(document).get(object.source.root) ?? []).filter((problem) => problem.code === code);
   return problems.map(({ message, range }) => {
     const { path, ordinal } = pathAt(object, range.start, kind.type) ?? { path: [], ordinal: 0 };
     return { path, ordinal, range, verdict: code === "bad-object" ? "fails" : "note", detail: message };
   });
 }
 
-/** Groups a document's problems by the root node of their object, or else of the first object. Copies of an object share the root. */
-const groupByObject = memoize(({ objects, problems }: ManifestDocument) => {
+/**
+ * Groups a document's problems by the YAML root node of the object that contains them, falling back to the first object. Copies of an
+ * object share its root node.
+ */
+const groupProblemsByObject = memoize(({ objects, problems }: ManifestDocument) => {
   const problemsByRoot = new Map<ManifestObject["source"]["root"], ManifestProblem[]>();
   for (const problem of problems) {
     const object = objects.find(({ range }) => range.start <= problem.range.start && problem.range.start <= range.end) ?? objects[0];
     if (object === undefined) continue;
-    const group = problemsByRoot.get(object.source.root);
-    if (group === undefined) problemsByRoot.set(object.source.root, [problem]);
-    else group.push(problem);
+    const objectProblems = problemsByRoot.get(object.source.root);
+    if (objectProblems === undefined) problemsByRoot.set(object.source.root, [problem]);
+    else objectProblems.push(problem);
   }
   return problemsByRoot;
 });

@@ -1,5 +1,5 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { nameClient } from "../../shared/ownership/clientSideApply.ts";
+import { getClientName } from "../../shared/ownership/clientSideApply.ts";
 import {
   describeSchemaSource,
   dropsUnknownFields,
@@ -28,22 +28,22 @@ export const unknownField: Rule = {
     for (const { kind, path } of findValidationErrors(snapshot)) {
       if (kind !== "undeclared") continue;
       const suggestion = suggestFieldName(snapshot, path);
-      const isDropped = dropsUnknownFields(snapshot);
+      const isDroppedByServer = dropsUnknownFields(snapshot);
       report({
         path,
-        verdict: isDropped ? "note" : "fails",
-        detail: `${isDropped ? `${nameClient(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describe(snapshot, path)}${describeSchemaSource(snapshot)}`,
+        verdict: isDroppedByServer ? "note" : "fails",
+        detail: `${isDroppedByServer ? `${getClientName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describeUnknownField(snapshot, path)}${describeSchemaSource(snapshot)}`,
         advice:
           suggestion === undefined ? (adviseChartCrds(snapshot) ?? "Check its indentation, or remove it") : `Did you mean ${suggestion}?`,
         ...getSchemaCertainty(snapshot),
-        ...(isDropped && { severity: "warning" }),
+        ...(isDroppedByServer && { severity: "warning" }),
       });
     }
   },
 };
 
-function describe({ object }: Snapshot, path: FieldPath): string {
-  const parent = path.slice(0, -1);
-  const parentName = parent.length === 0 ? object.kind : shortenPath(parent);
+function describeUnknownField({ object }: Snapshot, path: FieldPath): string {
+  const parentPath = path.slice(0, -1);
+  const parentName = parentPath.length === 0 ? object.kind : shortenPath(parentPath);
   return `${shortenPath(path.slice(-1))} is not a field of ${parentName}`;
 }

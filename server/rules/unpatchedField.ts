@@ -20,12 +20,12 @@ export const unpatchedField: Rule = {
     if (live.state !== "live" || kind.schemaSource === "deduced") return;
     for (const field of findUnpatchedFields(snapshot)) {
       const { path } = field;
-      const values = field.live === undefined ? "removed in the cluster" : describeChange(snapshot, field);
-      const condition = released === undefined ? " unless the chart's value is new" : "";
+      const driftText = field.live === undefined ? "removed in the cluster" : describeChange(snapshot, field);
+      const conditionClause = released === undefined ? " unless the chart's value is new" : "";
       report({
         path,
         verdict: "keeps",
-        detail: `restore ${shortenPath(path)} (${values})${condition}: Helm 3 ignores drift in custom resources`,
+        detail: `restore ${shortenPath(path)} (${driftText})${conditionClause}: Helm 3 ignores drift in custom resources`,
         advice: "Correct it with `kubectl edit`",
         managers: findOwners(live.live, path, kind.type).owners.map(({ entry }) => entry),
         ...(released === undefined && { severity: "information" }),

@@ -3,7 +3,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { getServerSideVerdict, nameOwners } from "../../shared/ownership/words.ts";
-import { quoteCommand } from "./advice/tool.ts";
+import { formatKubectlPipeline } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -24,34 +24,34 @@ export const unreadableOwners: Rule = {
     if (live.state !== "live" || live.stale !== undefined || !isServerSide(snapshot)) return;
     const path = fieldPath("kind");
     const { problems, managedFields } = live.live;
-    const [first] = problems;
-    const unserved = findUnservedEntry(snapshot, managedFields);
-    if (first !== undefined) {
+    const [firstProblem] = problems;
+    const unservedEntry = findUnservedEntry(snapshot, managedFields);
+    if (firstProblem !== undefined) {
       report({
         path,
         verdict: getServerSideVerdict(snapshot),
-        detail: `forced or not, the server can't read ${problems.length} of its managedFields entries (${first})`,
-        advice: `Reset managedFields with ${quoteCommand(snapshot, (resource) => [["patch", resource, "--type=merge", "-p", resetPatch]]) ?? "kubectl patch"}`,
+        detail: `forced or not, the server can't read ${problems.length} of its managedFields entries (${firstProblem})`,
+        advice: `Reset managedFields with ${formatKubectlPipeline(snapshot, (resource) => [["patch", resource, "--type=merge", "-p", resetManagedFieldsPatch]]) ?? "kubectl patch"}`,
       });
-    } else if (unserved !== undefined) {
-      const { apiVersion } = unserved;
+    } else if (unservedEntry !== undefined) {
+      const { apiVersion } = unservedEntry;
       report({
         path,
         severity: "warning",
         verdict: "mayFail",
-        detail: `what ${nameOwners(snapshot, [unserved])} set is recorded at ${apiVersion}, which is no longer served`,
+        detail: `what ${nameOwners(snapshot, [unservedEntry])} set is recorded at ${apiVersion}, which is no longer served`,
         advice: `Keep ${apiVersion} in the CRD with served: false`,
-        managers: [unserved],
+        managers: [unservedEntry],
         certainty: { kind: "serverDecides", reason: `only the server knows whether its CRD still lists ${apiVersion}` },
       });
     }
   },
 };
 
-const resetPatch = '{"metadata":{"managedFields":[{}]}}';
+const resetManagedFieldsPatch = '{"metadata":{"managedFields":[{}]}}';
 
 /** Finds a managedFields entry whose version of the object's API group is not served. */
 function findUnservedEntry({ kind, object }: Snapshot, entries: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
-  const group = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
-  return entries.find(({ apiVersion }) => apiVersion.startsWith(group) && kind.served?.includes(apiVersion) === false);
+  const groupPrefix = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
+  return entries.find(({ apiVersion }) => apiVersion.startsWith(groupPrefix) && kind.served?.includes(apiVersion) === false);
 }

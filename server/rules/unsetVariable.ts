@@ -1,7 +1,7 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listParts } from "../../shared/typed/atPath.ts";
+import { listValueChildren } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -16,19 +16,21 @@ export const unsetVariable: Rule = {
   severity: "warning",
   check({ renderFacts, object, kind }, _prediction, report) {
     for (const { names, keys } of renderFacts?.unsetVariables ?? []) {
-      // In a Secret, what looks like a variable may be a part of a password.
-      const subject = object.hidesValues ? "a variable" : names.slice(0, 3).join(", ");
+      // Don't name the variables of a Secret: what looks like a variable may be part of a password.
+      const variablesText = object.hidesValues ? "a variable" : names.slice(0, 3).join(", ");
       report({
         path: toFieldPath(keys, object.value, kind.type),
         verdict: "possiblyFails",
-        detail: `Flux has no value for ${subject}, which fails the Kustomization since kustomize-controller 1.9`,
+        detail: `Flux has no value for ${variablesText}, which fails the Kustomization since kustomize-controller 1.9`,
         advice: "Set it in postBuild, give it a default, or escape it as $$",
       });
     }
   },
 };
 
-function toFieldPath([key, ...rest]: readonly string[], value: Value, type: SchemaType | undefined): FieldPath {
-  const part = listParts(value, type).find(({ element }, index) => key === (element.kind === "field" ? element.name : String(index)));
-  return part === undefined ? [] : [part.element, ...toFieldPath(rest, part.value, part.type)];
+function toFieldPath([key, ...remainingKeys]: readonly string[], value: Value, type: SchemaType | undefined): FieldPath {
+  const child = listValueChildren(value, type).find(
+    ({ element }, index) => key === (element.kind === "field" ? element.name : String(index)),
+  );
+  return child === undefined ? [] : [child.element, ...toFieldPath(remainingKeys, child.value, child.type)];
 }

@@ -14,13 +14,13 @@ export const whoApplies: Rule = {
   check(snapshot, _prediction, report) {
     const { applier, live } = snapshot;
     if (applier.decided || !applier.ask || live.state !== "live" || live.stale !== undefined) return;
-    const names = applier.candidates.map(({ manager }) => manager);
-    const likely = applier.candidates.map(describeLikelyApplier);
+    const candidateManagers = applier.candidates.map(({ manager }) => manager);
+    const candidateDescriptions = applier.candidates.map(describeLikelyApplier);
     report({
       path: fieldPath("kind"),
       verdict: "notChecked",
-      detail: `choose which tool applies this file (${likely.length === 0 ? applier.evidence : formatList(likely, 2)})`,
-      managers: live.live.managedFields.filter((entry) => entry.subresource === "" && names.includes(entry.manager)),
+      detail: `choose which tool applies this file (${candidateDescriptions.length === 0 ? applier.evidence : formatList(candidateDescriptions, 2)})`,
+      managers: live.live.managedFields.filter((entry) => entry.subresource === "" && candidateManagers.includes(entry.manager)),
     });
   },
 };

@@ -3,7 +3,7 @@ import { has } from "../../shared/fieldpath/set.ts";
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { isPartial } from "../../shared/ownership/droppedFields.ts";
-import { isApplyOf } from "../../shared/ownership/owners.ts";
+import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { formatList, pluralize } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -20,21 +20,21 @@ export const writeOnlyField: Rule = {
     const { object, live, applier, kind } = snapshot;
     if (object.kind !== "Secret" || object.apiVersion !== "v1" || live.state !== "live" || live.stale !== undefined) return;
     if (!applier.decided || applier.with !== "server-side" || isPartial(snapshot)) return;
-    const ownEntry = live.live.managedFields.find((entry) => isApplyOf(applier.manager, entry));
-    const data = valueAt(live.live.object, "data");
-    if (ownEntry === undefined || !isMap(data) || touchesPlaceholder(object, [], kind.type)) return;
-    const leftoverKeys = [...data.keys()].filter((key) => {
-      const sent = [valueAt(object.value, "stringData", key), valueAt(object.value, "data", key)];
-      return has(ownEntry.fields, fieldPath("stringData", key)) && sent.every((value) => value === undefined);
+    const applierEntry = live.live.managedFields.find((entry) => isApplyEntryOf(applier.manager, entry));
+    const liveData = valueAt(live.live.object, "data");
+    if (applierEntry === undefined || !isMap(liveData) || touchesPlaceholder(object, [], kind.type)) return;
+    const leftoverKeys = [...liveData.keys()].filter((key) => {
+      const manifestValues = [valueAt(object.value, "stringData", key), valueAt(object.value, "data", key)];
+      return has(applierEntry.fields, fieldPath("stringData", key)) && manifestValues.every((value) => value === undefined);
     });
-    const [first] = leftoverKeys;
-    if (first === undefined) return;
+    const [firstLeftoverKey] = leftoverKeys;
+    if (firstLeftoverKey === undefined) return;
     report({
-      path: [...fieldPath("stringData"), field(first)],
+      path: [...fieldPath("stringData"), field(firstLeftoverKey)],
       verdict: "keeps",
       detail: `delete ${formatList(leftoverKeys, 5)}, which stringData wrote before`,
       advice: `Remove ${pluralize(leftoverKeys.length, "it", "them")} in the cluster`,
-      managers: [ownEntry],
+      managers: [applierEntry],
     });
   },
 };

@@ -2,7 +2,7 @@ import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.t
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { checkMetadata } from "../../shared/manifest/kubectlValues.ts";
 import { scalarAt } from "../../shared/manifest/locate.ts";
-import type { Statement } from "../../shared/ownership/finding.ts";
+import type { FindingStatement } from "../../shared/ownership/finding.ts";
 import { describeSchemaSource, findValidationErrors, getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
@@ -23,14 +23,14 @@ export const wrongType: Rule = {
   check(snapshot, _prediction, report) {
     const badMetadataPath = checkMetadata(snapshot.object.value)?.path;
     for (const { kind, path } of findValidationErrors(snapshot)) {
-      if (kind === "unreadable") report({ path, ...describeUnreadable(snapshot, path) });
+      if (kind === "unreadable") report({ path, ...describeUnparsableValue(snapshot, path) });
       if (kind !== "wrongType") continue;
       const isRejectedByKubectl = badMetadataPath !== undefined && equalPaths(path, badMetadataPath);
       report({
         path,
         verdict: "fails",
-        detail: `${shortenPath(path)} must be ${describeExpectedType(snapshot, path)}, ${describeFoundValue(snapshot, path)}${isRejectedByKubectl ? "" : describeSchemaSource(snapshot, kind)}`,
-        advice: adviseType(snapshot, path),
+        detail: `${shortenPath(path)} must be ${describeExpectedType(snapshot, path)}, ${describeActualValue(snapshot, path)}${isRejectedByKubectl ? "" : describeSchemaSource(snapshot, kind)}`,
+        advice: adviseOnWrongType(snapshot, path),
         ...(!isRejectedByKubectl && getSchemaCertainty(snapshot, kind)),
       });
     }
@@ -38,14 +38,14 @@ export const wrongType: Rule = {
 };
 
 /** Describes a value that has the right type but a format that Kubernetes cannot parse. */
-function describeUnreadable({ object, kind }: Snapshot, path: FieldPath): Statement {
+function describeUnparsableValue({ object, kind }: Snapshot, path: FieldPath): FindingStatement {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
-  const name = typeAtPath(kind.type, path)?.type.named ?? "";
-  const format = [...formatsByType].find(([type]) => name.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
-  const suggestion = typeof value === "string" && name.endsWith("Quantity") ? suggestQuantity(value) : undefined;
-  const actual = object.hidesValues ? "" : `, not ${shortenValue(value, 40)}`;
+  const typeName = typeAtPath(kind.type, path)?.type.named ?? "";
+  const expectedFormat = [...formatsByType].find(([type]) => typeName.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
+  const suggestion = typeof value === "string" && typeName.endsWith("Quantity") ? suggestQuantity(value) : undefined;
+  const actualValueClause = object.hidesValues ? "" : `, not ${shortenValue(value, 40)}`;
   const advice = suggestion === undefined || object.hidesValues ? "Write it in that form" : `Did you mean ${suggestion}?`;
-  return { verdict: "fails", detail: `${shortenPath(path)} must be ${format}${actual}`, advice };
+  return { verdict: "fails", detail: `${shortenPath(path)} must be ${expectedFormat}${actualValueClause}`, advice };
 }
 
 const formatsByType: ReadonlyMap<string, string> = new Map([
@@ -71,30 +71,31 @@ const typeNames = {
 } as const;
 
 function describeExpectedType({ kind, object }: Pick<Snapshot, "kind" | "object">, path: FieldPath): string {
-  const type = typeAtPath(kind.type, path);
-  const atom = type === undefined ? undefined : resolve(type);
+  const schemaType = typeAtPath(kind.type, path);
+  const atom = schemaType === undefined ? undefined : resolve(schemaType);
   const shape = atom === undefined ? undefined : selectShape(atom, valueAtPath(object.value, path, kind.type));
   return typeNames[shape?.kind === "scalar" ? shape.scalar : shape?.kind === "list" ? "list" : "map"];
 }
 
-/** What the manifest has instead, as kubectl sends it. */
-function describeFoundValue({ object, kind }: Snapshot, path: FieldPath): string {
+/** Describes the manifest's mistyped value as kubectl sends it, such as "not a list". For a Secret, only the type is named. */
+function describeActualValue({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   if (isList(value) || isMap(value)) return `not ${typeNames[isList(value) ? "list" : "map"]}`;
   if (object.kind === "Secret" || object.hidesValues) return `not ${describeTypeOnly(value)}`;
   if (typeof value === "string") return `not the text ${shortenValue(value, 40)}`;
-  const text = scalarAt(object, path, kind.type)?.node.text;
-  return text === undefined || text === String(value)
+  const sourceText = scalarAt(object, path, kind.type)?.node.text;
+  return sourceText === undefined || sourceText === String(value)
     ? `not ${shortenValue(value)}`
-    : `and kubectl reads ${text} as ${shortenValue(value)}`;
+    : `and kubectl reads ${sourceText} as ${shortenValue(value)}`;
 }
 
-function adviseType({ object, kind }: Snapshot, path: FieldPath): string {
-  const text = scalarAt(object, path, kind.type)?.node.text;
-  const expected = describeExpectedType({ object, kind }, path);
-  if (text === undefined || expected === typeNames.list || expected === typeNames.map) return "Check its dashes and indentation";
-  if (expected !== typeNames.string) return `Write ${expected}, without quotes`;
-  return object.kind === "Secret" || object.hidesValues ? "Quote it" : `Write ${JSON.stringify(text)}`;
+function adviseOnWrongType({ object, kind }: Snapshot, path: FieldPath): string {
+  const sourceText = scalarAt(object, path, kind.type)?.node.text;
+  const expectedType = describeExpectedType({ object, kind }, path);
+  if (sourceText === undefined || expectedType === typeNames.list || expectedType === typeNames.map)
+    return "Check its dashes and indentation";
+  if (expectedType !== typeNames.string) return `Write ${expectedType}, without quotes`;
+  return object.kind === "Secret" || object.hidesValues ? "Quote it" : `Write ${JSON.stringify(sourceText)}`;
 }
 
 function describeTypeOnly(value: Value): string {

@@ -5,7 +5,7 @@ import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
-import { listParts } from "../../shared/typed/atPath.ts";
+import { listValueChildren } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -19,10 +19,10 @@ export const yamlValue: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     const { object, kind } = snapshot;
-    if (kind.schemaSource === "deduced" || object.kind === "Secret" || !misleadingAnywhere.test(object.source.text)) return;
-    for (const { path, value } of findNumbersAndBooleans(object.value, kind.type, []).slice(0, maxValues)) {
+    if (kind.schemaSource === "deduced" || object.kind === "Secret" || !misleadingTextPattern.test(object.source.text)) return;
+    for (const { path, value } of findNumbersAndBooleans(object.value, kind.type, []).slice(0, maxCheckedValues)) {
       const node = scalarAt(object, path, kind.type)?.node;
-      if (node?.style !== "plain" || !misleadingScalar.test(node.text) || touchesPlaceholder(object, path, kind.type)) continue;
+      if (node?.style !== "plain" || !misleadingScalarPattern.test(node.text) || touchesPlaceholder(object, path, kind.type)) continue;
       report({
         path,
         verdict: "changes",
@@ -33,19 +33,19 @@ export const yamlValue: Rule = {
   },
 };
 
-const misleadingScalar = /^(?:y|n|yes|no|on|off|[-+]?0[0-7_]+)$/i;
+const misleadingScalarPattern = /^(?:y|n|yes|no|on|off|[-+]?0[0-7_]+)$/i;
 
 /** A quick pre-check for misleading scalars anywhere in the text. Most documents have none. */
-const misleadingAnywhere = /[\s:,[{-](?:y|n|yes|no|on|off|[-+]?0[0-7_]+)[ \t]*(?:[\r\n,\]}#]|$)/i;
+const misleadingTextPattern = /[\s:,[{-](?:y|n|yes|no|on|off|[-+]?0[0-7_]+)[ \t]*(?:[\r\n,\]}#]|$)/i;
 
 /** Limited because locating each value takes time linear in the size of its map or list. */
-const maxValues = 100;
+const maxCheckedValues = 100;
 
-/** The numbers and booleans of a value where its schema takes any scalar. */
+/** Finds the numbers and booleans in fields whose schema accepts any scalar. */
 function findNumbersAndBooleans(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; value: Value }[] {
   if (type === undefined) return [];
   if (isMap(value) || isList(value)) {
-    return listParts(value, type).flatMap((part) => findNumbersAndBooleans(part.value, part.type, [...path, part.element]));
+    return listValueChildren(value, type).flatMap((child) => findNumbersAndBooleans(child.value, child.type, [...path, child.element]));
   }
   return typeof value !== "string" && value !== null && resolve(type)?.scalar === "untyped" ? [{ path, value }] : [];
 }

@@ -1,4 +1,4 @@
-/** Narrows the units of a run to those that changed files affect, or to one shard. In doubt a unit counts as affected. */
+/** Narrows the apply units of a run to those that changed files affect, or to one shard. When in doubt, a unit counts as affected. */
 import { createHash } from "node:crypto";
 import path from "node:path";
 import { type DeployerObjectInFile, listDeployerObjects } from "../catalog/deployerObjects.ts";
@@ -6,7 +6,7 @@ import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { discoveries } from "../deployers/registry.ts";
 import { isWithin, listFolderAndAncestors } from "../files/findFiles.ts";
-import type { Changes } from "../files/gitChanges.ts";
+import type { GitChanges } from "../files/gitChanges.ts";
 import { projectConfigName } from "../files/projectConfig.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { findAliases } from "../files/symbolicLinks.ts";
@@ -14,167 +14,190 @@ import { decodeText } from "../files/textEncoding.ts";
 import type { UnitFilter } from "../model/plan.ts";
 import { type EditedFile, findChangedDeclarations } from "./changedDeclarations.ts";
 import type { Planner } from "./planSelection.ts";
-import type { Selection } from "./selectUnits.ts";
+import type { UnitSelection } from "./selectUnits.ts";
 
-/** The units of a run by id. Units that turn out to be declared by others are added. */
-type Selections = Map<string, Selection>;
-type Explorer = Planner & { index(units: readonly ApplyUnit[]): Promise<void> };
+/** The units of a run. Child units are added as rendering discovers them. */
+type SelectionsByUnitId = Map<string, UnitSelection>;
+type IndexingPlanner = Planner & { index(units: readonly ApplyUnit[]): Promise<void> };
 
 const maxRendersAtOnce = 8;
-const maxBytes = 10 * 1024 * 1024;
+const maxFileBytes = 10 * 1024 * 1024;
 
 export async function filterUnits(
-  planner: Explorer,
-  selections: Selections,
+  planner: IndexingPlanner,
+  selections: SelectionsByUnitId,
   { changed, shard }: UnitFilter,
 ): Promise<readonly ApplyUnit[]> {
-  const affected = changed && (await findAffected(planner, selections, changed));
-  // Without this, all that a root Kustomization or Application declares would fall into its shard.
-  if (shard !== undefined && affected === undefined)
-    await explore(planner, selections, [...selections.values()].filter(mentionsDeployer), async () => []);
-  const units = [...selections.values()].map(({ unit }) => unit).filter(({ id }) => affected?.has(id) ?? true);
+  const affectedIds = changed && (await findAffectedUnitIds(planner, selections, changed));
+  // Discover child units before sharding. Otherwise all units that a root Kustomization or Application declares would land in the root's
+  // shard.
+  if (shard !== undefined && affectedIds === undefined)
+    await traverseUnits(planner, selections, [...selections.values()].filter(mentionsDeployer), async () => []);
+  const units = [...selections.values()].map(({ unit }) => unit).filter(({ id }) => affectedIds?.has(id) ?? true);
   return shard === undefined
     ? units
     : units.filter(({ id }) => createHash("sha256").update(id).digest().readUInt32BE() % shard.count === shard.index - 1);
 }
 
-function mentionsDeployer({ inputs }: Selection): boolean {
+function mentionsDeployer({ inputs }: UnitSelection): boolean {
   return inputs.some(({ name, text }) => discoveries.some((discovery) => discovery.mentions(text, name)));
 }
 
-interface Change extends EditedFile {
-  /** It is a link to a folder, a submodule or the whole repository, so any file in it may have changed or gone. */
+interface FileChange extends EditedFile {
+  /** Whether the path is a link to a folder, a submodule or the whole repository, in which any file may have changed or been deleted. */
   readonly isFolder: boolean;
-  /** The units that the index knows to use it. */
-  readonly users: readonly ApplyUnit[];
+  /** The units that use this file, according to the repository index. */
+  readonly dependentUnits: readonly ApplyUnit[];
 }
 
-/** The changed files, under their real paths and those that links give them. */
-async function readChanges({ catalog }: Explorer, { root, files, links }: Changes): Promise<readonly Change[]> {
-  const real = new Map(files.map((one) => [one.file, one]));
-  const aliases = findAliases([...real.keys()], links) ?? new Map([[root, root]]);
-  const changes: Change[] = [];
-  for (const { file, formerText } of [...real.values(), ...[...aliases].map(([file, target]) => ({ ...real.get(target), file }))]) {
-    const { text, code } = await readRegularFile(file, maxBytes).then(
+/** Reads the changed files, listing each under its real path and under every alias that a symbolic link gives it. */
+async function readChanges({ catalog }: IndexingPlanner, { root, files, links }: GitChanges): Promise<readonly FileChange[]> {
+  const changedFilesByPath = new Map(files.map((changedFile) => [changedFile.file, changedFile]));
+  const aliases = findAliases([...changedFilesByPath.keys()], links) ?? new Map([[root, root]]);
+  const changes: FileChange[] = [];
+  for (const { file, formerText } of [
+    ...changedFilesByPath.values(),
+    ...[...aliases].map(([file, target]) => ({ ...changedFilesByPath.get(target), file })),
+  ]) {
+    const { text, code } = await readRegularFile(file, maxFileBytes).then(
       (bytes) => ({ text: decodeText(bytes), code: undefined }),
       (error: unknown) => ({ text: getErrorCode(error) === "ENOENT" ? undefined : "", code: getErrorCode(error) }),
     );
-    changes.push({ file, formerText, text, isFolder: code === "ENOTFILE", users: catalog.findUnitsUsing(file) });
+    changes.push({ file, formerText, text, isFolder: code === "ENOTFILE", dependentUnits: catalog.findUnitsUsing(file) });
   }
   return changes;
 }
 
-async function findAffected(planner: Explorer, selections: Selections, changed: Changes): Promise<ReadonlySet<string>> {
+async function findAffectedUnitIds(
+  planner: IndexingPlanner,
+  selections: SelectionsByUnitId,
+  gitChanges: GitChanges,
+): Promise<ReadonlySet<string>> {
   const { files } = planner;
-  const changes = await readChanges(planner, changed);
-  const declarations = findChangedDeclarations(files, changes);
-  const affected = new Set(changes.flatMap(({ users }) => users.map(({ id }) => id)));
-  const linkTargets = new Set(changed.links.map(({ target }) => target));
-  // The index does not know who includes a kustomization through a link.
-  const isIncludedByLink = ({ file }: Change): boolean =>
+  const changes = await readChanges(planner, gitChanges);
+  const changedDeclarations = findChangedDeclarations(files, changes);
+  const affectedIds = new Set(changes.flatMap(({ dependentUnits }) => dependentUnits.map(({ id }) => id)));
+  const linkTargets = new Set(gitChanges.links.map(({ target }) => target));
+  // The repository index does not track kustomizations that are included through a symbolic link.
+  const isIncludedByLink = ({ file }: FileChange): boolean =>
     linkTargets.size > 0 && files.index.listIncludingFolders(file).some((folder) => isWithinAny(folder, linkTargets));
-  const reachesFurther =
+  const mayAffectAnyUnit =
     changes.some((change) => mayReachOtherUnits(change, selections) || isIncludedByLink(change)) ||
-    (await declarations.reachesOtherUnits());
-  const isTouched = ({ unit }: Selection): boolean => affected.has(unit.id) || changes.some((change) => touches(change, unit));
-  const paths = new Set(changes.map(({ file }) => file));
-  const deleted = changes.flatMap(({ file, text }) => (text === undefined ? file : []));
-  const foldersOfDeleted = new Set(deleted.flatMap((file) => (/\.md$/i.test(file) ? [] : listFolderAndAncestors(path.dirname(file)))));
-  // A chart takes all files of its folder, also as a dependency or when a kustomization inflates it.
+    (await changedDeclarations.reachesOtherUnits());
+  const isDirectlyAffected = ({ unit }: UnitSelection): boolean =>
+    affectedIds.has(unit.id) || changes.some((change) => affectsUnitDirectly(change, unit));
+  const changedPaths = new Set(changes.map(({ file }) => file));
+  const deletedFiles = changes.flatMap(({ file, text }) => (text === undefined ? file : []));
+  const foldersWithDeletions = new Set(
+    deletedFiles.flatMap((file) => (/\.md$/i.test(file) ? [] : listFolderAndAncestors(path.dirname(file)))),
+  );
+  // A chart depends on every file in its folder, even as a subchart or in a kustomization, so a deletion there counts as a change of its
+  // Chart.yaml.
   const isChanged = (file: string): boolean =>
-    isWithinAny(file, paths) || (path.basename(file) === "Chart.yaml" && foldersOfDeleted.has(path.dirname(file)));
-  const isKustomization = (file: string): boolean => paths.has(file) && files.getRole(file).kind === "kustomization";
-  const deletedKustomizations = deleted.filter(isKustomization);
-  const childrenById = new Map<string, readonly Selection[]>();
-  const patching = new Set<string>();
+    isWithinAny(file, changedPaths) || (path.basename(file) === "Chart.yaml" && foldersWithDeletions.has(path.dirname(file)));
+  const isChangedKustomization = (file: string): boolean => changedPaths.has(file) && files.getRole(file).kind === "kustomization";
+  const deletedKustomizations = deletedFiles.filter(isChangedKustomization);
+  const childrenById = new Map<string, readonly UnitSelection[]>();
+  const idsAffectingChildren = new Set<string>();
 
-  await explore(
+  await traverseUnits(
     planner,
     selections,
-    [...selections.values()].filter((one) => reachesFurther || isTouched(one)),
+    [...selections.values()].filter((selection) => mayAffectAnyUnit || isDirectlyAffected(selection)),
     async (selection, { read, children, built, objects }) => {
       const { id, declaredAt, source } = selection.unit;
-      const isRedeclared = await declarations.affects(built);
-      const losesUnit = (await Promise.all(objects.map(({ value, file }) => declarations.losesUnit(value, file)))).includes(true);
-      // What a unit that cannot be rendered depends on is unknown.
-      if (isRedeclared || losesUnit || isTouched(selection) || (read?.some(isChanged) ?? true)) affected.add(id);
-      // A patch or a variable that was removed leaves no trace in what its target reads.
-      const lostKustomization = source.kind === "kustomization" && deletedKustomizations.some((file) => isWithin(file, source.folder));
-      if (source.kind !== "files" && (paths.has(declaredAt.file) || read?.some(isKustomization) || lostKustomization || isRedeclared))
-        patching.add(id);
+      const isRedeclared = await changedDeclarations.affects(built);
+      const losesUnit = (await Promise.all(objects.map(({ value, file }) => changedDeclarations.losesUnit(value, file)))).includes(true);
+      // A unit that cannot be rendered has unknown dependencies, so it counts as affected.
+      if (isRedeclared || losesUnit || isDirectlyAffected(selection) || (read?.some(isChanged) ?? true)) affectedIds.add(id);
+      // A removed patch or variable no longer appears among the files that a child unit reads, so treat all children as affected.
+      const hasDeletedKustomization =
+        source.kind === "kustomization" && deletedKustomizations.some((file) => isWithin(file, source.folder));
+      if (
+        source.kind !== "files" &&
+        (changedPaths.has(declaredAt.file) || read?.some(isChangedKustomization) || hasDeletedKustomization || isRedeclared)
+      )
+        idsAffectingChildren.add(id);
       childrenById.set(id, children);
       return children;
     },
   );
-  for (const id of patching) for (const { unit } of childrenById.get(id) ?? []) patching.add(unit.id);
-  return new Set([...affected, ...patching]);
+  for (const id of idsAffectingChildren) for (const { unit } of childrenById.get(id) ?? []) idsAffectingChildren.add(unit.id);
+  return new Set([...affectedIds, ...idsAffectingChildren]);
 }
 
 function isWithinAny(file: string, paths: ReadonlySet<string>): boolean {
-  return listFolderAndAncestors(file).some((one) => paths.has(one));
+  return listFolderAndAncestors(file).some((ancestor) => paths.has(ancestor));
 }
 
-/** Whether the index may not list all users of a file: it can hold values, variables or a source, or be part of a chart. */
-function mayReachOtherUnits({ file, text, users }: Change, selections: Selections): boolean {
-  if (users.length === 0) return !/\.md$/i.test(file);
-  if (users.some(({ id, source }) => source.kind !== "kustomization" || !selections.has(id))) return true;
+/**
+ * Whether a changed file may affect units that the index does not list for it, because it can hold values, variables or a source, or be
+ * part of a chart.
+ */
+function mayReachOtherUnits({ file, text, dependentUnits }: FileChange, selections: SelectionsByUnitId): boolean {
+  if (dependentUnits.length === 0) return !/\.md$/i.test(file);
+  if (dependentUnits.some(({ id, source }) => source.kind !== "kustomization" || !selections.has(id))) return true;
   return text === undefined || !/^kind:|^resources:/m.test(text) || /ConfigMap|Secret|Generator|Repository/.test(text);
 }
 
-function touches({ file, text, isFolder }: Change, { source, declaredAt }: ApplyUnit): boolean {
+function affectsUnitDirectly({ file, text, isFolder }: FileChange, { source, declaredAt }: ApplyUnit): boolean {
   const folder = source.kind === "kustomization" ? source.folder : source.kind === "chart" ? source.release.chart : undefined;
   if ([projectConfigName, ".sourceignore"].includes(path.basename(file)))
-    return [declaredAt.file, folder ?? []].flat().some((place) => isWithin(place, path.dirname(file)));
-  if (source.kind === "files") return isFolder ? source.files.some((one) => isWithin(one, file)) : source.files.includes(file);
-  if (isFolder && [declaredAt.file, folder || []].flat().some((place) => isWithin(place, file))) return true;
+    return [declaredAt.file, folder ?? []].flat().some((unitPath) => isWithin(unitPath, path.dirname(file)));
+  if (source.kind === "files")
+    return isFolder ? source.files.some((sourceFile) => isWithin(sourceFile, file)) : source.files.includes(file);
+  if (isFolder && [declaredAt.file, folder || []].flat().some((unitPath) => isWithin(unitPath, file))) return true;
   return file === declaredAt.file || ((text === undefined || isFolder) && folder !== undefined && folder !== "" && isWithin(file, folder));
 }
 
-interface Explored {
+interface UnitDependencies {
   /** The files that the unit is made from; undefined if it cannot be rendered. */
   readonly read: readonly string[] | undefined;
-  readonly children: readonly Selection[];
-  /** The unit with its deployer's object as it is built. */
+  readonly children: readonly UnitSelection[];
+  /** The unit with its deployer object in rendered form. */
   readonly built: ApplyUnit;
   readonly objects: readonly DeployerObjectInFile[];
 }
 
-/** Renders units without planning them, each once, and goes on with those that `visit` returns. */
-async function explore(
-  planner: Explorer,
-  selections: Selections,
-  start: readonly Selection[],
-  visit: (selection: Selection, found: Explored) => Promise<readonly Selection[]>,
+/** Renders units breadth-first without planning them, each at most once, and continues with the units that `visit` returns. */
+async function traverseUnits(
+  planner: IndexingPlanner,
+  selections: SelectionsByUnitId,
+  rootSelections: readonly UnitSelection[],
+  visit: (selection: UnitSelection, dependencies: UnitDependencies) => Promise<readonly UnitSelection[]>,
 ): Promise<void> {
-  const visited = new Set(start);
-  const register = (unit: ApplyUnit): Selection => {
+  const visitedSelections = new Set(rootSelections);
+  const getOrAddSelection = (unit: ApplyUnit): UnitSelection => {
     const selection = selections.get(unit.id) ?? { unit, inputs: [], isWhole: true };
     selections.set(unit.id, selection);
     return selection;
   };
-  for (let level = start; level.length > 0; ) {
+  for (let level = rootSelections; level.length > 0; ) {
     await planner.index(level.map(({ unit }) => unit));
-    const next = new Set<Selection>();
-    for await (const { selection, declared, ...found } of mapConcurrently(level, maxRendersAtOnce, (one) => inspect(planner, one)))
-      for (const child of await visit(selection, { ...found, children: declared.map(register) })) if (!visited.has(child)) next.add(child);
-    level = [...next];
-    for (const selection of level) visited.add(selection);
+    const nextLevel = new Set<UnitSelection>();
+    for await (const { selection, declared, ...dependencies } of mapConcurrently(level, maxRendersAtOnce, (levelSelection) =>
+      findUnitDependencies(planner, levelSelection),
+    ))
+      for (const child of await visit(selection, { ...dependencies, children: declared.map(getOrAddSelection) }))
+        if (!visitedSelections.has(child)) nextLevel.add(child);
+    level = [...nextLevel];
+    for (const selection of level) visitedSelections.add(selection);
   }
 }
 
-async function inspect({ catalog, render }: Planner, selection: Selection) {
+async function findUnitDependencies({ catalog, render }: Planner, selection: UnitSelection) {
   const { unit, inputs, isWhole } = selection;
   if (unit.source.kind === "unavailable") return { selection, read: [], declared: [], built: unit, objects: [] };
-  const rendered = unit.source.kind === "files" ? undefined : await render(unit, { trace: "objects" });
-  const declared =
-    rendered !== undefined && isWhole
-      ? await catalog.findChildUnits(rendered)
+  const renderedUnit = unit.source.kind === "files" ? undefined : await render(unit, { trace: "objects" });
+  const childUnits =
+    renderedUnit !== undefined && isWhole
+      ? await catalog.findChildUnits(renderedUnit)
       : (await Promise.all(inputs.map(({ name, path = name, text }) => catalog.findUnitsDeclaredIn(path, text)))).flat();
   return {
     selection,
-    read: rendered?.rendering.refusal === undefined ? [...(rendered?.rendering.files.keys() ?? [])] : undefined,
-    declared,
-    built: rendered?.unit ?? unit,
-    objects: listDeployerObjects(rendered?.rendering, inputs),
+    read: renderedUnit?.rendering.refusal === undefined ? [...(renderedUnit?.rendering.files.keys() ?? [])] : undefined,
+    declared: childUnits,
+    built: renderedUnit?.unit ?? unit,
+    objects: listDeployerObjects(renderedUnit?.rendering, inputs),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the effects of changes on deployers' objects that no rendering shows: a rendering lists the files that it read, but not those that
- * it no longer finds, nor those from which its object was generated.
+ * Finds how changed files affect deployer objects (such as a Kustomization or an Application) in ways that rendering does not show. A
+ * rendering lists the files that it read, but not deleted files, nor those from which its deployer object was generated.
  */
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
@@ -8,10 +8,10 @@ import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { discoveries } from "../deployers/registry.ts";
-import type { Declared, Repository } from "../files/declarations.ts";
+import type { DeclaredApply, Repository } from "../files/declarations.ts";
 import type { Files } from "../files/files.ts";
 import { createFormerRepository } from "../files/formerRepository.ts";
-import { type ChangedFile, isDataFile } from "../files/gitChanges.ts";
+import { type ChangedFile, isYamlOrJsonFile } from "../files/gitChanges.ts";
 import { getIndexKey } from "../files/indexedFile.ts";
 
 export interface EditedFile extends ChangedFile {
@@ -20,41 +20,41 @@ export interface EditedFile extends ChangedFile {
 }
 
 export interface ChangedDeclarations {
-  /** Whether units may be affected that use none of the changed files. */
+  /** Whether the changes may affect units that use none of the changed files. */
   reachesOtherUnits(): Promise<boolean>;
-  /** Whether a unit lost an object that it refers to, has other settings, or is declared differently than before. */
+  /** Whether the changes remove an object that the unit refers to, alter its deployer's settings, or alter its declaration. */
   affects(unit: ApplyUnit): Promise<boolean>;
-  /** Whether an object declared a unit before that it no longer does. */
+  /** Whether a deployer object no longer declares a unit that it declared before the changes. */
   losesUnit(object: Value, file: string): Promise<boolean>;
 }
 
 /** The kinds from which deployers take variables, values and sources. */
-const referredKind = /ConfigMap|Secret|Generator|Repository|HelmChart|Bucket/;
+const referencedKindPattern = /ConfigMap|Secret|Generator|Repository|HelmChart|Bucket/;
 
 export function findChangedDeclarations({ index }: Files, changes: readonly EditedFile[]): ChangedDeclarations {
-  const formerTexts = new Map(changes.filter(({ file }) => isDataFile(file)).map(({ file, formerText }) => [file, formerText]));
-  const lostNames = new Set(index.listWritten().length === 0 ? [] : changes.flatMap(listLostNames));
-  const reconfigured = discoveries.filter(({ readSettings }) =>
+  const formerTextsByFile = new Map(changes.filter(({ file }) => isYamlOrJsonFile(file)).map(({ file, formerText }) => [file, formerText]));
+  const removedNames = new Set(index.listWritten().length === 0 ? [] : changes.flatMap(listRemovedObjectNames));
+  const reconfiguredDiscoveries = discoveries.filter(({ readSettings }) =>
     changes.some(({ text = "", formerText = "" }) => JSON.stringify(readSettings?.(text)) !== JSON.stringify(readSettings?.(formerText))),
   );
-  const comparisons = new Map<Value, Promise<Comparison>>();
-  const compare = (object: Value, file: string): Promise<Comparison> =>
-    getOrCompute(comparisons, object, async () => {
+  const comparisonsByObject = new Map<Value, Promise<DeclarationDiff>>();
+  const compareDeclarations = (object: Value, file: string): Promise<DeclarationDiff> =>
+    getOrCompute(comparisonsByObject, object, async () => {
       const repository = await index.getRepository(file);
-      const before = await describeDeclared(object, file, createFormerRepository(repository, formerTexts));
-      const after = await describeDeclared(object, file, repository);
+      const oldDeclarations = await serializeDeclarations(object, file, createFormerRepository(repository, formerTextsByFile));
+      const newDeclarations = await serializeDeclarations(object, file, repository);
       return {
-        changedNames: new Set([...after].flatMap(([name, text]) => (before.get(name) === text ? [] : name))),
-        losesUnit: [...before.keys()].some((name) => !after.has(name)),
+        changedNames: new Set([...newDeclarations].flatMap(([name, text]) => (oldDeclarations.get(name) === text ? [] : name))),
+        losesUnit: [...oldDeclarations.keys()].some((name) => !newDeclarations.has(name)),
       };
     });
 
   return {
     async reachesOtherUnits() {
-      if (lostNames.size > 0 || reconfigured.length > 0) return true;
+      if (removedNames.size > 0 || reconfiguredDiscoveries.length > 0) return true;
       for (const { value, file } of index.listWrittenObjects()) {
         if (!discoveries.some(({ generator }) => generator?.accepts(value))) continue;
-        const { changedNames, losesUnit } = await compare(value, file);
+        const { changedNames, losesUnit } = await compareDeclarations(value, file);
         if (losesUnit || changedNames.size > 0) return true;
       }
       return false;
@@ -62,43 +62,48 @@ export function findChangedDeclarations({ index }: Files, changes: readonly Edit
     async affects({ declaration }) {
       if (declaration === undefined) return false;
       const { name, value, deployer, file } = declaration;
-      if (reconfigured.some(({ accepts }) => accepts(declaration))) return true;
-      if (listNames(valueAt(value, "spec")).some((one) => lostNames.has(one))) return true;
-      return (await compare(deployer?.madeBy ?? value, file)).changedNames.has(name);
+      if (reconfiguredDiscoveries.some(({ accepts }) => accepts(declaration))) return true;
+      if (collectNameValues(valueAt(value, "spec")).some((referencedName) => removedNames.has(referencedName))) return true;
+      return (await compareDeclarations(deployer?.madeBy ?? value, file)).changedNames.has(name);
     },
-    losesUnit: async (object, file) => (await compare(object, file)).losesUnit,
+    losesUnit: async (object, file) => (await compareDeclarations(object, file)).losesUnit,
   };
 }
 
-interface Comparison {
+interface DeclarationDiff {
   readonly changedNames: ReadonlySet<string>;
   readonly losesUnit: boolean;
 }
 
-/** What an object declares, as a comparable text for each name. */
-async function describeDeclared(object: Value, file: string, repository: Repository): Promise<ReadonlyMap<string, string>> {
-  const declared: readonly Declared[] = (await Promise.all(discoveries.map((one) => one.declare(object, file, repository)))).flat();
-  const texts = new Map<string, string>();
-  for (const { name, value, sources } of declared) texts.set(name, `${texts.get(name) ?? ""}${printJson(value)}${JSON.stringify(sources)}`);
-  return texts;
+/** Serializes the units that a deployer object declares, keyed by name, so that two versions can be compared as text. */
+async function serializeDeclarations(object: Value, file: string, repository: Repository): Promise<ReadonlyMap<string, string>> {
+  const declarations: readonly DeclaredApply[] = (
+    await Promise.all(discoveries.map((discovery) => discovery.declare(object, file, repository)))
+  ).flat();
+  const textsByName = new Map<string, string>();
+  for (const { name, value, sources } of declarations)
+    textsByName.set(name, `${textsByName.get(name) ?? ""}${printJson(value)}${JSON.stringify(sources)}`);
+  return textsByName;
 }
 
-/** The names of the objects that a file no longer has, and to which a deployer may refer. */
-function listLostNames({ text = "", formerText = "" }: EditedFile): readonly string[] {
-  if (!referredKind.test(formerText)) return [];
-  const listReferable = (content: string): readonly { readonly id: string; readonly names: readonly string[] }[] =>
+/** Lists the names of the objects that were removed from a file and that a deployer may refer to. */
+function listRemovedObjectNames({ text = "", formerText = "" }: EditedFile): readonly string[] {
+  if (!referencedKindPattern.test(formerText)) return [];
+  const listReferenceableObjects = (content: string): readonly { readonly id: string; readonly names: readonly string[] }[] =>
     readDocumentsAsKubectl(content).documents.flatMap((object) => {
       const kind = stringAt(object, "kind") ?? "";
-      // The objects that a generator makes are named in its spec, so each edit may take one away.
-      if (kind.endsWith("Generator")) return { id: printJson(object), names: listNames(valueAt(object, "spec", "artifacts")) };
-      return referredKind.test(kind) ? { id: getIndexKey(object), names: [stringAt(object, "metadata", "name") ?? []].flat() } : [];
+      // A generator's spec names the objects that it produces, and any edit may remove one, so its whole content serves as its id.
+      if (kind.endsWith("Generator")) return { id: printJson(object), names: collectNameValues(valueAt(object, "spec", "artifacts")) };
+      return referencedKindPattern.test(kind)
+        ? { id: getIndexKey(object), names: [stringAt(object, "metadata", "name") ?? []].flat() }
+        : [];
     });
-  const remaining = new Set(listReferable(text).map(({ id }) => id));
-  return listReferable(formerText).flatMap(({ id, names }) => (remaining.has(id) ? [] : names));
+  const remainingIds = new Set(listReferenceableObjects(text).map(({ id }) => id));
+  return listReferenceableObjects(formerText).flatMap(({ id, names }) => (remainingIds.has(id) ? [] : names));
 }
 
 /** The value of each `name` key, at any depth. */
-function listNames(value: Value | undefined): readonly string[] {
+function collectNameValues(value: Value | undefined): readonly string[] {
   if (!isMap(value) && !isList(value)) return [];
-  return [stringAt(value, "name") ?? [], ...[...value.values()].map(listNames)].flat();
+  return [stringAt(value, "name") ?? [], ...[...value.values()].map(collectNameValues)].flat();
 }

@@ -1,4 +1,4 @@
-/** Remote sources and tool locations in an editor, where settings and trust change while the session runs. */
+/** Provides remote source resolvers and tool paths for an editor session, in which settings and workspace trust can change at any time. */
 
 import type { Settings } from "../../shared/settings.ts";
 import { toolVariables } from "../files/findTool.ts";
@@ -8,60 +8,60 @@ import { createSourceResolver, type FetchingResolver } from "../sources/resolver
 
 export interface EditorSourcesOptions {
   readonly env: NodeJS.ProcessEnv;
-  readonly current: () => { readonly settings: Settings; readonly trusted: boolean; readonly roots: readonly string[] };
-  /** A download ended, or a setting that renders depend on changed. */
+  readonly getWorkspaceState: () => { readonly settings: Settings; readonly trusted: boolean; readonly roots: readonly string[] };
+  /** Called when a download ends, or when a setting that affects rendering changes. */
   readonly onChange: () => void;
   readonly onConsentNeeded: (host: string) => void;
 }
 
 export interface EditorSources {
-  /** The environment with the programs that the settings name. It is updated in place. */
+  /** The process environment plus the tool paths from the settings. It is updated in place. */
   readonly env: NodeJS.ProcessEnv;
-  /** For open files, whose answers must never wait for a download. */
-  readonly background: SourceResolver;
-  /** For checks of the whole workspace. */
-  readonly waiting: SourceResolver;
-  /** Returns the session with these sources following its settings and its life cycle. */
+  /** The resolver for open files. It never waits for a download. */
+  readonly backgroundResolver: SourceResolver;
+  /** The resolver for whole-workspace checks. It waits for downloads. */
+  readonly blockingResolver: SourceResolver;
+  /** Wraps a session so that these sources follow its settings and are reset when it is refreshed or disposed. */
   attach(session: Session): Session;
 }
 
-const maxAgeMs = 3_600_000;
-const untrusted: SourceLookup = {
+const maxSourceAgeMs = 3_600_000;
+const untrustedLookup: SourceLookup = {
   state: "missing",
   reason: "remote sources are not read in Restricted Mode",
   nextStep: "Trust the workspace",
 };
 
-export function createEditorSources({ env: baseEnv, current, onChange, onConsentNeeded }: EditorSourcesOptions): EditorSources {
+export function createEditorSources({ env: baseEnv, getWorkspaceState, onChange, onConsentNeeded }: EditorSourcesOptions): EditorSources {
   const env = { ...baseEnv };
-  let active: { readonly resolver: FetchingResolver; readonly controller: AbortController } | undefined;
-  let configuration: string | undefined;
+  let activeFetcher: { readonly resolver: FetchingResolver; readonly controller: AbortController } | undefined;
+  let configFingerprint: string | undefined;
 
   /** Stops running downloads and forgets failed ones. */
-  function reset(): void {
-    active?.controller.abort();
-    active = undefined;
+  function resetFetcher(): void {
+    activeFetcher?.controller.abort();
+    activeFetcher = undefined;
   }
 
-  function update(): void {
-    const { settings, roots } = current();
+  function applySettings(): void {
+    const { settings, roots } = getWorkspaceState();
     for (const name of ["kubectl", "kustomize", "helm"] as const)
       env[toolVariables[name]] = settings[`tools.${name}`] || baseEnv[toolVariables[name]];
-    const previous = configuration;
-    configuration = JSON.stringify([roots, Object.entries(settings).filter(([name]) => /^(?:fetch|tools)\./.test(name))]);
-    if (previous === undefined || previous === configuration) return;
-    reset();
+    const previousFingerprint = configFingerprint;
+    configFingerprint = JSON.stringify([roots, Object.entries(settings).filter(([name]) => /^(?:fetch|tools)\./.test(name))]);
+    if (previousFingerprint === undefined || previousFingerprint === configFingerprint) return;
+    resetFetcher();
     onChange();
   }
 
-  function activate(): NonNullable<typeof active> {
-    const { settings, roots } = current();
+  function createFetcher(): NonNullable<typeof activeFetcher> {
+    const { settings, roots } = getWorkspaceState();
     const controller = new AbortController();
     const resolver = createSourceResolver({
       policy: { allowedHosts: settings["fetch.allowedHosts"], mirrors: settings["fetch.mirrors"] },
       roots,
       env,
-      maxAgeMs,
+      maxAgeMs: maxSourceAgeMs,
       signal: controller.signal,
       onConsentNeeded(host) {
         onConsentNeeded(host);
@@ -71,37 +71,39 @@ export function createEditorSources({ env: baseEnv, current, onChange, onConsent
     return { resolver, controller };
   }
 
-  const createResolver = (waits: boolean): SourceResolver => ({
+  const createResolver = (waitsForDownload: boolean): SourceResolver => ({
     async resolve(source, signal) {
-      if (!current().trusted) return untrusted;
-      active ??= activate();
-      const { resolver, controller } = active;
-      return waits ? resolver.resolve(source, signal) : resolver.resolveInBackground(source, () => controller.signal.aborted || onChange());
+      if (!getWorkspaceState().trusted) return untrustedLookup;
+      activeFetcher ??= createFetcher();
+      const { resolver, controller } = activeFetcher;
+      return waitsForDownload
+        ? resolver.resolve(source, signal)
+        : resolver.resolveInBackground(source, () => controller.signal.aborted || onChange());
     },
   });
 
   return {
     env,
-    background: createResolver(false),
-    waiting: createResolver(true),
+    backgroundResolver: createResolver(false),
+    blockingResolver: createResolver(true),
     attach(session) {
-      update();
+      applySettings();
       return {
         ...session,
         configure(settings, folders) {
           session.configure(settings, folders);
-          update();
+          applySettings();
         },
         setRoots(roots) {
           session.setRoots(roots);
-          update();
+          applySettings();
         },
         refresh() {
-          reset();
+          resetFetcher();
           session.refresh();
         },
         dispose() {
-          reset();
+          resetFetcher();
           session.dispose();
         },
       };

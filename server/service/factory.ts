@@ -15,31 +15,31 @@ export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "render
   readonly onHostNeeded?: (host: string) => void;
 }
 
-/** A session follows open files as they are edited. */
+/** Creates a session, which analyzes open files incrementally as they are edited. */
 export function openSession(options: WorkspaceOptions): Session {
   const sources: EditorSources = createEditorSources({
     env: options.catalog?.env ?? process.env,
-    current: () => ({ settings: session.settings(), trusted: files.getScope().trusted, roots: files.getScope().repositoryRoots }),
+    getWorkspaceState: () => ({ settings: session.settings(), trusted: files.getScope().trusted, roots: files.getScope().repositoryRoots }),
     onChange: () => session.filesChanged(),
     onConsentNeeded: (host) => options.onHostNeeded?.(host),
   });
-  const { env, background, waiting } = sources;
-  const { files, catalog } = openWorkspace({ ...options, catalog: { sources: background, ...options.catalog, env } });
+  const { env, backgroundResolver, blockingResolver } = sources;
+  const { files, catalog } = openWorkspace({ ...options, catalog: { sources: backgroundResolver, ...options.catalog, env } });
   const session: Session = createSession({
     ...options,
     files,
     renderings: catalog,
-    openService: (current) =>
+    openService: (serviceOptions) =>
       openService({
-        ...current,
-        catalog: { sources: waiting, ...options.catalog, env },
+        ...serviceOptions,
+        catalog: { sources: blockingResolver, ...options.catalog, env },
         disk: { ...options.disk, roots: files.getScope().repositoryRoots },
       }),
   });
   return sources.attach(session);
 }
 
-/** A service plans whole units once. */
+/** Creates a service, which plans whole apply units once instead of following edits. */
 export function openService(options: WorkspaceOptions): OwnershipService {
   return createOwnershipService(openWorkspace({ ...options, disk: { ...options.disk, isDiskFixed: true } }), options);
 }

@@ -1,36 +1,39 @@
-/** Where only a shared base is named, the live objects may show which of its overlays this cluster runs, as they do in the editor. */
+/**
+ * If the input files belong only to a shared kustomize base, uses the live objects to pick the overlay that this cluster runs, as the
+ * editor does.
+ */
 
 import path from "node:path";
 import { groupBy } from "../common/groupBy.ts";
 import { chooseOverlayByCluster } from "../units/chooseOverlay.ts";
 import { type Planner, planSelection } from "./planSelection.ts";
-import type { Selection } from "./selectUnits.ts";
+import type { UnitSelection } from "./selectUnits.ts";
 
-/** With more overlays than this, each is planned. */
+/** If a base has more overlays than this, none is ruled out and all are planned. */
 const maxCandidates = 10;
 
-export async function narrowByCluster(planner: Planner, selections: readonly Selection[]): Promise<readonly Selection[]> {
-  const sharing = groupBy(selections.filter(isReachedThroughBase), ({ inputs }) => inputs.map(({ name }) => name).join("\n"));
-  const dropped = new Set<Selection>();
-  for (const candidates of sharing.values()) {
+export async function narrowByCluster(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
+  const overlaysByBaseFiles = groupBy(selections.filter(isReachedThroughBase), ({ inputs }) => inputs.map(({ name }) => name).join("\n"));
+  const excludedSelections = new Set<UnitSelection>();
+  for (const candidates of overlaysByBaseFiles.values()) {
     if (candidates.length < 2 || candidates.length > maxCandidates) continue;
-    const planned = await Promise.all(candidates.map((one) => planSelection(planner, one, { snapshots: true })));
-    const chosen = chooseOverlayByCluster(
-      planned.map(({ plan: { unit, objects } }) => ({
+    const candidatePlans = await Promise.all(candidates.map((candidate) => planSelection(planner, candidate, { snapshots: true })));
+    const chosenIndex = chooseOverlayByCluster(
+      candidatePlans.map(({ plan: { unit, objects } }) => ({
         deployer: unit.deployer,
         live: objects.flatMap(({ snapshot }) => snapshot?.live ?? []),
         isOtherCluster: objects.every(({ action }) => action === "notChecked"),
       })),
     );
-    if (chosen === undefined) continue;
-    // An overlay that could not be rendered may be the one that this cluster runs, so its gap stays in the result.
-    for (const [index, other] of candidates.entries())
-      if (index !== chosen && planned[index]?.plan.objects.length !== 0) dropped.add(other);
+    if (chosenIndex === undefined) continue;
+    // Keep an overlay that could not be rendered: this cluster may run it, so it must be reported as not checked.
+    for (const [index, candidate] of candidates.entries())
+      if (index !== chosenIndex && candidatePlans[index]?.plan.objects.length !== 0) excludedSelections.add(candidate);
   }
-  return selections.filter((selection) => !dropped.has(selection));
+  return selections.filter((selection) => !excludedSelections.has(selection));
 }
 
-function isReachedThroughBase({ unit: { source }, inputs, isWhole }: Selection): boolean {
+function isReachedThroughBase({ unit: { source }, inputs, isWhole }: UnitSelection): boolean {
   if (source.kind !== "kustomization") return false;
   return !isWhole || inputs.every((input) => path.relative(source.folder, input.path ?? "").startsWith(".."));
 }

@@ -14,8 +14,8 @@ import { listFindings } from "../plan/summary.ts";
 import { isSetIn, type RenderedObject } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { createReleaseReads, type ReleaseReads } from "./releaseReads.ts";
-import type { Selection, Workspace } from "./selectUnits.ts";
-import { planCrashed, planMisconfigured, withUnusedInputs } from "./unplannedInputs.ts";
+import type { UnitSelection, Workspace } from "./selectUnits.ts";
+import { createConfigErrorPlan, createCrashPlan, withUnusedInputs } from "./unplannedInputs.ts";
 
 export interface Planner extends Workspace, LastReleaseReader {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
@@ -24,59 +24,63 @@ export interface Planner extends Workspace, LastReleaseReader {
 
 export interface PlannedSelection {
   readonly plan: Plan;
-  /** The units that its objects declare. */
-  readonly children: readonly ApplyUnit[];
+  /** The units that the planned unit's objects declare. */
+  readonly childUnits: readonly ApplyUnit[];
 }
 
-export async function planSelection(planner: Planner, selection: Selection, options: PlanOptions): Promise<PlannedSelection> {
-  const misconfigured = planMisconfigured(planner.files, selection);
-  if (misconfigured !== undefined) return { plan: misconfigured, children: [] };
+export async function planSelection(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
+  const configErrorPlan = createConfigErrorPlan(planner.files, selection);
+  if (configErrorPlan !== undefined) return { plan: configErrorPlan, childUnits: [] };
   return renderAndPlan(planner, selection, options).catch((error: unknown) => ({
-    plan: planCrashed(selection, error),
-    children: [],
+    plan: createCrashPlan(selection, error),
+    childUnits: [],
   }));
 }
 
-async function renderAndPlan(planner: Planner, selection: Selection, options: PlanOptions): Promise<PlannedSelection> {
+async function renderAndPlan(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
   const { unit, inputs, isWhole } = selection;
-  if (unit.source.kind === "files") return planAsWritten(planner, selection, options);
+  if (unit.source.kind === "files") return planPlainManifests(planner, selection, options);
 
   // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
-  const written = unit.source.kind === "kustomization" ? inputs.filter((input) => isAppliedUnchanged(planner, input)) : [];
-  const releases = createReleaseReads(planner, unit, options);
+  const unchangedInputs = unit.source.kind === "kustomization" ? inputs.filter((input) => isAppliedUnchanged(planner, input)) : [];
+  const releaseReads = createReleaseReads(planner, unit, options);
   const render = (trace: "objects" | "fields"): Promise<RenderedUnit> =>
-    planner.render(unit, { trace, ...releases.renderContext, ...(options.signal && { signal: options.signal }) });
-  const needsFields = options.locations === true || (!isWhole && written.length < inputs.length);
-  const rendered = await render(needsFields ? "fields" : "objects");
-  if (rendered.rendering.refusal !== undefined) return planRefused(planner, selection, rendered, options);
+    planner.render(unit, { trace, ...releaseReads.renderContext, ...(options.signal && { signal: options.signal }) });
+  const needsFieldTracing = options.locations === true || (!isWhole && unchangedInputs.length < inputs.length);
+  const renderedUnit = await render(needsFieldTracing ? "fields" : "objects");
+  if (renderedUnit.rendering.refusal !== undefined) return planUnrenderableUnit(planner, selection, renderedUnit, options);
 
-  const isSet = (object: RenderedObject): boolean => inputs.some(({ path = "" }) => isSetIn(object, path));
-  // A patch that only deletes sets nothing, so it may concern any object.
-  const coversAll = isWhole || (written.length === 0 && !rendered.rendering.objects.some(isSet));
-  const isCovered = (object: RenderedObject): boolean => coversAll || isSet(object);
-  const writtenPaths = new Set(written.map(({ path }) => path));
-  const isRendered = (object: RenderedObject): boolean => isCovered(object) && !writtenPaths.has(object.sources.get("")?.file);
+  const isSetByInputs = (object: RenderedObject): boolean => inputs.some(({ path = "" }) => isSetIn(object, path));
+  // A patch that only deletes fields is not the source of any value, so it may affect any object.
+  const coversAllObjects = isWhole || (unchangedInputs.length === 0 && !renderedUnit.rendering.objects.some(isSetByInputs));
+  const isCovered = (object: RenderedObject): boolean => coversAllObjects || isSetByInputs(object);
+  const unchangedPaths = new Set(unchangedInputs.map(({ path }) => path));
+  const needsRenderedCheck = (object: RenderedObject): boolean => isCovered(object) && !unchangedPaths.has(object.sources.get("")?.file);
 
-  const planned = await withSession(planner.openSession(rendered, options), written, options, async (session, uris) => {
-    const planWith = (one: RenderedUnit, planOptions: PlanOptions): Promise<Plan> =>
-      settleAndPlan(session, unit, [...uris, session.openRendered(one, isRendered)], planOptions, releases);
-    if (needsFields) return planWith(rendered, options);
-    const { onDryRun, ...withoutDryRuns } = options;
-    const first = await planWith(rendered, withoutDryRuns);
-    // Tracing each field costs more runs of the tool, and only findings need it.
-    if (listFindings([first]).every(({ file }) => writtenPaths.has(file))) return onDryRun ? planWith(rendered, options) : first;
-    const traced = await render("fields");
-    return planWith(traced.rendering.refusal === undefined ? traced : rendered, options);
+  const sessionPlan = await withSession(planner.openSession(renderedUnit, options), unchangedInputs, options, async (session, uris) => {
+    const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<Plan> =>
+      settleAndPlan(session, unit, [...uris, session.openRendered(unitToPlan, needsRenderedCheck)], planOptions, releaseReads);
+    if (needsFieldTracing) return planRenderedUnit(renderedUnit, options);
+    const { onDryRun, ...optionsWithoutDryRun } = options;
+    const untracedPlan = await planRenderedUnit(renderedUnit, optionsWithoutDryRun);
+    // Tracing each field to its source takes extra kustomize or Helm runs, so do it only if there are findings to locate.
+    if (listFindings([untracedPlan]).every(({ file }) => unchangedPaths.has(file)))
+      return onDryRun ? planRenderedUnit(renderedUnit, options) : untracedPlan;
+    const tracedUnit = await render("fields");
+    return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
   });
   const plan = withUnusedInputs(
-    planned,
-    rendered,
-    inputs.filter(({ path }) => !writtenPaths.has(path)),
+    sessionPlan,
+    renderedUnit,
+    inputs.filter(({ path }) => !unchangedPaths.has(path)),
   );
-  const covered = { ...rendered, rendering: { ...rendered.rendering, objects: rendered.rendering.objects.filter(isCovered) } };
+  const coveredUnit = {
+    ...renderedUnit,
+    rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter(isCovered) },
+  };
   return {
-    plan: options.snapshots && rendered.release !== undefined ? { ...plan, release: rendered.release } : plan,
-    children: await planner.catalog.findChildUnits(coversAll ? rendered : covered),
+    plan: options.snapshots && renderedUnit.release !== undefined ? { ...plan, release: renderedUnit.release } : plan,
+    childUnits: await planner.catalog.findChildUnits(coversAllObjects ? renderedUnit : coveredUnit),
   };
 }
 
@@ -84,68 +88,75 @@ function isAppliedUnchanged({ catalog, files }: Planner, { path = "" }: NamedTex
   return files.getRole(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1;
 }
 
-async function planAsWritten(planner: Planner, { unit, inputs }: Selection, options: PlanOptions): Promise<PlannedSelection> {
+async function planPlainManifests(planner: Planner, { unit, inputs }: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
   const plan = await withSession(planner.openSession(undefined, options), inputs, options, (session, uris) =>
     settleAndPlan(session, unit, uris, options, createReleaseReads(planner, unit, options)),
   );
   const manifests = inputs.filter(({ path }) => path === undefined || planner.files.getRole(path).kind === "manifest");
-  const declared = await Promise.all(manifests.map(({ name, path = name, text }) => planner.catalog.findUnitsDeclaredIn(path, text)));
-  return { plan: markSyntaxErrors(plan, inputs), children: declared.flat() };
+  const declaredUnits = await Promise.all(manifests.map(({ name, path = name, text }) => planner.catalog.findUnitsDeclaredIn(path, text)));
+  return { plan: markSyntaxErrors(plan, inputs), childUnits: declaredUnits.flat() };
 }
 
-/** A document that looks like no object may be no YAML at all, and kubectl refuses the whole file for that. */
+/** Marks skipped documents that have YAML syntax errors as broken, because kubectl then rejects the whole file. */
 function markSyntaxErrors(plan: Plan, inputs: readonly NamedText[]): Plan {
-  const withObjects = new Set(plan.objects.map(({ file }) => file));
-  const applied = new Map(
-    inputs.flatMap(({ name, path = name, text, isNamed }) => (isNamed || withObjects.has(path) ? [[path, text]] : [])),
+  const filesWithObjects = new Set(plan.objects.map(({ file }) => file));
+  const appliedTextsByPath = new Map(
+    inputs.flatMap(({ name, path = name, text, isNamed }) => (isNamed || filesWithObjects.has(path) ? [[path, text]] : [])),
   );
   const leftOut = plan.leftOut.map((document) => {
     const { file, range, broken } = document;
-    const { kind, problems } = parseDocument(applied.get(file)?.slice(range.start, range.end) ?? "");
-    const [first] = problems;
-    if (broken || kind !== "broken" || first === undefined) return document;
-    const { line } = plan.texts.positionAt(file, range.start + first.range.start);
-    return { ...document, broken: true, reason: `line ${line + 1}: ${first.message}` };
+    const { kind, problems } = parseDocument(appliedTextsByPath.get(file)?.slice(range.start, range.end) ?? "");
+    const [firstProblem] = problems;
+    if (broken || kind !== "broken" || firstProblem === undefined) return document;
+    const { line } = plan.texts.positionAt(file, range.start + firstProblem.range.start);
+    return { ...document, broken: true, reason: `line ${line + 1}: ${firstProblem.message}` };
   });
   return { ...plan, leftOut };
 }
 
-/** A unit that cannot be rendered is a gap. Its plain manifests are still checked, and its syntax errors reported. */
-async function planRefused(
+/**
+ * Plans a unit that cannot be rendered and reports it as a gap (not checked). Its plain manifests are still checked, and its syntax errors
+ * reported.
+ */
+async function planUnrenderableUnit(
   planner: Planner,
-  selection: Selection,
-  rendered: RenderedUnit,
+  selection: UnitSelection,
+  renderedUnit: RenderedUnit,
   options: PlanOptions,
 ): Promise<PlannedSelection> {
   const inputs = selection.inputs.filter(({ path = "" }) => planner.files.getRole(path).kind !== "template");
-  const { plan, children } = await planAsWritten(planner, { ...selection, inputs }, options);
-  const gaps = listRenderGaps(rendered);
-  const texts = new Map([...rendered.rendering.files, ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const)]);
+  const { plan, childUnits } = await planPlainManifests(planner, { ...selection, inputs }, options);
+  const gaps = listRenderGaps(renderedUnit);
+  const textsByPath = new Map([
+    ...renderedUnit.rendering.files,
+    ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const),
+  ]);
   for (const { file, range } of gaps)
-    if (range.end > 0 && !texts.has(file)) texts.set(file, await readRegularFile(file, maxBytes).then(decodeText, () => ""));
+    if (range.end > 0 && !textsByPath.has(file))
+      textsByPath.set(file, await readRegularFile(file, maxFileBytes).then(decodeText, () => ""));
   const leftOut = plan.leftOut.filter(({ broken }) => broken);
-  return { plan: { ...plan, gaps, leftOut, texts: createSourceTexts(texts, plan.objects) }, children };
+  return { plan: { ...plan, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) }, childUnits };
 }
 
-const maxBytes = 10 * 1024 * 1024;
+const maxFileBytes = 10 * 1024 * 1024;
 
 async function withSession(
   session: Session,
   inputs: readonly NamedText[],
   { signal }: PlanOptions,
-  use: (session: Session, uris: readonly string[]) => Promise<Plan>,
+  createPlan: (session: Session, uris: readonly string[]) => Promise<Plan>,
 ): Promise<Plan> {
-  const stop = (): void => session.dispose();
-  signal?.addEventListener("abort", stop);
+  const disposeSession = (): void => session.dispose();
+  signal?.addEventListener("abort", disposeSession);
   try {
     for (const { name, ...input } of inputs) session.open({ ...input, uri: name, version: 1 });
-    return await use(
+    return await createPlan(
       session,
       inputs.map(({ name }) => name),
     );
   } finally {
-    signal?.removeEventListener("abort", stop);
-    stop();
+    signal?.removeEventListener("abort", disposeSession);
+    disposeSession();
   }
 }
 
@@ -154,12 +165,12 @@ async function settleAndPlan(
   unit: ApplyUnit,
   uris: readonly string[],
   options: PlanOptions,
-  releases: ReleaseReads,
+  releaseReads: ReleaseReads,
 ): Promise<Plan> {
-  const settle = (): Promise<unknown> => Promise.all(uris.map((uri) => session.settled(uri)));
-  await settle();
-  await releases.readManifests(session, uris);
+  const waitUntilSettled = (): Promise<unknown> => Promise.all(uris.map((uri) => session.settled(uri)));
+  await waitUntilSettled();
+  await releaseReads.readManifests(session, uris);
   // The field managers found in the first round may require further reads.
-  await settle();
+  await waitUntilSettled();
   return session.planUnit(unit, uris, options);
 }

@@ -6,7 +6,7 @@ import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { readInRounds } from "../analysis/cascade.ts";
 import type { Pruning } from "../analysis/pruning.ts";
-import { type DocumentCache, isCompared } from "../documents/documentCache.ts";
+import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { listDeployerObjects } from "../documents/openFiles.ts";
 import type { TargetedKey } from "../documents/targets.ts";
@@ -14,10 +14,10 @@ import type { LiveStore } from "../live/liveStore.ts";
 import type { Namespaces } from "../live/namespaces.ts";
 
 export interface PollScheduler {
-  /** Schedules a debounced read of the file's objects that are older than `ageMs`. */
+  /** Schedules a debounced read of the file's live objects whose cached copy is older than `ageMs`. */
   schedule(file: OpenFile, ageMs: number): void;
   /** Runs the scheduled reads now, or else reads all unread objects, and waits for the responses. */
-  settle(file: OpenFile): Promise<void>;
+  flushReads(file: OpenFile): Promise<void>;
   /** Cancels the file's scheduled reads. */
   cancel(file: OpenFile): void;
   dispose(): void;
@@ -30,13 +30,13 @@ export interface PollSchedulerOptions {
   readonly listChartCrds: (file: OpenFile) => readonly Pick<TargetedKey, "key">[];
   readonly documentCache: DocumentCache;
   readonly analysis: Analysis;
-  readonly ready: () => Promise<void>;
-  readonly files: () => Iterable<OpenFile>;
+  readonly waitUntilReady: () => Promise<void>;
+  readonly listOpenFiles: () => Iterable<OpenFile>;
   readonly isVisible: (file: OpenFile) => boolean;
   /** Returns a file's documents in priority order. */
   readonly listByPriority: (file: OpenFile) => readonly YamlDocument[];
   /** Advances the clock so that displayed ages update. */
-  readonly tick: () => void;
+  readonly advanceClock: () => void;
   /** Whether to keep live objects current, for interactive use. */
   readonly keepsFresh: boolean;
   /** See `SessionOptions.isBatch`. */
@@ -46,57 +46,57 @@ export interface PollSchedulerOptions {
 }
 
 /** The poll interval for objects that are not watched. */
-const pollMs = 30_000;
-/** How often to check for due reads. Shorter than `pollMs`, since first retries are due sooner. */
-const dueCheckMs = 10_000;
+const pollIntervalMs = 30_000;
+/** How often to check for due reads. Shorter than `pollIntervalMs`, since first retries are due sooner. */
+const dueCheckIntervalMs = 10_000;
 
 export function createPollScheduler(options: PollSchedulerOptions): PollScheduler {
   const { live, namespaces, pruning, documentCache, analysis } = options;
-  const scheduled = new Map<OpenFile, { readonly timer: ReturnType<typeof setTimeout>; readonly ageMs: number }>();
+  const scheduledReadsByFile = new Map<OpenFile, { readonly timer: ReturnType<typeof setTimeout>; readonly ageMs: number }>();
   /** The most recently started read of each file. */
-  const startedReads = new WeakMap<OpenFile, Promise<void>>();
+  const lastReadByFile = new WeakMap<OpenFile, Promise<void>>();
 
   function cancel(file: OpenFile): void {
-    clearTimeout(scheduled.get(file)?.timer);
-    scheduled.delete(file);
+    clearTimeout(scheduledReadsByFile.get(file)?.timer);
+    scheduledReadsByFile.delete(file);
   }
 
   /** Lists the objects that are read eagerly, edited ones first. */
   function listEagerObjects(file: OpenFile): readonly ObjectSummary[] {
-    const comparedIn = (part: YamlDocument): readonly ObjectSummary[] =>
-      documentCache.summary(part).objects.filter((object) => isCompared(object, file.role));
-    const edited = file.parts.filter((part) => part.edited).flatMap(comparedIn);
-    const first: ObjectSummary[] = [];
-    for (const part of options.listByPriority(file)) {
-      if (first.length >= options.objectsPerFile) break;
-      first.push(...comparedIn(part));
+    const listComparedObjects = (document: YamlDocument): readonly ObjectSummary[] =>
+      documentCache.summary(document).objects.filter((object) => isComparedWithLive(object, file.role));
+    const editedObjects = file.parts.filter((document) => document.isEdited).flatMap(listComparedObjects);
+    const priorityObjects: ObjectSummary[] = [];
+    for (const document of options.listByPriority(file)) {
+      if (priorityObjects.length >= options.objectsPerFile) break;
+      priorityObjects.push(...listComparedObjects(document));
     }
-    const all = [...edited, ...first.slice(0, options.objectsPerFile)];
-    return [...new Map(all.map((object) => [object.id, object])).values()];
+    const eagerObjects = [...editedObjects, ...priorityObjects.slice(0, options.objectsPerFile)];
+    return [...new Map(eagerObjects.map((object) => [object.id, object])).values()];
   }
 
   async function readObjects(file: OpenFile, ageMs: number, isWanted: (answer: LiveAnswer) => boolean = () => true): Promise<void> {
-    await options.ready();
+    await options.waitUntilReady();
     if (!options.isBatch && options.isVisible(file)) await analysis.bringUpToDate(file);
-    const read = async (objects: readonly Pick<TargetedKey, "key">[]): Promise<void> => {
-      const due = objects.filter(({ key }) => live.needsRead(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
-      await Promise.all(due.map(({ key }) => live.fetch(file.target, key)));
+    const fetchDueObjects = async (objects: readonly Pick<TargetedKey, "key">[]): Promise<void> => {
+      const dueObjects = objects.filter(({ key }) => live.needsRead(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
+      await Promise.all(dueObjects.map(({ key }) => live.fetch(file.target, key)));
       await Promise.all(objects.map(({ key }) => live.inFlight(file.target, key)));
     };
     if (options.isVisible(file)) {
-      await read([...listEagerObjects(file), ...listDeployerObjects(file)]);
+      await fetchDueObjects([...listEagerObjects(file), ...listDeployerObjects(file)]);
       await namespaces.fetch(listTargetedKeys(file), ageMs);
       await pruning.render(file);
-      await readInRounds(() => pruning.missing(file), read);
-      await read(options.listChartCrds(file));
+      await readInRounds(() => pruning.listMissingObjects(file), fetchDueObjects);
+      await fetchDueObjects(options.listChartCrds(file));
     }
     if (options.keepsFresh) updateWatches();
   }
 
   function updateWatches(): void {
-    const visible = [...options.files()].filter(options.isVisible);
-    const visibleObjects = visible.flatMap(listTargetedKeys);
-    live.watchOnly([...visibleObjects, ...visible.flatMap(listDeployerObjects), ...visible.flatMap(pruning.missing)]);
+    const visibleFiles = [...options.listOpenFiles()].filter(options.isVisible);
+    const visibleObjects = visibleFiles.flatMap(listTargetedKeys);
+    live.watchOnly([...visibleObjects, ...visibleFiles.flatMap(listDeployerObjects), ...visibleFiles.flatMap(pruning.listMissingObjects)]);
     namespaces.watchOnly(visibleObjects);
   }
 
@@ -105,42 +105,47 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
   }
 
   function poll(): void {
-    options.tick();
-    for (const file of [...options.files()].filter(options.isVisible)) {
-      if (!scheduled.has(file)) void readObjects(file, pollMs, isWorthPolling);
+    options.advanceClock();
+    for (const file of [...options.listOpenFiles()].filter(options.isVisible)) {
+      if (!scheduledReadsByFile.has(file)) void readObjects(file, pollIntervalMs, isWorthPolling);
     }
   }
-  const polling = options.keepsFresh ? setInterval(poll, dueCheckMs) : undefined;
+  const pollTimer = options.keepsFresh ? setInterval(poll, dueCheckIntervalMs) : undefined;
 
   return {
     cancel,
     schedule(file, ageMs) {
-      const minAgeMs = Math.min(ageMs, scheduled.get(file)?.ageMs ?? ageMs);
+      const minAgeMs = Math.min(ageMs, scheduledReadsByFile.get(file)?.ageMs ?? ageMs);
       cancel(file);
-      const wait = Math.max(0, file.editedAt + options.debounceMs - performance.now());
+      const delayMs = Math.max(0, file.editedAt + options.debounceMs - performance.now());
       const timer = setTimeout(() => {
-        scheduled.delete(file);
-        startedReads.set(file, readObjects(file, minAgeMs));
-      }, wait);
-      scheduled.set(file, { timer, ageMs: minAgeMs });
+        scheduledReadsByFile.delete(file);
+        lastReadByFile.set(file, readObjects(file, minAgeMs));
+      }, delayMs);
+      scheduledReadsByFile.set(file, { timer, ageMs: minAgeMs });
     },
-    async settle(file) {
-      const ageMs = scheduled.get(file)?.ageMs ?? Number.POSITIVE_INFINITY;
+    async flushReads(file) {
+      const ageMs = scheduledReadsByFile.get(file)?.ageMs ?? Number.POSITIVE_INFINITY;
       cancel(file);
-      // Run the two in sequence: in parallel, the slower one would reread what the other has just read.
-      await startedReads.get(file);
+      // Wait for the running read before starting another: in parallel, the slower read would refetch what the faster one has just fetched.
+      await lastReadByFile.get(file);
       await readObjects(file, ageMs);
-      const inFlight = file.parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.inFlight(file.target, key)));
-      await Promise.all(inFlight);
+      const pendingRequests = file.parts.flatMap((document) =>
+        documentCache.summary(document).objects.map(({ key }) => live.inFlight(file.target, key)),
+      );
+      await Promise.all(pendingRequests);
     },
     dispose() {
-      clearInterval(polling);
-      for (const file of scheduled.keys()) cancel(file);
+      clearInterval(pollTimer);
+      for (const file of scheduledReadsByFile.keys()) cancel(file);
     },
   };
 }
 
-/** Failures that only the user can fix are retried when the user returns, not polled: authenticating may run a program. */
+/**
+ * Whether to keep polling an object. Failures that only the user can fix are retried when the user returns instead, because authenticating
+ * may run a program.
+ */
 function isWorthPolling(answer: LiveAnswer): boolean {
   const state = answer.state === "live" ? (answer.stale?.state ?? answer.state) : answer.state;
   return !["signedOut", "noSuchKind", "ownersNotTracked", "off"].includes(state);

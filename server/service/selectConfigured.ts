@@ -1,42 +1,58 @@
-/** Adds the releases to which the named files give values, a source or a version: an error of the release may stand in such a file. */
+/**
+ * Selects the Helm releases that take values, a source or a version from the input files, because a release's error may be located in such
+ * a file.
+ */
 import { findReleasesEditedBy } from "../catalog/configuredUnits.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Planner } from "./planSelection.ts";
-import type { Selection } from "./selectUnits.ts";
+import type { UnitSelection } from "./selectUnits.ts";
 
 const maxRendersAtOnce = 8;
 
-export async function selectConfiguredUnits(planner: Planner, selections: readonly Selection[]): Promise<readonly Selection[]> {
+export async function selectConfiguredUnits(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
   const { files, catalog, render } = planner;
   if (files.index.listWritten().every(({ references = [] }) => references.length === 0)) return [];
-  const listPaths = ({ inputs }: Selection): readonly string[] => inputs.flatMap(({ path }) => path ?? []);
-  const named = new Set(selections.flatMap(listPaths));
-  const selected = new Set(selections.map(({ unit }) => unit.id));
-  // A unit whose own file is named is reached through that.
-  const isNew = ({ id, declaredAt }: ApplyUnit): boolean => !selected.has(id) && !named.has(declaredAt.file);
+  const listPaths = ({ inputs }: UnitSelection): readonly string[] => inputs.flatMap(({ path }) => path ?? []);
+  const inputPaths = new Set(selections.flatMap(listPaths));
+  const selectedUnitIds = new Set(selections.map(({ unit }) => unit.id));
+  // Skip a unit whose declaring file is an input, since planning that file reaches the unit anyway.
+  const isNotYetSelected = ({ id, declaredAt }: ApplyUnit): boolean => !selectedUnitIds.has(id) && !inputPaths.has(declaredAt.file);
 
-  const referring = new Map<string, { readonly unit: ApplyUnit; readonly paths: string[] }>();
-  for (const file of named)
-    for (const unit of catalog.findUnitsReferringTo(file).filter(isNew))
-      getOrCompute(referring, unit.id, () => ({ unit, paths: [] })).paths.push(file);
+  const referringUnitsById = new Map<string, { readonly unit: ApplyUnit; readonly paths: string[] }>();
+  for (const file of inputPaths)
+    for (const unit of catalog.findUnitsReferringTo(file).filter(isNotYetSelected))
+      getOrCompute(referringUnitsById, unit.id, () => ({ unit, paths: [] })).paths.push(file);
 
-  /** The index knows only names, and another cluster's release may have an object of its own by that name. */
-  async function confirm({ unit, paths }: { readonly unit: ApplyUnit; readonly paths: readonly string[] }): Promise<readonly ApplyUnit[]> {
+  /**
+   * Renders the unit to confirm that it reads one of the files. The index matches by name only, and another cluster's release may use a
+   * different object with that name.
+   */
+  async function keepIfFilesAreRead({
+    unit,
+    paths,
+  }: {
+    readonly unit: ApplyUnit;
+    readonly paths: readonly string[];
+  }): Promise<readonly ApplyUnit[]> {
     const { rendering } = await render(unit, { trace: "objects" });
     return paths.some((file) => rendering.files.has(file)) ? [unit] : [];
   }
 
-  /** Finds the releases that only a build connects with the files, as with a generated ConfigMap. */
-  async function searchBuild(selection: Selection): Promise<readonly ApplyUnit[]> {
-    const parent = await render(selection.unit, { trace: "fields" });
-    return (await Promise.all(listPaths(selection).map((file) => findReleasesEditedBy(file, parent, catalog)))).flat();
+  /**
+   * Finds the releases whose dependency on the input files shows only after a kustomize build, for example through a generated ConfigMap.
+   */
+  async function findReleasesInBuild(selection: UnitSelection): Promise<readonly ApplyUnit[]> {
+    const renderedParent = await render(selection.unit, { trace: "fields" });
+    return (await Promise.all(listPaths(selection).map((file) => findReleasesEditedBy(file, renderedParent, catalog)))).flat();
   }
 
-  const partial = selections.filter(({ unit, isWhole }) => !isWhole && unit.source.kind === "kustomization");
-  const found: ApplyUnit[] = [];
-  for await (const units of mapConcurrently([...referring.values()], maxRendersAtOnce, confirm)) found.push(...units);
-  for await (const units of mapConcurrently(partial, maxRendersAtOnce, searchBuild)) found.push(...units.filter(isNew));
-  return [...new Map(found.map((unit) => [unit.id, unit])).values()].map((unit) => ({ unit, inputs: [], isWhole: true }));
+  const partialSelections = selections.filter(({ unit, isWhole }) => !isWhole && unit.source.kind === "kustomization");
+  const configuredUnits: ApplyUnit[] = [];
+  for await (const units of mapConcurrently([...referringUnitsById.values()], maxRendersAtOnce, keepIfFilesAreRead))
+    configuredUnits.push(...units);
+  for await (const units of mapConcurrently(partialSelections, maxRendersAtOnce, findReleasesInBuild))
+    configuredUnits.push(...units.filter(isNotYetSelected));
+  return [...new Map(configuredUnits.map((unit) => [unit.id, unit])).values()].map((unit) => ({ unit, inputs: [], isWhole: true }));
 }

@@ -6,16 +6,16 @@
 
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { createAnalysis } from "../analysis/analysis.ts";
-import { createAppliers } from "../analysis/appliers.ts";
+import { createApplierResolver } from "../analysis/appliers.ts";
 import { createChangeEvents } from "../analysis/changeEvents.ts";
 import { createPruning } from "../analysis/pruning.ts";
-import { createGraph, isSameText } from "../common/graph.ts";
+import { createGraph, isSameJson } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import { createDocumentCache } from "../documents/documentCache.ts";
-import { createHistory } from "../documents/history.ts";
+import { createObjectHistory } from "../documents/history.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { createOpenFiles } from "../documents/openFiles.ts";
-import { createTargets, getTargetedObjectId, type SessionConfig, targetId } from "../documents/targets.ts";
+import { createTargetResolver, getTargetedObjectId, getTargetId, type SessionConfig } from "../documents/targets.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusters } from "../live/clusters.ts";
 import { createCrdLookup } from "../live/crds.ts";
@@ -33,11 +33,11 @@ import { listChartCrdsOfFile } from "../units/chartCrds.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
 /** The interval at which the schemas of visible kinds are revalidated. */
-const revalidateMs = 30_000;
+const revalidateIntervalMs = 30_000;
 /** The clock's granularity. It can be coarse because ages are shown in minutes. */
-const tickMs = 15_000;
+const clockResolutionMs = 15_000;
 /** The age in ms above which a live object is reread on edit, on becoming visible, and on save. */
-const maxAge = { edit: 30_000, view: 5_000, save: 0 };
+const maxLiveAgeMs = { edit: 30_000, view: 5_000, save: 0 };
 
 export function createSession(options: SessionOptions): Session {
   const {
@@ -52,123 +52,142 @@ export function createSession(options: SessionOptions): Session {
     isBatch = false,
     log = () => undefined,
   } = options;
-  let visible: ReadonlySet<string> | undefined;
+  let visibleUris: ReadonlySet<string> | undefined;
   let renderTimer: ReturnType<typeof setTimeout> | undefined;
 
   const graph = createGraph();
-  const time = graph.input(now(), (before, after) => Math.abs(after - before) < tickMs);
-  const tick = (): void => time.set(now());
-  const clock = (): number => time.get();
+  const timeInput = graph.input(now(), (before, after) => Math.abs(after - before) < clockResolutionMs);
+  const advanceClock = (): void => timeInput.set(now());
+  const clock = (): number => timeInput.get();
 
-  const config = graph.input<SessionConfig>({
+  const configInput = graph.input<SessionConfig>({
     settings: options.settings,
     folders: options.folders ?? [],
     trusted: options.trusted,
     contexts: new Map(Object.entries(options.contexts ?? {})),
   });
-  const configured = (): SessionConfig => config.get();
+  const getConfig = (): SessionConfig => configInput.get();
 
-  const documentCache = createDocumentCache(graph, { recovers: keepsFresh, isBatch });
+  const documentCache = createDocumentCache(graph, { recoversFromErrors: keepsFresh, isBatch });
   const crds = createCrdLookup(graph, disk, () => diskScanner.scan([]));
-  // A missing kind may have been installed, so reread objects when schemas change.
-  const kinds = createKinds(graph, { custom: crds.kind, log, isBatch, onChange: () => scheduleAll(maxAge.view) });
-  const targets = createTargets(graph, { configured, flags, clock });
-  const open = createOpenFiles(graph, disk, targets);
+  // A kind that was missing may have been installed, so reread live objects when schemas change.
+  const kinds = createKinds(graph, { custom: crds.kind, log, isBatch, onChange: () => scheduleAllReads(maxLiveAgeMs.view) });
+  const targets = createTargetResolver(graph, { getSessionConfig: getConfig, isFromCliFlags: flags, clock });
+  const openFiles = createOpenFiles(graph, disk, targets);
   const clusters = createClusters(options);
   options.renderings?.useChartTargets?.(createChartTargets({ files: disk, targets, clusters, given: options.capabilities }));
-  const live = createLiveStore(graph, {
+  const liveStore = createLiveStore(graph, {
     files: disk,
     kinds,
     loadCluster: clusters.load,
-    configured,
+    configured: getConfig,
     now,
     clock,
     log,
   });
   const namespaces = createNamespaces(graph, {
-    live,
+    live: liveStore,
     cluster: () => clusters.load?.(),
     now,
     clock,
     log,
     scanWorkspace: crds.scanWorkspace,
   });
-  const history = createHistory(documentCache);
-  // A namespace from settings or `.field-ownership.yaml` is only a default. Only the flag can conflict with an object's own.
+  const history = createObjectHistory(documentCache);
+  // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an object's own namespace.
   const namespaceFlag = flags && options.anyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
   const releases = createReleases(graph, {
     given: options.released ?? "",
     upgradeFlags: options.upgradeFlags,
-    live,
+    live: liveStore,
     cluster: clusters.loadAllowed,
-    objects: open.objects,
+    objects: openFiles.listObjectKeys,
   });
-  const appliers = createAppliers(graph, { live, kinds, releases, documentCache });
-  const inventories = createInventories(graph, { live, releases, cluster: clusters.loadAllowed, now });
+  const appliers = createApplierResolver(graph, { live: liveStore, kinds, releases, documentCache });
+  const inventories = createInventories(graph, { live: liveStore, releases, cluster: clusters.loadAllowed, now });
   const pruning = createPruning(graph, {
-    live,
+    live: liveStore,
     inventories,
     documentCache,
     renderUnit: (file, deployer) => builds.appliedBy(file, deployer),
   });
-  const sources = { live, kinds, documentCache, appliers, namespaces, pruning, crds, history, releases, namespaceFlag, clock };
-  // Thousands of files ask for the same list.
+  const snapshotSources = {
+    live: liveStore,
+    kinds,
+    documentCache,
+    appliers,
+    namespaces,
+    pruning,
+    crds,
+    history,
+    releases,
+    namespaceFlag,
+    clock,
+  };
+  // Memoized, because thousands of files may filter the same list.
   const withoutPartialBuilds = memoize((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
   const analysis = createAnalysis(graph, {
-    ...sources,
-    companions: (file) => (together === undefined || builds.isPartial(file) ? [file] : withoutPartialBuilds(open.listInSameCluster(file))),
-    oneCommand: together === "applied",
+    ...snapshotSources,
+    listCompanionFiles: (file) =>
+      together === undefined || builds.isPartial(file) ? [file] : withoutPartialBuilds(openFiles.listInSameCluster(file)),
+    isSingleCommand: together === "applied",
     keepsSnapshots: options.keepsSnapshots === true,
     debounceMs,
     log,
   });
-  const builds = createBuilds(graph, open, {
+  const builds = createBuilds(graph, openFiles, {
     renderings: options.renderings,
-    onOpen: (file) => scheduler.schedule(file, maxAge.view),
+    onOpen: (file) => scheduler.schedule(file, maxLiveAgeMs.view),
     onRemove: appliers.removeVote,
     getLiveAnswers: ({ parts, target }) =>
-      parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => live.answer(target, key))),
+      parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => liveStore.answer(target, key))),
     deploysToOtherCluster: (file) => file.deployers.some((deployer) => appliers.appliesToOtherCluster(file, deployer)),
   });
-  const isInView = ({ uri }: OpenFile): boolean => visible?.has(uri) ?? true;
+  const isInView = ({ uri }: OpenFile): boolean => visibleUris?.has(uri) ?? true;
   const isVisible = (file: OpenFile): boolean =>
-    open.get(file.uri) === file && (isInView(file) || builds.listSourceFiles(file).some(isInView));
+    openFiles.get(file.uri) === file && (isInView(file) || builds.listSourceFiles(file).some(isInView));
   const rereadDisk = async (): Promise<void> => {
-    if (await disk.refresh(open.all().flatMap(({ path = [] }) => path))) live.filesChanged();
-    open.filesChanged();
+    if (await disk.refresh(openFiles.listAll().flatMap(({ path = [] }) => path))) liveStore.filesChanged();
+    openFiles.onFilesChanged();
   };
   const objectLists = createObjectLists(clusters, now, () => diskScanner.scan());
   const discoverUnits = (): Promise<boolean> | undefined =>
     options.renderings?.discover?.({
       open: new Map(
-        open.all().flatMap((file) => (file.path === undefined || builds.listSourceFiles(file).length > 0 ? [] : [[file.path, file.text]])),
+        openFiles
+          .listAll()
+          .flatMap((file) => (file.path === undefined || builds.listSourceFiles(file).length > 0 ? [] : [[file.path, file.text]])),
       ),
       listLiveObjects: (file, resource) => objectLists.peek(targets.resolve(file, disk.getRules(file)), resource),
     });
   const diskScanner = createDiskScanner(async () => {
-    if (open.all().some(({ path }) => path !== undefined)) await crds.scanGitOps(diskTimeoutMs / 2);
+    if (openFiles.listAll().some(({ path }) => path !== undefined)) await crds.scanGitOps(diskTimeoutMs / 2);
     await rereadDisk();
     if (await discoverUnits()) await rereadDisk();
     // A newly found kustomization may be outside the folders scanned so far.
     if (await builds.refresh()) await rereadDisk();
     handleTargetChange();
-    if (pruning.invalidate()) scheduleAll(maxAge.edit);
+    if (pruning.invalidate()) scheduleAllReads(maxLiveAgeMs.edit);
   });
-  const ready = (): Promise<void> => diskScanner.whenIdleOrTimeout(diskTimeoutMs);
+  const waitForDiskScan = (): Promise<void> => diskScanner.whenIdleOrTimeout(diskTimeoutMs);
   const analysisWithBuilds = withBuilds(graph, analysis, builds);
-  const changeEvents = createChangeEvents(graph, { analysis: analysisWithBuilds, files: open.all, ready });
+  const changeEvents = createChangeEvents(graph, {
+    analysis: analysisWithBuilds,
+    listFiles: openFiles.listAll,
+    waitForDiskReads: waitForDiskScan,
+  });
   const scheduler = createPollScheduler({
-    live,
+    live: liveStore,
     namespaces,
     pruning,
-    listChartCrds: (file) => listChartCrdsOfFile(sources, builds, file),
+    listChartCrds: (file) => listChartCrdsOfFile(snapshotSources, builds, file),
     documentCache,
     analysis,
-    ready: diskScanner.whenIdle,
-    files: open.all,
+    waitUntilReady: diskScanner.whenIdle,
+    listOpenFiles: openFiles.listAll,
     isVisible,
     listByPriority: builds.listByPriority,
-    tick,
+    advanceClock,
     keepsFresh,
     isBatch,
     debounceMs,
@@ -176,9 +195,9 @@ export function createSession(options: SessionOptions): Session {
   });
   const verifications = createVerifications({
     analysis,
-    live,
+    live: liveStore,
     cluster: clusters.loadAllowed,
-    isHeld: builds.isHeld,
+    isHeld: builds.isKeptWhileTyping,
     maxObjects: objectsPerFile,
     onChange: changeEvents.notify,
   });
@@ -186,7 +205,7 @@ export function createSession(options: SessionOptions): Session {
   /** Renders once typing has paused. */
   function scheduleRender(): void {
     clearTimeout(renderTimer);
-    // The render itself takes at least the rest of the debounce delay.
+    // Wait only half of the debounce delay, because the render itself takes at least the other half.
     renderTimer = setTimeout(() => {
       renderTimer = undefined;
       diskScanner.scanInBackground();
@@ -199,40 +218,44 @@ export function createSession(options: SessionOptions): Session {
     diskScanner.scan([]);
   }
 
-  function scheduleAll(ageMs: number): void {
-    for (const file of open.all()) scheduler.schedule(file, ageMs);
+  function scheduleAllReads(ageMs: number): void {
+    for (const file of openFiles.listAll()) scheduler.schedule(file, ageMs);
   }
 
   /** Handles a settings or file change that points an open file at another cluster. */
   function handleTargetChange(): void {
-    if (!open.haveTargetsChanged()) return;
-    evictUnused();
-    renderChartsAgain();
-    scheduleAll(maxAge.view);
+    if (!openFiles.haveTargetsChanged()) return;
+    evictUnusedObjects();
+    scheduleChartRender();
+    scheduleAllReads(maxLiveAgeMs.view);
   }
 
-  /** Charts render by the capabilities of their cluster. */
-  function renderChartsAgain(): void {
-    if (open.all().some(({ unit }) => unit?.source.kind === "chart")) scheduleRender();
+  /** Schedules a render if any chart is open, because a chart's output depends on the cluster's capabilities. */
+  function scheduleChartRender(): void {
+    if (openFiles.listAll().some(({ unit }) => unit?.source.kind === "chart")) scheduleRender();
   }
 
   /** Evicts cached objects that no open file refers to. */
-  function evictUnused(): void {
-    const objects = open.objects();
-    const ids = new Set([...objects, ...open.all().flatMap(pruning.missing)].map(({ target, key }) => getTargetedObjectId(target, key)));
+  function evictUnusedObjects(): void {
+    const objects = openFiles.listObjectKeys();
+    const usedObjectIds = new Set(
+      [...objects, ...openFiles.listAll().flatMap(pruning.listMissingObjects)].map(({ target, key }) => getTargetedObjectId(target, key)),
+    );
     namespaces.keepOnly(objects);
-    releases.keepOnly(ids);
-    live.keepOnly(ids);
+    releases.keepOnly(usedObjectIds);
+    liveStore.keepOnly(usedObjectIds);
   }
 
   /** Revalidates the schemas of visible files, since a CRD can change without any object changing. */
   function revalidateSchemas(): void {
-    const visibleFiles = open.all().filter(isVisible);
+    const visibleFiles = openFiles.listAll().filter(isVisible);
     const hasKind = ({ parts }: OpenFile, kind: string): boolean =>
       parts.some(({ summary }) => summary?.objects.some(({ key }) => key.kind === kind));
-    kinds.revalidate((target, kind) => visibleFiles.some((file) => targetId(file.target) === targetId(target) && hasKind(file, kind)));
+    kinds.revalidate((target, kind) =>
+      visibleFiles.some((file) => getTargetId(file.target) === getTargetId(target) && hasKind(file, kind)),
+    );
   }
-  const revalidateTimer = keepsFresh ? setInterval(revalidateSchemas, revalidateMs) : undefined;
+  const revalidateTimer = keepsFresh ? setInterval(revalidateSchemas, revalidateIntervalMs) : undefined;
 
   /** Allows an immediate retry of failed clusters, since the user may have signed in. */
   async function resetBackoff(): Promise<void> {
@@ -246,88 +269,88 @@ export function createSession(options: SessionOptions): Session {
     namespaces.keepOnly([]);
     releases.keepOnly(new Set());
     inventories.clear();
-    live.keepOnly(new Set());
-    renderChartsAgain();
-    scheduleAll(maxAge.save);
+    liveStore.keepOnly(new Set());
+    scheduleChartRender();
+    scheduleAllReads(maxLiveAgeMs.save);
   }
-  const stopWatching = keepsFresh ? clusters.watch(() => open.all().map(({ target }) => target), resetClusterData) : undefined;
+  const stopWatching = keepsFresh ? clusters.watch(() => openFiles.listAll().map(({ target }) => target), resetClusterData) : undefined;
 
   disk.configure({ liveGlobs: options.settings["live.files"], trusted: options.trusted });
   diskScanner.scan();
 
   return {
     ...createQueries({
-      open,
+      openFiles,
       analysis: analysisWithBuilds,
       builds,
-      sources,
+      sources: snapshotSources,
       releases,
       verifications,
       clusters,
       objectLists,
       changeEvents,
       files: disk,
-      ready,
-      readyWhileTyping: async () => (diskScanner.isInBackground() ? undefined : ready()),
-      tick,
+      waitUntilReady: waitForDiskScan,
+      waitUntilReadyWhileTyping: async () => (diskScanner.isInBackground() ? undefined : waitForDiskScan()),
+      tick: advanceClock,
       isVisible,
       typingPauseMs: keepsFresh ? 2 * debounceMs : 0,
     }),
     open(source) {
-      const file = open.add(source);
+      const file = openFiles.add(source);
       diskScanner.scan();
-      scheduler.schedule(file, maxAge.view);
+      scheduler.schedule(file, maxLiveAgeMs.view);
     },
     change(uri, text, version) {
-      const file = open.get(uri);
+      const file = openFiles.get(uri);
       if (file === undefined) return;
-      file.change(text, version);
+      file.updateText(text, version);
       documentCache.onEdit(file);
       builds.onEdit(file);
       pruning.invalidate();
-      if (builds.isBuilt(file)) scheduleRender();
-      changeEvents.edited(file);
-      scheduler.schedule(file, maxAge.edit);
+      if (builds.isBuildSource(file)) scheduleRender();
+      changeEvents.onFileEdited(file);
+      scheduler.schedule(file, maxLiveAgeMs.edit);
     },
     save(uri) {
-      const file = open.get(uri);
+      const file = openFiles.get(uri);
       if (file === undefined) return;
       documentCache.onSave(file);
       file.save();
       appliers.forgetRemovedObjects(file);
       if (file.role.kind === "rules") this.filesChanged([]);
       // For a source file, the rendered output is what gets applied.
-      const applied = builds.getBuild(file)?.file ?? file;
-      if (applied !== file) applied.save();
-      if (builds.isBuilt(file)) renderNow();
-      scheduler.schedule(applied, maxAge.save);
-      if (configured().settings["verify.onSave"])
-        void scheduler.settle(applied).then(() => (open.get(uri) === file ? verifications.runAll(applied) : undefined));
+      const appliedFile = builds.getBuild(file)?.file ?? file;
+      if (appliedFile !== file) appliedFile.save();
+      if (builds.isBuildSource(file)) renderNow();
+      scheduler.schedule(appliedFile, maxLiveAgeMs.save);
+      if (getConfig().settings["verify.onSave"])
+        void scheduler.flushReads(appliedFile).then(() => (openFiles.get(uri) === file ? verifications.runAll(appliedFile) : undefined));
     },
     close(uri) {
-      const file = open.get(uri);
+      const file = openFiles.get(uri);
       if (file === undefined) return;
       // Closing discards unsaved edits, so render again.
-      if (builds.isBuilt(file) || !file.isSaved) scheduleRender();
+      if (builds.isBuildSource(file) || !file.isSaved) scheduleRender();
       scheduler.cancel(file);
-      open.remove(uri);
-      appliers.closed(file, open.all());
-      analysis.closed();
-      evictUnused();
+      openFiles.remove(uri);
+      appliers.onFileClosed(file, openFiles.listAll());
+      analysis.onFileClosed();
+      evictUnusedObjects();
     },
     setVisible(uris) {
-      visible = new Set(uris);
-      scheduleAll(maxAge.view);
+      visibleUris = new Set(uris);
+      scheduleAllReads(maxLiveAgeMs.view);
     },
-    settings: () => configured().settings,
+    settings: () => getConfig().settings,
     configure(settings, folders = []) {
-      const before = configured();
-      const next = { ...before, settings, folders };
-      if (isSameText(before, next)) return;
-      config.set(next);
-      const sameReads = isSameText(selectReadSettings(before), selectReadSettings(next));
+      const oldConfig = getConfig();
+      const newConfig = { ...oldConfig, settings, folders };
+      if (isSameJson(oldConfig, newConfig)) return;
+      configInput.set(newConfig);
+      const hasSameReadSettings = isSameJson(selectReadSettings(oldConfig), selectReadSettings(newConfig));
       handleTargetChange();
-      if (sameReads) return;
+      if (hasSameReadSettings) return;
       disk.configure({ liveGlobs: settings["live.files"] });
       clusters.configure(settings, folders);
       resetClusterData();
@@ -344,36 +367,36 @@ export function createSession(options: SessionOptions): Session {
       resetClusterData();
     },
     chooseContexts(contexts) {
-      config.set({ ...configured(), contexts: new Map(Object.entries(contexts)) });
+      configInput.set({ ...getConfig(), contexts: new Map(Object.entries(contexts)) });
       handleTargetChange();
     },
     trust() {
       disk.configure({ trusted: true });
       clusters.trust();
-      config.set({ ...configured(), trusted: true });
+      configInput.set({ ...getConfig(), trusted: true });
       handleTargetChange();
       inventories.expire();
       this.filesChanged();
-      scheduleAll(maxAge.save);
+      scheduleAllReads(maxLiveAgeMs.save);
     },
     filesChanged(changed) {
       diskScanner.scan();
       crds.filesChanged(changed);
     },
     openRendered(rendered, isWanted) {
-      const { uri } = builds.pin(rendered, isWanted);
+      const { uri } = builds.pinRenderedUnit(rendered, isWanted);
       diskScanner.scan([]);
       return uri;
     },
     listLiveObjects: (file, resource) => objectLists.read(targets.resolve(file, disk.getRules(file)), resource),
     createService() {
-      const { settings, contexts, ...now } = configured();
-      const { connected: _, cluster: __, renderings: ___, openService, ...others } = options;
+      const { settings, contexts, ...remainingConfig } = getConfig();
+      const { connected: _, cluster: __, renderings: ___, openService, ...inheritedOptions } = options;
       if (openService === undefined) throw new Error("Only a session from openSession can create a service");
       const { load } = clusters;
       return openService({
-        ...others,
-        ...now,
+        ...inheritedOptions,
+        ...remainingConfig,
         // This session enforces consent: the child session only gets the consent-gated cluster client.
         settings: { ...settings, "cluster.connect": settings["cluster.connect"] === "off" ? "off" : "auto" },
         contexts: Object.fromEntries(contexts),
@@ -386,11 +409,12 @@ export function createSession(options: SessionOptions): Session {
       // In a large workspace, a file's deployer may be discovered late.
       await diskScanner.whenIdle();
       await crds.settled();
-      const file = open.get(uri);
-      if (file !== undefined) await scheduler.settle(file);
-      // The file's builds are only known at this point.
-      const built = file === undefined ? [] : (builds.getBuild(file) ?? builds.listCandidates(file));
-      for (const { file: one } of [built, file === undefined ? [] : builds.listConfiguredBy(file)].flat()) await scheduler.settle(one);
+      const file = openFiles.get(uri);
+      if (file !== undefined) await scheduler.flushReads(file);
+      // A file's builds are known only after the disk scan and the reads above have finished.
+      const fileBuilds = file === undefined ? [] : (builds.getBuild(file) ?? builds.listCandidateBuilds(file));
+      for (const { file: buildFile } of [fileBuilds, file === undefined ? [] : builds.listConfiguredBuilds(file)].flat())
+        await scheduler.flushReads(buildFile);
       await kinds.settled();
       await crds.settled();
       if (file !== undefined) await analysisWithBuilds.bringUpToDate(file);
@@ -398,7 +422,7 @@ export function createSession(options: SessionOptions): Session {
     refresh() {
       void resetBackoff().then(revalidateSchemas);
       this.filesChanged();
-      scheduleAll(maxAge.save);
+      scheduleAllReads(maxLiveAgeMs.save);
     },
     onRefresh: changeEvents.listen,
     dispose() {
@@ -411,15 +435,13 @@ export function createSession(options: SessionOptions): Session {
       verifications.dispose();
       changeEvents.dispose();
       namespaces.keepOnly([]);
-      live.dispose();
-      open.clear();
+      liveStore.dispose();
+      openFiles.clear();
     },
   };
 }
 
 /** Strips the settings whose change requires no new cluster reads: how objects are applied, checked and displayed. */
-function selectReadSettings(analysisWithBuilds: SessionConfig): unknown {
-  return JSON.parse(
-    JSON.stringify(analysisWithBuilds, (key, value: unknown) => (/^(apply|verify|rules|owners)\./.test(key) ? undefined : value)),
-  );
+function selectReadSettings(config: SessionConfig): unknown {
+  return JSON.parse(JSON.stringify(config, (key, value: unknown) => (/^(apply|verify|rules|owners)\./.test(key) ? undefined : value)));
 }

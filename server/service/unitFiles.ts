@@ -1,4 +1,7 @@
-/** The view of the disk that the session of one unit gets. The service has read the disk once for all units, so nothing is read again. */
+/**
+ * Provides the `Files` view for a single unit's session. The service has already scanned the disk for all units, so this view never rescans
+ * it.
+ */
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
@@ -10,38 +13,47 @@ import { type Crd, createCustomKinds, findKindInCrds, parseCrds } from "../files
 import type { Files } from "../files/files.ts";
 import type { NamedText } from "../model/plan.ts";
 
-/** `inputs`: the files that are checked together. A Namespace in any of them counts as created. */
+/**
+ * Returns a factory for each unit's `Files` view. `inputs` are the files that are checked together: a Namespace in any of them counts as
+ * created.
+ */
 export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (rendered: RenderedUnit | undefined) => Files {
-  const namedNamespaces = memoize((all: readonly NamedText[]) => namespacesIn(all.flatMap(({ text }) => readNamespaces(text))));
-  const searchWorkspace = memoize((all: Files) => all.refreshCustomKinds());
-  // Flux and Argo CD apply CRDs and Namespaces by other units of the repository, whether those were named or not.
-  const repository = createCustomKinds(() => undefined);
-  const searchRepository = memoize((all: Files) =>
-    repository.refresh(all.getScope().repositoryRoots, all.getScope().repositoryRoots, undefined),
+  const listInputNamespaces = memoize((allInputs: readonly NamedText[]) =>
+    collectNamespaceNames(allInputs.flatMap(({ text }) => parseNamespaceCandidates(text))),
+  );
+  const scanWorkspaceCrds = memoize((workspaceFiles: Files) => workspaceFiles.refreshCustomKinds());
+  // With Flux and Argo CD, CRDs and Namespaces may come from any other unit in the repository, even one that is not being checked.
+  const repositoryKinds = createCustomKinds(() => undefined);
+  const scanRepositoryCrds = memoize((workspaceFiles: Files) =>
+    repositoryKinds.refresh(workspaceFiles.getScope().repositoryRoots, workspaceFiles.getScope().repositoryRoots, undefined),
   );
 
-  return (rendered) => {
-    const isDeployed = rendered?.unit.deployer !== undefined;
-    const namespaces = namespacesIn(rendered?.rendering.objects.map(({ value }) => value) ?? []);
-    const kinds = new Map<string, CustomKind | undefined>();
+  return (renderedUnit) => {
+    const hasDeployer = renderedUnit?.unit.deployer !== undefined;
+    const renderedNamespaces = collectNamespaceNames(renderedUnit?.rendering.objects.map(({ value }) => value) ?? []);
+    const customKindsById = new Map<string, CustomKind | undefined>();
     return {
       ...files,
       configure: () => undefined,
       refresh: async () => false,
       refreshGitOps: async () => false,
-      refreshCustomKinds: async () => (await Promise.all([searchWorkspace(files), isDeployed && searchRepository(files)])).includes(true),
+      refreshCustomKinds: async () =>
+        (await Promise.all([scanWorkspaceCrds(files), hasDeployer && scanRepositoryCrds(files)])).includes(true),
       findCustomKind: async (apiVersion, kind) =>
-        (await files.findCustomKind(apiVersion, kind)) ?? (isDeployed ? repository.find(apiVersion, kind) : undefined),
+        (await files.findCustomKind(apiVersion, kind)) ?? (hasDeployer ? repositoryKinds.find(apiVersion, kind) : undefined),
       hasNamespace: (name) =>
-        namespaces.has(name) ||
+        renderedNamespaces.has(name) ||
         files.hasNamespace(name) ||
-        namedNamespaces(inputs).has(name) ||
-        (isDeployed && repository.hasNamespace(name)),
+        listInputNamespaces(inputs).has(name) ||
+        (hasDeployer && repositoryKinds.hasNamespace(name)),
       findGivenKind(apiVersion, kind) {
         const id = `${apiVersion} ${kind}`;
-        if (!kinds.has(id))
-          kinds.set(id, files.findGivenKind(apiVersion, kind) ?? (rendered && findKindInCrds(listCrds(rendered), apiVersion, kind)));
-        return kinds.get(id);
+        if (!customKindsById.has(id))
+          customKindsById.set(
+            id,
+            files.findGivenKind(apiVersion, kind) ?? (renderedUnit && findKindInCrds(listCrds(renderedUnit), apiVersion, kind)),
+          );
+        return customKindsById.get(id);
       },
     };
   };
@@ -49,16 +61,16 @@ export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (re
 
 /** The CRDs that a unit renders, and those in a chart's crds folder. */
 const listCrds = memoize(({ rendering }: RenderedUnit): readonly Crd[] => {
-  const rendered = rendering.objects.filter(({ value }) => stringAt(value, "kind") === "CustomResourceDefinition");
-  const texts = [...rendered.map(({ value }) => printJson(value)), ...(rendering.crds ?? [])];
-  return texts.flatMap((text) => parseCrds(text, undefined).definitions);
+  const renderedCrds = rendering.objects.filter(({ value }) => stringAt(value, "kind") === "CustomResourceDefinition");
+  const crdTexts = [...renderedCrds.map(({ value }) => printJson(value)), ...(rendering.crds ?? [])];
+  return crdTexts.flatMap((text) => parseCrds(text, undefined).definitions);
 });
 
-function readNamespaces(text: string): readonly Value[] {
+function parseNamespaceCandidates(text: string): readonly Value[] {
   const candidates = splitDocuments(text).filter((document) => /\bNamespace\b/.test(document.text));
   return candidates.flatMap((document) => readDocumentsAsKubectl(document.text).documents);
 }
 
-function namespacesIn(objects: readonly Value[]): ReadonlySet<string | undefined> {
+function collectNamespaceNames(objects: readonly Value[]): ReadonlySet<string | undefined> {
   return new Set(objects.filter((value) => stringAt(value, "kind") === "Namespace").map((value) => stringAt(value, "metadata", "name")));
 }

@@ -7,10 +7,13 @@ import type { Files } from "../files/files.ts";
 import type { NamedText, Plan } from "../model/plan.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { describeCrash } from "../render/refusals.ts";
-import type { Selection } from "./selectUnits.ts";
+import type { UnitSelection } from "./selectUnits.ts";
 
-/** A broken `.field-ownership.yaml` could name any cluster or release, so the unit is not rendered. Plain files report it themselves. */
-export function planMisconfigured(files: Files, { unit }: Selection): Plan | undefined {
+/**
+ * Returns an error plan if the unit's `.field-ownership.yaml` is invalid. The unit is then not rendered, since that file could name any
+ * cluster or release. Plain manifests report the error themselves.
+ */
+export function createConfigErrorPlan(files: Files, { unit }: UnitSelection): Plan | undefined {
   if (unit.source.kind === "files") return undefined;
   for (const file of [getEntryPath(unit), unit.declaredAt.file]) {
     const reason = path.isAbsolute(file) ? files.getRules(file)?.error : undefined;
@@ -19,25 +22,26 @@ export function planMisconfigured(files: Files, { unit }: Selection): Plan | und
   return undefined;
 }
 
-export function planCrashed({ unit }: Selection, error: unknown): Plan {
+export function createCrashPlan({ unit }: UnitSelection, error: unknown): Plan {
   const { message, nextStep, file, range } = describeCrash(error, locateFileStart(unit.declaredAt.file));
   return assemblePlan(unit, [{ gaps: [{ reason: message, nextStep, file, range }] }]);
 }
 
-/** Adds the named files that a kustomization does not read, and says so if it renders nothing. */
+/** Adds to the plan the explicitly named files that a kustomization does not read, and a gap or note if it renders no objects. */
 export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, inputs: readonly NamedText[]): Plan {
   if (unit.source.kind !== "kustomization") return plan;
-  const unused = inputs.flatMap(({ name, path: file = name, isNamed }) =>
+  const unusedInputs = inputs.flatMap(({ name, path: file = name, isNamed }) =>
     isNamed && !rendering.files.has(file)
       ? { ...locateFileStart(file), reason: `${unit.name} does not apply this file`, broken: false }
       : [],
   );
-  const leftOut = [...plan.leftOut, ...unused];
+  const leftOut = [...plan.leftOut, ...unusedInputs];
   if (inputs.length === 0 || rendering.objects.length + plan.objects.length + plan.gaps.length > 0) return { ...plan, leftOut };
   const reason = `${unit.name} renders no objects`;
   // A component that only patches has nothing to apply until a kustomization uses it.
   const isUnusedComponent = inputs.some(({ text, isNamed }) => !isNamed && /^kind: Component\b/m.test(text));
-  // kubectl refuses an empty apply, whereas an empty folder is a common placeholder for a controller.
+  // kubectl rejects an empty apply, so that is a gap. For a GitOps controller an empty folder is a common placeholder, so it only gets a
+  // note.
   return unit.deployer === undefined && !isUnusedComponent
     ? { ...plan, leftOut, gaps: [{ ...unit.declaredAt, reason, nextStep: "List its manifests under resources" }] }
     : { ...plan, leftOut, notes: [...(plan.notes ?? []), reason] };

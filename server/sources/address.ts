@@ -1,10 +1,13 @@
-/** Validates what a workspace says about a source, so that none of it can become an option, a command, a plugin's scheme or a local path. */
+/**
+ * Validates remote source addresses from workspace files, so that no part of one can be interpreted as an option, a command, a plugin's
+ * scheme or a local path.
+ */
 import { FetchError } from "./fetchError.ts";
 import type { RemoteSource } from "./model.ts";
 import { isRange } from "./versionRanges.ts";
 
-/** A validated source. */
-export interface Address {
+/** The validated address and version of a remote chart, Git repository or file. */
+export interface SourceAddress {
   readonly kind: "repository" | "oci" | "git" | "file";
   /** The source's URL; for `oci` it includes the chart's name. */
   readonly url: URL;
@@ -14,13 +17,13 @@ export interface Address {
   readonly chart: string;
   /** A version, range, digest or Git ref. Empty for the latest. */
   readonly version: string;
-  /** Set if `version` is a range by which this tool selects a Git tag. */
+  /** Set if `version` is a semver range for Git tags. Names the tool whose rules select the tag. */
   readonly rangeOf?: "flux" | "argo" | undefined;
 }
 
-export const pinOciChart = "To have it checked, select the chart by its digest or version";
+export const pinOciChartAdvice = "To have it checked, select the chart by its digest or version";
 
-export function parseAddress(source: RemoteSource): Address {
+export function parseAddress(source: RemoteSource): SourceAddress {
   if (source.kind === "file") return { kind: "file", url: parseUrl(source.url, ["https:"], true), chart: "", version: "" };
   if (source.kind === "git") {
     const { ref = "", rangeOf } = source;
@@ -30,20 +33,20 @@ export function parseAddress(source: RemoteSource): Address {
     const url = parseUrl(scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`, ["https:", "http:", "ssh:", "git:"]);
     return { kind: "git", url, scpForm, chart: "", version, rangeOf };
   }
-  // helmfile accepts `1.2.3@sha256:…`, in which the digest decides.
-  const written = source.version?.trim().replace(/^[\w.+-]{1,128}@(?=sha256:)/, "") ?? "";
-  const version = requireMatch(written, /^(?:sha256:[\da-f]{64}|[\w*^~<>=!][\w*^~<>=!.,|+ -]*)?$/, "chart version");
+  // helmfile accepts `1.2.3@sha256:…`, in which the digest takes precedence over the version.
+  const rawVersion = source.version?.trim().replace(/^[\w.+-]{1,128}@(?=sha256:)/, "") ?? "";
+  const version = requireMatch(rawVersion, /^(?:sha256:[\da-f]{64}|[\w*^~<>=!][\w*^~<>=!.,|+ -]*)?$/, "chart version");
   const url = parseUrl(source.repository, ["https:", "http:", "oci:"]);
   if (url.protocol !== "oci:") return { kind: "repository", url, chart: requireMatch(source.chart, /^\w[\w.-]*$/, "chart name"), version };
   if (/^\w[\w.+-]*$/.test(version) && !isRange(version))
-    throw new FetchError(`helm pulls only tags that are versions, and not ${version}`, pinOciChart);
+    throw new FetchError(`helm pulls only tags that are versions, and not ${version}`, pinOciChartAdvice);
   const chart = requireMatch(source.chart, /^(?:\w(?:[\w.:@-]|\/\w)*)?$/, "chart name");
   return { kind: "oci", url: parseUrl(`${url.href}/${chart}`, ["oci:"]), chart: "", version };
 }
 
 /**
- * Errors never quote the address, which may hold a password. Only an SSH address keeps its user name: elsewhere that may be a token, and
- * the user's own login is used instead. Only a file's address keeps a query or a trailing slash.
+ * Parses and validates a source URL. Errors never quote it, since it may hold a password. Only an SSH URL keeps its user name: elsewhere
+ * the name may be a token, and the user's own login is used instead. Only a file's URL keeps a query or a trailing slash.
  */
 export function parseUrl(text: string, protocols: readonly string[], isFile = false): URL {
   const isWellFormed = text.length <= 2048 && /^[a-z]+:\/\/[\w[][\w.~:/?#[\]@&+,=%-]*$/i.test(text) && URL.canParse(text);
@@ -59,18 +62,18 @@ export function parseUrl(text: string, protocols: readonly string[], isFile = fa
   return url;
 }
 
-function requireMatch(text: string, pattern: RegExp, subject: string): string {
+function requireMatch(text: string, pattern: RegExp, fieldLabel: string): string {
   if (text.length <= 256 && pattern.test(text) && !text.includes("..")) return text;
-  throw new FetchError(`its ${subject} is not valid`, `Correct the ${subject}`);
+  throw new FetchError(`its ${fieldLabel} is not valid`, `Correct the ${fieldLabel}`);
 }
 
 /** Whether the address always means the same content, so that a cached copy never needs a refresh. */
-export function isPinned({ kind, version, rangeOf }: Address): boolean {
+export function isPinned({ kind, version, rangeOf }: SourceAddress): boolean {
   if (rangeOf !== undefined) return false;
   return kind === "git" ? /^[\da-f]{40}$/.test(version) : /^(?:v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$|sha256:)/.test(version);
 }
 
-export function describeAddress({ kind, url, chart, version }: Address): string {
+export function describeAddress({ kind, url, chart, version }: SourceAddress): string {
   const location = `${url.protocol}//${url.host}${url.pathname.replace(/\/$/, "")}`;
   return (kind === "repository" ? ["chart", chart, version, "from", location] : [location, version])
     .filter((word) => word !== "")

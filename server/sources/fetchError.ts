@@ -1,4 +1,4 @@
-/** Why a source is not available, and what the user can do about it. */
+/** Errors that say why a remote source is unavailable and what the user can do about it. */
 import { stripVTControlCharacters } from "node:util";
 
 export class FetchError extends Error {
@@ -10,7 +10,7 @@ export class FetchError extends Error {
   }
 }
 
-/** The user has not allowed this host. */
+/** Thrown when a fetch needs a host that the user has not allowed. */
 export class ConsentError extends Error {
   readonly host: string;
 
@@ -23,22 +23,26 @@ export class ConsentError extends Error {
 export const networkAdvice = "Check the address, your network and your proxy, or configure a mirror";
 export const vendorAdvice = "If you trust this source, copy what you need into the repository";
 
-const loginFailure =
+const loginFailurePattern =
   /\b40[13] |: 40[13]\b|unauthorized|denied|authenticat|authoriz|credential|could not read (?:username|password)|host key/i;
-const missingVersion =
+const missingVersionPattern =
   /not found|\b404\b|no chart (?:version|name)|could not locate|couldn't find remote ref|not our ref|constraint|unable to locate/i;
 
 /** Classifies the error output of helm or git. */
-export function describeFailure(stderr: string, loginAdvice: string): FetchError {
+export function parseToolError(stderr: string, loginAdvice: string): FetchError {
   const lines = stripVTControlCharacters(stderr).trim().split("\n");
-  const line = lines.find((candidate) => /^(?:error|fatal|ssh):|Permission denied|^Host key|^\t\S/i.test(candidate)) ?? lines.at(-1) ?? "";
-  const message = line
+  const errorLine =
+    lines.find((candidate) => /^(?:error|fatal|ssh):|Permission denied|^Host key|^\t\S/i.test(candidate)) ?? lines.at(-1) ?? "";
+  const message = errorLine
     .replace(/^(?:error|fatal): /i, "")
     // Addresses may carry a password or a signed query.
     .replace(/\/\/[^\s/@]{1,500}@/g, "//")
     .replace(/\?[^\s"']+/g, "")
     .trim()
     .slice(0, 400);
-  if (loginFailure.test(message)) return new FetchError(`the login was refused (${message})`, loginAdvice);
-  return new FetchError(message || "no error message", missingVersion.test(message) ? "Correct the name or the version" : networkAdvice);
+  if (loginFailurePattern.test(message)) return new FetchError(`the login was refused (${message})`, loginAdvice);
+  return new FetchError(
+    message || "no error message",
+    missingVersionPattern.test(message) ? "Correct the name or the version" : networkAdvice,
+  );
 }

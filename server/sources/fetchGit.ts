@@ -2,21 +2,27 @@
 import os from "node:os";
 import path from "node:path";
 import { filterSearchPath, findProgramOutside } from "../files/findProgram.ts";
-import type { Address } from "./address.ts";
-import { describeFailure, FetchError } from "./fetchError.ts";
-import { type FetchContext, type Fetched, runFetchProgram, toFileName } from "./fetcher.ts";
+import type { SourceAddress } from "./address.ts";
+import { FetchError, parseToolError } from "./fetchError.ts";
+import { type FetchContext, type FetchResult, runFetchProgram, toFileName } from "./fetcher.ts";
 import { findTagInRange } from "./gitTags.ts";
-import { exportTree, type Git } from "./gitTree.ts";
+import { exportTree, type GitRunner } from "./gitTree.ts";
 
-/** Git sets these for its hooks. Inherited, they would point the fetch at the user's own repository. */
-const repositoryVariables =
+/** Environment variables that Git sets for its hooks. If inherited, they would point the fetch at the user's own repository. */
+const repositoryEnvPattern =
   /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|NAMESPACE|PREFIX|SHALLOW_FILE|GRAFT_FILE|QUARANTINE_PATH|OBJECT_DIRECTORY|ALTERNATE_OBJECT_DIRECTORIES)$/;
-/** `unpackLimit` keeps the download in one file, whose size is limited. */
-const config = [`core.hooksPath=${os.devNull}`, "core.fsmonitor=false", "gc.auto=0", "maintenance.auto=false", "fetch.unpackLimit=1"];
+/** Git settings for every command. `fetch.unpackLimit=1` keeps the download in one pack file, so that the file size limit applies to it. */
+const gitConfigOverrides = [
+  `core.hooksPath=${os.devNull}`,
+  "core.fsmonitor=false",
+  "gc.auto=0",
+  "maintenance.auto=false",
+  "fetch.unpackLimit=1",
+];
 
-export async function fetchGit(address: Address, context: FetchContext): Promise<Fetched> {
+export async function fetchGit(address: SourceAddress, context: FetchContext): Promise<FetchResult> {
   const remote = address.scpForm ?? address.url.href;
-  const git = createGit(remote, context);
+  const git = createGitRunner(remote, context);
   await git(["init", "--quiet", "--bare", "--template="]);
   const { version, rangeOf } = address;
   const tag = rangeOf && (await findTagInRange(git, remote, address));
@@ -33,28 +39,29 @@ export async function fetchGit(address: Address, context: FetchContext): Promise
   return { name, digest: commit, resolved: tag ?? commit, bytes };
 }
 
-/** Returns the local name of what was fetched. */
-async function fetchRevision(git: Git, remote: string, ref: string): Promise<string> {
-  const fetch = ["fetch", "--quiet", "--no-tags", "--no-recurse-submodules"];
+/** Fetches a ref or commit, and returns the revision name by which the local repository knows it. */
+async function fetchRevision(git: GitRunner, remote: string, ref: string): Promise<string> {
+  const fetchArgs = ["fetch", "--quiet", "--no-tags", "--no-recurse-submodules"];
   try {
-    await git([...fetch, "--depth=1", "--", remote, ref]);
+    await git([...fetchArgs, "--depth=1", "--", remote, ref]);
   } catch (error) {
-    // A static file server has no shallow fetch, and an abbreviated commit can only be found in the history.
+    // Retry without `--depth`: a static file server does not support shallow fetches, and an abbreviated commit can only be found in the
+    // full history.
     if (!(error instanceof FetchError) || !/shallow|remote ref|unadvertised|not our ref/.test(error.message)) throw error;
     if (/^[\da-f]{7,40}$/.test(ref)) {
-      await git([...fetch, "--", remote, "refs/heads/*:refs/heads/*", "refs/tags/*:refs/tags/*"]);
+      await git([...fetchArgs, "--", remote, "refs/heads/*:refs/heads/*", "refs/tags/*:refs/tags/*"]);
       return ref;
     }
-    await git([...fetch, "--", remote, ref]);
+    await git([...fetchArgs, "--", remote, ref]);
   }
   return "FETCH_HEAD";
 }
 
-function createGit(remote: string, context: FetchContext): Git {
-  const program = findProgramOutside("git", context.roots, context.env);
-  if (program === undefined) throw new FetchError("git was not found in PATH", "Install Git");
+function createGitRunner(remote: string, context: FetchContext): GitRunner {
+  const gitPath = findProgramOutside("git", context.roots, context.env);
+  if (gitPath === undefined) throw new FetchError("git was not found in PATH", "Install Git");
   const env = {
-    ...Object.fromEntries(Object.entries(context.env).filter(([name]) => !repositoryVariables.test(name))),
+    ...Object.fromEntries(Object.entries(context.env).filter(([name]) => !repositoryEnvPattern.test(name))),
     PATH: filterSearchPath(context.roots, context.env),
     GIT_DIR: path.join(context.scratch, "repository"),
     GIT_ALLOW_PROTOCOL: "https:http:ssh:git",
@@ -63,8 +70,11 @@ function createGit(remote: string, context: FetchContext): Git {
     LC_ALL: "C",
   };
   return async (args, options) => {
-    const result = await runFetchProgram(program, [...config.flatMap((entry) => ["-c", entry]), ...args], context, { env, ...options });
+    const result = await runFetchProgram(gitPath, [...gitConfigOverrides.flatMap((entry) => ["-c", entry]), ...args], context, {
+      env,
+      ...options,
+    });
     if (result.exitCode === 0) return result.output;
-    throw describeFailure(result.stderr, `Log in so that "git ls-remote ${remote}" works without a prompt`);
+    throw parseToolError(result.stderr, `Log in so that "git ls-remote ${remote}" works without a prompt`);
   };
 }

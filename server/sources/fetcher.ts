@@ -1,6 +1,6 @@
-/** What the fetchers of charts, Git repositories and files share. */
+/** Types, limits and helpers shared by the chart, Git and file fetchers. */
 import { createHash } from "node:crypto";
-import { type ProgramEnd, type ProgramRun, runProgram } from "../files/runProgram.ts";
+import { type ProgramOptions, type ProgramResult, runProgram } from "../files/runProgram.ts";
 import type { ArchiveLimits } from "./archive.ts";
 import { FetchError, networkAdvice, vendorAdvice } from "./fetchError.ts";
 import type { FetchPolicy } from "./policy.ts";
@@ -8,8 +8,8 @@ import type { FetchPolicy } from "./policy.ts";
 export interface FetchLimits {
   readonly chart: ArchiveLimits;
   readonly git: ArchiveLimits;
-  readonly fileBytes: number;
-  readonly cacheBytes: number;
+  readonly maxFileBytes: number;
+  readonly maxCacheBytes: number;
   /** The timeout of one download. */
   readonly maxMs: number;
 }
@@ -19,8 +19,8 @@ const mebibyte = 2 ** 20;
 export const defaultFetchLimits: FetchLimits = {
   chart: { maxBytes: 100 * mebibyte, maxFiles: 10_000 },
   git: { maxBytes: 512 * mebibyte, maxFiles: 50_000 },
-  fileBytes: 32 * mebibyte,
-  cacheBytes: 2048 * mebibyte,
+  maxFileBytes: 32 * mebibyte,
+  maxCacheBytes: 2048 * mebibyte,
   maxMs: 180_000,
 };
 
@@ -29,7 +29,7 @@ export interface FetchContext {
   readonly scratch: string;
   /** The folder that becomes the cache entry. */
   readonly destination: string;
-  /** The workspace's folders, whose programs never run. */
+  /** The workspace's root folders. Programs inside them are never run. */
   readonly roots: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly policy: FetchPolicy;
@@ -38,7 +38,7 @@ export interface FetchContext {
 }
 
 /** What a fetcher wrote into its destination. */
-export interface Fetched {
+export interface FetchResult {
   /** The name of the fetched file or folder. */
   readonly name: string;
   /** A hash that identifies the content. */
@@ -50,29 +50,32 @@ export interface Fetched {
 
 export const readOnlyMode = 0o444;
 
-/** Disk usage, in which even an empty file takes a block. */
+/** Estimates the disk usage of files with these sizes, counting at least one 4 KiB block for each. */
 export function sumDiskUsage(sizes: readonly number[]): number {
   return sizes.reduce((sum, size) => sum + Math.max(size, 4096), 0);
 }
 
-export function describeTooLarge(maxBytes: number): FetchError {
+export function createTooLargeError(maxBytes: number): FetchError {
   return new FetchError(`it is larger than ${Math.ceil(maxBytes / mebibyte)} MiB`, vendorAdvice);
 }
 
 /** Neither helm nor git limits a download, so the shell caps each file (1 GiB at most) and, where it can, the heap (2 GiB). */
-const withLimits = 'ulimit -f 1048576 2>/dev/null; ulimit -d 2097152 2>/dev/null; exec "$0" "$@"';
+const ulimitScript = 'ulimit -f 1048576 2>/dev/null; ulimit -d 2097152 2>/dev/null; exec "$0" "$@"';
 
-/** Runs helm or git in the scratch folder. Throws unless it exits by itself. */
+/**
+ * Runs helm or git in the scratch folder. Throws a `FetchError` if it can't start, is killed or exceeds a limit, but not for a non-zero
+ * exit code.
+ */
 export async function runFetchProgram(
   program: string,
   args: readonly string[],
   { scratch, limits, signal }: Pick<FetchContext, "scratch" | "limits" | "signal">,
-  options: Pick<ProgramRun, "env" | "input"> & { readonly maxBytes?: number },
-): Promise<ProgramEnd> {
-  const run = { cwd: scratch, maxMs: limits.maxMs, maxBytes: 32 * mebibyte, signal, ...options };
+  options: Pick<ProgramOptions, "env" | "input"> & { readonly maxBytes?: number },
+): Promise<ProgramResult> {
+  const runOptions = { cwd: scratch, maxMs: limits.maxMs, maxBytes: 32 * mebibyte, signal, ...options };
   const result = await (process.platform === "win32"
-    ? runProgram(program, args, run)
-    : runProgram("/bin/sh", ["-c", withLimits, program, ...args], run));
+    ? runProgram(program, args, runOptions)
+    : runProgram("/bin/sh", ["-c", ulimitScript, program, ...args], runOptions));
   if (result.failure === undefined) return result;
   if (result.failure === "ETIMEDOUT") throw new FetchError(`the download did not finish within ${limits.maxMs / 1000} s`, networkAdvice);
   if (result.failure === "EFBIG" || result.failure === "SIGXFSZ") throw new FetchError("it is too large", vendorAdvice);

@@ -1,4 +1,7 @@
-/** Charts and bases that are not in the repository. Fetching is a step of its own: renderers only look into the cache. */
+/**
+ * Types for remote sources: charts and kustomize bases that are not in the repository. Fetching is a separate step, and renderers only read
+ * from the cache.
+ */
 
 export type RemoteSource =
   /** `repository`: an http(s):// or oci:// address, or the name of one of the user's Helm repositories. `version` may be a range or an OCI digest. */
@@ -14,14 +17,14 @@ export type SourceLookup =
       readonly path: string;
       readonly resolved: string;
       readonly fetchedAt: number;
-      /** For a range, branch or file, which can change: what it resolved to, and when. */
+      /** For a source whose content can change (a range, branch or file): a message that says what it resolved to, and when. */
       readonly note?: string;
     }
-  /** Not fetched yet, refused, or the fetch failed. */
+  /** The source has not been fetched yet, fetching it is not allowed, or the fetch failed. */
   | { readonly state: "missing"; readonly reason: string; readonly nextStep: string };
 
 /** The cache interface for renderers and deployers. */
 export interface SourceResolver {
-  /** Answers from the cache. Where the user has allowed the source's host, it waits for the fetch first. */
+  /** Looks up a source in the cache. If it needs fetching and the user has allowed its host, waits for the fetch first. */
   resolve(source: RemoteSource, signal?: AbortSignal): Promise<SourceLookup>;
 }

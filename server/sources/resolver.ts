@@ -1,4 +1,4 @@
-/** Answers for remote sources from the cache, and fetches those whose host the user has allowed. */
+/** Resolves remote sources from the cache, and fetches those whose host the user has allowed. */
 import { setMaxListeners } from "node:events";
 import path from "node:path";
 import { createLruCache } from "../common/lruCache.ts";
@@ -7,19 +7,19 @@ import { createSemaphore } from "../common/semaphore.ts";
 import { findCacheFolder } from "../files/cacheFolder.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
-import { type Address, describeAddress, isPinned, parseAddress } from "./address.ts";
-import { type CachedSource, createSourceCache, leaseMs } from "./cache.ts";
+import { describeAddress, isPinned, parseAddress, type SourceAddress } from "./address.ts";
+import { type CachedSource, createSourceCache, evictionGraceMs } from "./cache.ts";
 import { fetchChart, type HelmRepositories, listHelmRepositories, normalizeRepository } from "./fetchChart.ts";
 import { ConsentError, FetchError } from "./fetchError.ts";
 import { defaultFetchLimits, type FetchLimits } from "./fetcher.ts";
 import { fetchFile } from "./fetchFile.ts";
 import { fetchGit } from "./fetchGit.ts";
 import type { RemoteSource, SourceLookup, SourceResolver } from "./model.ts";
-import { authorize, type FetchPolicy } from "./policy.ts";
+import { authorizeAddress, type FetchPolicy } from "./policy.ts";
 
 export interface ResolverOptions {
   readonly policy: FetchPolicy;
-  /** The workspace's folders, whose programs never run. */
+  /** The workspace's root folders. Programs inside them are never run. */
   readonly roots: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   /** Called when an uncached source needs a host that is not allowed. Returns how the user can allow it. */
@@ -36,39 +36,39 @@ export interface FetchingResolver extends SourceResolver {
   resolveInBackground(source: RemoteSource, onFetched: () => void): Promise<SourceLookup>;
 }
 
-interface Lookup {
-  /** The answer without waiting for the network. */
+interface LookupState {
+  /** The result that is available now, without waiting for the network. */
   current: SourceLookup;
-  /** The running download's answer. */
+  /** The result of the running download, if there is one. */
   pending?: Promise<SourceLookup> | undefined;
 }
 
 const maxParallelFetches = 4;
-const cancelled: SourceLookup = { state: "missing", reason: "the check was cancelled", nextStep: "Try again" };
+const cancelledLookup: SourceLookup = { state: "missing", reason: "the check was cancelled", nextStep: "Try again" };
 
-export function findSourceCache(env: NodeJS.ProcessEnv): string {
-  const configured = env.KUBECTL_OWNERSHIP_CACHE;
-  return path.join(configured && path.isAbsolute(configured) ? configured : findCacheFolder(env), "sources");
+export function getSourceCacheFolder(env: NodeJS.ProcessEnv): string {
+  const configuredFolder = env.KUBECTL_OWNERSHIP_CACHE;
+  return path.join(configuredFolder && path.isAbsolute(configuredFolder) ? configuredFolder : findCacheFolder(env), "sources");
 }
 
 export function createSourceResolver(options: ResolverOptions): FetchingResolver {
   const { policy, roots, env, maxAgeMs, signal = new AbortController().signal } = options;
   setMaxListeners(0, signal);
   const context = { policy, roots, env, signal, limits: { ...defaultFetchLimits, ...options.limits } };
-  const folder = findSourceCache(env);
-  const cache = createSourceCache(folder, context.limits.cacheBytes);
-  const slots = createSemaphore(maxParallelFetches);
-  const lookups = createLruCache<string, { readonly lookup: Promise<Lookup>; readonly expiresAt: number }>(4096);
+  const cacheFolder = getSourceCacheFolder(env);
+  const cache = createSourceCache(cacheFolder, context.limits.maxCacheBytes);
+  const fetchSlots = createSemaphore(maxParallelFetches);
+  const lookupsByAddress = createLruCache<string, { readonly lookup: Promise<LookupState>; readonly expiresAt: number }>(4096);
   const createdAt = Date.now();
-  let repositories: Promise<HelmRepositories> | undefined;
+  let helmRepositoriesPromise: Promise<HelmRepositories> | undefined;
 
   function listRepositories(): Promise<HelmRepositories> {
-    repositories ??= withTemporaryFolder((scratch) => listHelmRepositories({ ...context, scratch }));
-    return repositories;
+    helmRepositoriesPromise ??= withTemporaryFolder((scratch) => listHelmRepositories({ ...context, scratch }));
+    return helmRepositoriesPromise;
   }
 
   /** Replaces the name of one of the user's Helm repositories by its address, so that consent and mirrors apply to it. */
-  async function expandAlias(source: RemoteSource): Promise<RemoteSource> {
+  async function expandRepositoryAlias(source: RemoteSource): Promise<RemoteSource> {
     if (source.kind !== "chart") return source;
     const [, name] = /^(?:@|alias:)?(\w[\w.-]{0,99})$/.exec(source.repository) ?? [];
     if (name === undefined) return source;
@@ -78,67 +78,75 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
   }
 
   /** Starts a download. Throws a `ConsentError` synchronously if the host is not allowed. */
-  function fetchIntoCache(address: Address): Promise<CachedSource> {
-    const target = authorize(policy, address);
-    return slots.run(() =>
+  function fetchIntoCache(address: SourceAddress): Promise<CachedSource> {
+    const authorizedAddress = authorizeAddress(policy, address);
+    return fetchSlots.run(() =>
       cache.store(address, async (folders) => {
-        if (target.kind === "git") return fetchGit(target, { ...context, ...folders });
-        if (target.kind === "file") return fetchFile(target, { ...context, ...folders });
-        return fetchChart(target, await listRepositories(), { ...context, ...folders });
+        if (authorizedAddress.kind === "git") return fetchGit(authorizedAddress, { ...context, ...folders });
+        if (authorizedAddress.kind === "file") return fetchFile(authorizedAddress, { ...context, ...folders });
+        return fetchChart(authorizedAddress, await listRepositories(), { ...context, ...folders });
       }),
     );
   }
 
-  async function lookUp(address: Address): Promise<Lookup> {
-    const cached = await cache.read(address);
-    const currentSince = maxAgeMs === undefined ? createdAt : Date.now() - maxAgeMs;
-    if (cached !== undefined && (isPinned(address) || cached.fetchedAt > currentSince)) return { current: describeCached(address, cached) };
-    const fallBack = (error: unknown): SourceLookup => {
-      if (cached === undefined) return describeMissing(describeAddress(address), error);
-      return describeCached(address, cached, error instanceof ConsentError ? "" : `; refreshing it failed: ${toFetchError(error).message}`);
+  async function lookUpOrFetch(address: SourceAddress): Promise<LookupState> {
+    const cachedSource = await cache.read(address);
+    const freshnessCutoff = maxAgeMs === undefined ? createdAt : Date.now() - maxAgeMs;
+    if (cachedSource !== undefined && (isPinned(address) || cachedSource.fetchedAt > freshnessCutoff))
+      return { current: toCachedLookup(address, cachedSource) };
+    const fallBackToCache = (error: unknown): SourceLookup => {
+      if (cachedSource === undefined) return toMissingLookup(describeAddress(address), error);
+      return toCachedLookup(
+        address,
+        cachedSource,
+        error instanceof ConsentError ? "" : `; refreshing it failed: ${toFetchError(error).message}`,
+      );
     };
     try {
-      const pending = fetchIntoCache(address).then((fetched) => describeCached(address, fetched), fallBack);
-      const fetching: SourceLookup = {
+      const pending = fetchIntoCache(address).then((fetchedSource) => toCachedLookup(address, fetchedSource), fallBackToCache);
+      const inProgressLookup: SourceLookup = {
         state: "missing",
         reason: `${describeAddress(address)} is being fetched`,
         nextStep: "Wait a moment",
       };
-      const lookup = { current: cached === undefined ? fetching : describeCached(address, cached), pending };
-      void pending.then((current) => Object.assign(lookup, { current, pending: undefined }));
+      const lookup = { current: cachedSource === undefined ? inProgressLookup : toCachedLookup(address, cachedSource), pending };
+      void pending.then((finalLookup) => Object.assign(lookup, { current: finalLookup, pending: undefined }));
       return lookup;
     } catch (error) {
-      return { current: fallBack(error) };
+      return { current: fallBackToCache(error) };
     }
   }
 
-  function describeMissing(subject: string, error: unknown): SourceLookup {
+  function toMissingLookup(sourceLabel: string, error: unknown): SourceLookup {
     if (error instanceof ConsentError)
-      return { state: "missing", reason: `${subject} has not been fetched`, nextStep: options.onConsentNeeded(error.host) };
+      return { state: "missing", reason: `${sourceLabel} has not been fetched`, nextStep: options.onConsentNeeded(error.host) };
     const { message, nextStep } = toFetchError(error);
-    return { state: "missing", reason: `${subject} cannot be fetched: ${message}`, nextStep };
+    return { state: "missing", reason: `${sourceLabel} cannot be fetched: ${message}`, nextStep };
   }
 
   function toFetchError(error: unknown): FetchError {
     if (error instanceof FetchError) return error;
-    return new FetchError(`it could not be stored (${getErrorCode(error)})`, `Check the free space and permissions of ${folder}`);
+    return new FetchError(`it could not be stored (${getErrorCode(error)})`, `Check the free space and permissions of ${cacheFolder}`);
   }
 
-  /** Callers share one lookup, a failed one too. It expires in time to renew the cache entry's lease. */
-  function shareLookup(address: Address): Promise<Lookup> {
+  /**
+   * Returns the lookup that all callers share for an address, even a failed one. It expires early enough to mark the cache entry as used
+   * again before it can be evicted.
+   */
+  function getSharedLookup(address: SourceAddress): Promise<LookupState> {
     const key = JSON.stringify(address);
-    const existing = lookups.get(key);
-    if (existing !== undefined && existing.expiresAt > Date.now()) return existing.lookup;
-    const lookup = lookUp(address);
-    lookups.set(key, { lookup, expiresAt: Date.now() + leaseMs / 2 });
+    const cachedLookup = lookupsByAddress.get(key);
+    if (cachedLookup !== undefined && cachedLookup.expiresAt > Date.now()) return cachedLookup.lookup;
+    const lookup = lookUpOrFetch(address);
+    lookupsByAddress.set(key, { lookup, expiresAt: Date.now() + evictionGraceMs / 2 });
     return lookup;
   }
 
-  async function startLookup(source: RemoteSource): Promise<Lookup> {
+  async function startLookup(source: RemoteSource): Promise<LookupState> {
     try {
-      return await shareLookup(parseAddress(await expandAlias(source)));
+      return await getSharedLookup(parseAddress(await expandRepositoryAlias(source)));
     } catch (error) {
-      return { current: describeMissing(`the remote ${source.kind === "git" ? "repository" : source.kind}`, error) };
+      return { current: toMissingLookup(`the remote ${source.kind === "git" ? "repository" : source.kind}`, error) };
     }
   }
 
@@ -146,7 +154,7 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
     async resolve(source, callerSignal = signal) {
       const { current, pending } = await startLookup(source);
       // The download outlives a cancelled caller, since other renders may need it.
-      return pending === undefined ? current : ((await raceAbort(pending, callerSignal)) ?? cancelled);
+      return pending === undefined ? current : ((await raceAbort(pending, callerSignal)) ?? cancelledLookup);
     },
     async resolveInBackground(source, onFetched) {
       const { current, pending } = await startLookup(source);
@@ -156,8 +164,12 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
   };
 }
 
-function describeCached(address: Address, cached: CachedSource, caveat = ""): SourceLookup {
-  if (isPinned(address)) return { state: "cached", ...cached };
-  const time = `${new Date(cached.fetchedAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
-  return { state: "cached", ...cached, note: `${describeAddress(address)} resolved to ${cached.resolved} on ${time}${caveat}` };
+function toCachedLookup(address: SourceAddress, cachedSource: CachedSource, caveat = ""): SourceLookup {
+  if (isPinned(address)) return { state: "cached", ...cachedSource };
+  const fetchTimeText = `${new Date(cachedSource.fetchedAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  return {
+    state: "cached",
+    ...cachedSource,
+    note: `${describeAddress(address)} resolved to ${cachedSource.resolved} on ${fetchTimeText}${caveat}`,
+  };
 }

@@ -1,56 +1,57 @@
 /**
- * Versions and ranges as Helm, helmfile, Flux and Argo CD read them. They use Masterminds/semver, whose syntax and rule for prereleases
- * differ from npm's, so `semver` is asked about one comparison at a time.
+ * Parses and matches versions and ranges as Helm, helmfile, Flux and Argo CD do. They use Masterminds/semver, whose syntax and prerelease
+ * rule differ from npm's, so npm's `semver` only evaluates one constraint at a time.
  */
 import compare from "semver/functions/compare.js";
 import satisfies from "semver/functions/satisfies.js";
 import valid from "semver/functions/valid.js";
 
-interface Comparison {
+interface VersionConstraint {
   readonly operator: string;
-  /** The leading numbers, up to the first wildcard. */
+  /** The major, minor and patch numbers, up to the first wildcard. */
   readonly numbers: readonly number[];
-  /** Empty, or starting with its hyphen. */
+  /** The prerelease suffix including its hyphen, such as `-rc.1`, or empty. */
   readonly prerelease: string;
 }
 
-const maxLength = 256;
+const maxInputLength = 256;
 const npmOperators: Readonly<Record<string, string>> = { "=>": ">=", "=<": "<=", "~>": "~", "": "=" };
 
 /** Completes a version such as `v1.2` to `1.2.0`, without build metadata. Undefined if the text is not a version. */
 export function normalizeVersion(text: string): string | undefined {
-  const match = text.length > maxLength ? null : /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(-[\da-zA-Z.-]+)?(?:\+[\da-zA-Z.-]+)?$/.exec(text);
+  const match = text.length > maxInputLength ? null : /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(-[\da-zA-Z.-]+)?(?:\+[\da-zA-Z.-]+)?$/.exec(text);
   if (match === null) return undefined;
   const [, major, minor = 0, patch = 0, prerelease = ""] = match;
   return valid(`${Number(major)}.${Number(minor)}.${Number(patch)}${prerelease}`) ?? undefined;
 }
 
-/** A single version is a range too. */
+/** Whether the text is a valid version range. A single version counts as a range. */
 export function isRange(text: string): boolean {
   return parseRange(text) !== undefined;
 }
 
-/** False if either text is not valid. */
+/** Whether the version is in the range. False if either is invalid. */
 export function isInRange(version: string, range: string): boolean {
   return listHighestInRange([version], range).length > 0;
 }
 
-/** Lists several versions where they differ only in spelling or build metadata. */
+/** Returns the highest version in the range. Returns several if they differ only in spelling or build metadata. */
 export function listHighestInRange(versions: readonly string[], range: string): readonly string[] {
   const alternatives = parseRange(range) ?? [];
-  let highest: { readonly version: string; readonly spellings: string[] } | undefined;
-  for (const written of versions) {
-    const version = normalizeVersion(written);
+  let highestMatch: { readonly version: string; readonly spellings: string[] } | undefined;
+  for (const rawVersion of versions) {
+    const version = normalizeVersion(rawVersion);
     if (version === undefined) continue;
-    const order = highest === undefined ? 1 : compare(version, highest.version);
-    if (order === 0) highest?.spellings.push(written);
-    else if (order > 0 && alternatives.some((comparisons) => meetsAll(version, comparisons))) highest = { version, spellings: [written] };
+    const order = highestMatch === undefined ? 1 : compare(version, highestMatch.version);
+    if (order === 0) highestMatch?.spellings.push(rawVersion);
+    else if (order > 0 && alternatives.some((comparisons) => satisfiesAllConstraints(version, comparisons)))
+      highestMatch = { version, spellings: [rawVersion] };
   }
-  return highest?.spellings ?? [];
+  return highestMatch?.spellings ?? [];
 }
 
-function parseRange(text: string): readonly (readonly Comparison[])[] | undefined {
-  if (text.length > maxLength) return undefined;
+function parseRange(text: string): readonly (readonly VersionConstraint[])[] | undefined {
+  if (text.length > maxInputLength) return undefined;
   const alternatives = text.split("||").map((alternative) => {
     const words = alternative
       .trim()
@@ -61,33 +62,40 @@ function parseRange(text: string): readonly (readonly Comparison[])[] | undefine
     return words.flatMap((word, index) =>
       word === "-" && index > 0 && index < words.length - 1
         ? []
-        : [parseComparison(words[index + 1] === "-" ? `>=${word}` : words[index - 1] === "-" ? `<=${word}` : word)],
+        : [parseConstraint(words[index + 1] === "-" ? `>=${word}` : words[index - 1] === "-" ? `<=${word}` : word)],
     );
   });
-  return alternatives.every((comparisons) => comparisons.every((one) => one !== undefined)) ? alternatives : undefined;
+  return alternatives.every((comparisons) => comparisons.every((constraint) => constraint !== undefined)) ? alternatives : undefined;
 }
 
-function parseComparison(word: string): Comparison | undefined {
+function parseConstraint(word: string): VersionConstraint | undefined {
   const match = /^(!=|[<>]=?|=[<>]?|~>?|\^|)v?((?:\d+|[xX*])(?:\.(?:\d+|[xX*])){0,2})(-[\da-zA-Z.-]+)?(?:\+[\da-zA-Z.-]+)?$/.exec(word);
   if (match === null) return undefined;
-  const [, operator = "", core = "", prerelease = ""] = match;
-  const parts = [...core.split(".").map(Number), Number.NaN];
-  return { operator: npmOperators[operator] ?? operator, numbers: parts.slice(0, parts.findIndex(Number.isNaN)), prerelease };
+  const [, operator = "", versionCore = "", prerelease = ""] = match;
+  const versionNumbers = [...versionCore.split(".").map(Number), Number.NaN];
+  return {
+    operator: npmOperators[operator] ?? operator,
+    numbers: versionNumbers.slice(0, versionNumbers.findIndex(Number.isNaN)),
+    prerelease,
+  };
 }
 
-/** One comparison with a prerelease admits the prereleases of every version, not only those of its own. */
-function meetsAll(version: string, comparisons: readonly Comparison[]): boolean {
-  if (version.includes("-") && comparisons.every(({ prerelease }) => prerelease === "")) return false;
-  return comparisons.every((comparison) => meets(version, comparison));
+/**
+ * Whether a version meets all constraints. If any constraint has a prerelease, prereleases of every version are eligible, not only those of
+ * that constraint's version.
+ */
+function satisfiesAllConstraints(version: string, constraints: readonly VersionConstraint[]): boolean {
+  if (version.includes("-") && constraints.every(({ prerelease }) => prerelease === "")) return false;
+  return constraints.every((constraint) => satisfiesConstraint(version, constraint));
 }
 
-function meets(version: string, comparison: Comparison): boolean {
-  const { operator, numbers, prerelease } = comparison;
-  if (operator === "!=") return !meets(version, { ...comparison, operator: "=" });
-  const test = (range: string): boolean => satisfies(version, range, { includePrerelease: true });
-  const lowest = `${[0, 1, 2].map((index) => numbers[index] ?? 0).join(".")}${prerelease}`;
-  if (operator === ">=" || operator === "<") return test(operator + lowest);
-  const range = operator + (numbers.length === 3 ? lowest : numbers.join(".") || "*");
-  // npm starts a partial version at its first prerelease.
-  return test(range) && (operator === "<=" || test(`>=${lowest}`));
+function satisfiesConstraint(version: string, constraint: VersionConstraint): boolean {
+  const { operator, numbers, prerelease } = constraint;
+  if (operator === "!=") return !satisfiesConstraint(version, { ...constraint, operator: "=" });
+  const satisfiesNpmRange = (range: string): boolean => satisfies(version, range, { includePrerelease: true });
+  const lowerBound = `${[0, 1, 2].map((index) => numbers[index] ?? 0).join(".")}${prerelease}`;
+  if (operator === ">=" || operator === "<") return satisfiesNpmRange(operator + lowerBound);
+  const range = operator + (numbers.length === 3 ? lowerBound : numbers.join(".") || "*");
+  // npm lets a partial version such as `1.2` match the prereleases of 1.2.0, so check the lower bound separately.
+  return satisfiesNpmRange(range) && (operator === "<=" || satisfiesNpmRange(`>=${lowerBound}`));
 }

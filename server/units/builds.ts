@@ -5,13 +5,13 @@
 
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { readTrees, splitDocuments } from "../../shared/manifest/documents.ts";
+import { parseDocumentTrees, splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDirectives } from "../../shared/manifest/parseDocument.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { areSame, type Graph, isSameText } from "../common/graph.ts";
+import { type Graph, hasSameElements, isSameJson } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { AppliedAs, OpenFiles } from "../documents/openFiles.ts";
@@ -23,9 +23,12 @@ import { chooseOverlayByCluster } from "./chooseOverlay.ts";
 import { collectRenderFacts } from "./renderFacts.ts";
 
 export interface Builds {
-  /** Opens a unit that the caller rendered. Its build has only the wanted objects; `appliedBy` answers with all. */
-  pin(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
-  getPinned(file: OpenFile): Build | undefined;
+  /**
+   * Opens a build for a unit that the caller has already rendered. The build has only the objects that `isWanted` accepts, but `appliedBy`
+   * still returns all of them.
+   */
+  pinRenderedUnit(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
+  getPinnedBuild(file: OpenFile): Build | undefined;
   /** The units that a file declares, whether they are rendered or not. */
   listDeclaredUnits(file: OpenFile): readonly ApplyUnit[];
   /** Renders the changed units of the open files. Returns whether new builds were added. */
@@ -33,7 +36,7 @@ export interface Builds {
   /** Patches a file's new text into its last build. */
   onEdit(file: OpenFile): void;
   /** Whether the file is a source of a unit, even one that fails to render. */
-  isBuilt(file: OpenFile): boolean;
+  isBuildSource(file: OpenFile): boolean;
   /** The build that a file belongs to; undefined if it is applied directly or its unit is unknown. */
   getBuild(file: OpenFile): Build | undefined;
   /** The folders of the kustomizations that may include the file. */
@@ -41,19 +44,19 @@ export interface Builds {
   /** Why the file's build is unavailable. */
   getProblem(file: OpenFile): string | undefined;
   /** The open source files of a build; empty for an ordinary file. */
-  listSourceFiles(built: OpenFile): readonly OpenFile[];
+  listSourceFiles(buildFile: OpenFile): readonly OpenFile[];
   /** The file's build under each candidate overlay, if the overlay is ambiguous. */
-  listCandidates(file: OpenFile): readonly Build[];
-  /** The builds in which the file's Flux and Argo CD objects set fields. */
-  listConfiguredBy(file: OpenFile): readonly Build[];
+  listCandidateBuilds(file: OpenFile): readonly Build[];
+  /** Lists the builds whose fields are set by Flux or Argo CD objects in this file. */
+  listConfiguredBuilds(file: OpenFile): readonly Build[];
   /** The units that the file configures and that have no build because all or a part of them could not be rendered. */
-  listRefused(file: OpenFile): readonly RenderedUnit[];
+  listUnrenderedUnits(file: OpenFile): readonly RenderedUnit[];
   /** Like `Renderings.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed. */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
-  /** Whether an outdated build is kept because a line is half typed. No edit, command or dry run may be based on it. */
-  isHeld(built: OpenFile): boolean;
-  /** Whether a build holds only part of its unit. Such a build joins no apply set. */
-  isPartial(built: OpenFile): boolean;
+  /** Whether this outdated build is kept because a half-typed line breaks rendering. No edit, command or dry run may be based on it. */
+  isKeptWhileTyping(buildFile: OpenFile): boolean;
+  /** Whether a build holds only part of its unit. Such a build is not analyzed together with other files. */
+  isPartial(buildFile: OpenFile): boolean;
   /** Returns documents in priority order: in a long build, those from open source files come first. */
   listByPriority(file: OpenFile): readonly YamlDocument[];
 }
@@ -63,13 +66,16 @@ export interface Build extends RenderedUnit {
   readonly file: OpenFile;
   /** Returns the URI of the open file at a path. */
   readonly findUri: (path: string) => string | undefined;
-  /** The `.field-ownership.yaml` that sets the chart's version, unless the editor shows its findings. The values files show them then. */
-  readonly closedConfig?: string | undefined;
+  /**
+   * The path of the `.field-ownership.yaml` that sets the chart's version, if the editor does not show that file's findings. They are then
+   * shown in the values files.
+   */
+  readonly closedConfigPath?: string | undefined;
 }
 
-type CachedBuild = { readonly build: Build } | Unbuilt;
+type CachedBuild = { readonly build: Build } | UnresolvedBuild;
 
-interface Unbuilt {
+interface UnresolvedBuild {
   readonly problem?: string;
   readonly folders?: RenderedUnit["folders"];
   /** The file as rendered by each candidate overlay, without the overlays' other objects. */
@@ -84,83 +90,83 @@ export interface BuildsOptions {
   readonly onRemove: (file: OpenFile) => void;
   /** Returns the cached live state of a file's objects. */
   readonly getLiveAnswers: (file: OpenFile) => readonly LiveAnswer[];
-  /** Whether the file is deployed to clusters other than its comparison target. */
+  /** Whether the file's deployer targets a cluster other than the one that the file is compared with. */
   readonly deploysToOtherCluster: (file: OpenFile) => boolean;
 }
 
 export function createBuilds(
   graph: Graph,
-  open: OpenFiles,
+  openFiles: OpenFiles,
   { renderings, onOpen, onRemove, getLiveAnswers, deploysToOtherCluster }: BuildsOptions,
 ): Builds {
   /** Build state, keyed by the open file's path. */
   const cachedBuilds = graph.table<CachedBuild>(isSameCachedBuild);
   const isUnitInput = ({ uri, role, path }: OpenFile): boolean =>
     path !== undefined && !uri.startsWith(buildUriPrefix) && renderings?.isUnitInput(path, role.kind) === true;
-  const getCached = (file: OpenFile): CachedBuild => {
+  const getCachedBuild = (file: OpenFile): CachedBuild => {
     // Read the table first to register the dependency: chart membership is not tracked in the graph.
-    const found = cachedBuilds.get(file.path ?? "");
-    return found !== undefined && isUnitInput(file) ? found : {};
+    const cachedBuild = cachedBuilds.get(file.path ?? "");
+    return cachedBuild !== undefined && isUnitInput(file) ? cachedBuild : {};
   };
 
   const configuredBuilds = graph.table<readonly Build[]>(areSameBuilds);
-  const listConfiguredBy = ({ uri, path = "" }: OpenFile): readonly Build[] =>
+  const listConfiguredBuilds = ({ uri, path = "" }: OpenFile): readonly Build[] =>
     uri.startsWith(buildUriPrefix) ? [] : (configuredBuilds.get(path) ?? []);
 
-  const declared = graph.table<readonly ApplyUnit[]>(isSameText);
-  const listDeclaredUnits = ({ uri }: OpenFile): readonly ApplyUnit[] => declared.get(uri) ?? noUnits;
-  const refused = graph.table<readonly RenderedUnit[]>((before, after) =>
-    isSameText(before.map(summarizeRefusal), after.map(summarizeRefusal)),
+  const declaredUnitsByUri = graph.table<readonly ApplyUnit[]>(isSameJson);
+  const listDeclaredUnits = ({ uri }: OpenFile): readonly ApplyUnit[] => declaredUnitsByUri.get(uri) ?? noUnits;
+  const unrenderedUnitsByUri = graph.table<readonly RenderedUnit[]>((before, after) =>
+    isSameJson(before.map(summarizeRenderFailure), after.map(summarizeRenderFailure)),
   );
-  let pinned: { readonly build: Build; readonly complete: RenderedUnit } | undefined;
+  let pinnedBuild: { readonly build: Build; readonly complete: RenderedUnit } | undefined;
 
-  const listAllBuilds = (file: OpenFile): readonly Build[] => [...listBuilds(getCached(file)), ...listConfiguredBy(file)];
-  /** Cached until a file changes in the editor or on disk. */
-  let openTexts: ReadonlyMap<string, string> | undefined;
-  let held: ReadonlySet<OpenFile> = new Set();
-  const chosen = memoize((file: OpenFile) =>
+  const listAllBuilds = (file: OpenFile): readonly Build[] => [...listBuilds(getCachedBuild(file)), ...listConfiguredBuilds(file)];
+  /** The texts of the open source files, cached until a file changes in the editor or on disk. */
+  let openTextsByPath: ReadonlyMap<string, string> | undefined;
+  let filesKeptWhileTyping: ReadonlySet<OpenFile> = new Set();
+  const deriveChosenOverlay = memoize((file: OpenFile) =>
     graph.derived(() => {
-      const found = getCached(file);
-      const candidates = "build" in found ? [] : (found.candidates ?? []);
+      const cachedBuild = getCachedBuild(file);
+      const candidates = "build" in cachedBuild ? [] : (cachedBuild.candidates ?? []);
       return chooseOverlayByCluster(
-        candidates.map((one) => ({
-          deployer: one.deployer,
-          live: getLiveAnswers(one.file),
-          isOtherCluster: deploysToOtherCluster(one.file),
+        candidates.map((candidate) => ({
+          deployer: candidate.deployer,
+          live: getLiveAnswers(candidate.file),
+          isOtherCluster: deploysToOtherCluster(candidate.file),
         })),
       );
     }),
   );
   function getBuild(file: OpenFile): Build | undefined {
-    const found = getCached(file);
-    return "build" in found ? found.build : found.candidates?.[chosen(file).get() ?? -1];
+    const cachedBuild = getCachedBuild(file);
+    return "build" in cachedBuild ? cachedBuild.build : cachedBuild.candidates?.[deriveChosenOverlay(file).get() ?? -1];
   }
 
-  /** How each build is applied. */
-  const applied = graph.table<AppliedAs>(
+  /** The deployer, unit, namespace and rules with which each build is applied. */
+  const applyContextByUri = graph.table<AppliedAs>(
     (before, after) =>
       before.namespace === after.namespace &&
       before.rendered === after.rendered &&
-      isSameText([before.renderFacts, before.rules], [after.renderFacts, after.rules]) &&
+      isSameJson([before.renderFacts, before.rules], [after.renderFacts, after.rules]) &&
       before.unit?.id === after.unit?.id &&
       isSameDeployer(before.deployer, after.deployer),
   );
 
-  function openBuilt(uri: string, { path, deployer, release, rendering, unit }: RenderedUnit): OpenFile {
+  function openBuildFile(uri: string, { path, deployer, release, rendering, unit }: RenderedUnit): OpenFile {
     const text = serializeRendering(rendering);
-    const before = open.get(uri);
-    const rendered = deployer === undefined || rendering.mayBeIncomplete ? "alone" : "as deployed";
-    applied.set(uri, {
+    const existingFile = openFiles.get(uri);
+    const renderMode = deployer === undefined || rendering.mayBeIncomplete ? "alone" : "as deployed";
+    applyContextByUri.set(uri, {
       deployer,
       unit,
       namespace: unit.declaration && release?.namespace,
       rules: release?.rules,
       renderFacts: collectRenderFacts(rendering, release),
-      rendered,
+      rendered: renderMode,
     });
-    const file = before ?? open.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applied.get(uri));
-    if (file.text !== text) file.change(text, file.version + 1);
-    else if (before !== undefined) return file;
+    const file = existingFile ?? openFiles.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applyContextByUri.get(uri));
+    if (file.text !== text) file.updateText(text, file.version + 1);
+    else if (existingFile !== undefined) return file;
     onOpen(file);
     return file;
   }
@@ -169,148 +175,163 @@ export function createBuilds(
 
   /** The open files, excluding rendered output. */
   const listOpenSources = (): readonly OpenFile[] =>
-    open.all().filter(({ uri, path }) => path !== undefined && !uri.startsWith(buildUriPrefix));
+    openFiles.listAll().filter(({ uri, path }) => path !== undefined && !uri.startsWith(buildUriPrefix));
 
-  const listSourceFiles = (built: OpenFile): readonly OpenFile[] => {
-    if (!built.uri.startsWith(buildUriPrefix)) return [];
-    return open.all().filter((file) => listAllBuilds(file).some((build) => build.file === built));
+  const listSourceFiles = (buildFile: OpenFile): readonly OpenFile[] => {
+    if (!buildFile.uri.startsWith(buildUriPrefix)) return [];
+    return openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile));
   };
 
   return {
     listSourceFiles,
     listDeclaredUnits,
-    listRefused: ({ uri }) => refused.get(uri) ?? noUnits,
-    pin(complete, isWanted) {
-      const wanted = { ...complete, rendering: { ...complete.rendering, objects: complete.rendering.objects.filter(isWanted) } };
-      const file = openBuilt(`${buildUriPrefix}${complete.unit.id}`, wanted);
-      pinned = { complete, build: { ...wanted, file, findUri } };
+    listUnrenderedUnits: ({ uri }) => unrenderedUnitsByUri.get(uri) ?? noUnits,
+    pinRenderedUnit(completeUnit, isWanted) {
+      const filteredUnit = {
+        ...completeUnit,
+        rendering: { ...completeUnit.rendering, objects: completeUnit.rendering.objects.filter(isWanted) },
+      };
+      const file = openBuildFile(`${buildUriPrefix}${completeUnit.unit.id}`, filteredUnit);
+      pinnedBuild = { complete: completeUnit, build: { ...filteredUnit, file, findUri } };
       return file;
     },
-    getPinned: (file) => (pinned?.build.file === file ? pinned.build : undefined),
+    getPinnedBuild: (file) => (pinnedBuild?.build.file === file ? pinnedBuild.build : undefined),
     listByPriority(file) {
-      const shown = listSourceFiles(file).filter(({ role }) => role.kind === "overlayInput");
-      const build = shown.flatMap(listAllBuilds).find((one) => one.file === file);
+      const openOverlayInputs = listSourceFiles(file).filter(({ role }) => role.kind === "overlayInput");
+      const build = openOverlayInputs.flatMap(listAllBuilds).find((candidate) => candidate.file === file);
       if (build === undefined) return file.parts;
       const { objects } = build.rendering;
-      const isShown = (index: number): boolean => shown.some(({ path = "" }) => isSetIn(objects[index], path));
-      const first = new Set(file.parts.filter((_, index) => isShown(index)));
-      return [...first, ...file.parts.filter((part) => !first.has(part))];
+      const isFromOpenInput = (index: number): boolean => openOverlayInputs.some(({ path = "" }) => isSetIn(objects[index], path));
+      const priorityDocuments = new Set(file.parts.filter((_, index) => isFromOpenInput(index)));
+      return [...priorityDocuments, ...file.parts.filter((document) => !priorityDocuments.has(document))];
     },
     onEdit(file) {
-      openTexts = undefined;
-      for (const { rendering: before, file: built } of listAllBuilds(file)) {
-        const rendering = updateRendering(before, file.path ?? "", file.text);
+      openTextsByPath = undefined;
+      for (const { rendering: oldRendering, file: buildFile } of listAllBuilds(file)) {
+        const rendering = updateRendering(oldRendering, file.path ?? "", file.text);
         const text = serializeRendering(rendering);
-        if (built.text !== text) built.change(text, built.version + 1);
-        const withRendering = (build: Build): Build => (build.file === built ? { ...build, rendering } : build);
-        for (const part of listSourceFiles(built)) {
-          const own = getCached(part);
-          const next =
-            "build" in own
-              ? { build: withRendering(own.build) }
-              : { ...own, ...(own.candidates && { candidates: own.candidates.map(withRendering) }) };
-          cachedBuilds.set(part.path ?? "", next);
-          configuredBuilds.set(part.path ?? "", listConfiguredBy(part).map(withRendering));
+        if (buildFile.text !== text) buildFile.updateText(text, buildFile.version + 1);
+        const withRendering = (build: Build): Build => (build.file === buildFile ? { ...build, rendering } : build);
+        for (const sourceFile of listSourceFiles(buildFile)) {
+          const cachedBuild = getCachedBuild(sourceFile);
+          const updatedBuild =
+            "build" in cachedBuild
+              ? { build: withRendering(cachedBuild.build) }
+              : { ...cachedBuild, ...(cachedBuild.candidates && { candidates: cachedBuild.candidates.map(withRendering) }) };
+          cachedBuilds.set(sourceFile.path ?? "", updatedBuild);
+          configuredBuilds.set(sourceFile.path ?? "", listConfiguredBuilds(sourceFile).map(withRendering));
         }
       }
     },
-    isBuilt: (file) => listAllBuilds(file).length > 0 || "problem" in getCached(file),
+    isBuildSource: (file) => listAllBuilds(file).length > 0 || "problem" in getCachedBuild(file),
     async refresh() {
       if (renderings === undefined) return false;
       for (const { uri, path = "", text, role } of listOpenSources()) {
         const units = role.kind === "savedLive" ? [] : ((await renderings.findUnitsDeclaredIn?.(path, text)) ?? []);
-        if (units.length === 0) declared.delete(uri);
-        else declared.set(uri, units);
+        if (units.length === 0) declaredUnitsByUri.delete(uri);
+        else declaredUnitsByUri.set(uri, units);
       }
-      const wasUnfinished = new Set(listOpenSources().filter(isUnfinished));
-      const found = await renderings.findUnits(collectTexts(open.all().filter(isUnitInput)));
-      const visible = listOpenSources();
-      const configuredUnits = await renderings.findConfiguredBy?.(collectTexts(visible));
-      const before = new Set(open.all());
-      const current = new Map<string, Pick<Build, "rendering" | "file">>();
-      const built = (renderedUnit: RenderedUnit, uri: string): Build => {
-        const rendering = current.get(uri)?.rendering ?? applyPendingEdits(renderedUnit.rendering, visible);
-        const file = current.get(uri)?.file ?? openBuilt(uri, { ...renderedUnit, rendering });
-        current.set(uri, { rendering, file });
+      const initiallyUnfinishedFiles = new Set(listOpenSources().filter(isUnfinished));
+      const renderedUnitsByPath = await renderings.findUnits(collectTexts(openFiles.listAll().filter(isUnitInput)));
+      const openSources = listOpenSources();
+      const configuredUnits = await renderings.findConfiguredBy?.(collectTexts(openSources));
+      const previouslyOpenFiles = new Set(openFiles.listAll());
+      const currentBuildsByUri = new Map<string, Pick<Build, "rendering" | "file">>();
+      const openBuild = (renderedUnit: RenderedUnit, uri: string): Build => {
+        const rendering = currentBuildsByUri.get(uri)?.rendering ?? applyPendingEdits(renderedUnit.rendering, openSources);
+        const file = currentBuildsByUri.get(uri)?.file ?? openBuildFile(uri, { ...renderedUnit, rendering });
+        currentBuildsByUri.set(uri, { rendering, file });
         const { release, unit } = renderedUnit;
-        const config = release?.remote && release.rules?.file;
-        const isShown = configuredUnits?.get(config ?? "")?.some((other) => other.unit.id === unit.id);
-        return { ...renderedUnit, rendering, file, findUri, closedConfig: isShown ? undefined : config };
+        const configPath = release?.remote && release.rules?.file;
+        const isConfigShown = configuredUnits?.get(configPath ?? "")?.some((configuredUnit) => configuredUnit.unit.id === unit.id);
+        return { ...renderedUnit, rendering, file, findUri, closedConfigPath: isConfigShown ? undefined : configPath };
       };
-      const unfinished = visible.filter((file) => wasUnfinished.has(file) || isUnfinished(file));
-      const kept = new Set<OpenFile>();
-      /** Keep the previous build if a half-typed line breaks rendering, so that typing never gives a false all-clear. */
-      const keepsPrevious = (previous: readonly Build[], next: readonly Build[]): boolean => {
-        const isTypedIn = ({ rendering }: Build): boolean => unfinished.some(({ path = "" }) => rendering.files.has(path));
-        const lost = previous.filter((one) => isTypedIn(one) && open.get(one.file.uri) === one.file);
-        if (next.length >= previous.length || lost.length === 0) return false;
-        for (const { file } of previous) kept.add(file);
+      const unfinishedFiles = openSources.filter((file) => initiallyUnfinishedFiles.has(file) || isUnfinished(file));
+      const keptBuildFiles = new Set<OpenFile>();
+      /**
+       * Keeps the previous builds if a half-typed line breaks rendering, so that findings don't vanish while the user types. Returns
+       * whether it kept them.
+       */
+      const tryKeepPreviousBuilds = (previousBuilds: readonly Build[], nextBuilds: readonly Build[]): boolean => {
+        const readsUnfinishedFile = ({ rendering }: Build): boolean => unfinishedFiles.some(({ path = "" }) => rendering.files.has(path));
+        const buildsBeingEdited = previousBuilds.filter(
+          (build) => readsUnfinishedFile(build) && openFiles.get(build.file.uri) === build.file,
+        );
+        if (nextBuilds.length >= previousBuilds.length || buildsBeingEdited.length === 0) return false;
+        for (const { file } of previousBuilds) keptBuildFiles.add(file);
         return true;
       };
-      for (const file of visible) {
+      for (const file of openSources) {
         const { path = "" } = file;
-        const openPartial = (one: RenderedUnit): Build => built(one, `${partialUriPrefix}${one.unit.id}#${path}`);
-        const part = found?.get(path);
-        const next: CachedBuild | undefined =
-          part && "problem" in part
+        const openPartialBuild = (renderedUnit: RenderedUnit): Build =>
+          openBuild(renderedUnit, `${partialUriPrefix}${renderedUnit.unit.id}#${path}`);
+        const renderResult = renderedUnitsByPath?.get(path);
+        const nextBuild: CachedBuild | undefined =
+          renderResult && "problem" in renderResult
             ? {
-                ...part,
-                candidates: (part.candidates ?? []).map((one) => openPartial(one.release === undefined ? restrictToFile(one, path) : one)),
+                ...renderResult,
+                candidates: (renderResult.candidates ?? []).map((candidate) =>
+                  openPartialBuild(candidate.release === undefined ? restrictToFile(candidate, path) : candidate),
+                ),
               }
-            : part && { build: built(part, `${buildUriPrefix}${part.unit.id}`) };
-        if (next === undefined) cachedBuilds.delete(path);
-        else if (!keepsPrevious(listBuilds(getCached(file)), listBuilds(next))) cachedBuilds.set(path, next);
-        const configured = configuredUnits?.get(path) ?? [];
-        const partialBuilds = configured.filter(needsBuild).map(openPartial);
-        if (keepsPrevious(listConfiguredBy(file), partialBuilds)) continue;
-        const unrendered = configured.filter((one) => !needsBuild(one) && (one.rendering.refusal ?? one.rendering.leftOut) !== undefined);
-        if (unrendered.length === 0) refused.delete(file.uri);
-        else refused.set(file.uri, unrendered);
+            : renderResult && { build: openBuild(renderResult, `${buildUriPrefix}${renderResult.unit.id}`) };
+        if (nextBuild === undefined) cachedBuilds.delete(path);
+        else if (!tryKeepPreviousBuilds(listBuilds(getCachedBuild(file)), listBuilds(nextBuild))) cachedBuilds.set(path, nextBuild);
+        const unitsConfiguredByFile = configuredUnits?.get(path) ?? [];
+        const partialBuilds = unitsConfiguredByFile.filter(needsBuild).map(openPartialBuild);
+        if (tryKeepPreviousBuilds(listConfiguredBuilds(file), partialBuilds)) continue;
+        const unrenderedUnits = unitsConfiguredByFile.filter(
+          (renderedUnit) => !needsBuild(renderedUnit) && (renderedUnit.rendering.refusal ?? renderedUnit.rendering.leftOut) !== undefined,
+        );
+        if (unrenderedUnits.length === 0) unrenderedUnitsByUri.delete(file.uri);
+        else unrenderedUnitsByUri.set(file.uri, unrenderedUnits);
         if (partialBuilds.length === 0) configuredBuilds.delete(path);
         else configuredBuilds.set(path, partialBuilds);
       }
-      held = kept;
-      openTexts = undefined;
-      for (const file of open.all()) {
-        if (!file.uri.startsWith(buildUriPrefix) || current.has(file.uri) || held.has(file)) continue;
-        open.remove(file.uri);
-        applied.delete(file.uri);
+      filesKeptWhileTyping = keptBuildFiles;
+      openTextsByPath = undefined;
+      for (const file of openFiles.listAll()) {
+        if (!file.uri.startsWith(buildUriPrefix) || currentBuildsByUri.has(file.uri) || filesKeptWhileTyping.has(file)) continue;
+        openFiles.remove(file.uri);
+        applyContextByUri.delete(file.uri);
         onRemove(file);
       }
-      return open.all().some((file) => file.uri.startsWith(buildUriPrefix) && !before.has(file));
+      return openFiles.listAll().some((file) => file.uri.startsWith(buildUriPrefix) && !previouslyOpenFiles.has(file));
     },
     getBuild,
-    listConfiguredBy,
+    listConfiguredBuilds,
     async appliedBy(file, deployer) {
-      if (pinned !== undefined) return isComplete(pinned.complete) ? pinned.complete : undefined;
-      const chart = listSourceFiles(file)
+      if (pinnedBuild !== undefined) return isComplete(pinnedBuild.complete) ? pinnedBuild.complete : undefined;
+      const chartBuild = listSourceFiles(file)
         .flatMap(listAllBuilds)
         .find((build) => build.file === file && build.release !== undefined);
-      if (chart !== undefined) return isComplete(chart) ? chart : undefined;
+      if (chartBuild !== undefined) return isComplete(chartBuild) ? chartBuild : undefined;
       if (deployer === undefined) return undefined;
-      openTexts ??= collectTexts(listOpenSources());
-      return (await renderings?.appliedBy?.(deployer, openTexts)) ?? (listOpenSources().some(isUnfinished) ? "unfinished" : undefined);
+      openTextsByPath ??= collectTexts(listOpenSources());
+      return (
+        (await renderings?.appliedBy?.(deployer, openTextsByPath)) ?? (listOpenSources().some(isUnfinished) ? "unfinished" : undefined)
+      );
     },
-    isHeld: (built) => held.has(built),
+    isKeptWhileTyping: (buildFile) => filesKeptWhileTyping.has(buildFile),
     isPartial: ({ uri }) => uri.startsWith(partialUriPrefix),
-    listCandidates(file) {
-      const found = getCached(file);
-      return "build" in found || getBuild(file) !== undefined ? [] : (found.candidates ?? []);
+    listCandidateBuilds(file) {
+      const cachedBuild = getCachedBuild(file);
+      return "build" in cachedBuild || getBuild(file) !== undefined ? [] : (cachedBuild.candidates ?? []);
     },
     listFolders(file) {
-      const found = getCached(file);
-      return ("build" in found ? found.build.folders : found.folders) ?? [];
+      const cachedBuild = getCachedBuild(file);
+      return ("build" in cachedBuild ? cachedBuild.build.folders : cachedBuild.folders) ?? [];
     },
     getProblem(file) {
-      const found = getCached(file);
-      return "problem" in found && getBuild(file) === undefined ? found.problem : undefined;
+      const cachedBuild = getCachedBuild(file);
+      return "problem" in cachedBuild && getBuild(file) === undefined ? cachedBuild.problem : undefined;
     },
   };
 }
 
 const noUnits: readonly never[] = [];
 
-function summarizeRefusal({ unit, rendering, omittedObjects }: RenderedUnit): unknown {
+function summarizeRenderFailure({ unit, rendering, omittedObjects }: RenderedUnit): unknown {
   return [unit.id, rendering.refusal, rendering.leftOut, omittedObjects];
 }
 
@@ -319,18 +340,21 @@ function needsBuild({ rendering, release }: RenderedUnit): boolean {
   return rendering.refusal === undefined && (rendering.objects.length > 0 || release !== undefined);
 }
 
-/** Whether a rendering has all objects that its deployer applies, except for the kinds that its gaps name. */
+/** Whether a rendering has all objects that its deployer applies, apart from omissions that are limited to known kinds. */
 function isComplete({ rendering: { leftOut = [], mayBeIncomplete } }: RenderedUnit): boolean {
   return leftOut.every(({ kinds }) => kinds !== undefined) && mayBeIncomplete !== true;
 }
 
-function listBuilds(cached: CachedBuild): readonly Build[] {
-  return "build" in cached ? [cached.build] : (cached.candidates ?? []);
+function listBuilds(cachedBuild: CachedBuild): readonly Build[] {
+  return "build" in cachedBuild ? [cachedBuild.build] : (cachedBuild.candidates ?? []);
 }
 
-/** A saved file counts as finished. So does a template, which is never valid YAML. */
+/**
+ * Whether a file may be half typed: it has unsaved changes, and either an edited document doesn't parse or it is a template, which is never
+ * valid YAML.
+ */
 function isUnfinished(file: OpenFile): boolean {
-  const isBroken = ({ edited, text }: YamlDocument): boolean => edited && readTrees(text).error !== undefined;
+  const isBroken = ({ isEdited, text }: YamlDocument): boolean => isEdited && parseDocumentTrees(text).error !== undefined;
   return (file.role.kind === "template" || file.parts.some(isBroken)) && !file.isSaved;
 }
 
@@ -347,26 +371,26 @@ function collectTexts(files: readonly OpenFile[]): ReadonlyMap<string, string> {
 function restrictToFile(renderedUnit: RenderedUnit, file: string): RenderedUnit {
   return {
     ...renderedUnit,
-    rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter((one) => isSetIn(one, file)) },
+    rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter((object) => isSetIn(object, file)) },
   };
 }
 
 /** Applies the edits made while rendering was in progress. */
 function applyPendingEdits(rendering: Rendering, files: readonly OpenFile[]): Rendering {
-  return files.reduce((next, { path = "", text }) => updateRendering(next, path, text), rendering);
+  return files.reduce((updatedRendering, { path = "", text }) => updateRendering(updatedRendering, path, text), rendering);
 }
 
 /** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
 function serializeRendering(rendering: Rendering): string {
   return rendering.objects
     .map((object) => {
-      const text = texts.get(object) ?? `${recoverDirectives(object, rendering)}${printJson(object.value)}\n`;
-      texts.set(object, text);
+      const text = serializedTextByObject.get(object) ?? `${recoverDirectives(object, rendering)}${printJson(object.value)}\n`;
+      serializedTextByObject.set(object, text);
       return text;
     })
     .join("---\n");
 }
-const texts = new WeakMap<RenderedObject, string>();
+const serializedTextByObject = new WeakMap<RenderedObject, string>();
 
 /** Recovers an object's directive comments from its source file, since kustomize drops comments. */
 function recoverDirectives({ sources }: RenderedObject, { files }: Rendering): string {
@@ -385,22 +409,22 @@ function recoverDirectives({ sources }: RenderedObject, { files }: Rendering): s
 export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): Analysis {
   const deriveDependencies = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => {
-      const all = [builds.getBuild(file) ?? builds.listCandidates(file), builds.listConfiguredBy(file)].flat();
+      const fileBuilds = [builds.getBuild(file) ?? builds.listCandidateBuilds(file), builds.listConfiguredBuilds(file)].flat();
       return [
         analysis.dependencies(file),
         builds.getProblem(file),
         builds.listDeclaredUnits(file),
-        builds.listRefused(file),
-        ...all.flatMap((build) => [build.rendering, build.closedConfig, analysis.dependencies(build.file)]),
+        builds.listUnrenderedUnits(file),
+        ...fileBuilds.flatMap((build) => [build.rendering, build.closedConfigPath, analysis.dependencies(build.file)]),
       ];
-    }, areSame),
+    }, hasSameElements),
   );
   return {
     ...analysis,
     dependencies: (file) => deriveDependencies(file).get(),
     async bringUpToDate(file) {
       await analysis.bringUpToDate(file);
-      for (const build of [builds.getBuild(file) ?? builds.listCandidates(file), builds.listConfiguredBy(file)].flat())
+      for (const build of [builds.getBuild(file) ?? builds.listCandidateBuilds(file), builds.listConfiguredBuilds(file)].flat())
         await analysis.bringUpToDate(build.file);
     },
   };
@@ -411,7 +435,7 @@ function isSameCachedBuild(before: CachedBuild, after: CachedBuild): boolean {
   if ("build" in before || "build" in after) return false;
   return (
     areSameBuilds(before.candidates ?? [], after.candidates ?? []) &&
-    isSameText([before.problem, before.folders], [after.problem, after.folders])
+    isSameJson([before.problem, before.folders], [after.problem, after.folders])
   );
 }
 
@@ -421,18 +445,21 @@ function areSameBuilds(before: readonly Build[], after: readonly Build[]): boole
 
 /** Whether two builds have the same source texts and options. */
 function isSameBuild(before: Build, after: Build): boolean {
-  const [one, other] = [before.rendering.files, after.rendering.files];
-  if (before.rendering.hasPendingEdits !== after.rendering.hasPendingEdits || before.closedConfig !== after.closedConfig) return false;
-  // The same files render differently for another cluster or chart version.
+  const [oldFiles, newFiles] = [before.rendering.files, after.rendering.files];
+  if (before.rendering.hasPendingEdits !== after.rendering.hasPendingEdits || before.closedConfigPath !== after.closedConfigPath)
+    return false;
+  // Compare the output too, since the same files render differently for another cluster or chart version.
   if (
     serializeRendering(before.rendering) !== serializeRendering(after.rendering) ||
-    !isSameText(before.rendering.leftOut, after.rendering.leftOut)
+    !isSameJson(before.rendering.leftOut, after.rendering.leftOut)
   )
     return false;
-  // Other units that use the file may be discovered later.
+  // Compare which units use the file too, since more of them may be discovered later.
   const summarizeContext = ({ name, folders, chosen, omittedObjects }: Build): unknown => [name, folders, chosen, omittedObjects];
-  if (!isSameText(summarizeContext(before), summarizeContext(after))) return false;
-  return before.file === after.file && one.size === other.size && [...one].every(([file, text]) => other.get(file) === text);
+  if (!isSameJson(summarizeContext(before), summarizeContext(after))) return false;
+  return (
+    before.file === after.file && oldFiles.size === newFiles.size && [...oldFiles].every(([file, text]) => newFiles.get(file) === text)
+  );
 }
 
 const buildUriPrefix = "built:";

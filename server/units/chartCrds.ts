@@ -1,10 +1,12 @@
-/** Finds the CRDs of a chart's `crds/` folders that its apply creates where they are missing. They are not objects of the release. */
+/**
+ * Finds the CRDs in a chart's `crds/` folders that an apply creates if the cluster lacks them. These CRDs are not part of the Helm release.
+ */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { isCompared } from "../documents/documentCache.ts";
+import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { parseCrds } from "../files/customKinds.ts";
 import { readObjectKey } from "../live/liveStore.ts";
@@ -18,37 +20,46 @@ export interface ChartCrd {
   readonly dependents: readonly ObjectKey[];
 }
 
-type Sources = Pick<SnapshotSources, "live" | "documentCache" | "pruning">;
+type ChartCrdSources = Pick<SnapshotSources, "live" | "documentCache" | "pruning">;
 
-/** An upgrade by Flux lists only the CRDs that its objects wait for, so that checking an installed release reads and parses none. */
-export function listChartCrds({ live, documentCache, pruning }: Sources, build: Build): readonly ChartCrd[] {
+/**
+ * Lists the chart's CRDs that the apply may create. For an upgrade by Flux, lists only those whose kinds the release needs and the cluster
+ * lacks, so that checking an installed release normally reads and parses no CRDs.
+ */
+export function listChartCrds({ live, documentCache, pruning }: ChartCrdSources, build: Build): readonly ChartCrd[] {
   const { file, release, rendering, omittedObjects } = build;
   if (release === undefined || rendering.crds === undefined || omittedObjects) return [];
-  const objects = file.parts.flatMap((part) => documentCache.summary(part).objects.filter((one) => isCompared(one, file.role)));
-  const answers = objects.map(({ key }) => ({ key, answer: live.answer(file.target, key) }));
-  const unserved = answers.filter(({ answer }) => answer.state === "noSuchKind").map(({ key }) => key);
-  const isInstalled = answers.some(({ answer }) => "live" in answer) || (pruning.getRemovals(file)?.objects.length ?? 0) > 0;
-  const isAbsent = objects.length === 0 || unserved.length > 0 || answers.some(({ answer }) => answer.state === "absent");
-  if (isInstalled ? release.upgradesCrds === undefined || unserved.length === 0 : !isAbsent || !installsCrds(release)) return [];
-  return parseDefinitions(rendering.crds)
+  const objects = file.parts.flatMap((document) =>
+    documentCache.summary(document).objects.filter((object) => isComparedWithLive(object, file.role)),
+  );
+  const liveAnswers = objects.map(({ key }) => ({ key, answer: live.answer(file.target, key) }));
+  const keysOfUnservedKinds = liveAnswers.filter(({ answer }) => answer.state === "noSuchKind").map(({ key }) => key);
+  const isInstalled = liveAnswers.some(({ answer }) => "live" in answer) || (pruning.getRemovals(file)?.objects.length ?? 0) > 0;
+  const isAbsent = objects.length === 0 || keysOfUnservedKinds.length > 0 || liveAnswers.some(({ answer }) => answer.state === "absent");
+  if (isInstalled ? release.upgradesCrds === undefined || keysOfUnservedKinds.length === 0 : !isAbsent || !installsCrds(release)) return [];
+  return parseChartCrds(rendering.crds)
     .map(({ key, value }) => {
       const kinds = readCrdKindNames(value);
-      const dependents = unserved.filter((one) => kinds.some(({ apiVersion, kind }) => one.apiVersion === apiVersion && one.kind === kind));
+      const dependents = keysOfUnservedKinds.filter((objectKey) =>
+        kinds.some(({ apiVersion, kind }) => objectKey.apiVersion === apiVersion && objectKey.kind === kind),
+      );
       return { key, value, dependents };
     })
     .filter(({ dependents }) => !isInstalled || dependents.length > 0);
 }
 
-/** The CRDs whose live state the plan of a rendered file needs. */
-export function listChartCrdsOfFile(sources: Sources, builds: Builds, file: OpenFile): readonly ChartCrd[] {
-  const ofSources = builds.listSourceFiles(file).flatMap((one) => [builds.getBuild(one), ...builds.listConfiguredBy(one)]);
-  const build = [builds.getPinned(file), ...ofSources].find((one) => one?.file === file);
+/** Lists the chart CRDs whose live state is needed to plan a build's rendered file. */
+export function listChartCrdsOfFile(sources: ChartCrdSources, builds: Builds, file: OpenFile): readonly ChartCrd[] {
+  const sourceFileBuilds = builds
+    .listSourceFiles(file)
+    .flatMap((sourceFile) => [builds.getBuild(sourceFile), ...builds.listConfiguredBuilds(sourceFile)]);
+  const build = [builds.getPinnedBuild(file), ...sourceFileBuilds].find((candidate) => candidate?.file === file);
   return build === undefined ? [] : listChartCrds(sources, build);
 }
 
-const parseDefinitions = memoize((texts: readonly string[]): readonly Omit<ChartCrd, "dependents">[] => {
+const parseChartCrds = memoize((texts: readonly string[]): readonly Omit<ChartCrd, "dependents">[] => {
   const definitions = texts.flatMap((text) => parseCrds(text, undefined).definitions);
-  const keyed = definitions.map(({ crd }) => ({ key: { ...readObjectKey(crd), namespace: undefined }, value: crd }));
+  const keyedCrds = definitions.map(({ crd }) => ({ key: { ...readObjectKey(crd), namespace: undefined }, value: crd }));
   // Several subcharts may bring the same CRD.
-  return [...new Map(keyed.map((one) => [one.key.name, one])).values()];
+  return [...new Map(keyedCrds.map((keyedCrd) => [keyedCrd.key.name, keyedCrd])).values()];
 });

@@ -1,25 +1,30 @@
-/** Picks the overlay that applies a file from cluster state: the live objects name their deployer, or exist for only one overlay. */
+/**
+ * Uses cluster state to pick which kustomize overlay applies a file: either the live objects' tracking metadata names its deployer, or live
+ * objects exist for only one overlay.
+ */
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import { isTrackedBy } from "../deployers/deployedBy.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 
 /** A candidate overlay: its deployer, and the live state of the objects that it renders from the file. */
-export interface Candidate {
+export interface OverlayCandidate {
   readonly deployer: DeployerObject | undefined;
-  /** True if the cluster's deployer object of this name is a different one. */
+  /** True if the overlay is meant for another cluster: this cluster's deployer object of the same name is a different one. */
   readonly isOtherCluster: boolean;
   readonly live: readonly LiveAnswer[];
 }
 
 /** Returns the matching candidate's index; undefined if the cluster state is inconclusive. */
-export function chooseOverlayByCluster(candidates: readonly Candidate[]): number | undefined {
-  const isTracked = candidates.map(
+export function chooseOverlayByCluster(candidates: readonly OverlayCandidate[]): number | undefined {
+  const trackedFlags = candidates.map(
     ({ deployer, live, isOtherCluster }) =>
       deployer !== undefined && !isOtherCluster && live.some((answer) => "live" in answer && isTrackedBy(deployer, answer.live.object)),
   );
-  if (isTracked.includes(true)) return findUniqueIndex(isTracked);
-  const isKnown = candidates.every(({ live }) => live.length > 0 && live.every(({ state }) => state === "live" || state === "absent"));
-  return isKnown ? findUniqueIndex(candidates.map(({ live }) => live.some(({ state }) => state === "live"))) : undefined;
+  if (trackedFlags.includes(true)) return findUniqueIndex(trackedFlags);
+  const isLiveStateKnown = candidates.every(
+    ({ live }) => live.length > 0 && live.every(({ state }) => state === "live" || state === "absent"),
+  );
+  return isLiveStateKnown ? findUniqueIndex(candidates.map(({ live }) => live.some(({ state }) => state === "live"))) : undefined;
 }
 
 function findUniqueIndex(flags: readonly boolean[]): number | undefined {

@@ -2,16 +2,16 @@ import { pathToFileURL } from "node:url";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
-import { locate } from "../../shared/manifest/locate.ts";
+import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { type Advice, restate } from "../../shared/ownership/finding.ts";
+import { type Advice, withStatement } from "../../shared/ownership/finding.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listParts, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listValueChildren, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Analysis } from "../analysis/analysis.ts";
 import { locateChartLine } from "../analysis/chartLines.ts";
 import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
-import { findHead } from "../analysis/removalFindings.ts";
+import { locateTopKey } from "../analysis/removalFindings.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import { findDocumentAt, type OpenFile, type YamlDocument } from "../documents/openFile.ts";
@@ -24,38 +24,47 @@ import type { Build } from "./builds.ts";
 
 /** Returns the build's findings that originate in this file. */
 export function listFindingsFromFile(analysis: Analysis, build: Build, file: OpenFile): readonly LocatedFinding[] {
-  return pairFindingsWithSources(analysis, build, file).map(({ inSource }) => inSource);
+  return pairFindingsWithSources(analysis, build, file).map(({ sourceFinding }) => sourceFinding);
 }
 
 /** A finding located both in the rendered text and in the source file. */
 interface SourceMappedFinding {
-  readonly built: LocatedFinding;
-  readonly inSource: LocatedFinding;
+  readonly renderedFinding: LocatedFinding;
+  readonly sourceFinding: LocatedFinding;
 }
 
 export function pairFindingsWithSources(analysis: Analysis, build: Build, file: OpenFile): readonly SourceMappedFinding[] {
-  return build.file.parts.flatMap((part, index) => {
+  return build.file.parts.flatMap((document, index) => {
     const object = build.rendering.objects[index];
-    const hasRejections = index === 0 && build.rendering.errors !== undefined;
-    const isShownHere = (path: string): boolean => isSetIn(object, path) || locateOrigin(build, index).file === path;
-    if (object === undefined || !(hasRejections || [file.path ?? [], build.closedConfig ?? []].flat().some(isShownHere))) return [];
-    return locateDocumentFindings(analysis.getDocument(build.file, part), part, index).flatMap((finding) => {
+    const hasValuesErrors = index === 0 && build.rendering.errors !== undefined;
+    const showsObjectFindings = (path: string): boolean => isSetIn(object, path) || locateOrigin(build, index).file === path;
+    if (object === undefined || !(hasValuesErrors || [file.path ?? [], build.closedConfigPath ?? []].flat().some(showsObjectFindings)))
+      return [];
+    return locateDocumentFindings(analysis.getDocumentAnalysis(build.file, document), document, index).flatMap((finding) => {
       if (finding.code === namespaceMissing.code && isForOtherCluster(analysis, build)) return [];
-      const { file: path, related, ...located } = locateFinding(analysis, build, finding);
-      const type = analysis.snapshots(build.file, part)[finding.item]?.kind.type;
-      const own = path === file.path ? located.range : type && locateDeletedField(file, object, finding.path, type);
-      const range = own ?? (path === build.closedConfig ? findHead(file) : undefined);
+      const { file: path, related, ...locatedFinding } = locateFinding(analysis, build, finding);
+      const type = analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
+      const rangeInFile = path === file.path ? locatedFinding.range : type && locateDeletedField(file, object, finding.path, type);
+      const range = rangeInFile ?? (path === build.closedConfigPath ? locateTopKey(file) : undefined);
       if (range === undefined) return [];
-      const notes = [...(own === undefined ? listChartNotes(build) : []), ...related.map((note) => toNote(build, note))];
-      return [{ built: finding, inSource: { ...finding, ...located, range: locateFirstLine(file.text, range), related: notes } }];
+      const notes = [...(rangeInFile === undefined ? listChartNotes(build) : []), ...related.map((note) => toNote(build, note))];
+      return [
+        {
+          renderedFinding: finding,
+          sourceFinding: { ...finding, ...locatedFinding, range: locateFirstLine(file.text, range), related: notes },
+        },
+      ];
     });
   });
 }
 
-/** Points from a values file to the line of a closed `.field-ownership.yaml` at which a finding belongs. */
+/**
+ * Returns a related note for a finding that is shown in a values file. It points to the chart's line in the unopened
+ * `.field-ownership.yaml`, where the finding belongs.
+ */
 export function listChartNotes(build: Build): readonly LocatedNote[] {
-  const line = build.release && locateChartLine(build.release, build.rendering.files);
-  return line === undefined ? [] : [toNote(build, { ...line, message: "the chart decides this, and is set here" })];
+  const chartLine = build.release && locateChartLine(build.release, build.rendering.files);
+  return chartLine === undefined ? [] : [toNote(build, { ...chartLine, message: "the chart decides this, and is set here" })];
 }
 
 function toNote({ findUri, rendering }: Build, { file, ...note }: PlannedFinding["related"][number]): LocatedNote {
@@ -63,30 +72,28 @@ function toNote({ findUri, rendering }: Build, { file, ...note }: PlannedFinding
   return uri === undefined ? { ...note, uri: pathToFileURL(file).href, closedText: rendering.files.get(file) ?? "" } : { ...note, uri };
 }
 
-/**
- * Moves a finding from the rendered text to the user's files. Without a source it is shown where the unit is
- * declared.
- */
+/** Maps a finding from the rendered text to the user's files. A finding without a source is shown where the unit is declared. */
 export function locateFinding(analysis: Analysis, build: Build, finding: LocatedFinding): PlannedFinding {
-  const rejection = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
-  if (rejection !== undefined)
-    return { ...restate(finding, { unitName: build.name }), file: rejection.file, range: rejection.range, related: [] };
-  const [part, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
-  const type = part && analysis.snapshots(build.file, part)[finding.item]?.kind.type;
+  const valuesError = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
+  if (valuesError !== undefined)
+    return { ...withStatement(finding, { unitName: build.name }), file: valuesError.file, range: valuesError.range, related: [] };
+  const [document, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
+  const type = document && analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
   const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
-  const shown = source && type && (isOutside(build, source) ? findFallbackLocation(build, object, finding.path, type) : source);
-  const { file, range } = shown ? toLocation(shown) : locateOrigin(build, finding.document);
-  const notes = [...(source ? describeSetter(build, source) : []), ...describeOtherUnits(build, file)];
-  const writtenBy = source && !isOutside(build, source) ? source.writtenBy : undefined;
+  const displayedSource =
+    source && type && (isInOutsideFile(build, source) ? findFallbackLocation(build, object, finding.path, type) : source);
+  const { file, range } = displayedSource ? toLocation(displayedSource) : locateOrigin(build, finding.document);
+  const notes = [...(source ? describeOutsideSource(build, source) : []), ...describeOtherUnits(build, file)];
+  const templateSource = source && !isInOutsideFile(build, source) ? source.writtenBy : undefined;
   return {
-    ...restate(finding, { unitName: build.name, notes, ...(source && adaptRemoval(finding, object, source)) }),
+    ...withStatement(finding, { unitName: build.name, notes, ...(source && adaptRemovalAdvice(finding, object, source)) }),
     file,
     range: locateFirstLine(build.rendering.files.get(file) ?? "", range),
-    related: writtenBy === undefined ? [] : [{ message: "the template uses it here", ...toLocation(writtenBy) }],
+    related: templateSource === undefined ? [] : [{ message: "the template uses it here", ...toLocation(templateSource) }],
   };
 }
 
-/** Where the object with this index begins, or else where the unit is declared. */
+/** Locates the source of the rendered object with this index, or else the unit's declaration. */
 export function locateOrigin({ rendering, unit }: Build, index: number): SourceLocation {
   const source = rendering.objects[index]?.sources.get("");
   return source === undefined ? unit.declaredAt : { file: source.file, range: source.value };
@@ -105,13 +112,15 @@ function locateFirstLine(text: string, { start, end }: Range): Range {
  * attribute that key to any file.
  */
 function locateDeletedField(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): Range | undefined {
-  const [opened = []] = file.earlierParts;
-  if (opened === file.parts || valueAtPath(object.value, path, type) !== undefined) return undefined;
+  const [documentsAtOpen = []] = file.earlierParts;
+  if (documentsAtOpen === file.parts || valueAtPath(object.value, path, type) !== undefined) return undefined;
   const { written, part } = findDeclarationInFile(file, object) ?? {};
   if (written === undefined || part === undefined) return undefined;
-  const before = opened.filter((one) => !file.parts.includes(one)).flatMap(({ text }) => parseDocument(text).objects);
-  if (!before.some(({ name, value }) => name === written.name && valueAtPath(value, path, type) !== undefined)) return undefined;
-  const ancestor = path.flatMap((_, length) => locate(written, path.slice(0, length), type)).at(-1);
+  const originalObjects = documentsAtOpen
+    .filter((oldDocument) => !file.parts.includes(oldDocument))
+    .flatMap(({ text }) => parseDocument(text).objects);
+  if (!originalObjects.some(({ name, value }) => name === written.name && valueAtPath(value, path, type) !== undefined)) return undefined;
+  const ancestor = path.flatMap((_, length) => findFieldLocations(written, path.slice(0, length), type)).at(-1);
   return ancestor && shiftRange(ancestor.key ?? ancestor.value, part.start);
 }
 
@@ -120,41 +129,44 @@ export function findDeclarationInFile(
   file: OpenFile,
   { value, sources }: RenderedObject,
 ): { readonly written: ManifestObject; readonly part: YamlDocument } | undefined {
-  const source = [sources.get(""), ...sources.values()].find((one) => one?.file === file.path);
+  const source = [sources.get(""), ...sources.values()].find((fieldSource) => fieldSource?.file === file.path);
   const part = source && findDocumentAt(file, source.value.start);
-  const [written, other] = part === undefined ? [] : parseDocument(part.text).objects;
-  return part && written && other === undefined && written.kind === stringAt(value, "kind") ? { written, part } : undefined;
+  const [written, secondObject] = part === undefined ? [] : parseDocument(part.text).objects;
+  return part && written && secondObject === undefined && written.kind === stringAt(value, "kind") ? { written, part } : undefined;
 }
 
-/** An overlay with no live objects belongs to another cluster, so its missing namespace is not worth reporting. */
+/**
+ * Whether none of the overlay's objects exists in the cluster. It then probably targets another cluster, so its missing namespace is not
+ * reported.
+ */
 function isForOtherCluster(analysis: Analysis, { file }: Build): boolean {
-  return analysis.getFile(file).every(({ isAbsent }) => isAbsent);
+  return analysis.getFileAnalysis(file).every(({ isAbsent }) => isAbsent);
 }
 
 /** Whether a source is in the file that declares the object, so that deleting the line removes the field. */
-export function isOwn({ sources }: RenderedObject, { file }: Source): boolean {
+export function isInObjectsFile({ sources }: RenderedObject, { file }: Source): boolean {
   return sources.get("")?.file === file;
 }
 
 /** Lists the rendered documents that a file contributes to, so that a large build is not parsed in full for each file. */
-export function listDocumentsFromFile({ file: built, rendering }: Build, { path = "" }: OpenFile): readonly YamlDocument[] {
-  return built.parts.filter((_, index) => isSetIn(rendering.objects[index], path));
+export function listDocumentsFromFile({ file: buildFile, rendering }: Build, { path = "" }: OpenFile): readonly YamlDocument[] {
+  return buildFile.parts.filter((_, index) => isSetIn(rendering.objects[index], path));
 }
 
 /** Keeps the items for objects declared in this file and maps their ranges to it. */
-export function locateIn<T extends { readonly range: Range }>(build: Build, file: OpenFile, items: readonly T[]): readonly T[] {
-  return items.flatMap((one) => {
-    const part = findDocumentAt(build.file, one.range.start);
-    const source = part && build.rendering.objects[build.file.parts.indexOf(part)]?.sources.get("");
+export function mapRangesToSource<T extends { readonly range: Range }>(build: Build, file: OpenFile, items: readonly T[]): readonly T[] {
+  return items.flatMap((item) => {
+    const document = findDocumentAt(build.file, item.range.start);
+    const source = document && build.rendering.objects[build.file.parts.indexOf(document)]?.sources.get("");
     const range = source !== undefined && source.file === file.path ? source.value : undefined;
-    return range === undefined ? [] : [{ ...one, range }];
+    return range === undefined ? [] : [{ ...item, range }];
   });
 }
 
 /** Lists the file's content that the build omits, with reasons. */
 export function listOmittedContent({ rendering }: Build, file: OpenFile): readonly SkippedDocument[] {
-  const here = (rendering.leftOut ?? []).filter((one) => one.file === file.path);
-  return here.map((one) => ({ range: one.range, reason: one.message, broken: false, isApplied: true }));
+  const omissionsInFile = (rendering.leftOut ?? []).filter((omission) => omission.file === file.path);
+  return omissionsInFile.map((omission) => ({ range: omission.range, reason: omission.message, broken: false, isApplied: true }));
 }
 
 /** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */
@@ -164,67 +176,73 @@ export function relocateLenses(
   file: OpenFile,
   lenses: readonly LocatedLens[],
 ): readonly LocatedLens[] {
-  const patched = new Map<number, Set<RenderedObject>>();
-  const located = lenses.flatMap((lens) => {
-    const part = findDocumentAt(build.file, lens.range.start);
-    const object = part && build.rendering.objects[build.file.parts.indexOf(part)];
-    const range = object && locateInFile(documentCache, file, object);
+  const objectsByLensOffset = new Map<number, Set<RenderedObject>>();
+  const relocatedLenses = lenses.flatMap((lens) => {
+    const document = findDocumentAt(build.file, lens.range.start);
+    const object = document && build.rendering.objects[build.file.parts.indexOf(document)];
+    const range = object && locateObjectInFile(documentCache, file, object);
     if (object === undefined || range === undefined) return [];
-    patched.set(range.start, (patched.get(range.start) ?? new Set()).add(object));
+    objectsByLensOffset.set(range.start, (objectsByLensOffset.get(range.start) ?? new Set()).add(object));
     return [{ ...lens, range }];
   });
-  return located.filter(({ range }) => patched.get(range.start)?.size === 1);
+  return relocatedLenses.filter(({ range }) => objectsByLensOffset.get(range.start)?.size === 1);
 }
 
 /** Returns the indexes of the rendered objects that a source document contributes to. */
-export function listRenderedIndexes({ rendering }: Build, file: OpenFile, part: YamlDocument | undefined): readonly number[] {
-  if (part === undefined) return [];
-  const isHere = (source: Source): boolean => source.file === file.path && findDocumentAt(file, source.value.start) === part;
-  return rendering.objects.flatMap(({ sources }, index) => ([...sources.values()].some(isHere) ? [index] : []));
+export function listRenderedIndexes({ rendering }: Build, file: OpenFile, document: YamlDocument | undefined): readonly number[] {
+  if (document === undefined) return [];
+  const isInDocument = (source: Source): boolean => source.file === file.path && findDocumentAt(file, source.value.start) === document;
+  return rendering.objects.flatMap(({ sources }, index) => ([...sources.values()].some(isInDocument) ? [index] : []));
 }
 
 /** Returns the range of an object's declaration or patch in a file. */
-function locateInFile(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
+function locateObjectInFile(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
   const origin = sources.get("");
   if (origin?.file === file.path) return origin?.value;
   if (file.role.kind === "kustomization") return undefined;
-  const written = [...sources.values()].find((source) => source.file === file.path);
-  const part = written && findDocumentAt(file, written.value.start);
-  const range = part && documentCache.summary(part).ranges[0];
-  return range ? shiftRange(range, part.start) : written?.value;
+  const sourceInFile = [...sources.values()].find((source) => source.file === file.path);
+  const document = sourceInFile && findDocumentAt(file, sourceInFile.value.start);
+  const range = document && documentCache.summary(document).ranges[0];
+  return range ? shiftRange(range, document.start) : sourceInFile?.value;
 }
 
 /** Names the other units that an edit of this file affects. */
 function describeOtherUnits(build: Build, file: string): readonly string[] {
-  const others = build.findOtherUnits(file);
-  const more = others.length > 5 ? ` and ${others.length - 5} more` : "";
-  return others.length === 0 ? [] : [`This file also serves ${others.slice(0, 5).join(", ")}${more}`];
+  const otherUnitNames = build.findOtherUnits(file);
+  const overflowText = otherUnitNames.length > 5 ? ` and ${otherUnitNames.length - 5} more` : "";
+  return otherUnitNames.length === 0 ? [] : [`This file also serves ${otherUnitNames.slice(0, 5).join(", ")}${overflowText}`];
 }
 
-/** Removing a line from a patch or a values file only uncovers the value below it, so that advice holds only in the object's own file. */
-function adaptRemoval({ removalResult }: Advice, object: RenderedObject, source: Source): Advice {
-  if (removalResult === undefined || isOwn(object, source)) return {};
+/**
+ * Adapts advice to remove a field if its source is a patch or a values file, where deleting the line would only restore the underlying
+ * value.
+ */
+function adaptRemovalAdvice({ removalResult }: Advice, object: RenderedObject, source: Source): Advice {
+  if (removalResult === undefined || isInObjectsFile(object, source)) return {};
   return { advice: source.isMerged ? `Write null instead${removalResult}` : `Stop rendering the field${removalResult}` };
 }
 
-/** Whether the source is in a file that shows no findings for this build. */
-function isOutside({ rendering }: Build, { file }: Source): boolean {
+/**
+ * Whether the source is in a file that sets values without belonging to the unit, such as a variables ConfigMap. The build's findings are
+ * not shown in such files.
+ */
+function isInOutsideFile({ rendering }: Build, { file }: Source): boolean {
   return rendering.outside?.has(file) === true;
 }
 
-/** The fallback location for a field set in such an outside file: its variable reference or its nearest ancestor. */
+/** Finds where to show a field that is set in a file outside the unit: at its variable reference or its nearest ancestor. */
 function findFallbackLocation(build: Build, object: RenderedObject, path: FieldPath, type: SchemaType): Source["writtenBy"] {
   for (let length = path.length; length > 0; length--) {
     const source = findFieldSource(object, path.slice(0, length), type);
-    if (source !== undefined && !isOutside(build, source)) return source;
+    if (source !== undefined && !isInOutsideFile(build, source)) return source;
     if (source?.writtenBy !== undefined) return source.writtenBy;
   }
   return object.sources.get("");
 }
 
-/** Returns a note such as "Set in cluster-settings.yaml, line 6" if the source is an outside file. */
-function describeSetter(build: Build, source: Source): readonly string[] {
-  const text = isOutside(build, source) ? build.rendering.files.get(source.file) : undefined;
+/** Returns a note such as "Set in cluster-settings.yaml, line 6" if the source is in a file outside the unit. */
+function describeOutsideSource(build: Build, source: Source): readonly string[] {
+  const text = isInOutsideFile(build, source) ? build.rendering.files.get(source.file) : undefined;
   return text === undefined ? [] : [`Set in ${formatSourceLine(source, text)}`];
 }
 
@@ -243,16 +261,18 @@ function findNearestSource(object: RenderedObject, path: FieldPath, type: Schema
 }
 
 /** The field path of a JSON pointer. */
-export function toFieldPath(object: Value, at: string, type: SchemaType): FieldPath {
+export function toFieldPath(object: Value, pointer: string, type: SchemaType): FieldPath {
   const path: FieldPath[number][] = [];
-  let [here, ofType]: [Value, SchemaType | undefined] = [object, type];
-  for (const step of at.split("/").slice(1)) {
-    const parts = listParts(here, ofType);
-    const name = step.replaceAll("~1", "/").replaceAll("~0", "~");
-    const part = isList(here) ? parts[Number(step)] : parts.find(({ element }) => element.kind === "field" && element.name === name);
-    if (part === undefined) break;
-    path.push(part.element);
-    [here, ofType] = [part.value, part.type];
+  let [currentValue, currentType]: [Value, SchemaType | undefined] = [object, type];
+  for (const segment of pointer.split("/").slice(1)) {
+    const children = listValueChildren(currentValue, currentType);
+    const name = segment.replaceAll("~1", "/").replaceAll("~0", "~");
+    const child = isList(currentValue)
+      ? children[Number(segment)]
+      : children.find(({ element }) => element.kind === "field" && element.name === name);
+    if (child === undefined) break;
+    path.push(child.element);
+    [currentValue, currentType] = [child.value, child.type];
   }
   return path;
 }

@@ -1,4 +1,4 @@
-/** How the editor's views refer to the objects, findings and locations of a plan. */
+/** Builds the ids and locations by which the editor's views refer to a plan's objects and findings. */
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
@@ -8,26 +8,26 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan } from "../model/plan.ts";
 
-export function identifyObject({ apiVersion, kind, namespace = "", name }: ObjectKey): string {
+export function getViewObjectId({ apiVersion, kind, namespace = "", name }: ObjectKey): string {
   return [apiVersion, kind, namespace, name].join("/");
 }
 
-/** Unique within an object, and unchanged by edits elsewhere. */
-export function identifyFinding({ code, path: field, ordinal }: Finding): string {
+/** Returns an id for a finding that is unique within its object and stays the same when other text is edited. */
+export function getViewFindingId({ code, path: field, ordinal }: Finding): string {
   return `${code} ${printPath(field)} ${ordinal}`;
 }
 
-/** Numbers repeated ids: a unit may send the same object twice. */
+/** Appends a counter to repeated ids, since a unit may apply the same object twice. */
 export function makeIdsUnique<T extends { readonly id: string }>(items: readonly T[]): readonly T[] {
-  const counts = new Map<string, number>();
+  const countsById = new Map<string, number>();
   return items.map((item) => {
-    const count = counts.get(item.id) ?? 0;
-    counts.set(item.id, count + 1);
+    const count = countsById.get(item.id) ?? 0;
+    countsById.set(item.id, count + 1);
     return count === 0 ? item : { ...item, id: `${item.id}#${count}` };
   });
 }
 
-/** A plan names an unsaved buffer by its URI already. */
+/** Converts a plan's file path to a URI. For an unsaved buffer, the plan already holds a URI. */
 export function toUri(file: string): string {
   return path.isAbsolute(file) ? pathToFileURL(file).href : file;
 }

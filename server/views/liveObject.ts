@@ -1,23 +1,28 @@
-/** A live object as the editor shows it: whole with its owners, or as a manifest of one manager's fields. */
+/** Formats a live object for the editor: either in full with its field managers, or as a manifest of one manager's fields. */
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import type { LiveObjectAnswer } from "../../shared/messages.ts";
+import type { LiveObjectResponse } from "../../shared/messages.ts";
 import { toOneLine } from "../../shared/ownership/words.ts";
 import { extractManifest, listExtractableManagers } from "../features/extractManifest.ts";
 import { type DescribedLiveObject, printLiveDocument } from "../features/liveObject.ts";
 
-/** Prints the live object or, with `manager`, extracts that manager's fields. `manager` is the one-line name from an earlier answer. */
+/**
+ * Prints the live object or, given `manager`, only that manager's fields. `manager` is one of the names in `managers` of an earlier
+ * response.
+ */
 export function presentLiveObject(
-  subject: DescribedLiveObject,
+  liveObject: DescribedLiveObject,
   id: string,
   path: FieldPath,
   manager: string | undefined,
-): LiveObjectAnswer {
-  const title = toOneLine(`${subject.object.kind} ${subject.object.name}`);
-  const names = listExtractableManagers(subject);
-  const shown =
+): LiveObjectResponse {
+  const title = toOneLine(`${liveObject.object.kind} ${liveObject.object.name}`);
+  const managerNames = listExtractableManagers(liveObject);
+  const printedDocument =
     manager === undefined
-      ? printLiveDocument(subject, path)
-      : extractManifest(subject, names.find((name) => toOneLine(name) === manager) ?? manager);
-  if (shown === undefined) return { problem: `${title} is too large to show: read it with kubectl get` };
-  return "problem" in shown ? shown : { id, title, managers: names.map(toOneLine), line: 0, folded: [], ...shown };
+      ? printLiveDocument(liveObject, path)
+      : extractManifest(liveObject, managerNames.find((name) => toOneLine(name) === manager) ?? manager);
+  if (printedDocument === undefined) return { problem: `${title} is too large to show: read it with kubectl get` };
+  return "problem" in printedDocument
+    ? printedDocument
+    : { id, title, managers: managerNames.map(toOneLine), line: 0, folded: [], ...printedDocument };
 }

@@ -1,7 +1,10 @@
-/** The lower levels of the Field Ownership view: an object's field managers and their fields, in the source or not. */
+/**
+ * Builds the lower levels of the Field Ownership tree view: an object's field managers and the fields that each owns, whether or not the
+ * source files set them.
+ */
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
-import { equalPaths, field, fieldPath, isAtOrBelow, pathToData } from "../../shared/fieldpath/pathElement.ts";
+import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { nameManager } from "../../shared/ownership/managers.ts";
 import { isOwnEntry } from "../../shared/ownership/owners.ts";
@@ -13,41 +16,41 @@ import { isTooLargeToPrint, replaceMaskTokens } from "../features/liveObject.ts"
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import { makeIdsUnique, toFileLocation } from "./identity.ts";
 
-const maxFields = 500;
-const lastApplied = fieldPath("metadata", "annotations", lastAppliedAnnotation);
+const maxFieldsPerManager = 500;
+const lastAppliedPath = fieldPath("metadata", "annotations", lastAppliedAnnotation);
 
-export function buildManagerTree(plan: Plan, planned: PlannedObject, target: PreviewTarget): readonly TreeNode[] {
-  const { states, applier } = planned;
-  if (states?.before === undefined) return [createNote("The live object is not available")];
-  if (isTooLargeToPrint(states.before.object)) return [createNote("The live object is too large to list")];
-  const byManager = new Map<ManagedFieldsEntry, OwnedField[]>(states.before.managedFields.map((entry) => [entry, []]));
-  for (const owned of listFieldOwners(states.before, states.type)) {
-    for (const entry of owned.managers) byManager.get(entry)?.push(owned);
+export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, target: PreviewTarget): readonly TreeNode[] {
+  const { states, applier } = plannedObject;
+  if (states?.before === undefined) return [createNoteNode("The live object is not available")];
+  if (isTooLargeToPrint(states.before.object)) return [createNoteNode("The live object is too large to list")];
+  const fieldsByManager = new Map<ManagedFieldsEntry, OwnedField[]>(states.before.managedFields.map((entry) => [entry, []]));
+  for (const ownedField of listFieldOwners(states.before, states.type)) {
+    for (const entry of ownedField.managers) fieldsByManager.get(entry)?.push(ownedField);
   }
-  const managers = [...byManager].map(([entry, fields]): TreeNode => {
-    const isOwn = applier !== undefined && isOwnEntry({ applier, names: states.names }, entry);
-    const identity = toOneLine(`${entry.manager} (${[entry.operation, entry.subresource].filter((part) => part !== "").join(", ")})`);
-    const children = fields.slice(0, maxFields).map((owned) => buildFieldNode(plan, planned, owned, target));
-    if (fields.length > maxFields)
-      children.push({ ...createNote(`${fields.length - maxFields} more in the live object`), target, livePath: [] });
-    const failing = isOwn ? 0 : children.filter(({ outcome }) => outcome === "fail").length;
+  const managerNodes = [...fieldsByManager].map(([entry, fields]): TreeNode => {
+    const isApplier = applier !== undefined && isOwnEntry({ applier, names: states.names }, entry);
+    const managerId = toOneLine(`${entry.manager} (${[entry.operation, entry.subresource].filter((part) => part !== "").join(", ")})`);
+    const children = fields.slice(0, maxFieldsPerManager).map((ownedField) => buildFieldNode(plan, plannedObject, ownedField, target));
+    if (fields.length > maxFieldsPerManager)
+      children.push({ ...createNoteNode(`${fields.length - maxFieldsPerManager} more in the live object`), target, livePath: [] });
+    const errorCount = isApplier ? 0 : children.filter(({ outcome }) => outcome === "fail").length;
     return {
-      id: identity,
+      id: managerId,
       kind: "manager",
       label: toOneLine(nameManager(entry, states.names)),
       description: [
-        isOwn ? "applies this" : [],
-        failing > 0 ? formatCount(failing, "error") : [],
+        isApplier ? "applies this" : [],
+        errorCount > 0 ? formatCount(errorCount, "error") : [],
         formatCount(fields.length, "field"),
-        identity,
+        managerId,
       ]
         .flat()
         .join(" · "),
-      isOwn,
+      isOwn: isApplier,
       children: makeIdsUnique(children),
     };
   });
-  return managers.length === 0 ? [createNote("The live object has no managedFields")] : makeIdsUnique(managers);
+  return managerNodes.length === 0 ? [createNoteNode("The live object has no managedFields")] : makeIdsUnique(managerNodes);
 }
 
 function buildFieldNode(
@@ -58,20 +61,21 @@ function buildFieldNode(
 ): TreeNode {
   const error = findings.find((finding) => finding.severity === "error" && equalPaths(finding.path, path));
   const isSecretData = object.kind === "Secret" && isAtOrBelow(path, fieldPath("data"));
-  const written = states?.locate(path) ?? (isSecretData ? states?.locate([field("stringData"), ...path.slice(1)]) : undefined) ?? error;
-  const text = equalPaths(path, lastApplied) ? "{…}" : toOneLine(shortenValue(replaceMaskTokens(value), 60));
+  const sourceLocation =
+    states?.locate(path) ?? (isSecretData ? states?.locate([field("stringData"), ...path.slice(1)]) : undefined) ?? error;
+  const valueText = equalPaths(path, lastAppliedPath) ? "{…}" : toOneLine(shortenValue(replaceMaskTokens(value), 60));
   const fullPath = toOneLine(printPath(path));
   return {
     id: fullPath,
     kind: "field",
     label: toOneLine(shortenPath(path)),
-    description: written === undefined ? `not in the file · ${text}` : text,
-    tooltip: [`${fullPath}: live ${text}`, ...(error === undefined ? [] : [toOneLine(error.message)])].join("\n"),
+    description: sourceLocation === undefined ? `not in the file · ${valueText}` : valueText,
+    tooltip: [`${fullPath}: live ${valueText}`, ...(error === undefined ? [] : [toOneLine(error.message)])].join("\n"),
     ...(error && { outcome: "fail" }),
-    ...(written === undefined ? { target, livePath: pathToData(path) } : { source: toFileLocation(plan, written) }),
+    ...(sourceLocation === undefined ? { target, livePath: serializePath(path) } : { source: toFileLocation(plan, sourceLocation) }),
   };
 }
 
-function createNote(label: string): TreeNode {
+function createNoteNode(label: string): TreeNode {
   return { id: "note", kind: "note", label, description: "" };
 }

@@ -1,58 +1,74 @@
 /** Combines the last workspace check with the plans of open files, which are newer. Each object of a unit appears once. */
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan } from "../model/plan.ts";
-import { identifyObject } from "./identity.ts";
+import { getViewObjectId } from "./identity.ts";
 
 export interface UnitResult {
   readonly unit: ApplyUnit;
-  readonly parts: readonly SourcedPlan[];
+  readonly sourcedPlans: readonly SourcedPlan[];
 }
 
 export interface SourcedPlan {
   readonly plan: Plan;
-  /** The open file that the plan follows; absent for a plan of the workspace check. */
+  /** The URI of the open file that the plan was made for; absent for a plan from the workspace check. */
   readonly uri?: string;
 }
 
-/** `isCurrent`: none of a checked plan's files has been edited since. */
+/**
+ * Merges the workspace check's plans with those of open files. `isCurrent` tells whether none of a plan's files has been edited since the
+ * check.
+ */
 export function mergeResults(
-  checked: readonly Plan[],
-  open: readonly SourcedPlan[],
+  workspacePlans: readonly Plan[],
+  openFilePlans: readonly SourcedPlan[],
   isCurrent: (plan: Plan) => boolean,
 ): readonly UnitResult[] {
-  const results = new Map<string, UnitResult>(checked.map((plan) => [plan.unit.id, { unit: plan.unit, parts: [{ plan }] }]));
-  const rendered = open.filter(({ plan }) => plan.unit.source.kind !== "files");
-  for (const newer of open) {
-    const { plan } = newer;
-    if (rendered.some((other) => coversFile(other.plan, plan))) continue;
-    const earlier = checked.find(({ unit }) => unit.id === plan.unit.id) ?? checked.find((candidate) => coversFile(candidate, plan));
+  const resultsByUnitId = new Map<string, UnitResult>(
+    workspacePlans.map((plan) => [plan.unit.id, { unit: plan.unit, sourcedPlans: [{ plan }] }]),
+  );
+  const renderedUnitPlans = openFilePlans.filter(({ plan }) => plan.unit.source.kind !== "files");
+  for (const openFilePlan of openFilePlans) {
+    const { plan } = openFilePlan;
+    if (renderedUnitPlans.some((renderedPlan) => coversFile(renderedPlan.plan, plan))) continue;
+    const workspacePlan =
+      workspacePlans.find(({ unit }) => unit.id === plan.unit.id) ?? workspacePlans.find((candidate) => coversFile(candidate, plan));
     // The editor reads only some live objects of a large or hidden file, and does not render units that a file merely declares.
     const isIncomplete = plan.objects.length === 0 || plan.objects.some(({ live }) => live?.state === "pending");
-    if (earlier !== undefined && isIncomplete && isCurrent(earlier)) continue;
-    const { unit } = earlier ?? plan;
-    const existingParts = results.get(unit.id)?.parts ?? [];
-    if (earlier === undefined && plan.objects.length === 0 && existingParts.length > 0) continue;
+    if (workspacePlan !== undefined && isIncomplete && isCurrent(workspacePlan)) continue;
+    const { unit } = workspacePlan ?? plan;
+    const existingPlans = resultsByUnitId.get(unit.id)?.sourcedPlans ?? [];
+    if (workspacePlan === undefined && plan.objects.length === 0 && existingPlans.length > 0) continue;
     const replacesUnit = unit.id === plan.unit.id && plan.unit.source.kind !== "files" && !plan.isPartial;
-    const kept = replacesUnit ? [] : existingParts.map((part) => ({ ...part, plan: subtract(part.plan, plan) }));
-    const gaps = plan.gaps.filter(({ isOutsideOpenFile }) => !isOutsideOpenFile || earlier === undefined || replacesUnit);
-    results.set(unit.id, { unit, parts: [...kept, gaps.length === plan.gaps.length ? newer : { ...newer, plan: { ...plan, gaps } }] });
+    const keptPlans = replacesUnit
+      ? []
+      : existingPlans.map((existingPlan) => ({ ...existingPlan, plan: removeSuperseded(existingPlan.plan, plan) }));
+    const gaps = plan.gaps.filter(({ isOutsideOpenFile }) => !isOutsideOpenFile || workspacePlan === undefined || replacesUnit);
+    resultsByUnitId.set(unit.id, {
+      unit,
+      sourcedPlans: [...keptPlans, gaps.length === plan.gaps.length ? openFilePlan : { ...openFilePlan, plan: { ...plan, gaps } }],
+    });
   }
-  return [...results.values()];
+  return [...resultsByUnitId.values()];
 }
 
-/** The editor plans a plain manifest by itself; a workspace check plans it with its folder or its deployer. */
-export function coversFile(checked: Plan, { unit }: Plan): boolean {
-  return unit.source.kind === "files" && checked.objects.some(({ file }) => file === unit.declaredAt.file);
+/**
+ * Whether `coveringPlan` includes the plain manifest of the second plan. The editor plans such a file by itself, whereas a workspace check
+ * plans it with its folder or its deployer.
+ */
+export function coversFile(coveringPlan: Plan, { unit }: Plan): boolean {
+  return unit.source.kind === "files" && coveringPlan.objects.some(({ file }) => file === unit.declaredAt.file);
 }
 
-function subtract(older: Plan, newer: Plan): Plan {
-  const file = newer.unit.source.kind === "files" ? newer.unit.declaredAt.file : undefined;
-  const sameUnit = file === undefined ? newer.objects : newer.objects.filter(({ action }) => action === "delete");
-  const replaced = new Set(sameUnit.map(({ object }) => identifyObject(object)));
+function removeSuperseded(olderPlan: Plan, newerPlan: Plan): Plan {
+  const file = newerPlan.unit.source.kind === "files" ? newerPlan.unit.declaredAt.file : undefined;
+  const supersedingObjects = file === undefined ? newerPlan.objects : newerPlan.objects.filter(({ action }) => action === "delete");
+  const supersededIds = new Set(supersedingObjects.map(({ object }) => getViewObjectId(object)));
   return {
-    ...older,
-    objects: older.objects.filter((entry) => entry.file !== file && !replaced.has(identifyObject(entry.object))),
-    gaps: older.gaps.filter((gap) => gap.file !== file && !newer.gaps.some(({ reason }) => reason === gap.reason && file === undefined)),
-    leftOut: older.leftOut.filter((entry) => entry.file !== file),
+    ...olderPlan,
+    objects: olderPlan.objects.filter((entry) => entry.file !== file && !supersededIds.has(getViewObjectId(entry.object))),
+    gaps: olderPlan.gaps.filter(
+      (gap) => gap.file !== file && !newerPlan.gaps.some(({ reason }) => reason === gap.reason && file === undefined),
+    ),
+    leftOut: olderPlan.leftOut.filter((entry) => entry.file !== file),
   };
 }

@@ -6,50 +6,57 @@
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
-import { equalSets, type FieldSet, intersection, isEmpty, setOf, union } from "../fieldpath/set.ts";
+import { createFieldSet, equalSets, type FieldSet, intersection, isEmpty, union } from "../fieldpath/set.ts";
 import { normalizeAsStored, normalizeStoredMetadata } from "./asStored.ts";
 import { serializeIdentity } from "./identity.ts";
-import { kubectlManager, renewLastApplied } from "./lastApplied.ts";
+import { kubectlManager, updateLastApplied } from "./lastApplied.ts";
 import { restoreResetFields } from "./liveObject.ts";
 import { sortEntries } from "./managedFields.ts";
 import type { ApplyOutcome, ApplyRequest, ManagedFieldsEntry } from "./model.ts";
 import type { PreparedApply } from "./prepareApply.ts";
 import { withServerFields } from "./serverFields.ts";
 import { stripMeta } from "./stripMeta.ts";
-import type { Owners, WriteResult } from "./updater.ts";
+import type { OwnedSetsByManager, WriteResult } from "./updater.ts";
 
 /** Builds the result that the server stores. */
 export function buildAcceptedOutcome(
   request: ApplyRequest,
-  prepared: PreparedApply,
-  outcome: WriteResult,
+  preparedApply: PreparedApply,
+  writeResult: WriteResult,
 ): Extract<ApplyOutcome, { verdict: "accepted" }> {
-  const { live, type } = prepared.write;
-  const renewed = request.manager === kubectlManager ? renewLastApplied(outcome.object, request.config) : outcome.object;
-  // A new object has no status yet but keeps its other reset fields. A cluster-scoped object gets no namespace.
+  const { live, type } = preparedApply.write;
+  const annotatedObject = request.manager === kubectlManager ? updateLastApplied(writeResult.object, request.config) : writeResult.object;
+  // When an object is created, only its status and server-set metadata are reset, not its other reset fields. On update the namespace is
+  // reset too, so a cluster-scoped object gets none.
   const resetFields =
     request.live === undefined
-      ? union(setByServer, intersection(request.resetFields, statusField))
-      : union(union(setByServer, namespaceField), request.resetFields);
-  const reset = restoreResetFields(renewed, live, resetFields);
-  const object = prepared.builtIn
-    ? withServerFields(normalizeAsStored(reset, live, type), live)
-    : normalizeStoredMetadata(reset, live, type);
-  const entries = buildManagedFields(request, prepared, outcome.owners, outcome.unchanged);
+      ? union(serverSetMetadata, intersection(request.resetFields, statusFieldSet))
+      : union(union(serverSetMetadata, namespaceFieldSet), request.resetFields);
+  const restoredObject = restoreResetFields(annotatedObject, live, resetFields);
+  const object = preparedApply.isBuiltIn
+    ? withServerFields(normalizeAsStored(restoredObject, live, type), live)
+    : normalizeStoredMetadata(restoredObject, live, type);
+  const entries = buildManagedFields(request, preparedApply, writeResult.owners, writeResult.unchanged);
   if (request.live === undefined)
     return { verdict: "accepted", created: true, unchanged: false, object, managedFields: sortEntries(entries) };
   // The server skips the write if only timestamps would differ.
-  const before = request.live.managedFields;
-  const unchanged = equalValues(object, live) && equalManagedFields(entries, before);
-  return { verdict: "accepted", created: false, unchanged, object, managedFields: sortEntries(unchanged ? before : entries) };
+  const liveEntries = request.live.managedFields;
+  const isUnchanged = equalValues(object, live) && equalManagedFields(entries, liveEntries);
+  return {
+    verdict: "accepted",
+    created: false,
+    unchanged: isUnchanged,
+    object,
+    managedFields: sortEntries(isUnchanged ? liveEntries : entries),
+  };
 }
 
-const statusField: FieldSet = setOf(fieldPath("status"));
+const statusFieldSet: FieldSet = createFieldSet(fieldPath("status"));
 
-export const namespaceField: FieldSet = setOf(fieldPath("metadata", "namespace"));
+export const namespaceFieldSet: FieldSet = createFieldSet(fieldPath("metadata", "namespace"));
 
 /** Server-managed metadata; values in a request are ignored. */
-export const setByServer: FieldSet = setOf(
+export const serverSetMetadata: FieldSet = createFieldSet(
   ...["creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generation", "resourceVersion", "selfLink", "uid"].map(
     (name) => fieldPath("metadata", name),
   ),
@@ -58,30 +65,31 @@ export const setByServer: FieldSet = setOf(
 /** The new managedFields. Only the applier's timestamp is updated, and only if the object changed. */
 function buildManagedFields(
   request: ApplyRequest,
-  { write, self, entries }: PreparedApply,
-  owners: Owners,
-  unchanged: boolean,
+  { write, applierIdentity, entries }: PreparedApply,
+  owners: OwnedSetsByManager,
+  isUnchanged: boolean,
 ): readonly ManagedFieldsEntry[] {
   const updatedEntries: ManagedFieldsEntry[] = [];
-  for (const [key, owned] of owners) {
-    const before = entries.get(key);
+  for (const [key, ownedFields] of owners) {
+    const liveEntry = entries.get(key);
     if (key !== write.self) {
-      if (before !== undefined) updatedEntries.push(owned.set === before.fields ? before : { ...before, fields: owned.set });
+      if (liveEntry !== undefined)
+        updatedEntries.push(ownedFields.set === liveEntry.fields ? liveEntry : { ...liveEntry, fields: ownedFields.set });
       continue;
     }
-    const fields = stripMeta(owned.set);
-    const time = unchanged ? before?.time : request.time;
-    if (!isEmpty(fields)) updatedEntries.push({ ...self, time, fields });
+    const fields = stripMeta(ownedFields.set);
+    const time = isUnchanged ? liveEntry?.time : request.time;
+    if (!isEmpty(fields)) updatedEntries.push({ ...applierIdentity, time, fields });
   }
   return updatedEntries;
 }
 
 /** Whether two managedFields lists are equal, ignoring timestamps. */
-export function equalManagedFields(after: readonly ManagedFieldsEntry[], before: readonly ManagedFieldsEntry[]): boolean {
-  if (after.length !== before.length) return false;
-  const previousById = new Map(before.map((entry) => [serializeIdentity(entry), entry]));
-  return after.every((entry) => {
-    const was = previousById.get(serializeIdentity(entry));
-    return was !== undefined && was.apiVersion === entry.apiVersion && equalSets(was.fields, entry.fields);
+export function equalManagedFields(newEntries: readonly ManagedFieldsEntry[], oldEntries: readonly ManagedFieldsEntry[]): boolean {
+  if (newEntries.length !== oldEntries.length) return false;
+  const previousById = new Map(oldEntries.map((entry) => [serializeIdentity(entry), entry]));
+  return newEntries.every((entry) => {
+    const previousEntry = previousById.get(serializeIdentity(entry));
+    return previousEntry !== undefined && previousEntry.apiVersion === entry.apiVersion && equalSets(previousEntry.fields, entry.fields);
   });
 }

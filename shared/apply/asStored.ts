@@ -8,88 +8,91 @@ import { type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath
 import { isBase64 } from "../schema/base64Fields.ts";
 import { type GoFields, getGoFields } from "../schema/goFields.ts";
 import type { MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef } from "../schema/resolve.ts";
-import { listParts, valueBelow } from "../typed/atPath.ts";
+import { findKeyType, resolveRef } from "../schema/resolve.ts";
+import { listValueChildren, valueBelow } from "../typed/atPath.ts";
 import { isSameQuantity, toCanonicalQuantity } from "./quantity.ts";
 
-/** The object as the server stores it. */
+/** Normalizes a built-in object to the form in which the API server stores it. */
 export function normalizeAsStored(object: Value, live: Value, { schema, type }: SchemaType): Value {
-  return store(object, live, type, schema);
+  return normalizeValue(object, live, type, schema);
 }
 
 /** Normalizes a custom resource. Only its metadata and that of embedded resources pass through Go types. */
 export function normalizeStoredMetadata(object: Value, live: Value, { schema, type }: SchemaType): Value {
-  return storeMetadata(object, live, type, schema);
+  return normalizeEmbeddedMetadata(object, live, type, schema);
 }
 
-function storeMetadata(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
+function normalizeEmbeddedMetadata(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   if (value === live) return value;
-  if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") return store(value, live, ref, schema);
+  if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") return normalizeValue(value, live, ref, schema);
   const atom = resolveRef(schema, ref);
   if (value instanceof Map && atom?.map !== undefined) {
     const { map } = atom;
-    const before = live instanceof Map ? (live as ValueMap) : undefined;
+    const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
     return mapValues(value, (child, key) => {
-      const type = keyType(map, key);
-      return type === undefined ? child : storeMetadata(child, before?.get(key), type, schema);
+      const type = findKeyType(map, key);
+      return type === undefined ? child : normalizeEmbeddedMetadata(child, liveMap?.get(key), type, schema);
     });
   }
   if (!Array.isArray(value) || atom?.list === undefined) return value;
   const { element } = atom.list;
-  const items = (value as ValueList).map((item) => storeMetadata(item, undefined, element, schema));
-  return items.every((item, at) => item === (value as ValueList)[at]) ? value : items;
+  const items = (value as ValueList).map((item) => normalizeEmbeddedMetadata(item, undefined, element, schema));
+  return items.every((item, index) => item === (value as ValueList)[index]) ? value : items;
 }
 
-/** Maps the values through `edit`, dropping undefined results. Returns the same map if nothing changes. */
-function mapValues(value: ValueMap, edit: (child: Value, key: string) => Value | undefined): ValueMap {
-  let after: Map<string, Value> | undefined;
+/** Maps the values through `transform`, dropping undefined results. Returns the same map if nothing changes. */
+function mapValues(value: ValueMap, transform: (child: Value, key: string) => Value | undefined): ValueMap {
+  let changedMap: Map<string, Value> | undefined;
   for (const [key, child] of value) {
-    const stored = edit(child, key);
-    if (stored === child) continue;
-    after ??= new Map(value);
-    if (stored === undefined) after.delete(key);
-    else after.set(key, stored);
+    const newChild = transform(child, key);
+    if (newChild === child) continue;
+    changedMap ??= new Map(value);
+    if (newChild === undefined) changedMap.delete(key);
+    else changedMap.set(key, newChild);
   }
-  return after ?? value;
+  return changedMap ?? value;
 }
 
-function store(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
+function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   if (value === live) return value;
   if (ref.named === "io.k8s.apimachinery.pkg.api.resource.Quantity") return canonicalizeQuantity(value, live);
-  const inner = value instanceof Map && ref.named !== undefined ? innerSchema.exec(ref.named)?.[1] : undefined;
-  if (inner !== undefined) return store(withoutUnknown(value, live, { named: inner }, schema), live, { named: inner }, schema);
+  const innerTypeName = value instanceof Map && ref.named !== undefined ? schemaUnionTypePattern.exec(ref.named)?.[1] : undefined;
+  if (innerTypeName !== undefined)
+    return normalizeValue(dropUnknownFields(value, live, { named: innerTypeName }, schema), live, { named: innerTypeName }, schema);
   const atom = resolveRef(schema, ref);
-  // A type with alternatives is raw content, which is stored unchanged.
+  // A type that also allows a scalar is raw content, which the server stores unchanged.
   if (atom === undefined || atom.scalar !== undefined) return value;
   if (value instanceof Map && atom.map !== undefined)
-    return storeMap(syncServiceAccountName(withoutDropped(value, ref), ref), live, ref, atom.map, schema);
+    return normalizeMap(syncServiceAccountName(dropLegacyAnnotations(value, ref), ref), live, ref, atom.map, schema);
   const { list } = atom;
   if (!Array.isArray(value) || list === undefined) return value;
   const type = { schema, type: ref };
-  const parts = listParts(value, type);
+  const items = listValueChildren(value, type);
   // Pair each item with the live item that it merged with or replaces.
-  const stored = parts.map((part) => store(part.value, live && valueBelow(live, part.element, type), list.element, schema));
-  return stored.every((item, at) => item === parts[at]?.value) ? value : stored;
+  const normalizedItems = items.map((item) =>
+    normalizeValue(item.value, live && valueBelow(live, item.element, type), list.element, schema),
+  );
+  return normalizedItems.every((item, index) => item === items[index]?.value) ? value : normalizedItems;
 }
 
 /** The union types of `items` and `additionalProperties` in a CRD: a nested schema, or an array or boolean. */
-const innerSchema = /^(.*\.JSONSchemaProps)Or(?:Array|Bool)$/;
+const schemaUnionTypePattern = /^(.*\.JSONSchemaProps)Or(?:Array|Bool)$/;
 
 /** The server decodes nested schemas separately and silently drops their unknown fields. */
-function withoutUnknown(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
+function dropUnknownFields(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   const atom = resolveRef(schema, ref);
   if (Array.isArray(value) && atom?.list !== undefined) {
     const { element } = atom.list;
-    return value.map((item: Value) => withoutUnknown(item, undefined, element, schema));
+    return value.map((item: Value) => dropUnknownFields(item, undefined, element, schema));
   }
   if (!(value instanceof Map) || atom?.map === undefined || atom.scalar !== undefined) return value;
   const { map } = atom;
-  const before = live instanceof Map ? (live as ValueMap) : undefined;
+  const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
   return mapValues(value, (child, key) => {
-    const type = keyType(map, key);
+    const type = findKeyType(map, key);
     // A field in the live object is known to the server, even if this schema lacks it.
-    if (type === undefined) return before?.has(key) ? child : undefined;
-    return withoutUnknown(child, before?.get(key), type, schema);
+    if (type === undefined) return liveMap?.has(key) ? child : undefined;
+    return dropUnknownFields(child, liveMap?.get(key), type, schema);
   });
 }
 
@@ -102,19 +105,21 @@ const droppedAnnotations: readonly { readonly types: RegExp; readonly keys: RegE
   },
 ];
 
-function withoutDropped(object: ValueMap, { named = "" }: TypeRef): ValueMap {
+function dropLegacyAnnotations(object: ValueMap, { named = "" }: TypeRef): ValueMap {
   const [metadata, annotations] = [object.get("metadata"), valueAt(object, "metadata", "annotations")];
   if (!(metadata instanceof Map && annotations instanceof Map)) return object;
-  const keys = droppedAnnotations.find(({ types }) => types.test(named))?.keys;
-  const kept = [...annotations].filter(([key]) => keys?.test(key) !== true);
-  return kept.length === annotations.size ? object : new Map(object).set("metadata", new Map(metadata).set("annotations", new Map(kept)));
+  const droppedKeyPattern = droppedAnnotations.find(({ types }) => types.test(named))?.keys;
+  const keptAnnotations = [...annotations].filter(([key]) => droppedKeyPattern?.test(key) !== true);
+  return keptAnnotations.length === annotations.size
+    ? object
+    : new Map(object).set("metadata", new Map(metadata).set("annotations", new Map(keptAnnotations)));
 }
 
 /** `serviceAccountName` takes precedence over the deprecated `serviceAccount`. */
-function syncServiceAccountName(pod: ValueMap, { named }: TypeRef): ValueMap {
-  if (named !== "io.k8s.api.core.v1.PodSpec" || !pod.has("serviceAccount")) return pod;
-  const account = pod.get("serviceAccountName");
-  return account ? new Map(pod).set("serviceAccount", account) : pod;
+function syncServiceAccountName(podSpec: ValueMap, { named }: TypeRef): ValueMap {
+  if (named !== "io.k8s.api.core.v1.PodSpec" || !podSpec.has("serviceAccount")) return podSpec;
+  const account = podSpec.get("serviceAccountName");
+  return account ? new Map(podSpec).set("serviceAccount", account) : podSpec;
 }
 
 /** Canonicalizes a quantity. If the canonical form is unknown, an equivalent live value is reused. */
@@ -125,46 +130,52 @@ function canonicalizeQuantity(value: Value, live: Value | undefined): Value {
 }
 
 /** Normalizes a base64 string or a map of them, omitting an empty field if the Go type does. */
-function normalizeBytes(value: Value, field: Field | undefined): Value | undefined {
+function normalizeBytes(value: Value, field: GoFieldEncoding | undefined): Value | undefined {
   const isEmpty = value === "" || (value instanceof Map && value.size === 0);
-  if (isEmpty && field !== undefined && field.empty === undefined) return undefined;
+  if (isEmpty && field !== undefined && field.valueIfUnset === undefined) return undefined;
   if (typeof value === "string") return value.replace(/[\r\n]/g, "");
   return value instanceof Map ? mapValues(value as ValueMap, (entry) => normalizeBytes(entry, undefined)) : value;
 }
 
-function storeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, map: MapType, schema: Schema): ValueMap {
-  const before = live instanceof Map ? (live as ValueMap) : undefined;
-  const go = getGoFields(ref);
+function normalizeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, map: MapType, schema: Schema): ValueMap {
+  const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
+  const goFields = getGoFields(ref);
   return mapValues(value, (child, key) => {
-    const type = keyType(map, key);
+    const type = findKeyType(map, key);
     if (type === undefined) return child;
-    const field = map.fields.has(key) ? getGoField(go, key) : undefined;
+    const field = map.fields.has(key) ? getGoField(goFields, key) : undefined;
     if (isBase64(ref.named, key) && child !== null) return normalizeBytes(child, field);
-    return storeEntry(child, before?.get(key), type, schema, field);
+    return normalizeMapEntry(child, liveMap?.get(key), type, schema, field);
   });
 }
 
-/** How Go serializes a struct field. `empty`: the value written if the field is unset, or undefined if it is omitted. */
-interface Field {
-  readonly empty: Value | undefined;
+/** How Go serializes a struct field. `valueIfUnset` is the value written for an unset field, or undefined if the field is omitted. */
+interface GoFieldEncoding {
+  readonly valueIfUnset: Value | undefined;
   readonly omitsZero: boolean;
 }
 
-function getGoField({ written, omitted }: GoFields, name: string): Field {
-  return { empty: written.get(name), omitsZero: omitted.has(name) };
+function getGoField({ zeroValuesByField, omitEmptyFields }: GoFields, name: string): GoFieldEncoding {
+  return { valueIfUnset: zeroValuesByField.get(name), omitsZero: omitEmptyFields.has(name) };
 }
 
 /** Normalizes a struct field or, without `field`, an entry of a free-form map. */
-function storeEntry(child: Value, live: Value | undefined, type: TypeRef, schema: Schema, field: Field | undefined): Value | undefined {
+function normalizeMapEntry(
+  child: Value,
+  live: Value | undefined,
+  type: TypeRef,
+  schema: Schema,
+  field: GoFieldEncoding | undefined,
+): Value | undefined {
   const atom = resolveRef(schema, type);
-  if (field === undefined) return child === null && atom?.scalar === "string" ? "" : store(child, live, type, schema);
-  if (child === null) return field.empty;
-  const stored = store(child, live, type, schema);
-  if (field.omitsZero && isZero(stored)) return undefined;
-  return atom?.scalar === undefined && isEmptyCollection(stored, type, atom?.map) ? field.empty : stored;
+  if (field === undefined) return child === null && atom?.scalar === "string" ? "" : normalizeValue(child, live, type, schema);
+  if (child === null) return field.valueIfUnset;
+  const normalizedValue = normalizeValue(child, live, type, schema);
+  if (field.omitsZero && isGoZeroValue(normalizedValue)) return undefined;
+  return atom?.scalar === undefined && isEmptyCollection(normalizedValue, type, atom?.map) ? field.valueIfUnset : normalizedValue;
 }
 
-function isZero(value: Value): boolean {
+function isGoZeroValue(value: Value): boolean {
   return value === 0 || value === "" || value === false;
 }
 

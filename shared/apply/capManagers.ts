@@ -1,7 +1,7 @@
 /**
- * The API server keeps at most ten Update entries, merging the oldest into one bucket per API version.
+ * The API server keeps at most ten Update entries in managedFields, merging the oldest into one bucket entry per API version.
  * Invariant: entries of different versions never merge, so the limit can be exceeded. As in Go, an existing bucket absorbs all but the
- * oldest entry, and is itself lost when its turn comes.
+ * oldest entry, and is itself deleted when the loop reaches it.
  * Counterpart in Go: managedfields/internal capmanagers.go.
  */
 import { compareNames } from "../fieldpath/compare.ts";
@@ -10,34 +10,37 @@ import { serializeIdentity } from "./identity.ts";
 import { compareAge } from "./managedFields.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 
-const maxUpdates = 10;
+const maxUpdateEntries = 10;
 const bucketManager = "ancient-changes";
 
 /** Merges the oldest Update entries to respect the limit. */
 export function capManagers(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
-  const byIdentity = new Map(entries.map((entry) => [serializeIdentity(entry), entry]));
-  const oldest = entries
+  const entriesByIdentity = new Map(entries.map((entry) => [serializeIdentity(entry), entry]));
+  const updatesOldestFirst = entries
     .filter((entry) => entry.operation === "Update")
     .sort((a, b) => compareAge(a, b) || compareNames(serializeIdentity(a), serializeIdentity(b)));
-  let left = oldest.length;
-  /** The first entry of each version. It becomes the bucket when a second one must be merged, unless a bucket exists. */
-  const firsts = new Map<string, string>();
-  for (const { apiVersion, time, ...entry } of oldest) {
-    if (left <= maxUpdates) break;
+  let updateCount = updatesOldestFirst.length;
+  /**
+   * The identity of the oldest entry of each API version. That entry becomes the bucket when a second entry must be merged, unless a bucket
+   * exists.
+   */
+  const firstKeyByVersion = new Map<string, string>();
+  for (const { apiVersion, time, ...entry } of updatesOldestFirst) {
+    if (updateCount <= maxUpdateEntries) break;
     const key = serializeIdentity({ apiVersion, ...entry });
-    const first = firsts.get(apiVersion);
-    if (first === undefined) {
-      firsts.set(apiVersion, key);
+    const firstKey = firstKeyByVersion.get(apiVersion);
+    if (firstKey === undefined) {
+      firstKeyByVersion.set(apiVersion, key);
       continue;
     }
     const bucket: ManagerIdentity = { manager: bucketManager, operation: "Update", apiVersion, subresource: "" };
     const bucketKey = serializeIdentity(bucket);
-    const source = byIdentity.has(bucketKey) ? bucketKey : first;
-    const fields = union(entry.fields, byIdentity.get(source)?.fields ?? emptySet);
-    byIdentity.delete(source);
-    byIdentity.set(bucketKey, { ...bucket, time, fields });
-    byIdentity.delete(key);
-    left--;
+    const mergeSourceKey = entriesByIdentity.has(bucketKey) ? bucketKey : firstKey;
+    const fields = union(entry.fields, entriesByIdentity.get(mergeSourceKey)?.fields ?? emptySet);
+    entriesByIdentity.delete(mergeSourceKey);
+    entriesByIdentity.set(bucketKey, { ...bucket, time, fields });
+    entriesByIdentity.delete(key);
+    updateCount--;
   }
-  return [...byIdentity.values()];
+  return [...entriesByIdentity.values()];
 }

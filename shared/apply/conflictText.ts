@@ -3,40 +3,40 @@
  * Invariant: byte for byte what the API server answers, and what kubectl prints below it.
  * Counterpart in Go: managedfields/internal conflict.go, kubectl's apply command.
  */
-import { printPath, quote } from "../fieldpath/printPath.ts";
+import { printPath, quoteAsGo } from "../fieldpath/printPath.ts";
 import { serializeIdentity } from "./identity.ts";
 import type { Conflict, ManagerIdentity } from "./model.ts";
 
-/** The message of the 409. The conflicts must be in the server's order. */
+/** Formats the message of the API server's 409 Conflict response. The conflicts must be in the server's order. */
 export function formatConflictMessage(conflicts: readonly Conflict[]): string {
   if (conflicts.length === 1) {
     const [{ manager, path }] = conflicts as [Conflict];
     return `Apply failed with 1 conflict: conflict with ${formatManager(manager)}: ${printPath(path)}`;
   }
   const lines: string[] = [];
-  let last: ManagerIdentity | undefined;
+  let previousManager: ManagerIdentity | undefined;
   for (const { manager, path } of conflicts) {
-    if (last === undefined || (last !== manager && serializeIdentity(last) !== serializeIdentity(manager)))
+    if (previousManager === undefined || (previousManager !== manager && serializeIdentity(previousManager) !== serializeIdentity(manager)))
       lines.push(`conflicts with ${formatManager(manager)}:`);
     lines.push(`- ${printPath(path)}`);
-    last = manager;
+    previousManager = manager;
   }
   return `Apply failed with ${conflicts.length} conflicts: ${lines.join("\n")}`;
 }
 
-/** One entry of the 409's `details.causes`. */
+/** Formats one entry of `details.causes` in the 409 Conflict response. */
 export function formatConflictCause({ manager, path }: Conflict): { readonly message: string; readonly field: string } {
   return { message: `conflict with ${formatManager(manager)}`, field: printPath(path) };
 }
 
 /** A manager as conflicts name it: `"hpa" with subresource "scale" using apps/v1`. */
 export function formatManager({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
-  const endpoint = subresource === "" ? "" : ` with subresource ${quote(subresource)}`;
-  return `${quote(manager)}${endpoint}${operation === "Update" ? ` using ${apiVersion}` : ""}`;
+  const subresourceClause = subresource === "" ? "" : ` with subresource ${quoteAsGo(subresource)}`;
+  return `${quoteAsGo(manager)}${subresourceClause}${operation === "Update" ? ` using ${apiVersion}` : ""}`;
 }
 
 /** What kubectl prints below a conflict, after `error: ` and the message. */
-export const kubectlAdvice = `Please review the fields above--they currently have other managers. Here
+export const kubectlConflictAdvice = `Please review the fields above--they currently have other managers. Here
 are the ways you can resolve this warning:
 * If you intend to manage all of these fields, please re-run the apply
   command with the \`--force-conflicts\` flag.

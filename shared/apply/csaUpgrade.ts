@@ -11,7 +11,7 @@ import { emptySet, type FieldSet, has, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
 import type { ManagedFieldsEntry } from "./model.ts";
 
-export interface Upgrade {
+export interface CsaUpgradeOptions {
   /** The managers whose Update entries are migrated, in order. */
   readonly clientSideManagers: readonly string[];
   readonly serverSideManager: string;
@@ -20,30 +20,30 @@ export interface Upgrade {
 
 /** Returns the migrated list, no entries if a client could not read it, or a problem if an affected entry cannot be decoded. */
 export function upgradeManagedFields(
-  list: Value | undefined,
-  { clientSideManagers, serverSideManager, subresource }: Upgrade,
+  managedFields: Value | undefined,
+  { clientSideManagers, serverSideManager, subresource }: CsaUpgradeOptions,
 ): { readonly entries?: readonly ValueMap[]; readonly problem?: string } {
-  const entries = readList(list);
+  const entries = decodeEntryList(managedFields);
   if (entries === undefined) return {};
-  let upgraded = entries;
+  let upgradedEntries = entries;
   for (const name of clientSideManagers) {
-    const isUpdate = (entry: ValueMap): boolean => isEntry(entry, name, "Update", subresource);
-    const applied = upgraded.findIndex((entry) => isEntry(entry, serverSideManager, "Apply", subresource));
-    const target = applied >= 0 ? applied : upgraded.findIndex(isUpdate);
-    const found = upgraded[target];
-    if (found === undefined) continue;
-    const renamed = setStringField(setStringField(found, "manager", serverSideManager), "operation", "Apply");
-    const others = upgraded.map((entry, at) => (at === target ? renamed : entry));
-    const version = renamed.get("apiVersion");
-    const source = others.find((entry) => isUpdate(entry) && entry.get("apiVersion") === version);
-    const merged = uniteEntries(renamed, source);
-    if (merged === undefined) return { entries, problem: `the fields of ${name} or ${serverSideManager} cannot be decoded` };
-    upgraded = others.map((entry) => (entry === renamed ? merged : entry)).filter((entry) => !isUpdate(entry));
+    const isUpdate = (entry: ValueMap): boolean => matchesIdentity(entry, name, "Update", subresource);
+    const applyIndex = upgradedEntries.findIndex((entry) => matchesIdentity(entry, serverSideManager, "Apply", subresource));
+    const targetIndex = applyIndex >= 0 ? applyIndex : upgradedEntries.findIndex(isUpdate);
+    const targetEntry = upgradedEntries[targetIndex];
+    if (targetEntry === undefined) continue;
+    const applyEntry = setStringField(setStringField(targetEntry, "manager", serverSideManager), "operation", "Apply");
+    const entriesWithApply = upgradedEntries.map((entry, index) => (index === targetIndex ? applyEntry : entry));
+    const version = applyEntry.get("apiVersion");
+    const updateEntry = entriesWithApply.find((entry) => isUpdate(entry) && entry.get("apiVersion") === version);
+    const mergedEntry = mergeEntryFields(applyEntry, updateEntry);
+    if (mergedEntry === undefined) return { entries, problem: `the fields of ${name} or ${serverSideManager} cannot be decoded` };
+    upgradedEntries = entriesWithApply.map((entry) => (entry === applyEntry ? mergedEntry : entry)).filter((entry) => !isUpdate(entry));
   }
-  return { entries: upgraded };
+  return { entries: upgradedEntries };
 }
 
-/** The entries of an operation that own all of the paths. */
+/** Finds the managedFields entries with this operation that own all of the paths. */
 export function findOwnersOfAll(
   entries: readonly ManagedFieldsEntry[],
   operation: "Apply" | "Update",
@@ -52,17 +52,17 @@ export function findOwnersOfAll(
   return entries.filter((entry) => entry.operation === operation && paths.every((path) => has(entry.fields, path)));
 }
 
-function readList(list: Value | undefined): readonly ValueMap[] | undefined {
+function decodeEntryList(list: Value | undefined): readonly ValueMap[] | undefined {
   if (!isList(list)) return undefined;
-  const entries = list.map(readEntry);
+  const entries = list.map(decodeEntry);
   return entries.every((entry) => entry !== undefined) ? entries : undefined;
 }
 
 /** Round-trips an entry through its Go type; undefined if that type cannot decode it. */
-function readEntry(item: Value): ValueMap | undefined {
+function decodeEntry(item: Value): ValueMap | undefined {
   if (!isMap(item)) return undefined;
   let entry = new Map<string, Value>();
-  for (const name of texts) {
+  for (const name of stringFieldNames) {
     const text = item.get(name) ?? "";
     if (typeof text !== "string") return undefined;
     entry = setStringField(entry, name, text);
@@ -73,14 +73,14 @@ function readEntry(item: Value): ValueMap | undefined {
   return fields === null ? setStringField(entry, "time", time) : setStringField(entry, "time", time).set("fieldsV1", fields);
 }
 
-const texts = ["manager", "operation", "apiVersion", "fieldsType", "subresource"];
+const stringFieldNames = ["manager", "operation", "apiVersion", "fieldsType", "subresource"];
 
 /** Sets a string field, or removes it if the string is empty. */
 function setStringField(entry: ValueMap, name: string, text: string): Map<string, Value> {
-  const changed = new Map(entry);
-  if (text === "") changed.delete(name);
-  else changed.set(name, text);
-  return changed;
+  const updatedEntry = new Map(entry);
+  if (text === "") updatedEntry.delete(name);
+  else updatedEntry.set(name, text);
+  return updatedEntry;
 }
 
 /** Normalizes a timestamp to whole seconds in UTC. Returns "" for null or the zero time, and undefined if it is malformed. */
@@ -88,15 +88,16 @@ function normalizeTime(time: Value): string | undefined {
   if (time === null) return "";
   const match = typeof time === "string" ? timePattern.exec(time) : null;
   if (match === null) return undefined;
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, ahead = 0, and = 0] = match
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, offsetHours = 0, offsetMinutes = 0] = match
     .slice(1)
     .map((part: string | undefined) => Number(part ?? 0));
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
-  const inRange = date.getUTCMonth() === month - 1 && hour < 24 && minute < 60 && second < 60 && Math.abs(ahead) <= 24 && and <= 60;
-  if (!inRange) return undefined;
+  const isInRange =
+    date.getUTCMonth() === month - 1 && hour < 24 && minute < 60 && second < 60 && Math.abs(offsetHours) <= 24 && offsetMinutes <= 60;
+  if (!isInRange) return undefined;
   const sign = match[7]?.startsWith("-") === true ? -1 : 1;
-  date.setUTCHours(hour - ahead, minute - sign * and, second);
+  date.setUTCHours(hour - offsetHours, minute - sign * offsetMinutes, second);
   const text = date.toISOString().replace(".000", "");
   return text === "0001-01-01T00:00:00Z" ? "" : text;
 }
@@ -104,17 +105,17 @@ function normalizeTime(time: Value): string | undefined {
 /** RFC 3339 as Go reads it: the hour may have one digit. */
 const timePattern = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,]\d+)?(?:Z|([+-]\d\d):(\d\d))$/;
 
-function isEntry(entry: ValueMap, manager: string, operation: string, subresource: string): boolean {
+function matchesIdentity(entry: ValueMap, manager: string, operation: string, subresource: string): boolean {
   const readText = (name: string): string => stringAt(entry, name) ?? "";
   return readText("manager") === manager && readText("operation") === operation && readText("subresource") === subresource;
 }
 
 /** Merges the fields of two entries. The target is re-encoded even if nothing is added. */
-function uniteEntries(target: ValueMap, source: ValueMap | undefined): ValueMap | undefined {
-  const a = decodeFields(target);
-  const b = source === undefined ? emptySet : decodeFields(source);
-  if (a === undefined || b === undefined) return undefined;
-  return new Map(target).set("fieldsV1", parseJson(printFieldsV1(union(a, b))).value);
+function mergeEntryFields(target: ValueMap, source: ValueMap | undefined): ValueMap | undefined {
+  const targetFields = decodeFields(target);
+  const sourceFields = source === undefined ? emptySet : decodeFields(source);
+  if (targetFields === undefined || sourceFields === undefined) return undefined;
+  return new Map(target).set("fieldsV1", parseJson(printFieldsV1(union(targetFields, sourceFields))).value);
 }
 
 function decodeFields(entry: ValueMap): FieldSet | undefined {

@@ -13,29 +13,34 @@ import { validate } from "../typed/validate.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import type { DecodedObject } from "./model.ts";
 
-/** What the manager applied to `subresource`; undefined where it applied nothing. */
+/**
+ * Extracts the configuration that the manager applied to `subresource`. `value` is undefined if the manager has no Apply entry or the live
+ * object is invalid.
+ */
 export function extractApplied(
   live: DecodedObject,
   manager: string,
   subresource: string,
   type: SchemaType,
 ): { readonly value: Value | undefined; readonly problems: readonly Problem[] } {
-  const entry = live.managedFields.find((one) => one.operation === "Apply" && one.manager === manager && one.subresource === subresource);
+  const entry = live.managedFields.find(
+    (candidate) => candidate.operation === "Apply" && candidate.manager === manager && candidate.subresource === subresource,
+  );
   if (entry === undefined) return { value: undefined, problems: [] };
   const object = withoutManagedFields(live.object);
   const problems = validate(object, type, { allowDuplicates: false });
   if (problems.length > 0) return { value: undefined, problems };
-  return { value: named(extractItems(object, leaves(entry.fields), type, false), object), problems };
+  return { value: addIdentityFields(extractItems(object, leaves(entry.fields), type, false), object), problems };
 }
 
-function named(extracted: Value, object: Value): Value {
+function addIdentityFields(extractedFields: Value, object: Value): Value {
   const result = new Map<string, Value>();
   for (const key of ["apiVersion", "kind"]) copyEntry(object, key, result);
   const metadata = new Map<string, Value>();
   for (const key of ["name", "namespace"]) copyEntry(valueAt(object, "metadata"), key, metadata);
-  const fields = isMap(extracted) ? extracted : new Map<string, Value>();
-  const own = fields.get("metadata");
-  result.set("metadata", new Map([...metadata, ...(isMap(own) ? own : [])]));
+  const fields = isMap(extractedFields) ? extractedFields : new Map<string, Value>();
+  const extractedMetadata = fields.get("metadata");
+  result.set("metadata", new Map([...metadata, ...(isMap(extractedMetadata) ? extractedMetadata : [])]));
   for (const [key, value] of fields) if (key !== "metadata") result.set(key, value);
   return result;
 }

@@ -8,56 +8,62 @@ import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import type { Value, ValueMap } from "../fieldpath/value.ts";
 import type { Atom, Schema, SchemaType, StructField, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef } from "../schema/resolve.ts";
+import { findKeyType, resolveRef } from "../schema/resolve.ts";
 import type { ApplyOutcome } from "./model.ts";
 import { formatInvalidObjectError } from "./refusals.ts";
 
-/** The server's error for a forbidden null that `live` does not have. */
+/** Returns the API server's 422 error if the object has a forbidden null that `live` does not have. */
 export function refuseForbiddenNull(
   object: Value,
   live: Value,
   { schema, type }: SchemaType,
 ): Extract<ApplyOutcome, { verdict: "refused" }> | undefined {
-  const found = findNull(object, live, type, schema, []);
-  if (found === undefined) return undefined;
-  const at = printPath(found.path).slice(1);
-  const reason = `Invalid value: "null": ${at} in body must be of type ${found.type}: "null"`;
+  const forbiddenNull = findForbiddenNull(object, live, type, schema, []);
+  if (forbiddenNull === undefined) return undefined;
+  const pathText = printPath(forbiddenNull.path).slice(1);
+  const reason = `Invalid value: "null": ${pathText} in body must be of type ${forbiddenNull.expectedType}: "null"`;
   return {
     verdict: "refused",
     code: 422,
-    message: formatInvalidObjectError(object, `${at}: ${reason}`),
-    path: found.path,
+    message: formatInvalidObjectError(object, `${pathText}: ${reason}`),
+    path: forbiddenNull.path,
     isNull: true,
   };
 }
 
-interface FoundNull {
+interface ForbiddenNull {
   readonly path: FieldPath;
-  readonly type: string;
+  readonly expectedType: string;
 }
 
-/** Lists are skipped, because null items are rejected earlier. */
-function findNull(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema, path: FieldPath): FoundNull | undefined {
+/** Finds the first new null that the schema forbids. Lists are skipped, because null items are rejected earlier. */
+function findForbiddenNull(
+  value: Value,
+  live: Value | undefined,
+  ref: TypeRef,
+  schema: Schema,
+  path: FieldPath,
+): ForbiddenNull | undefined {
   const map = resolveRef(schema, ref)?.map;
   if (value === live || !(value instanceof Map) || map === undefined) return undefined;
-  const before = live instanceof Map ? (live as ValueMap) : undefined;
+  const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
   for (const [key, child] of value as ValueMap) {
-    const type = keyType(map, key);
+    const type = findKeyType(map, key);
     if (type === undefined || (path.length === 0 && key === "metadata")) continue;
     const childPath = [...path, field(key)];
-    if (child === null && before?.get(key) !== null) {
-      const expected = findRequiredType(type, map.fields.get(key), resolveRef(schema, type));
-      if (expected !== undefined) return { path: childPath, type: expected };
+    if (child === null && liveMap?.get(key) !== null) {
+      const expectedType = findRequiredType(type, map.fields.get(key), resolveRef(schema, type));
+      if (expectedType !== undefined) return { path: childPath, expectedType };
     }
-    const below = findNull(child, before?.get(key), type, schema, childPath);
-    if (below !== undefined) return below;
+    const nestedNull = findForbiddenNull(child, liveMap?.get(key), type, schema, childPath);
+    if (nestedNull !== undefined) return nestedNull;
   }
   return undefined;
 }
 
 /** The type that a field must have, or undefined if null is allowed. */
-function findRequiredType(type: TypeRef, struct: StructField | undefined, atom: Atom | undefined): string | undefined {
-  if (type.nullable === true || struct?.default !== undefined || atom === undefined) return undefined;
+function findRequiredType(type: TypeRef, structField: StructField | undefined, atom: Atom | undefined): string | undefined {
+  if (type.nullable === true || structField?.default !== undefined || atom === undefined) return undefined;
   if (atom.scalar === undefined && atom.list === undefined && atom.map !== undefined) return "object";
   if (atom.scalar === undefined && atom.map === undefined && atom.list !== undefined) return "array";
   if (atom.map === undefined && atom.list === undefined && (atom.scalar === "string" || atom.scalar === "boolean")) return atom.scalar;

@@ -5,51 +5,51 @@
  */
 import { printJsonNumber } from "../fieldpath/json.ts";
 import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
-import { quote } from "../fieldpath/printPath.ts";
+import { quoteAsGo } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef } from "../schema/resolve.ts";
+import { findKeyType, resolveRef } from "../schema/resolve.ts";
 import { listItemElements } from "../typed/listItem.ts";
 
 /** An unparsable value and Go's error message. */
-export interface Unreadable {
+export interface UnparsableValue {
   readonly path: FieldPath;
   readonly reason: string;
 }
 
 /** Finds the manifest values that fail when the server converts the merged object to its Go type. */
-export function findUnreadableValues(config: Value, { schema, type }: SchemaType): readonly Unreadable[] {
-  const found: Unreadable[] = [];
-  const steps: PathElement[] = [];
-  const visitAt = (step: PathElement, value: Value, ref: TypeRef): void => {
-    steps.push(step);
+export function findUnparsableValues(config: Value, { schema, type }: SchemaType): readonly UnparsableValue[] {
+  const unparsableValues: UnparsableValue[] = [];
+  const currentPath: PathElement[] = [];
+  const visitChild = (element: PathElement, value: Value, ref: TypeRef): void => {
+    currentPath.push(element);
     visit(value, ref);
-    steps.pop();
+    currentPath.pop();
   };
   const visit = (value: Value, ref: TypeRef): void => {
     if (value === null) return;
-    const read = ref.named === undefined ? undefined : readers.get(ref.named);
-    if (read !== undefined) {
+    const validator = ref.named === undefined ? undefined : validatorsByTypeName.get(ref.named);
+    if (validator !== undefined) {
       // Schema validation has already reported a map or list of the wrong type.
       const isValidationError = typeof value === "object" && resolveRef(schema, ref)?.map === undefined;
-      const reason = isValidationError ? undefined : read(value);
-      if (reason !== undefined) found.push({ path: [...steps], reason });
+      const reason = isValidationError ? undefined : validator(value);
+      if (reason !== undefined) unparsableValues.push({ path: [...currentPath], reason });
       return;
     }
     const atom = resolveRef(schema, ref);
     if (atom === undefined || atom.scalar !== undefined) return;
     if (isMap(value) && atom.map !== undefined) {
       for (const [key, child] of value) {
-        const below = keyType(atom.map, key);
-        if (below !== undefined) visitAt(field(key), child, below);
+        const childType = findKeyType(atom.map, key);
+        if (childType !== undefined) visitChild(field(key), child, childType);
       }
     } else if (isList(value) && atom.list !== undefined) {
       const elements = listItemElements(value, { schema, type: ref });
-      for (const [index, item] of value.entries()) visitAt(elements[index] as PathElement, item, atom.list.element);
+      for (const [index, item] of value.entries()) visitChild(elements[index] as PathElement, item, atom.list.element);
     }
   };
   visit(config, type);
-  return found;
+  return unparsableValues;
 }
 
 function validateQuantity(value: Value): string | undefined {
@@ -62,32 +62,33 @@ function validateQuantity(value: Value): string | undefined {
 
 function validateIntOrString(value: Value): string | undefined {
   if (typeof value === "string" || (typeof value === "number" && (value | 0) === value)) return undefined;
-  const number = typeof value === "number" || typeof value === "bigint" ? `number ${printJsonNumber(value)}` : jsonKind(value);
-  return `json: cannot unmarshal ${number} into Go value of type int32`;
+  const valueDescription = typeof value === "number" || typeof value === "bigint" ? `number ${printJsonNumber(value)}` : getJsonKind(value);
+  return `json: cannot unmarshal ${valueDescription} into Go value of type int32`;
 }
 
-/** Go parses a timestamp by matching its layout part by part. */
-function validateTime(fraction: readonly [string, RegExp]): (value: Value) => string | undefined {
-  const parts = [...dateAndTime, fraction, ["Z07:00", /^(?:Z|[+-]\d\d:\d\d)/]] as const;
-  const layout = parts.map(([text]) => text).join("");
+/** Creates a timestamp validator that, like Go's parser, matches the layout part by part. */
+function createTimeValidator(fractionPart: readonly [string, RegExp]): (value: Value) => string | undefined {
+  const layoutParts = [...dateTimeLayoutParts, fractionPart, ["Z07:00", /^(?:Z|[+-]\d\d:\d\d)/]] as const;
+  const layout = layoutParts.map(([text]) => text).join("");
   return (value) => {
-    if (typeof value !== "string") return `json: cannot unmarshal ${jsonKind(value)} into Go value of type string`;
-    let rest = value;
-    for (const [text, pattern] of parts) {
-      const match = pattern.exec(rest);
-      if (match === null) return `parsing time ${quote(value)} as ${quote(layout)}: cannot parse ${quote(rest)} as ${quote(text)}`;
-      rest = rest.slice(match[0].length);
+    if (typeof value !== "string") return `json: cannot unmarshal ${getJsonKind(value)} into Go value of type string`;
+    let remainingText = value;
+    for (const [text, pattern] of layoutParts) {
+      const match = pattern.exec(remainingText);
+      if (match === null)
+        return `parsing time ${quoteAsGo(value)} as ${quoteAsGo(layout)}: cannot parse ${quoteAsGo(remainingText)} as ${quoteAsGo(text)}`;
+      remainingText = remainingText.slice(match[0].length);
     }
-    return rest === "" ? undefined : `parsing time ${quote(value)}: extra text: ${quote(rest)}`;
+    return remainingText === "" ? undefined : `parsing time ${quoteAsGo(value)}: extra text: ${quoteAsGo(remainingText)}`;
   };
 }
 
-function jsonKind(value: Value): string {
+function getJsonKind(value: Value): string {
   if (typeof value === "boolean") return "bool";
   return typeof value === "object" ? (Array.isArray(value) ? "array" : "object") : "number";
 }
 
-const dateAndTime: readonly (readonly [string, RegExp])[] = [
+const dateTimeLayoutParts: readonly (readonly [string, RegExp])[] = [
   ["2006", /^\d{4}/],
   ["-", /^-/],
   ["01", /^\d\d/],
@@ -101,9 +102,9 @@ const dateAndTime: readonly (readonly [string, RegExp])[] = [
   ["05", /^\d\d/],
 ];
 
-const readers: ReadonlyMap<string, (value: Value) => string | undefined> = new Map([
+const validatorsByTypeName: ReadonlyMap<string, (value: Value) => string | undefined> = new Map([
   ["io.k8s.apimachinery.pkg.api.resource.Quantity", validateQuantity],
   ["io.k8s.apimachinery.pkg.util.intstr.IntOrString", validateIntOrString],
-  ["io.k8s.apimachinery.pkg.apis.meta.v1.Time", validateTime(["", /^(?:[.,]\d+)?/])],
-  ["io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime", validateTime([".000000", /^[.,]\d{6}(?!\d)/])],
+  ["io.k8s.apimachinery.pkg.apis.meta.v1.Time", createTimeValidator(["", /^(?:[.,]\d+)?/])],
+  ["io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime", createTimeValidator([".000000", /^[.,]\d{6}(?!\d)/])],
 ]);

@@ -1,6 +1,7 @@
 /**
  * Serializes a field manager's identity.
- * Invariant: two entries are one manager exactly if these texts are equal; conflicts are listed in the order of these texts.
+ * Invariant: two managedFields entries are the same manager exactly if their serialized identities are equal, and conflicts are sorted by
+ * that string.
  * Counterpart in Go: managedfields `BuildManagerIdentifier`.
  */
 import { printJsonString } from "../fieldpath/json.ts";
@@ -9,12 +10,12 @@ import type { ManagerIdentity } from "./model.ts";
 /** The JSON key under which the API server tracks a manager. Apply entries omit the API version. */
 export function serializeIdentity({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
   const version = operation === "Update" ? apiVersion : "";
-  const all =
+  const membersJson =
     printMember("manager", manager) +
     printMember("operation", operation) +
     printMember("apiVersion", version) +
     printMember("subresource", subresource);
-  return `{${all.slice(1)}}`;
+  return `{${membersJson.slice(1)}}`;
 }
 
 /** Prints a JSON member with a leading comma, or nothing for an empty value. */
@@ -23,11 +24,11 @@ function printMember(key: string, value: string): string {
 }
 
 /** Whether a managedFields entry belongs to the API group of `apiVersion`. */
-export function isOfGroup(entry: ManagerIdentity, apiVersion: string): boolean {
-  return getGroup(entry.apiVersion) === getGroup(apiVersion);
+export function isInSameApiGroup(entry: ManagerIdentity, apiVersion: string): boolean {
+  return getApiGroup(entry.apiVersion) === getApiGroup(apiVersion);
 }
 
-/** "" for the core group. */
-function getGroup(apiVersion: string): string {
+/** Returns the API group of an apiVersion, or "" for the core group. */
+function getApiGroup(apiVersion: string): string {
   return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }

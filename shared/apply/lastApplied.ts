@@ -1,8 +1,7 @@
 /**
- * The last-applied annotation, which the API server itself looks at when the manager is `kubectl`.
- *
- * Invariant: an apply as `kubectl` may take fields that the annotation covers and that still have its values; and where the
- * annotation is there, such an apply rewrites it.
+ * Handles the last-applied annotation, which the API server reads in a server-side apply by the manager `kubectl`.
+ * Invariant: such an apply may take over the fields whose live values still match the annotation, and it rewrites the annotation if there
+ * is one.
  * Counterpart in Go: managedfields/internal lastappliedmanager.go, lastappliedupdater.go.
  */
 import { compareNames } from "../fieldpath/compare.ts";
@@ -12,7 +11,7 @@ import { difference, type FieldSet } from "../fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { compare } from "../typed/compare.ts";
-import { fieldSetOf } from "../typed/toFieldSet.ts";
+import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { validate } from "../typed/validate.ts";
 
 /** The only manager for which the server handles the last-applied annotation. */
@@ -20,23 +19,26 @@ export const kubectlManager = "kubectl";
 
 export const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 
-/** Fields that an apply as `kubectl` may take from others without force; undefined where the annotation is of no use. */
+/**
+ * Returns the fields that an apply as `kubectl` may take from other managers without force; undefined if the last-applied annotation is
+ * missing, invalid or for another apiVersion.
+ */
 export function readLastAppliedFields(live: Value, apiVersion: string, type: SchemaType): FieldSet | undefined {
   const text = stringAt(live, "metadata", "annotations", lastAppliedAnnotation);
   const { value, problem } = parseJson(text ?? "");
   if (problem !== undefined || stringAt(value, "apiVersion") !== apiVersion) return undefined;
   if (validate(value, type, { allowDuplicates: false }).length > 0) return undefined;
   const { modified, added, removed } = compare(value, live, type);
-  return [modified, added, removed].reduce(difference, fieldSetOf(value, type));
+  return [modified, added, removed].reduce(difference, computeFieldSet(value, type));
 }
 
 /** Updates the last-applied annotation from the applied configuration, if the object has one. */
-export function renewLastApplied(object: Value, config: Value): Value {
+export function updateLastApplied(object: Value, config: Value): Value {
   const annotations = readAnnotations(object);
   if ((annotations?.get(lastAppliedAnnotation) ?? "") === "") return object;
-  const renewed = new Map(annotations).set(lastAppliedAnnotation, serializeLastApplied(config));
-  if (areTooLong(renewed)) renewed.delete(lastAppliedAnnotation);
-  return withAnnotations(object, renewed);
+  const updatedAnnotations = new Map(annotations).set(lastAppliedAnnotation, serializeLastApplied(config));
+  if (exceedsAnnotationLimit(updatedAnnotations)) updatedAnnotations.delete(lastAppliedAnnotation);
+  return withAnnotations(object, updatedAnnotations);
 }
 
 /** Serializes an object for its last-applied annotation. */
@@ -50,38 +52,38 @@ export function serializeLastApplied(object: Value): string {
 export function readAnnotations(object: Value): Map<string, string> | undefined {
   const annotations = valueAt(object, "metadata", "annotations");
   if (!isMap(annotations)) return undefined;
-  const texts = new Map<string, string>();
+  const stringAnnotations = new Map<string, string>();
   for (const [key, value] of annotations) {
     if (value !== null && typeof value !== "string") return undefined;
-    texts.set(key, value ?? "");
+    stringAnnotations.set(key, value ?? "");
   }
-  return texts;
+  return stringAnnotations;
 }
 
 /** Replaces or removes an object's annotations. An object without metadata is unchanged. */
 export function withAnnotations(object: Value, annotations: ReadonlyMap<string, string> | undefined): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata)) return object;
-  const edited = new Map(metadata);
-  if (annotations === undefined) edited.delete("annotations");
-  else edited.set("annotations", annotations);
-  return new Map(object).set("metadata", edited);
+  const newMetadata = new Map(metadata);
+  if (annotations === undefined) newMetadata.delete("annotations");
+  else newMetadata.set("annotations", annotations);
+  return new Map(object).set("metadata", newMetadata);
 }
 
-/** The object without the annotation, and without the map that this empties. */
+/** Removes the last-applied annotation, and the annotations map too if it becomes empty. */
 export function withoutLastApplied(object: Value): Value {
   const annotations = valueAt(object, "metadata", "annotations");
   if (!isMap(annotations) || !annotations.has(lastAppliedAnnotation)) return object;
-  const left = readAnnotations(object);
-  left?.delete(lastAppliedAnnotation);
-  return withAnnotations(object, left?.size === 0 ? undefined : left);
+  const remainingAnnotations = readAnnotations(object);
+  remainingAnnotations?.delete(lastAppliedAnnotation);
+  return withAnnotations(object, remainingAnnotations?.size === 0 ? undefined : remainingAnnotations);
 }
 
-/** All annotations of an object together may take this many bytes. */
+/** The API server's limit on the total size of an object's annotations. */
 export const maxAnnotationBytes: number = 256 * 1024;
 
 /** Whether the server refuses an object for the size of its annotations. */
-export function areTooLong(annotations: ReadonlyMap<string, string>): boolean {
+export function exceedsAnnotationLimit(annotations: ReadonlyMap<string, string>): boolean {
   let bytes = 0;
   for (const [key, text] of annotations) bytes += utf8Length(key) + utf8Length(text);
   return bytes > maxAnnotationBytes;
@@ -94,14 +96,14 @@ export function areTooLong(annotations: ReadonlyMap<string, string>): boolean {
 function printStandardJson(value: Value): string {
   if (value instanceof Map) {
     const entries = [...value].sort(([a], [b]) => compareNames(a, b));
-    return `{${entries.map(([key, item]) => `${printString(key)}:${printStandardJson(item)}`).join(",")}}`;
+    return `{${entries.map(([key, item]) => `${printGoJsonString(key)}:${printStandardJson(item)}`).join(",")}}`;
   }
   if (Array.isArray(value)) return `[${value.map(printStandardJson).join(",")}]`;
-  if (typeof value === "string") return printString(value);
+  if (typeof value === "string") return printGoJsonString(value);
   return Object.is(value, -0) ? "-0" : String(value);
 }
 
-function printString(text: string): string {
+function printGoJsonString(text: string): string {
   return JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 

@@ -10,48 +10,54 @@ import type { SchemaType } from "../schema/model.ts";
 import type { Problem } from "../typed/problem.ts";
 import { validate } from "../typed/validate.ts";
 
-/** The object as the merge sees it. */
+/** Returns the object without `metadata.managedFields`, which is the form that the merge works on. */
 export function withoutManagedFields(object: Value): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata) || !metadata.has("managedFields")) return object;
-  const cached = stripped.get(object);
-  if (cached !== undefined) return cached;
-  const rest = new Map(metadata);
-  rest.delete("managedFields");
-  const answer = new Map(object).set("metadata", rest);
-  stripped.set(object, answer);
-  return answer;
+  const cachedObject = strippedObjectCache.get(object);
+  if (cachedObject !== undefined) return cachedObject;
+  const strippedMetadata = new Map(metadata);
+  strippedMetadata.delete("managedFields");
+  const strippedObject = new Map(object).set("metadata", strippedMetadata);
+  strippedObjectCache.set(object, strippedObject);
+  return strippedObject;
 }
 
 /** Validates a live object against its type, allowing duplicate list keys. */
 export function validateLiveObject(object: Value, type: SchemaType): readonly Problem[] {
   if (!isMap(object)) return validate(object, type, { allowDuplicates: true });
-  const cached = checked.get(object);
-  if (cached !== undefined && cached.type.schema === type.schema && cached.type.type === type.type) return cached.problems;
+  const cachedValidation = validationCache.get(object);
+  if (cachedValidation !== undefined && cachedValidation.type.schema === type.schema && cachedValidation.type.type === type.type)
+    return cachedValidation.problems;
   const problems = validate(object, type, { allowDuplicates: true });
-  checked.set(object, { type, problems });
+  validationCache.set(object, { type, problems });
   return problems;
 }
 
 /** Restores the given subtrees from `live`, as an endpoint does for fields that it does not write. */
 export function restoreResetFields(object: Value, live: Value, resetFields: FieldSet): Value {
-  let reset = object;
-  for (const path of iteratePaths(resetFields)) reset = resetAt(reset, live, path);
-  return reset;
+  let restoredObject = object;
+  for (const path of iteratePaths(resetFields)) restoredObject = restoreFieldAt(restoredObject, live, path);
+  return restoredObject;
 }
 
-const stripped = new WeakMap<ValueMap, ValueMap>();
-const checked = new WeakMap<ValueMap, { readonly type: SchemaType; readonly problems: readonly Problem[] }>();
+const strippedObjectCache = new WeakMap<ValueMap, ValueMap>();
+const validationCache = new WeakMap<ValueMap, { readonly type: SchemaType; readonly problems: readonly Problem[] }>();
 
-function resetAt(object: Value, live: Value | undefined, path: FieldPath): Value {
-  const [element, ...rest] = path;
+function restoreFieldAt(object: Value, live: Value | undefined, path: FieldPath): Value {
+  const [element, ...remainingPath] = path;
   if (!isMap(object) || element?.kind !== "field") return object;
-  const before = isMap(live) ? live.get(element.name) : undefined;
-  const after = object.get(element.name);
-  const wanted = rest.length === 0 ? before : after === undefined ? after : resetAt(after, before, rest);
-  if (wanted === after) return object;
-  const reset = new Map(object);
-  if (wanted === undefined) reset.delete(element.name);
-  else reset.set(element.name, wanted);
-  return reset;
+  const liveChild = isMap(live) ? live.get(element.name) : undefined;
+  const currentChild = object.get(element.name);
+  const restoredChild =
+    remainingPath.length === 0
+      ? liveChild
+      : currentChild === undefined
+        ? currentChild
+        : restoreFieldAt(currentChild, liveChild, remainingPath);
+  if (restoredChild === currentChild) return object;
+  const restoredObject = new Map(object);
+  if (restoredChild === undefined) restoredObject.delete(element.name);
+  else restoredObject.set(element.name, restoredChild);
+  return restoredObject;
 }

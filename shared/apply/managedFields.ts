@@ -4,34 +4,34 @@
  * Counterpart in Go: managedfields/internal managedfields.go.
  */
 import { compareNames } from "../fieldpath/compare.ts";
-import { type ElementTable, printFieldsV1, readFieldsV1 } from "../fieldpath/fieldsV1.ts";
+import { type PathElementCache, printFieldsV1, readFieldsV1 } from "../fieldpath/fieldsV1.ts";
 import { parseJson } from "../fieldpath/json.ts";
-import { quote } from "../fieldpath/printPath.ts";
+import { quoteAsGo } from "../fieldpath/printPath.ts";
 import { emptySet, type FieldSet } from "../fieldpath/set.ts";
 import { isList, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { serializeIdentity } from "./identity.ts";
 import type { ManagedFieldsEntry } from "./model.ts";
 
-/** The entries of an object, and why some could not be decoded. */
+/** Decodes an object's managedFields. `problems` has an error message for each entry that could not be decoded. */
 export function decodeManagedFields(object: Value): {
   readonly entries: readonly ManagedFieldsEntry[];
   readonly problems: readonly string[];
 } {
-  const list = valueAt(object, "metadata", "managedFields");
-  if (list === undefined || list === null) return { entries: [], problems: [] };
-  if (!isList(list)) return { entries: [], problems: ["metadata.managedFields is no list"] };
-  const byManager = new Map<string, ManagedFieldsEntry>();
-  const elements: ElementTable = new Map();
+  const rawEntries = valueAt(object, "metadata", "managedFields");
+  if (rawEntries === undefined || rawEntries === null) return { entries: [], problems: [] };
+  if (!isList(rawEntries)) return { entries: [], problems: ["metadata.managedFields is no list"] };
+  const entriesByIdentity = new Map<string, ManagedFieldsEntry>();
+  const elementCache: PathElementCache = new Map();
   const problems: string[] = [];
-  for (const [index, item] of list.entries()) {
-    const answer = decodeEntry(item, index, elements);
-    if (typeof answer === "string") problems.push(answer);
-    else byManager.set(serializeIdentity(answer), answer);
+  for (const [index, rawEntry] of rawEntries.entries()) {
+    const entryOrError = decodeEntry(rawEntry, index, elementCache);
+    if (typeof entryOrError === "string") problems.push(entryOrError);
+    else entriesByIdentity.set(serializeIdentity(entryOrError), entryOrError);
   }
-  return { entries: [...byManager.values()], problems };
+  return { entries: [...entriesByIdentity.values()], problems };
 }
 
-/** The list as the API server stores it, in its order; undefined if it is empty. */
+/** Encodes entries as the `metadata.managedFields` list, in the API server's order. Undefined if there are no entries. */
 export function encodeManagedFields(entries: readonly ManagedFieldsEntry[]): Value | undefined {
   return entries.length === 0 ? undefined : sortEntries(entries).map(encodeEntry);
 }
@@ -48,29 +48,36 @@ export function sortEntries(entries: readonly ManagedFieldsEntry[]): readonly Ma
   );
 }
 
-/** Older first, in whole seconds; entries without time count as of 1970. */
+/** Orders managedFields entries oldest first, in whole seconds. An entry without a timestamp counts as the Unix epoch. */
 export function compareAge(a: ManagedFieldsEntry, b: ManagedFieldsEntry): number {
-  return getSeconds(a) - getSeconds(b);
+  return getUnixSeconds(a) - getUnixSeconds(b);
 }
 
-function getSeconds({ time }: ManagedFieldsEntry): number {
+function getUnixSeconds({ time }: ManagedFieldsEntry): number {
   const milliseconds = time === undefined ? Number.NaN : Date.parse(time);
   return Number.isNaN(milliseconds) ? 0 : Math.floor(milliseconds / 1000);
 }
 
-function decodeEntry(item: Value, index: number, elements: ElementTable): ManagedFieldsEntry | string {
-  const operation = stringAt(item, "operation");
+function decodeEntry(rawEntry: Value, index: number, elementCache: PathElementCache): ManagedFieldsEntry | string {
+  const operation = stringAt(rawEntry, "operation");
   if (operation !== "Apply" && operation !== "Update") return "operation must be `Apply` or `Update`";
-  const apiVersion = stringAt(item, "apiVersion") ?? "";
+  const apiVersion = stringAt(rawEntry, "apiVersion") ?? "";
   if (apiVersion === "") return "apiVersion must not be empty";
-  const fieldsType = stringAt(item, "fieldsType") ?? "";
+  const fieldsType = stringAt(rawEntry, "fieldsType") ?? "";
   if (fieldsType === "") return `missing fieldsType in managed fields entry ${index}`;
-  if (fieldsType !== "FieldsV1") return `invalid fieldsType ${quote(fieldsType)} in managed fields entry ${index}`;
-  const recorded = valueAt(item, "fieldsV1");
-  const { set, problem } = recorded === undefined ? { set: emptySet, problem: undefined } : readFieldsV1(recorded, elements);
-  const manager = stringAt(item, "manager") ?? "";
+  if (fieldsType !== "FieldsV1") return `invalid fieldsType ${quoteAsGo(fieldsType)} in managed fields entry ${index}`;
+  const fieldsV1 = valueAt(rawEntry, "fieldsV1");
+  const { set, problem } = fieldsV1 === undefined ? { set: emptySet, problem: undefined } : readFieldsV1(fieldsV1, elementCache);
+  const manager = stringAt(rawEntry, "manager") ?? "";
   if (problem !== undefined) return `error decoding versioned set from ${manager || "an unnamed manager"}: ${problem}`;
-  return { manager, operation, apiVersion, subresource: stringAt(item, "subresource") ?? "", time: stringAt(item, "time"), fields: set };
+  return {
+    manager,
+    operation,
+    apiVersion,
+    subresource: stringAt(rawEntry, "subresource") ?? "",
+    time: stringAt(rawEntry, "time"),
+    fields: set,
+  };
 }
 
 function encodeEntry({ manager, operation, apiVersion, subresource, time, fields }: ManagedFieldsEntry): ValueMap {
@@ -80,11 +87,11 @@ function encodeEntry({ manager, operation, apiVersion, subresource, time, fields
   entry.set("apiVersion", apiVersion);
   if (time !== undefined) entry.set("time", time);
   entry.set("fieldsType", "FieldsV1");
-  entry.set("fieldsV1", encodeSet(fields));
+  entry.set("fieldsV1", encodeFieldsV1(fields));
   if (subresource !== "") entry.set("subresource", subresource);
   return entry;
 }
 
-function encodeSet(set: FieldSet): Value {
+function encodeFieldsV1(set: FieldSet): Value {
   return parseJson(printFieldsV1(set)).value;
 }

@@ -11,9 +11,9 @@ import type { SchemaType } from "../schema/model.ts";
 export interface ManagerIdentity {
   readonly manager: string;
   readonly operation: "Apply" | "Update";
-  /** The version at which the set was recorded; part of the identity only for Update. */
+  /** The API version at which the manager's field set was recorded. It is part of the identity only for Update entries. */
   readonly apiVersion: string;
-  /** "" for the main resource. */
+  /** The subresource that the manager wrote through, or "" for the main resource. */
   readonly subresource: string;
 }
 
@@ -28,15 +28,17 @@ export interface ManagedFieldsEntry extends ManagerIdentity {
 export interface DecodedObject {
   readonly object: Value;
   readonly managedFields: readonly ManagedFieldsEntry[];
-  /** Entries that could not be decoded: the API server refuses every apply on them. */
+  /**
+   * One error for each managedFields entry that could not be decoded. If there is any, the API server refuses every apply to the object.
+   */
   readonly problems: readonly string[];
-  /** The object as served at the other API versions in its managedFields, as far as they were read. */
+  /** The same object as served at the other API versions that its managedFields mention. Holds only the versions that were read. */
   readonly atVersions?: ReadonlyMap<string, Value>;
 }
 
-/** A server-side apply. */
+/** The inputs of one server-side apply. */
 export interface ApplyRequest {
-  /** Undefined if the object does not exist yet. */
+  /** The object in the cluster, or undefined if it does not exist yet. */
   readonly live: DecodedObject | undefined;
   /** The manifest's object. */
   readonly config: Value;
@@ -46,7 +48,7 @@ export interface ApplyRequest {
   readonly typeAt: (apiVersion: string) => SchemaType | undefined;
   readonly manager: string;
   readonly force: boolean;
-  /** "" for the object itself. */
+  /** The subresource to apply to, or "" for the main resource. */
   readonly subresource: string;
   readonly resetFields: FieldSet;
   /** The RFC 3339 timestamp for new managedFields entries, if any. */
@@ -55,10 +57,10 @@ export interface ApplyRequest {
   readonly versions?: readonly string[];
 }
 
-/** Whether the API server is bound to agree, or something only it knows may change the answer. */
+/** Whether a prediction is certain, or depends on information that only the API server has. */
 export type Certainty = { readonly kind: "certain" } | { readonly kind: "serverDecides"; readonly reason: string };
 
-/** One field of one other manager that an apply without force would have to change. */
+/** A field that the apply would change but another field manager owns. */
 export interface Conflict {
   readonly manager: ManagerIdentity;
   readonly path: FieldPath;
@@ -73,12 +75,15 @@ export type ApplyOutcome =
       readonly object: Value;
       readonly managedFields: readonly ManagedFieldsEntry[];
     }
-  /** HTTP 409: `message` byte for byte as the server prints it, conflicts in its order. `forced`: what the same apply does by force. */
+  /**
+   * An HTTP 409 conflict. `message` and the order of `conflicts` match the server's exactly. `predictWithForce` returns the outcome of the
+   * same apply with force.
+   */
   | {
       readonly verdict: "conflict";
       readonly message: string;
       readonly conflicts: readonly Conflict[];
-      readonly forced: () => ApplyOutcome;
+      readonly predictWithForce: () => ApplyOutcome;
     }
   /**
    * Refused for a reason other than ownership: typed validation, managedFields in the manifest, undecodable entries, stale resourceVersion.
@@ -91,5 +96,8 @@ export type ApplyOutcome =
       /** The field at `path` is null, and its schema forbids that. */
       readonly isNull?: true;
     }
-  /** Only the server can decide, because of entries at another API version or a mismatched schema. `conflicts`: those already certain. */
+  /**
+   * The outcome cannot be predicted, because of managedFields entries at another API version or a live object that does not fit the schema.
+   * `conflicts` lists the conflicts that are certain anyway.
+   */
   | { readonly verdict: "undecided"; readonly reasons: readonly string[]; readonly conflicts: readonly Conflict[] };

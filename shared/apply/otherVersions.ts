@@ -14,9 +14,9 @@ import { resolve } from "../schema/resolve.ts";
 import { typeBelow, valueAtPath } from "../typed/atPath.ts";
 import { validate } from "../typed/validate.ts";
 import type { Certainty, ManagedFieldsEntry } from "./model.ts";
-import type { Filter } from "./updater.ts";
+import type { FieldSetFilter } from "./updater.ts";
 
-export interface OtherVersions {
+export interface CrossVersionContext {
   readonly live: Value;
   readonly config: Value;
   readonly builtIn: boolean;
@@ -24,43 +24,51 @@ export interface OtherVersions {
   readonly typeAt: (apiVersion: string) => SchemaType | undefined;
   /** The live object as served at other versions. */
   readonly liveAt: ReadonlyMap<string, Value> | undefined;
-  readonly filter: Filter;
+  readonly filter: FieldSetFilter;
 }
 
 /** Whether conflicts with a manager at another API version can be predicted for these fields, and if not, why. */
-export function getCertaintyAcrossVersions(entry: ManagedFieldsEntry, touched: FieldSet, versions: OtherVersions): Certainty {
+export function getCertaintyAcrossVersions(entry: ManagedFieldsEntry, touchedFields: FieldSet, context: CrossVersionContext): Certainty {
   const { manager, apiVersion } = entry;
-  const recorded = `${manager} was recorded at ${apiVersion}`;
-  const type = versions.typeAt(apiVersion);
-  if (type !== undefined && mayFailToConvert(versions, type, versions.liveAt?.get(apiVersion))) {
-    return { kind: "serverDecides", reason: `${recorded}, which does not know all fields of the object` };
+  const reasonPrefix = `${manager} was recorded at ${apiVersion}`;
+  const type = context.typeAt(apiVersion);
+  if (type !== undefined && mayFailToConvert(context, type, context.liveAt?.get(apiVersion))) {
+    return { kind: "serverDecides", reason: `${reasonPrefix}, which does not know all fields of the object` };
   }
-  if (isEmpty(touched)) return { kind: "certain" };
-  if (type === undefined) return { kind: "serverDecides", reason: `${recorded}, whose schema is not known` };
-  const here: ObjectAtVersion = { type: versions.type, object: versions.live };
-  const there: ObjectAtVersion = { type, object: versions.liveAt?.get(apiVersion) };
-  const same = (set: FieldSet, whenAbsent: boolean): boolean =>
-    [...iteratePaths(set)].every((path) => isSameField(path, here, there, whenAbsent));
-  // A touched field may not exist yet, but an owned field that is absent could be converted from any other field.
-  if (same(touched, true) || same(versions.filter(entry.fields), false)) return { kind: "certain" };
-  return { kind: "serverDecides", reason: `${recorded}, which names some fields differently` };
+  if (isEmpty(touchedFields)) return { kind: "certain" };
+  if (type === undefined) return { kind: "serverDecides", reason: `${reasonPrefix}, whose schema is not known` };
+  const atWriteVersion: ObjectAtVersion = { type: context.type, object: context.live };
+  const atEntryVersion: ObjectAtVersion = { type, object: context.liveAt?.get(apiVersion) };
+  const areSameFields = (set: FieldSet, isSameIfAbsent: boolean): boolean =>
+    [...iteratePaths(set)].every((path) => isSameField(path, atWriteVersion, atEntryVersion, isSameIfAbsent));
+  // A field that the write touches may not exist yet, so its absence is harmless. An owned field that is absent is not: the conversion
+  // could fill it from any other field.
+  if (areSameFields(touchedFields, true) || areSameFields(context.filter(entry.fields), false)) return { kind: "certain" };
+  return { kind: "serverDecides", reason: `${reasonPrefix}, which names some fields differently` };
 }
 
 /**
- * Without a conversion webhook, custom resources are copied unchanged, and the server fails on fields that the other version lacks. A
- * webhook is assumed if the object has content at the other version that it lacks at this one.
+ * Whether the server may fail to convert a custom resource to another API version. Without a conversion webhook, it copies the object
+ * unchanged and fails on fields that the other version lacks. A webhook is assumed if the object has content at the other version that it
+ * lacks at the applied version.
  */
-function mayFailToConvert({ live, config, builtIn }: OtherVersions, there: SchemaType, liveThere: Value | undefined): boolean {
-  const isValid = (object: Value): boolean => validate(object, there, { allowDuplicates: true }).length === 0;
+function mayFailToConvert(
+  { live, config, builtIn }: CrossVersionContext,
+  otherType: SchemaType,
+  liveAtOtherVersion: Value | undefined,
+): boolean {
+  const isValid = (object: Value): boolean => validate(object, otherType, { allowDuplicates: true }).length === 0;
   if (builtIn || (isValid(live) && isValid(config))) return false;
-  const bodies = ["spec", "status"].map((name) => [valueAt(liveThere, name), valueAt(live, name)] as const);
-  return bodies.every(([body, whole]) => body === undefined || isPartOf(body, whole));
+  const specAndStatusPairs = ["spec", "status"].map((name) => [valueAt(liveAtOtherVersion, name), valueAt(live, name)] as const);
+  return specAndStatusPairs.every(
+    ([otherVersionValue, liveValue]) => otherVersionValue === undefined || isSubsetOf(otherVersionValue, liveValue),
+  );
 }
 
-function isPartOf(part: Value, whole: Value | undefined): boolean {
-  if (whole === undefined) return false;
-  if (!isMap(part) || !isMap(whole)) return equalValues(part, whole);
-  return [...part].every(([key, value]) => isPartOf(value, whole.get(key)));
+function isSubsetOf(subset: Value, superset: Value | undefined): boolean {
+  if (superset === undefined) return false;
+  if (!isMap(subset) || !isMap(superset)) return equalValues(subset, superset);
+  return [...subset].every(([key, value]) => isSubsetOf(value, superset.get(key)));
 }
 
 /** The object at one API version; `object` is undefined if it was not read at that version. */
@@ -69,17 +77,20 @@ interface ObjectAtVersion {
   readonly object: Value | undefined;
 }
 
-function isSameField(path: FieldPath, here: ObjectAtVersion, there: ObjectAtVersion, whenAbsent: boolean): boolean {
-  let [a, b]: [SchemaType | undefined, SchemaType | undefined] = [here.type, there.type];
-  if (!isMergedAlike(resolve(a), resolve(b))) return false;
+function isSameField(path: FieldPath, atWriteVersion: ObjectAtVersion, atEntryVersion: ObjectAtVersion, isSameIfAbsent: boolean): boolean {
+  let [writeType, entryType]: [SchemaType | undefined, SchemaType | undefined] = [atWriteVersion.type, atEntryVersion.type];
+  if (!isMergedAlike(resolve(writeType), resolve(entryType))) return false;
   for (const element of path) {
-    [a, b] = [a && typeBelow(a, element), b && typeBelow(b, element)];
-    if (a === undefined || b === undefined || !isMergedAlike(resolve(a), resolve(b))) return false;
+    [writeType, entryType] = [writeType && typeBelow(writeType, element), entryType && typeBelow(entryType, element)];
+    if (writeType === undefined || entryType === undefined || !isMergedAlike(resolve(writeType), resolve(entryType))) return false;
   }
-  if (there.object === undefined) return true;
-  const [left, right] = [valueAtPath(here.object, path, here.type), valueAtPath(there.object, path, there.type)];
-  if (left === undefined || right === undefined) return left === right && whenAbsent;
-  return holdsFields(left, a) ? holdsFields(right, b) : equalValues(left, right);
+  if (atEntryVersion.object === undefined) return true;
+  const [writeValue, entryValue] = [
+    valueAtPath(atWriteVersion.object, path, atWriteVersion.type),
+    valueAtPath(atEntryVersion.object, path, atEntryVersion.type),
+  ];
+  if (writeValue === undefined || entryValue === undefined) return writeValue === entryValue && isSameIfAbsent;
+  return isGranularContainer(writeValue, writeType) ? isGranularContainer(entryValue, entryType) : equalValues(writeValue, entryValue);
 }
 
 function isMergedAlike(a: Atom | undefined, b: Atom | undefined): boolean {
@@ -94,7 +105,7 @@ function isMergedAlike(a: Atom | undefined, b: Atom | undefined): boolean {
 }
 
 /** Whether the value is a granular container, whose fields or items have their own paths. */
-function holdsFields(value: Value, type: SchemaType): boolean {
+function isGranularContainer(value: Value, type: SchemaType): boolean {
   const atom = resolve(type);
   return (isMap(value) && atom?.map?.relationship !== "atomic") || (isList(value) && atom?.list?.relationship === "associative");
 }

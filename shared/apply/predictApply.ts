@@ -20,75 +20,95 @@ import { type PreparedApply, prepareApply } from "./prepareApply.ts";
 import { checkBeforeMerge, refuseStaleObject, refuseUnreadableValue } from "./refusals.ts";
 import { apply, type WriteOutcome, type WriteResult } from "./updater.ts";
 
-/** The server's answer to an apply. */
+/** Predicts the API server's response to a server-side apply. */
 export function predictApply(request: ApplyRequest): ApplyOutcome {
   const refusal = checkBeforeMerge(request);
   if (refusal !== undefined) return refusal;
   const { live, type } = request;
-  const unfit = live === undefined ? [] : validateLiveObject(live.object, type);
-  if (unfit.length > 0)
-    return { verdict: "undecided", reasons: [`the live object does not fit the schema: ${printProblems(unfit)}`], conflicts: [] };
+  const liveSchemaErrors = live === undefined ? [] : validateLiveObject(live.object, type);
+  if (liveSchemaErrors.length > 0)
+    return {
+      verdict: "undecided",
+      reasons: [`the live object does not fit the schema: ${printProblems(liveSchemaErrors)}`],
+      conflicts: [],
+    };
 
-  const prepared = prepareApply(request);
-  const outcome = asKubectl(request, prepared, apply(prepared.write, request.force));
+  const preparedApply = prepareApply(request);
+  const outcome = allowLastAppliedConflicts(request, preparedApply, apply(preparedApply.write, request.force));
   if (outcome.kind === "failed") return { verdict: "refused", code: 500, message: outcome.message };
-  const converts = [...prepared.entries.values()].some((entry) => entry.apiVersion !== prepared.write.apiVersion);
-  const unreadable = prepared.builtIn ? refuseUnreadableValue(request, converts) : undefined;
-  if (unreadable !== undefined && converts) return unreadable;
-  const conflicts = outcome.kind === "conflict" ? listConflicts(prepared, outcome.conflicts) : [];
-  const doubts = listUncertainEntries(request, prepared, outcome.touched);
-  if (doubts.size > 0) {
-    return { verdict: "undecided", reasons: [...doubts.values()], conflicts: conflicts.filter(({ manager }) => !doubts.has(manager)) };
+  const needsConversion = [...preparedApply.entries.values()].some((entry) => entry.apiVersion !== preparedApply.write.apiVersion);
+  const decodeRefusal = preparedApply.isBuiltIn ? refuseUnreadableValue(request, needsConversion) : undefined;
+  if (decodeRefusal !== undefined && needsConversion) return decodeRefusal;
+  const conflicts = outcome.kind === "conflict" ? listConflicts(preparedApply, outcome.conflicts) : [];
+  const reasonsByUncertainManager = listUncertainEntries(request, preparedApply, outcome.touchedFields);
+  if (reasonsByUncertainManager.size > 0) {
+    return {
+      verdict: "undecided",
+      reasons: [...reasonsByUncertainManager.values()],
+      conflicts: conflicts.filter(({ manager }) => !reasonsByUncertainManager.has(manager)),
+    };
   }
-  const stored = (written: WriteResult): ApplyOutcome =>
-    unreadable ??
+  const toFinalOutcome = (writeResult: WriteResult): ApplyOutcome =>
+    decodeRefusal ??
     refuseStaleObject(request) ??
-    (prepared.builtIn
+    (preparedApply.isBuiltIn
       ? undefined
-      : refuseForbiddenNull(restoreResetFields(written.object, prepared.write.live, request.resetFields), prepared.write.live, type)) ??
-    buildAcceptedOutcome(request, prepared, written);
-  if (outcome.kind === "written") return stored(outcome);
-  return { verdict: "conflict", message: formatConflictMessage(conflicts), conflicts, forced: () => stored(outcome.forced()) };
+      : refuseForbiddenNull(
+          restoreResetFields(writeResult.object, preparedApply.write.live, request.resetFields),
+          preparedApply.write.live,
+          type,
+        )) ??
+    buildAcceptedOutcome(request, preparedApply, writeResult);
+  if (outcome.kind === "written") return toFinalOutcome(outcome);
+  return {
+    verdict: "conflict",
+    message: formatConflictMessage(conflicts),
+    conflicts,
+    predictWithForce: () => toFinalOutcome(outcome.writeWithForce()),
+  };
 }
 
-/** The `kubectl` manager may take fields that the last-applied annotation covers, so only other conflicts are reported. */
-function asKubectl({ live, manager, type }: ApplyRequest, { write }: PreparedApply, outcome: WriteOutcome): WriteOutcome {
+/**
+ * Drops the conflicts on fields that the last-applied annotation covers, if the field manager is `kubectl`. The server lets that manager
+ * take over such fields without force.
+ */
+function allowLastAppliedConflicts({ live, manager, type }: ApplyRequest, { write }: PreparedApply, outcome: WriteOutcome): WriteOutcome {
   if (outcome.kind !== "conflict" || manager !== kubectlManager || live === undefined) return outcome;
-  const allowed = readLastAppliedFields(write.live, write.apiVersion, type);
-  if (allowed === undefined) return outcome;
+  const lastAppliedFields = readLastAppliedFields(write.live, write.apiVersion, type);
+  if (lastAppliedFields === undefined) return outcome;
   const conflicts = new Map<string, FieldSet>();
   for (const [key, set] of outcome.conflicts) {
-    const rest = difference(set, allowed);
-    if (!isEmpty(rest)) conflicts.set(key, rest);
+    const remainingConflicts = difference(set, lastAppliedFields);
+    if (!isEmpty(remainingConflicts)) conflicts.set(key, remainingConflicts);
   }
-  return conflicts.size === 0 ? outcome.forced() : { ...outcome, conflicts };
+  return conflicts.size === 0 ? outcome.writeWithForce() : { ...outcome, conflicts };
 }
 
 /** Lists conflicts by manager identity, then in field set order. */
 function listConflicts({ entries }: PreparedApply, conflicts: ReadonlyMap<string, FieldSet>): readonly Conflict[] {
-  const listed: Conflict[] = [];
+  const conflictList: Conflict[] = [];
   for (const [key, set] of [...conflicts].sort(([a], [b]) => compareNames(a, b))) {
     const manager = entries.get(key);
-    if (manager !== undefined) for (const path of iteratePaths(set)) listed.push({ manager, path });
+    if (manager !== undefined) for (const path of iteratePaths(set)) conflictList.push({ manager, path });
   }
-  return listed;
+  return conflictList;
 }
 
 /** The entries at other API versions whose conflicts cannot be predicted, each with the reason. */
 function listUncertainEntries(
   request: ApplyRequest,
-  { entries, write, builtIn }: PreparedApply,
-  touched: FieldSet,
+  { entries, write, isBuiltIn }: PreparedApply,
+  touchedFields: FieldSet,
 ): ReadonlyMap<ManagerIdentity, string> {
   const { type, typeAt, config } = request;
-  const versions = { live: write.live, config, builtIn, type, typeAt, liveAt: request.live?.atVersions, filter: write.filter };
-  const doubts = new Map<ManagerIdentity, string>();
+  const context = { live: write.live, config, builtIn: isBuiltIn, type, typeAt, liveAt: request.live?.atVersions, filter: write.filter };
+  const reasonsByManager = new Map<ManagerIdentity, string>();
   for (const [key, entry] of entries) {
     if (entry.apiVersion === write.apiVersion) continue;
     // The server prunes the applier's dropped fields at the API version of its previous apply.
-    const concerned = key === write.self ? union(touched, entry.fields) : touched;
-    const certainty = getCertaintyAcrossVersions(entry, concerned, versions);
-    if (certainty.kind === "serverDecides") doubts.set(entry, certainty.reason);
+    const affectedFields = key === write.self ? union(touchedFields, entry.fields) : touchedFields;
+    const certainty = getCertaintyAcrossVersions(entry, affectedFields, context);
+    if (certainty.kind === "serverDecides") reasonsByManager.set(entry, certainty.reason);
   }
-  return doubts;
+  return reasonsByManager;
 }

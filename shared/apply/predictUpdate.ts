@@ -13,18 +13,18 @@ import { serializeIdentity } from "./identity.ts";
 import { validateLiveObject, withoutManagedFields } from "./liveObject.ts";
 import { decodeManagedFields, sortEntries } from "./managedFields.ts";
 import type { DecodedObject, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
-import { writeFilter } from "./resetFields.ts";
+import { createWriteFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
-import { type OwnedSet, update } from "./updater.ts";
+import { update, type VersionedSet } from "./updater.ts";
 
 export interface UpdateRequest {
-  /** Undefined if the write creates the object. */
+  /** The object in the cluster, or undefined if the write creates it. */
   readonly live: DecodedObject | undefined;
   /** The whole object as it is written, its managedFields included if the writer sent them. */
   readonly object: Value;
   readonly type: SchemaType;
   readonly manager: string;
-  /** "" for the object itself. */
+  /** The subresource to write to, or "" for the main resource. */
   readonly subresource: string;
   readonly resetFields: FieldSet;
   /** The RFC 3339 timestamp for new managedFields entries, if any. */
@@ -34,21 +34,29 @@ export interface UpdateRequest {
 /** The managedFields after the write, in the server's order. */
 export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEntry[] {
   const { live, object, type, subresource } = request;
-  const recorded = chooseInitialEntries(request);
-  if (live !== undefined && recorded.length === 0) return [];
+  const initialEntries = chooseInitialEntries(request);
+  if (live !== undefined && initialEntries.length === 0) return [];
   // If the server cannot compute ownership for a write, it keeps the stored managedFields.
   if ([live?.object ?? null, object].some((value) => validateLiveObject(value, type).length > 0)) return live?.managedFields ?? [];
   const apiVersion = stringAt(object, "apiVersion") ?? "";
   const kind = stringAt(object, "kind") ?? "";
-  const entries = new Map(recorded.map((entry) => [serializeIdentity(entry), entry]));
-  const owners = new Map<string, OwnedSet>();
+  const entries = new Map(initialEntries.map((entry) => [serializeIdentity(entry), entry]));
+  const owners = new Map<string, VersionedSet>();
   for (const [key, entry] of entries) {
-    owners.set(key, { set: entry.fields, apiVersion: entry.apiVersion, applied: entry.operation === "Apply" });
+    owners.set(key, { set: entry.fields, apiVersion: entry.apiVersion, isApplied: entry.operation === "Apply" });
   }
-  const before = live === undefined ? getZeroValue(type) : withoutManagedFields(live.object);
-  const filter = writeFilter(kind, subresource, request.resetFields);
+  const oldObject = live === undefined ? getZeroValue(type) : withoutManagedFields(live.object);
+  const filter = createWriteFilter(kind, subresource, request.resetFields);
   // Treat the writer's existing entry as a separate manager until the end, so that only actual changes update its timestamp.
-  const outcome = update({ live: before, object: withoutManagedFields(object), type, apiVersion, owners, self: currentOperation, filter });
+  const outcome = update({
+    live: oldObject,
+    object: withoutManagedFields(object),
+    type,
+    apiVersion,
+    owners,
+    self: currentOperationKey,
+    filter,
+  });
   if (outcome.kind !== "written") return live?.managedFields ?? [];
 
   const entriesById = new Map<string, ManagedFieldsEntry>();
@@ -56,27 +64,35 @@ export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEnt
     const entry = entries.get(key);
     if (entry !== undefined) entriesById.set(key, set === entry.fields || equalSets(set, entry.fields) ? entry : { ...entry, fields: set });
   }
-  const taken = stripMeta(outcome.owners.get(currentOperation)?.set ?? emptySet);
-  if (!isEmpty(taken)) {
-    const self: ManagerIdentity = { manager: request.manager || "unknown", operation: "Update", apiVersion, subresource };
-    const key = serializeIdentity(self);
-    entriesById.set(key, { ...self, time: request.time, fields: union(taken, entriesById.get(key)?.fields ?? emptySet) });
+  const acquiredFields = stripMeta(outcome.owners.get(currentOperationKey)?.set ?? emptySet);
+  if (!isEmpty(acquiredFields)) {
+    const writerIdentity: ManagerIdentity = { manager: request.manager || "unknown", operation: "Update", apiVersion, subresource };
+    const key = serializeIdentity(writerIdentity);
+    entriesById.set(key, {
+      ...writerIdentity,
+      time: request.time,
+      fields: union(acquiredFields, entriesById.get(key)?.fields ?? emptySet),
+    });
   }
   return sortEntries(capManagers([...entriesById.values()]));
 }
 
 /** A temporary key that cannot collide with a real manager identity. */
-const currentOperation = "current-operation";
+const currentOperationKey = "current-operation";
 
 /**
  * The managedFields that the server starts from: the live object's for a subresource, otherwise those in the request if they can be
  * decoded. Sending an empty list clears them.
  */
 function chooseInitialEntries({ live, object, subresource }: UpdateRequest): readonly ManagedFieldsEntry[] {
-  const stored = live === undefined || live.problems.length > 0 ? [] : live.managedFields;
-  if (subresource !== "") return stored;
-  const sent = valueAt(object, "metadata", "managedFields");
-  if (isList(sent) && (sent.length === 0 || (sent.length === 1 && isMap(sent[0]) && sent[0].size === 0))) return [];
+  const liveEntries = live === undefined || live.problems.length > 0 ? [] : live.managedFields;
+  if (subresource !== "") return liveEntries;
+  const sentManagedFields = valueAt(object, "metadata", "managedFields");
+  if (
+    isList(sentManagedFields) &&
+    (sentManagedFields.length === 0 || (sentManagedFields.length === 1 && isMap(sentManagedFields[0]) && sentManagedFields[0].size === 0))
+  )
+    return [];
   const { entries, problems } = decodeManagedFields(object);
-  return problems.length > 0 || entries.length === 0 ? stored : entries;
+  return problems.length > 0 || entries.length === 0 ? liveEntries : entries;
 }

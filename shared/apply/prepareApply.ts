@@ -7,20 +7,20 @@ import { emptySet, isEmpty } from "../fieldpath/set.ts";
 import { stringAt, type Value } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { getZeroValue } from "../schema/goFields.ts";
-import { isOfGroup, serializeIdentity } from "./identity.ts";
+import { isInSameApiGroup, serializeIdentity } from "./identity.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import type { ApplyRequest, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
-import { writeFilter } from "./resetFields.ts";
+import { createWriteFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
-import { type Filter, type OwnedSet, update, type Write } from "./updater.ts";
+import { type FieldSetFilter, update, type VersionedSet, type WriteRequest } from "./updater.ts";
 
 export interface PreparedApply {
-  readonly write: Write;
-  readonly self: ManagerIdentity;
+  readonly write: WriteRequest;
+  readonly applierIdentity: ManagerIdentity;
   /** The managedFields entries by identity, including a new `before-first-apply` entry. */
   readonly entries: ReadonlyMap<string, ManagedFieldsEntry>;
   /** Whether the kind is built in, and so backed by a Go type. */
-  readonly builtIn: boolean;
+  readonly isBuiltIn: boolean;
 }
 
 /** Prepares a request that has passed the pre-merge checks. */
@@ -28,37 +28,46 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
   const { config, type, typeAt, subresource } = request;
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   const kind = stringAt(config, "kind") ?? "";
-  const self: ManagerIdentity = { manager: request.manager || "unknown", operation: "Apply", apiVersion, subresource };
-  const builtIn = findBundledKind(apiVersion, kind) !== undefined;
+  const applierIdentity: ManagerIdentity = { manager: request.manager || "unknown", operation: "Apply", apiVersion, subresource };
+  const isBuiltIn = findBundledKind(apiVersion, kind) !== undefined;
   const live = request.live === undefined ? getZeroValue(type) : withoutManagedFields(request.live.object);
-  const filter = writeFilter(kind, subresource, request.resetFields);
-  const recorded = listKnownEntries(request, live, { apiVersion, builtIn, filter });
-  const entries = new Map(recorded.map((entry) => [serializeIdentity(entry), entry]));
-  const owners = new Map<string, OwnedSet>();
+  const filter = createWriteFilter(kind, subresource, request.resetFields);
+  const knownEntries = listKnownEntries(request, live, { apiVersion, isBuiltIn, filter });
+  const entries = new Map(knownEntries.map((entry) => [serializeIdentity(entry), entry]));
+  const owners = new Map<string, VersionedSet>();
   for (const [key, { fields, apiVersion: version, operation }] of entries) {
-    owners.set(key, { set: fields, apiVersion: version, applied: operation === "Apply" });
+    owners.set(key, { set: fields, apiVersion: version, isApplied: operation === "Apply" });
   }
-  const write = { live, object: withoutManagedFields(config), type, apiVersion, typeAt, owners, self: serializeIdentity(self), filter };
-  return { write, self, entries, builtIn };
+  const write = {
+    live,
+    object: withoutManagedFields(config),
+    type,
+    apiVersion,
+    typeAt,
+    owners,
+    self: serializeIdentity(applierIdentity),
+    filter,
+  };
+  return { write, applierIdentity, entries, isBuiltIn };
 }
 
 /** The write's API version, whether its kind is built in, and its field filter. */
-interface Target {
+interface WriteTarget {
   readonly apiVersion: string;
-  readonly builtIn: boolean;
-  readonly filter: Filter;
+  readonly isBuiltIn: boolean;
+  readonly filter: FieldSetFilter;
 }
 
 /**
- * Drops entries of versions that the server no longer knows, if it did not reject them, and a built-in kind's entries from another API
- * group (events have two).
+ * Lists the managedFields entries that take part in the apply. Omits entries at API versions that the server no longer knows (unless they
+ * already caused a refusal), and a built-in kind's entries from another API group (Events exist in two groups).
  */
-function listKnownEntries(request: ApplyRequest, live: Value, target: Target): readonly ManagedFieldsEntry[] {
-  const recorded = request.live?.managedFields ?? [];
+function listKnownEntries(request: ApplyRequest, live: Value, target: WriteTarget): readonly ManagedFieldsEntry[] {
+  const liveEntries = request.live?.managedFields ?? [];
   if (request.live === undefined) return [];
-  if (recorded.length === 0) return createBeforeFirstApplyEntry(request, live, target);
-  return recorded.filter(
-    (entry) => request.versions?.includes(entry.apiVersion) !== false && (!target.builtIn || isOfGroup(entry, target.apiVersion)),
+  if (liveEntries.length === 0) return createBeforeFirstApplyEntry(request, live, target);
+  return liveEntries.filter(
+    (entry) => request.versions?.includes(entry.apiVersion) !== false && (!target.isBuiltIn || isInSameApiGroup(entry, target.apiVersion)),
   );
 }
 
@@ -69,12 +78,12 @@ function listKnownEntries(request: ApplyRequest, live: Value, target: Target): r
 function createBeforeFirstApplyEntry(
   { type, subresource, time }: ApplyRequest,
   live: Value,
-  target: Target,
+  target: WriteTarget,
 ): readonly ManagedFieldsEntry[] {
   const { apiVersion, filter } = target;
   const manager = "before-first-apply";
   const outcome = update({ live: getZeroValue(type), object: live, type, apiVersion, owners: new Map(), self: manager, filter });
-  const owned = outcome.kind === "written" ? outcome.owners.get(manager)?.set : undefined;
-  const fields = stripMeta(owned ?? emptySet);
+  const ownedFields = outcome.kind === "written" ? outcome.owners.get(manager)?.set : undefined;
+  const fields = stripMeta(ownedFields ?? emptySet);
   return isEmpty(fields) ? [] : [{ manager, operation: "Update", apiVersion, subresource, time, fields }];
 }

@@ -9,14 +9,15 @@ export function isSameQuantity(a: string, b: string): boolean {
   return compareQuantities(a, b) === 0;
 }
 
-/** Negative if the first is smaller; undefined if either is not a quantity. */
+/** Compares two quantities by value: negative if `a` is smaller, 0 if they are equal. Undefined if either is not a quantity. */
 export function compareQuantities(a: string, b: string): number | undefined {
-  const left = parse(a);
-  const right = parse(b);
+  const left = parseQuantity(a);
+  const right = parseQuantity(b);
   if (left === undefined || right === undefined) return undefined;
-  const ten = Math.min(left.ten, right.ten);
-  const scale = ({ digits, ten: own, two }: Quantity) => digits * 10n ** BigInt(own - ten) * 2n ** BigInt(two);
-  const difference = scale(left) - scale(right);
+  const minExponent10 = Math.min(left.exponent10, right.exponent10);
+  const toCommonScale = ({ digits, exponent10: quantityExponent, exponent2 }: Quantity) =>
+    digits * 10n ** BigInt(quantityExponent - minExponent10) * 2n ** BigInt(exponent2);
+  const difference = toCommonScale(left) - toCommonScale(right);
   return difference === 0n ? 0 : difference < 0n ? -1 : 1;
 }
 
@@ -25,77 +26,79 @@ export function compareQuantities(a: string, b: string): number | undefined {
  * quantity is invalid, would be rounded, or is too large for any suffix.
  */
 export function toCanonicalQuantity(text: string): string | undefined {
-  const amount = parse(text);
-  if (amount === undefined || isKept(text)) return amount && text;
-  if (amount.digits === 0n) return "0";
-  const exact = scaled(amount, 0);
-  if (/i$/.test(text) && (scaled({ ...amount, digits: magnitude(amount.digits) }, -9) ?? 0n) >= maxBinary) return undefined;
-  if (/i$/.test(text) && exact !== undefined && magnitude(exact) >= 1024n) {
-    const { left, times } = withoutFactors(exact, 1024n);
-    const suffix = Object.keys(binary).find((name) => binary[name] === times * 10);
-    return times === 0 ? `${left}` : suffix === undefined ? undefined : `${left}${suffix}`;
+  const quantity = parseQuantity(text);
+  if (quantity === undefined || isKeptVerbatim(text)) return quantity && text;
+  if (quantity.digits === 0n) return "0";
+  const integerValue = toScaledInteger(quantity, 0);
+  if (/i$/.test(text) && (toScaledInteger({ ...quantity, digits: absBigInt(quantity.digits) }, -9) ?? 0n) >= maxBinaryNanoUnits)
+    return undefined;
+  if (/i$/.test(text) && integerValue !== undefined && absBigInt(integerValue) >= 1024n) {
+    const { quotient, factorCount } = divideOutFactor(integerValue, 1024n);
+    const suffix = Object.keys(binaryExponentBySuffix).find((name) => binaryExponentBySuffix[name] === factorCount * 10);
+    return factorCount === 0 ? `${quotient}` : suffix === undefined ? undefined : `${quotient}${suffix}`;
   }
-  const inNano = scaled(amount, -9);
-  if (inNano === undefined) return undefined;
-  const { left, times } = withoutFactors(inNano, 10n);
-  const ten = times - 9;
-  const power = ten - (((ten % 3) + 3) % 3);
-  const digits = left * 10n ** BigInt(ten - power);
-  if (/[eE][+-]?\d+$/.test(text)) return power === 0 ? `${digits}` : `${digits}e${power}`;
-  const suffix = Object.keys(decimal).find((name) => decimal[name] === power);
-  return power === 0 ? `${digits}` : suffix === undefined ? undefined : `${digits}${suffix}`;
+  const nanoUnits = toScaledInteger(quantity, -9);
+  if (nanoUnits === undefined) return undefined;
+  const { quotient: left, factorCount: times } = divideOutFactor(nanoUnits, 10n);
+  const exponent10 = times - 9;
+  const suffixExponent = exponent10 - (((exponent10 % 3) + 3) % 3);
+  const digits = left * 10n ** BigInt(exponent10 - suffixExponent);
+  if (/[eE][+-]?\d+$/.test(text)) return suffixExponent === 0 ? `${digits}` : `${digits}e${suffixExponent}`;
+  const suffix = Object.keys(decimalExponentBySuffix).find((name) => decimalExponentBySuffix[name] === suffixExponent);
+  return suffixExponent === 0 ? `${digits}` : suffix === undefined ? undefined : `${digits}${suffix}`;
 }
 
-/** The cap on binary quantities, in nano units. */
-const maxBinary = 2n ** 63n * 10n ** 9n;
+/** The limit on a quantity with a binary suffix (2^63), in units of 10^-9. */
+const maxBinaryNanoUnits = 2n ** 63n * 10n ** 9n;
 
-function magnitude(value: bigint): bigint {
+function absBigInt(value: bigint): bigint {
   return value < 0n ? -value : value;
 }
 
 /** Whether Go's parser takes the string as already canonical and keeps it verbatim. */
-function isKept(text: string): boolean {
+function isKeptVerbatim(text: string): boolean {
   const match = /^[+-]?0*([1-9]\d*)?(?:\.(\d*))?(?:([A-Za-z]+)([+-]?\d+)?)?$/.exec(text);
   if (text === "0" || match === null) return text === "0";
-  const [, whole = "", fraction = "", suffix = "", power] = match;
-  const digits = `${whole === "" ? "0" : whole}${fraction}`;
-  const two = binary[suffix];
-  if (two !== undefined) return fraction === "" && 14 - digits.length - Math.trunc((two * 3) / 10) >= 0 && (BigInt(digits) & 7n) !== 0n;
-  const scale = (power === undefined ? (decimal[suffix] ?? 0) : Number(power)) - fraction.length;
+  const [, integerDigits = "", fraction = "", suffix = "", exponentText] = match;
+  const digits = `${integerDigits === "" ? "0" : integerDigits}${fraction}`;
+  const exponent2 = binaryExponentBySuffix[suffix];
+  if (exponent2 !== undefined)
+    return fraction === "" && 14 - digits.length - Math.trunc((exponent2 * 3) / 10) >= 0 && (BigInt(digits) & 7n) !== 0n;
+  const scale = (exponentText === undefined ? (decimalExponentBySuffix[suffix] ?? 0) : Number(exponentText)) - fraction.length;
   return digits.length <= 18 && scale >= -9 && scale % 3 === 0 && !digits.endsWith("000") && !digits.startsWith("0");
 }
 
-/** The quantity in units of 10^unit; undefined if that is not an integer. */
-function scaled({ digits, ten, two }: Quantity, unit: number): bigint | undefined {
-  const all = digits * 2n ** BigInt(two);
-  const by = ten - unit;
-  if (by >= 0) return all * 10n ** BigInt(by);
-  const divisor = 10n ** BigInt(-by);
-  return all % divisor === 0n ? all / divisor : undefined;
+/** The quantity as a count of units of 10^unitExponent; undefined if that count is not an integer. */
+function toScaledInteger({ digits, exponent10, exponent2 }: Quantity, unitExponent: number): bigint | undefined {
+  const mantissa = digits * 2n ** BigInt(exponent2);
+  const exponentShift = exponent10 - unitExponent;
+  if (exponentShift >= 0) return mantissa * 10n ** BigInt(exponentShift);
+  const divisor = 10n ** BigInt(-exponentShift);
+  return mantissa % divisor === 0n ? mantissa / divisor : undefined;
 }
 
-function withoutFactors(value: bigint, factor: bigint): { readonly left: bigint; readonly times: number } {
-  let left = value;
-  let times = 0;
-  for (; left % factor === 0n; times++) left /= factor;
-  return { left, times };
+function divideOutFactor(value: bigint, factor: bigint): { readonly quotient: bigint; readonly factorCount: number } {
+  let quotient = value;
+  let factorCount = 0;
+  for (; quotient % factor === 0n; factorCount++) quotient /= factor;
+  return { quotient, factorCount };
 }
 
-/** digits · 10^ten · 2^two */
+/** A parsed Kubernetes quantity, whose value is digits * 10^exponent10 * 2^exponent2. */
 interface Quantity {
   readonly digits: bigint;
-  readonly ten: number;
-  readonly two: number;
+  readonly exponent10: number;
+  readonly exponent2: number;
 }
 
-function parse(text: string): Quantity | undefined {
+function parseQuantity(text: string): Quantity | undefined {
   const match = /^([+-]?)(\d{1,40})?(?:\.(\d{0,40}))?([EPTGMK]i|[numkMGTPE]|[eE][+-]?\d{1,2})?$/.exec(text);
   if (match === null || ((match[2] ?? "") === "" && (match[3] ?? "") === "")) return undefined;
-  const [, sign, whole = "", fraction = "", suffix = ""] = match;
-  const digits = BigInt(`${whole}${fraction}`) * (sign === "-" ? -1n : 1n);
-  const power = /^[eE][+-]?\d/.test(suffix) ? Number(suffix.slice(1)) : (decimal[suffix] ?? 0);
-  return { digits, ten: power - fraction.length, two: binary[suffix] ?? 0 };
+  const [, sign, integerDigits = "", fraction = "", suffix = ""] = match;
+  const digits = BigInt(`${integerDigits}${fraction}`) * (sign === "-" ? -1n : 1n);
+  const suffixExponent = /^[eE][+-]?\d/.test(suffix) ? Number(suffix.slice(1)) : (decimalExponentBySuffix[suffix] ?? 0);
+  return { digits, exponent10: suffixExponent - fraction.length, exponent2: binaryExponentBySuffix[suffix] ?? 0 };
 }
 
-const decimal: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
-const binary: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40, Pi: 50, Ei: 60 };
+const decimalExponentBySuffix: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
+const binaryExponentBySuffix: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40, Pi: 50, Ei: 60 };

@@ -9,38 +9,44 @@ import { isList, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { printProblems } from "../typed/problem.ts";
 import { validate } from "../typed/validate.ts";
-import { findUnreadableValues } from "./goValues.ts";
-import { isOfGroup } from "./identity.ts";
+import { findUnparsableValues } from "./goValues.ts";
+import { isInSameApiGroup } from "./identity.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import type { ApplyOutcome, ApplyRequest } from "./model.ts";
 
 type Refusal = Extract<ApplyOutcome, { verdict: "refused" }>;
 
-/** Checks in the server's order: undecodable entries, managedFields in the manifest, schema errors, removed API versions. */
+/**
+ * Returns the first error that the server would report before merging. It checks, in this order: undecodable managedFields entries,
+ * managedFields in the manifest, schema errors, removed API versions.
+ */
 export function checkBeforeMerge(request: ApplyRequest): Refusal | undefined {
   const { live, config, type } = request;
-  const [undecodable] = live?.problems ?? [];
-  if (undecodable !== undefined) return refuse(500, `failed to decode managed fields: ${undecodable}`);
-  if (isList(valueAt(config, "metadata", "managedFields"))) return refuse(400, "metadata.managedFields must be nil");
+  const [decodeError] = live?.problems ?? [];
+  if (decodeError !== undefined) return createRefusal(500, `failed to decode managed fields: ${decodeError}`);
+  if (isList(valueAt(config, "metadata", "managedFields"))) return createRefusal(400, "metadata.managedFields must be nil");
   const problems = validate(config, type, { allowDuplicates: false });
-  const [first] = problems;
-  if (first !== undefined) {
-    return { ...refuse(500, `failed to create typed patch object (${describe(request)}): ${printProblems(problems)}`), path: first.path };
+  const [firstProblem] = problems;
+  if (firstProblem !== undefined) {
+    return {
+      ...createRefusal(500, `failed to create typed patch object (${formatObjectIdentity(request)}): ${printProblems(problems)}`),
+      path: firstProblem.path,
+    };
   }
   return refuseUnconvertible(request);
 }
 
 /**
- * Rejects a value that the Go type of a built-in kind cannot read. Where entries at another version make the server convert, it finds this
- * out before it looks for conflicts.
+ * Rejects a manifest value that cannot be decoded into the built-in kind's Go type. If managedFields entries at another API version force a
+ * conversion, the server reports this error before it checks for conflicts.
  */
-export function refuseUnreadableValue(request: ApplyRequest, converts: boolean): Refusal | undefined {
-  const [found] = findUnreadableValues(request.config, request.type);
-  if (found === undefined) return undefined;
+export function refuseUnreadableValue(request: ApplyRequest, needsConversion: boolean): Refusal | undefined {
+  const [unreadableValue] = findUnparsableValues(request.config, request.type);
+  if (unreadableValue === undefined) return undefined;
   const { groupVersion, kind } = formatGroupVersionKind(request.config);
-  const what = converts ? "" : ` (${describe(request)}) to proper version`;
-  const message = `failed to convert new object${what}: unable to convert unstructured object to ${groupVersion}, Kind=${kind}: ${found.reason}`;
-  return { ...refuse(500, message), path: found.path };
+  const conversionDetail = needsConversion ? "" : ` (${formatObjectIdentity(request)}) to proper version`;
+  const message = `failed to convert new object${conversionDetail}: unable to convert unstructured object to ${groupVersion}, Kind=${kind}: ${unreadableValue.reason}`;
+  return { ...createRefusal(500, message), path: unreadableValue.path };
 }
 
 /** Rejects a manifest that has no name, or whose uid or resourceVersion does not match the live object. */
@@ -50,63 +56,64 @@ export function refuseStaleObject({
   resetFields,
 }: Pick<ApplyRequest, "live" | "config" | "resetFields">): Refusal | undefined {
   const name = stringAt(live?.object, "metadata", "name") ?? stringAt(config, "metadata", "name") ?? "";
-  if (name === "") return refuse(400, "the name of the object was undeterminable: name must be provided");
-  const named = { apiVersion: stringAt(config, "apiVersion") ?? "", kind: stringAt(config, "kind") ?? "", name };
+  if (name === "") return createRefusal(400, "the name of the object was undeterminable: name must be provided");
+  const objectRef = { apiVersion: stringAt(config, "apiVersion") ?? "", kind: stringAt(config, "kind") ?? "", name };
   const uid = stringAt(config, "metadata", "uid") ?? "";
-  const version = stringAt(config, "metadata", "resourceVersion") ?? "";
+  const resourceVersion = stringAt(config, "metadata", "resourceVersion") ?? "";
   if (live === undefined) {
     const reason = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
-    return uid === "" ? undefined : refuse(409, formatPreconditionError(named, reason));
+    return uid === "" ? undefined : createRefusal(409, formatPreconditionError(objectRef, reason));
   }
-  if (version !== "" && version !== stringAt(live.object, "metadata", "resourceVersion")) {
-    return refuse(409, formatPreconditionError(named, modified));
+  if (resourceVersion !== "" && resourceVersion !== stringAt(live.object, "metadata", "resourceVersion")) {
+    return createRefusal(409, formatPreconditionError(objectRef, objectModifiedMessage));
   }
   if (uid === "" || uid === stringAt(live.object, "metadata", "uid") || has(resetFields, fieldPath("metadata"))) return undefined;
-  return refuse(422, formatInvalidObjectError(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`));
+  return createRefusal(422, formatInvalidObjectError(live.object, `metadata.uid: Invalid value: "${uid}": field is immutable`));
 }
 
 /** The server's error message for an object that fails validation. */
 export function formatInvalidObjectError(object: Value, reasons: string): string {
   const [kind, name] = [stringAt(object, "kind") ?? "", stringAt(object, "metadata", "name") ?? ""];
-  return `${kind}${dotGroup(stringAt(object, "apiVersion") ?? "")} "${name}" is invalid: ${reasons}`;
+  return `${kind}${formatGroupSuffix(stringAt(object, "apiVersion") ?? "")} "${name}" is invalid: ${reasons}`;
 }
 
 /** The server's error message for a stale resourceVersion. */
-export const modified = "the object has been modified; please apply your changes to the latest version and try again";
+export const objectModifiedMessage = "the object has been modified; please apply your changes to the latest version and try again";
 
-interface NamedObject {
+interface ObjectRef {
   readonly apiVersion: string;
   readonly kind: string;
   readonly name: string;
 }
 
 /** The server's error message for a failed precondition. */
-export function formatPreconditionError(object: NamedObject, reason: string): string {
+export function formatPreconditionError(object: ObjectRef, reason: string): string {
   return `Operation cannot be fulfilled on ${getResourceName(object)} "${object.name}": ${reason}`;
 }
 
 /** The qualified resource name, "deployments.apps". Custom kinds are assumed to have a regular plural. */
-export function getResourceName({ apiVersion, kind }: Omit<NamedObject, "name">): string {
-  return `${findBundledKind(apiVersion, kind)?.resource ?? `${kind.toLowerCase()}s`}${dotGroup(apiVersion)}`;
+export function getResourceName({ apiVersion, kind }: Omit<ObjectRef, "name">): string {
+  return `${findBundledKind(apiVersion, kind)?.resource ?? `${kind.toLowerCase()}s`}${formatGroupSuffix(apiVersion)}`;
 }
 
-function dotGroup(apiVersion: string): string {
+function formatGroupSuffix(apiVersion: string): string {
   return apiVersion.includes("/") ? `.${apiVersion.slice(0, apiVersion.indexOf("/"))}` : "";
 }
 
 /** Entries at other API versions make the server convert the live object, which fails on duplicate keys and removed versions. */
 function refuseUnconvertible({ live, config, type, versions }: ApplyRequest): Refusal | undefined {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
-  const builtIn = findBundledKind(apiVersion, stringAt(config, "kind") ?? "") !== undefined;
+  const isBuiltIn = findBundledKind(apiVersion, stringAt(config, "kind") ?? "") !== undefined;
   // The server silently drops a built-in kind's entries from another API group.
-  const others = live?.managedFields.filter((entry) => entry.apiVersion !== apiVersion && (!builtIn || isOfGroup(entry, apiVersion))) ?? [];
-  if (live === undefined || others.length === 0) return undefined;
-  const lost = others.find((entry) => versions?.includes(entry.apiVersion) === false);
-  if (lost !== undefined && !builtIn) {
-    return refuse(500, `request to convert CR to an invalid group/version: ${lost.apiVersion}`);
+  const otherVersionEntries =
+    live?.managedFields.filter((entry) => entry.apiVersion !== apiVersion && (!isBuiltIn || isInSameApiGroup(entry, apiVersion))) ?? [];
+  if (live === undefined || otherVersionEntries.length === 0) return undefined;
+  const removedVersionEntry = otherVersionEntries.find((entry) => versions?.includes(entry.apiVersion) === false);
+  if (removedVersionEntry !== undefined && !isBuiltIn) {
+    return createRefusal(500, `request to convert CR to an invalid group/version: ${removedVersionEntry.apiVersion}`);
   }
   const problems = validate(withoutManagedFields(live.object), type, { allowDuplicates: false });
-  return problems.length === 0 ? undefined : refuse(500, `failed to convert the live object: ${printProblems(problems)}`);
+  return problems.length === 0 ? undefined : createRefusal(500, `failed to convert the live object: ${printProblems(problems)}`);
 }
 
 /** The group, version and kind as Go prints them: "/v1" for the core group. */
@@ -115,13 +122,13 @@ function formatGroupVersionKind(config: Value): { readonly groupVersion: string;
   return { groupVersion: apiVersion.includes("/") ? apiVersion : `/${apiVersion}`, kind: stringAt(config, "kind") ?? "" };
 }
 
-function describe({ config }: ApplyRequest): string {
+function formatObjectIdentity({ config }: ApplyRequest): string {
   const { groupVersion, kind } = formatGroupVersionKind(config);
   const namespace = stringAt(config, "metadata", "namespace") ?? "";
   const name = stringAt(config, "metadata", "name") ?? "";
   return `${namespace}/${name}; ${groupVersion}, Kind=${kind}`;
 }
 
-function refuse(code: number, message: string): Refusal {
+function createRefusal(code: number, message: string): Refusal {
   return { verdict: "refused", code, message };
 }

@@ -4,43 +4,44 @@
  * to all custom resources.
  * Counterpart in Go: each kind's strategy, `GetResetFields`.
  */
-import { keepAlong, type Pattern } from "../fieldpath/filter.ts";
+import { type FieldPathPattern, filterByPatterns } from "../fieldpath/filter.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
-import { emptySet, type FieldSet, recursiveDifference, setOf } from "../fieldpath/set.ts";
+import { createFieldSet, emptySet, type FieldSet, recursiveDifference } from "../fieldpath/set.ts";
 import data from "../schema/resetFields.json" with { type: "json" };
-import type { Filter } from "./updater.ts";
+import type { FieldSetFilter } from "./updater.ts";
 
 /** The reset subtrees by kind and subresource ("" for the main resource). */
-export interface ResetsTable {
+export interface ResetFieldsTable {
   readonly version: string;
   readonly kinds: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 }
 
 /** The subtrees that a write to `subresource` ("" for the main resource) cannot change. */
-export function resetFieldsOf(apiVersion: string, kind: string, subresource: string, hasStatusSubresource: boolean): FieldSet {
+export function getResetFields(apiVersion: string, kind: string, subresource: string, hasStatusSubresource: boolean): FieldSet {
   const key = `${apiVersion} ${kind}`;
-  const row = Object.hasOwn(table.kinds, key) ? table.kinds[key] : undefined;
-  if (row !== undefined) return setOf(...(row[subresource] ?? []).map((path): FieldPath => fieldPath(...path.split("."))));
-  if (subresource === "") return hasStatusSubresource ? setOf(fieldPath("status")) : emptySet;
-  return subresource === "status" ? setOf(fieldPath("metadata"), fieldPath("spec")) : emptySet;
+  const pathsBySubresource = Object.hasOwn(resetFieldsTable.kinds, key) ? resetFieldsTable.kinds[key] : undefined;
+  if (pathsBySubresource !== undefined)
+    return createFieldSet(...(pathsBySubresource[subresource] ?? []).map((path): FieldPath => fieldPath(...path.split("."))));
+  if (subresource === "") return hasStatusSubresource ? createFieldSet(fieldPath("status")) : emptySet;
+  return subresource === "status" ? createFieldSet(fieldPath("metadata"), fieldPath("spec")) : emptySet;
 }
 
-const table: ResetsTable = data;
+const resetFieldsTable: ResetFieldsTable = data;
 
 /** Builds a filter that keeps only the fields that the endpoint can write. */
-export function writeFilter(kind: string, subresource: string, resetFields: FieldSet): Filter {
-  const only = kind === "Pod" ? podPatterns.get(subresource) : undefined;
-  return only === undefined ? (set) => recursiveDifference(set, resetFields) : (set) => keepAlong(set, only);
+export function createWriteFilter(kind: string, subresource: string, resetFields: FieldSet): FieldSetFilter {
+  const writablePatterns = kind === "Pod" ? podPatternsBySubresource.get(subresource) : undefined;
+  return writablePatterns === undefined ? (set) => recursiveDifference(set, resetFields) : (set) => filterByPatterns(set, writablePatterns);
 }
 
-/** The only fields that these two Pod subresources accept. */
-const podPatterns: ReadonlyMap<string, readonly Pattern[]> = new Map<string, readonly Pattern[]>([
+/** The only fields that can be written through the Pod subresources `ephemeralcontainers` and `resize`. */
+const podPatternsBySubresource: ReadonlyMap<string, readonly FieldPathPattern[]> = new Map<string, readonly FieldPathPattern[]>([
   ["ephemeralcontainers", [fieldPath("spec", "ephemeralContainers")]],
   [
     "resize",
     [
-      ...["containers", "initContainers"].flatMap((list) =>
-        ["resources", "resizePolicy"].map((name): Pattern => [field("spec"), field(list), "*", field(name)]),
+      ...["containers", "initContainers"].flatMap((containerListName) =>
+        ["resources", "resizePolicy"].map((name): FieldPathPattern => [field("spec"), field(containerListName), "*", field(name)]),
       ),
       fieldPath("spec", "resources"),
     ],

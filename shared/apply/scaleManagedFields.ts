@@ -4,21 +4,27 @@
  * Counterpart in Go: managedfields `ScaleHandler`.
  */
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
-import { difference, type FieldSet, has, isEmpty, setOf } from "../fieldpath/set.ts";
+import { createFieldSet, difference, type FieldSet, has, isEmpty } from "../fieldpath/set.ts";
 import { serializeIdentity } from "./identity.ts";
 import type { ManagedFieldsEntry } from "./model.ts";
 
-/** Where each version of the parent keeps its replicas; null: that version has none. Versions that are left out are unknown. */
-export type ReplicasPaths = ReadonlyMap<string, FieldPath | null>;
+/**
+ * The path of the replicas field in each API version of the scaled resource. Null if a version has no such field; a missing version is
+ * unknown.
+ */
+export type ReplicasPathByVersion = ReadonlyMap<string, FieldPath | null>;
 
 const scaleVersion = "autoscaling/v1";
-const scaleReplicas = fieldPath("spec", "replicas");
-const scaleFields: FieldSet = setOf(scaleReplicas);
+const scaleReplicasPath = fieldPath("spec", "replicas");
+const scaleFields: FieldSet = createFieldSet(scaleReplicasPath);
 
-/** The managedFields of the Scale object. */
-export function toScaleManagedFields(parent: readonly ManagedFieldsEntry[], paths: ReplicasPaths): readonly ManagedFieldsEntry[] {
-  return parent.flatMap((entry) => {
-    const path = paths.get(entry.apiVersion);
+/** Derives the managedFields of the Scale subresource from those of its parent object. */
+export function toScaleManagedFields(
+  parentEntries: readonly ManagedFieldsEntry[],
+  replicasPaths: ReplicasPathByVersion,
+): readonly ManagedFieldsEntry[] {
+  return parentEntries.flatMap((entry) => {
+    const path = replicasPaths.get(entry.apiVersion);
     return path !== undefined && path !== null && has(entry.fields, path)
       ? [{ ...entry, apiVersion: scaleVersion, fields: scaleFields }]
       : [];
@@ -30,28 +36,28 @@ export function toScaleManagedFields(parent: readonly ManagedFieldsEntry[], path
  * Update entry, whose API version differs on the two sides, is always replaced by one without a timestamp.
  */
 export function fromScaleManagedFields(
-  parent: readonly ManagedFieldsEntry[],
-  scale: readonly ManagedFieldsEntry[],
-  paths: ReplicasPaths,
+  parentEntries: readonly ManagedFieldsEntry[],
+  scaleEntries: readonly ManagedFieldsEntry[],
+  replicasPaths: ReplicasPathByVersion,
   parentVersion: string,
 ): readonly ManagedFieldsEntry[] {
-  const left = new Map(scale.map((entry) => [serializeIdentity(entry), entry]));
+  const unmatchedScaleEntries = new Map(scaleEntries.map((entry) => [serializeIdentity(entry), entry]));
   const entries: ManagedFieldsEntry[] = [];
-  for (const entry of parent) {
-    const path = paths.get(entry.apiVersion);
+  for (const entry of parentEntries) {
+    const path = replicasPaths.get(entry.apiVersion);
     if (path === undefined) continue;
     if (path === null || !has(entry.fields, path)) entries.push(entry);
-    else if (left.delete(serializeIdentity(entry))) entries.push(entry);
+    else if (unmatchedScaleEntries.delete(serializeIdentity(entry))) entries.push(entry);
     else {
-      const fields = difference(entry.fields, setOf(path));
+      const fields = difference(entry.fields, createFieldSet(path));
       if (!isEmpty(fields)) entries.push({ ...entry, fields });
     }
   }
-  const path = paths.get(parentVersion);
-  for (const entry of left.values()) {
-    if (path === undefined || path === null || !has(entry.fields, scaleReplicas)) continue;
+  const path = replicasPaths.get(parentVersion);
+  for (const entry of unmatchedScaleEntries.values()) {
+    if (path === undefined || path === null || !has(entry.fields, scaleReplicasPath)) continue;
     // The server takes the timestamp from the parent's entries, so a new writer gets none.
-    entries.push({ ...entry, apiVersion: parentVersion, time: undefined, fields: setOf(path) });
+    entries.push({ ...entry, apiVersion: parentVersion, time: undefined, fields: createFieldSet(path) });
   }
   return entries;
 }

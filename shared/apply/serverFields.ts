@@ -7,48 +7,50 @@ import { withServiceFields } from "./serviceFields.ts";
 
 /** Adds the server-set fields to a built-in object that replaces `live`. */
 export function withServerFields(object: Value, live: Value): Value {
-  const fill = isMap(object) && isMap(live) ? kinds.get(`${stringAt(object, "apiVersion")} ${stringAt(object, "kind")}`) : undefined;
-  return fill === undefined ? object : fill(object as ValueMap, live as ValueMap);
+  const addServerFields =
+    isMap(object) && isMap(live) ? fieldSettersByKind.get(`${stringAt(object, "apiVersion")} ${stringAt(object, "kind")}`) : undefined;
+  return addServerFields === undefined ? object : addServerFields(object as ValueMap, live as ValueMap);
 }
 
-const kinds: ReadonlyMap<string, (object: ValueMap, live: ValueMap) => Value> = new Map([
+const fieldSettersByKind: ReadonlyMap<string, (object: ValueMap, live: ValueMap) => Value> = new Map([
   ["v1 Service", withServiceFields],
-  ["v1 Node", restoreDerivedFields(syncPodCidrs)],
-  ["v1 PersistentVolumeClaim", restoreDerivedFields(syncDataSources)],
+  ["v1 Node", createDerivedFieldRestorer(derivePodCidrs)],
+  ["v1 PersistentVolumeClaim", createDerivedFieldRestorer(deriveDataSources)],
   ["apps/v1 DaemonSet", keepTemplateGeneration],
 ]);
 
-/** Restores spec fields that are derived from other fields. `copies` computes their values. */
-function restoreDerivedFields(copies: (spec: ValueMap) => Readonly<Record<string, Value | undefined>>) {
+/** Returns a function that restores the spec fields that the server derives from other fields. `deriveFields` computes their values. */
+function createDerivedFieldRestorer(deriveFields: (spec: ValueMap) => Readonly<Record<string, Value | undefined>>) {
   return (object: ValueMap, live: ValueMap): ValueMap => {
     const spec = object.get("spec");
     if (!isMap(spec)) return object;
-    const stored = new Map(spec);
-    for (const [name, copy] of Object.entries(copies(spec)))
-      if (copy !== undefined && !spec.has(name) && valueAt(live, "spec", name) !== undefined) stored.set(name, copy);
-    return stored.size === spec.size ? object : new Map(object).set("spec", stored);
+    const storedSpec = new Map(spec);
+    for (const [name, derivedValue] of Object.entries(deriveFields(spec)))
+      if (derivedValue !== undefined && !spec.has(name) && valueAt(live, "spec", name) !== undefined) storedSpec.set(name, derivedValue);
+    return storedSpec.size === spec.size ? object : new Map(object).set("spec", storedSpec);
   };
 }
 
 /** A Node's `podCIDR` mirrors the first of its `podCIDRs`. */
-function syncPodCidrs(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
-  const [first, all] = [spec.get("podCIDR"), spec.get("podCIDRs")];
-  return { podCIDR: isList(all) ? all[0] : undefined, podCIDRs: first === undefined ? undefined : [first] };
+function derivePodCidrs(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
+  const [podCidr, podCidrs] = [spec.get("podCIDR"), spec.get("podCIDRs")];
+  return { podCIDR: isList(podCidrs) ? podCidrs[0] : undefined, podCIDRs: podCidr === undefined ? undefined : [podCidr] };
 }
 
 /** `dataSource` and `dataSourceRef` mirror each other, unless the source is in another namespace. */
-function syncDataSources(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
-  const isNear = (stringAt(spec, "dataSourceRef", "namespace") ?? "") === "";
-  return { dataSource: isNear ? spec.get("dataSourceRef") : undefined, dataSourceRef: spec.get("dataSource") };
+function deriveDataSources(spec: ValueMap): Readonly<Record<string, Value | undefined>> {
+  const isSameNamespace = (stringAt(spec, "dataSourceRef", "namespace") ?? "") === "";
+  return { dataSource: isSameNamespace ? spec.get("dataSourceRef") : undefined, dataSourceRef: spec.get("dataSource") };
 }
 
-/** Keeps the server's template generation annotation. */
+/** Copies the DaemonSet's template generation annotation, which the server maintains, from the live object. */
 function keepTemplateGeneration(object: ValueMap, live: ValueMap): ValueMap {
-  const [metadata, count] = [object.get("metadata"), valueAt(live, "metadata", "annotations", generation)];
-  if (!isMap(metadata) || count === undefined || valueAt(metadata, "annotations", generation) === count) return object;
+  const [metadata, liveGeneration] = [object.get("metadata"), valueAt(live, "metadata", "annotations", generationAnnotation)];
+  if (!isMap(metadata) || liveGeneration === undefined || valueAt(metadata, "annotations", generationAnnotation) === liveGeneration)
+    return object;
   const annotations = metadata.get("annotations");
-  const kept = new Map(isMap(annotations) ? annotations : []).set(generation, count);
-  return new Map(object).set("metadata", new Map(metadata).set("annotations", kept));
+  const updatedAnnotations = new Map(isMap(annotations) ? annotations : []).set(generationAnnotation, liveGeneration);
+  return new Map(object).set("metadata", new Map(metadata).set("annotations", updatedAnnotations));
 }
 
-const generation = "deprecated.daemonset.template.generation";
+const generationAnnotation = "deprecated.daemonset.template.generation";

@@ -6,93 +6,95 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
 
-/** The Service as it is stored. */
+/** Returns the Service as the API server would store it when `object` replaces `live`. */
 export function withServiceFields(object: ValueMap, live: ValueMap): ValueMap {
-  const [spec, old] = [object.get("spec"), live.get("spec")];
-  if (!isMap(spec) || !isMap(old) || spec === old) return object;
-  const stored = new Map(spec);
-  keepChosen(stored, old);
-  dropUseless(stored, old);
-  const written = new Map(object).set("spec", stored);
-  const status = written.get("status");
-  if (getServiceType(stored) !== "LoadBalancer" && isMap(status) && status.has("loadBalancer"))
-    written.set("status", new Map(status).set("loadBalancer", new Map()));
-  return written;
+  const [spec, oldSpec] = [object.get("spec"), live.get("spec")];
+  if (!isMap(spec) || !isMap(oldSpec) || spec === oldSpec) return object;
+  const storedSpec = new Map(spec);
+  patchAllocatedValues(storedSpec, oldSpec);
+  dropTypeDependentFields(storedSpec, oldSpec);
+  const storedService = new Map(object).set("spec", storedSpec);
+  const status = storedService.get("status");
+  if (getServiceType(storedSpec) !== "LoadBalancer" && isMap(status) && status.has("loadBalancer"))
+    storedService.set("status", new Map(status).set("loadBalancer", new Map()));
+  return storedService;
 }
 
-function keepChosen(spec: Map<string, Value>, old: ValueMap): void {
-  const keep = (...names: readonly string[]): void => {
+function patchAllocatedValues(spec: Map<string, Value>, oldSpec: ValueMap): void {
+  const keepOldIfUnset = (...names: readonly string[]): void => {
     for (const name of names) {
-      const before = old.get(name);
-      if (before !== undefined && isUnset(spec.get(name))) spec.set(name, before);
+      const oldValue = oldSpec.get(name);
+      if (oldValue !== undefined && isUnset(spec.get(name))) spec.set(name, oldValue);
     }
   };
-  if (hasAddress(old) && hasAddress(spec)) keep("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy");
-  if (getsNodePorts(old) && getsNodePorts(spec)) keepNodePorts(spec, listPorts(old));
-  if (isProbed(old) && isProbed(spec)) keep("healthCheckNodePort");
+  if (needsClusterIp(oldSpec) && needsClusterIp(spec)) keepOldIfUnset("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy");
+  if (allocatesNodePorts(oldSpec) && allocatesNodePorts(spec)) keepNodePorts(spec, listPorts(oldSpec));
+  if (needsHealthCheckNodePort(oldSpec) && needsHealthCheckNodePort(spec)) keepOldIfUnset("healthCheckNodePort");
 }
 
 /** Keeps allocated node ports, matching ports by name. */
-function keepNodePorts(spec: Map<string, Value>, before: readonly ValueMap[]): void {
+function keepNodePorts(spec: Map<string, Value>, oldPorts: readonly ValueMap[]): void {
   const ports = listPorts(spec);
-  const used = new Set(ports.map(getNodePort));
-  const byName = new Map(before.map((port) => [stringAt(port, "name") ?? "", getNodePort(port)]));
-  const kept = ports.map((port) => {
-    const nodePort = byName.get(stringAt(port, "name") ?? "");
-    return nodePort === undefined || getNodePort(port) !== undefined || used.has(nodePort) ? port : new Map(port).set("nodePort", nodePort);
+  const usedNodePorts = new Set(ports.map(getNodePort));
+  const oldNodePortsByName = new Map(oldPorts.map((port) => [stringAt(port, "name") ?? "", getNodePort(port)]));
+  const updatedPorts = ports.map((port) => {
+    const nodePort = oldNodePortsByName.get(stringAt(port, "name") ?? "");
+    return nodePort === undefined || getNodePort(port) !== undefined || usedNodePorts.has(nodePort)
+      ? port
+      : new Map(port).set("nodePort", nodePort);
   });
-  if (kept.some((port, at) => port !== ports[at])) spec.set("ports", kept);
+  if (updatedPorts.some((port, index) => port !== ports[index])) spec.set("ports", updatedPorts);
 }
 
-function dropUseless(spec: Map<string, Value>, old: ValueMap): void {
-  const drop = (...names: readonly string[]): void => {
-    const isSame = names.every((name) => equalValues(spec.get(name) ?? null, old.get(name) ?? null));
-    if (isSame) for (const name of names) spec.delete(name);
+function dropTypeDependentFields(spec: Map<string, Value>, oldSpec: ValueMap): void {
+  const dropIfUnchanged = (...names: readonly string[]): void => {
+    const isUnchanged = names.every((name) => equalValues(spec.get(name) ?? null, oldSpec.get(name) ?? null));
+    if (isUnchanged) for (const name of names) spec.delete(name);
   };
-  if (!hasAddress(spec)) spec.delete("internalTrafficPolicy");
-  if (hasAddress(old) && !hasAddress(spec)) {
-    drop("clusterIP", "clusterIPs");
-    drop("ipFamilies");
-    drop("ipFamilyPolicy");
+  if (!needsClusterIp(spec)) spec.delete("internalTrafficPolicy");
+  if (needsClusterIp(oldSpec) && !needsClusterIp(spec)) {
+    dropIfUnchanged("clusterIP", "clusterIPs");
+    dropIfUnchanged("ipFamilies");
+    dropIfUnchanged("ipFamilyPolicy");
   }
-  if (isOnNodes(old) && !isOnNodes(spec)) {
-    const before = new Set([undefined, ...listPorts(old).map(getNodePort)]);
+  if (supportsNodePorts(oldSpec) && !supportsNodePorts(spec)) {
+    const oldNodePorts = new Set([undefined, ...listPorts(oldSpec).map(getNodePort)]);
     const ports = listPorts(spec);
-    if (ports.length > 0 && ports.every((port) => before.has(getNodePort(port)))) spec.set("ports", ports.map(withoutNodePort));
+    if (ports.length > 0 && ports.every((port) => oldNodePorts.has(getNodePort(port)))) spec.set("ports", ports.map(withoutNodePort));
   }
-  if (isProbed(old) && !isProbed(spec)) drop("healthCheckNodePort");
-  if (getServiceType(old) === "LoadBalancer" && getServiceType(spec) !== "LoadBalancer") {
-    drop("allocateLoadBalancerNodePorts");
-    drop("loadBalancerClass");
+  if (needsHealthCheckNodePort(oldSpec) && !needsHealthCheckNodePort(spec)) dropIfUnchanged("healthCheckNodePort");
+  if (getServiceType(oldSpec) === "LoadBalancer" && getServiceType(spec) !== "LoadBalancer") {
+    dropIfUnchanged("allocateLoadBalancerNodePorts");
+    dropIfUnchanged("loadBalancerClass");
   }
-  if (isReachedFromOutside(old) && !isReachedFromOutside(spec)) drop("externalTrafficPolicy");
+  if (isExternallyAccessible(oldSpec) && !isExternallyAccessible(spec)) dropIfUnchanged("externalTrafficPolicy");
 }
 
 function getServiceType(spec: ValueMap): Value {
   return spec.get("type") ?? "ClusterIP";
 }
 
-function hasAddress(spec: ValueMap): boolean {
+function needsClusterIp(spec: ValueMap): boolean {
   return getServiceType(spec) !== "ExternalName";
 }
 
-function isOnNodes(spec: ValueMap): boolean {
+function supportsNodePorts(spec: ValueMap): boolean {
   return getServiceType(spec) === "NodePort" || getServiceType(spec) === "LoadBalancer";
 }
 
-function getsNodePorts(spec: ValueMap): boolean {
+function allocatesNodePorts(spec: ValueMap): boolean {
   return (
     getServiceType(spec) === "NodePort" || (getServiceType(spec) === "LoadBalancer" && spec.get("allocateLoadBalancerNodePorts") !== false)
   );
 }
 
-function isProbed(spec: ValueMap): boolean {
+function needsHealthCheckNodePort(spec: ValueMap): boolean {
   return getServiceType(spec) === "LoadBalancer" && spec.get("externalTrafficPolicy") === "Local";
 }
 
-function isReachedFromOutside(spec: ValueMap): boolean {
-  const addresses = spec.get("externalIPs");
-  return isOnNodes(spec) || (hasAddress(spec) && isList(addresses) && addresses.length > 0);
+function isExternallyAccessible(spec: ValueMap): boolean {
+  const externalIps = spec.get("externalIPs");
+  return supportsNodePorts(spec) || (needsClusterIp(spec) && isList(externalIps) && externalIps.length > 0);
 }
 
 function listPorts(spec: ValueMap): readonly ValueMap[] {

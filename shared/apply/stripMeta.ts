@@ -3,14 +3,14 @@
  * Counterpart in Go: managedfields/internal stripmeta.go.
  */
 import { fieldPath } from "../fieldpath/pathElement.ts";
-import { difference, type FieldSet, setOf } from "../fieldpath/set.ts";
+import { createFieldSet, difference, type FieldSet } from "../fieldpath/set.ts";
 
-/** Removes exactly these paths from a field set, but not their descendants. */
+/** Removes apiVersion, kind and the untracked metadata fields from a field set. Descendants of the removed paths stay. */
 export function stripMeta(set: FieldSet): FieldSet {
-  return difference(set, stripped);
+  return difference(set, untrackedMetaFields);
 }
 
-const stripped: FieldSet = setOf(
+const untrackedMetaFields: FieldSet = createFieldSet(
   fieldPath("apiVersion"),
   fieldPath("kind"),
   fieldPath("metadata"),

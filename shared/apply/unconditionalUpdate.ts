@@ -3,10 +3,10 @@ import { findBundledKind } from "../schema/bundled.ts";
 
 export function requiresResourceVersion(apiVersion: string, kind: string): boolean {
   const [group = ""] = apiVersion.split("/");
-  return findBundledKind(apiVersion, kind) === undefined || groups.includes(group) || kinds.includes(kind);
+  return findBundledKind(apiVersion, kind) === undefined || groupsRequiringVersion.includes(group) || kindsRequiringVersion.includes(kind);
 }
 
-const groups = [
+const groupsRequiringVersion = [
   "admissionregistration.k8s.io",
   "apiextensions.k8s.io",
   "apiregistration.k8s.io",
@@ -14,4 +14,4 @@ const groups = [
   "node.k8s.io",
   "policy",
 ];
-const kinds = ["CSIDriver", "CSINode", "CSIStorageCapacity", "ClusterTrustBundle", "VolumeAttachment"];
+const kindsRequiringVersion = ["CSIDriver", "CSINode", "CSIStorageCapacity", "ClusterTrustBundle", "VolumeAttachment"];

@@ -10,51 +10,51 @@ import { difference, emptySet, type FieldSet, intersection, isEmpty, union } fro
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { type Comparison, compare } from "../typed/compare.ts";
-import { droppedPart } from "../typed/droppedPart.ts";
+import { reduceForPruning } from "../typed/droppedPart.ts";
 import { differenceNamed, ensureNamed } from "../typed/ensureNamed.ts";
 import { mergeValid } from "../typed/merge.ts";
 import { printProblems } from "../typed/problem.ts";
 import { reconcile } from "../typed/reconcile.ts";
 import { removeItems } from "../typed/remove.ts";
-import { fieldSetOf } from "../typed/toFieldSet.ts";
+import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { validate } from "../typed/validate.ts";
 
-/** What one manager owns, and at which version it was recorded. */
-export interface OwnedSet {
+/** The fields that one field manager owns, and the API version at which they were recorded. */
+export interface VersionedSet {
   readonly set: FieldSet;
   readonly apiVersion: string;
-  readonly applied: boolean;
+  readonly isApplied: boolean;
 }
 
-/** Owners by serialized identity. */
-export type Owners = ReadonlyMap<string, OwnedSet>;
+/** The fields that each field manager owns, keyed by the manager's serialized identity. */
+export type OwnedSetsByManager = ReadonlyMap<string, VersionedSet>;
 
 /** Restricts a set to the fields that a write may touch. */
-export type Filter = (set: FieldSet) => FieldSet;
+export type FieldSetFilter = (set: FieldSet) => FieldSet;
 
-export interface Write {
+export interface WriteRequest {
   readonly live: Value;
-  /** What is applied, or the whole new object of an update. */
+  /** The applied configuration for an apply, or the whole new object for an update. */
   readonly object: Value;
   readonly type: SchemaType;
   readonly apiVersion: string;
-  /** The schema at the versions of the owners, which may differ from that of the write. */
+  /** Returns the schema at an owner's API version, which may differ from the version of the write. */
   readonly typeAt?: (apiVersion: string) => SchemaType | undefined;
-  readonly owners: Owners;
+  readonly owners: OwnedSetsByManager;
   /** The writer's key in `owners`. */
   readonly self: string;
-  readonly filter: Filter;
+  readonly filter: FieldSetFilter;
 }
 
-/** `touched`: every field that the write adds, changes or removes. */
+/** The outcome of an apply or update. `touchedFields` holds every field that the write adds, changes or removes. */
 export type WriteOutcome =
   | WriteResult
-  /** `forced`: the result if the writer forces the conflicts. */
+  /** The write conflicts with other managers. `writeWithForce` returns the result of forcing it. */
   | {
       readonly kind: "conflict";
       readonly conflicts: ReadonlyMap<string, FieldSet>;
-      readonly touched: FieldSet;
-      readonly forced: () => WriteResult;
+      readonly touchedFields: FieldSet;
+      readonly writeWithForce: () => WriteResult;
     }
   | { readonly kind: "failed"; readonly message: string };
 
@@ -62,129 +62,142 @@ export interface WriteResult {
   readonly kind: "written";
   readonly object: Value;
   readonly unchanged: boolean;
-  readonly owners: Owners;
-  readonly touched: FieldSet;
+  readonly owners: OwnedSetsByManager;
+  readonly touchedFields: FieldSet;
 }
 
 /** Applies a configuration: merges it, prunes what the applier dropped, and settles who owns what. */
-export function apply(write: Write, force: boolean): WriteOutcome {
+export function apply(write: WriteRequest, force: boolean): WriteOutcome {
   const { live, object: config, type, apiVersion, self, filter } = write;
-  const reconciled = reconcileOwners(write);
-  if (typeof reconciled === "string") return { kind: "failed", message: reconciled };
-  const merged = mergeValid(live, config, type);
+  const ownersOrError = reconcileOwners(write);
+  if (typeof ownersOrError === "string") return { kind: "failed", message: ownersOrError };
+  const mergedObject = mergeValid(live, config, type);
 
-  const set = filter(fieldSetOf(config, type));
-  const last = reconciled.get(self);
-  const owners = new Map(reconciled).set(self, { set, apiVersion, applied: true });
-  const object = last === undefined ? merged : prune(merged, last, set, owners.values(), type);
+  const appliedFields = filter(computeFieldSet(config, type));
+  const previousApply = ownersOrError.get(self);
+  const owners = new Map(ownersOrError).set(self, { set: appliedFields, apiVersion, isApplied: true });
+  const object = previousApply === undefined ? mergedObject : prune(mergedObject, previousApply, appliedFields, owners.values(), type);
 
   const comparison = compare(live, object, type);
-  if (!comparison.valid) return { kind: "failed", message: incomparable(live, object, type) };
-  const { conflicts, touched, ownersAfter } = resolveOwnership(filterComparison(comparison, filter), owners, self);
-  const forced = (): WriteResult => ({ kind: "written", object, unchanged: equalValues(live, object), owners: ownersAfter(), touched });
-  return force || conflicts.size === 0 ? forced() : { kind: "conflict", conflicts, touched, forced };
+  if (!comparison.isValid) return { kind: "failed", message: formatComparisonError(live, object, type) };
+  const { conflicts, touchedFields, computeNewOwners } = resolveOwnership(filterComparison(comparison, filter), owners, self);
+  const writeWithForce = (): WriteResult => ({
+    kind: "written",
+    object,
+    unchanged: equalValues(live, object),
+    owners: computeNewOwners(),
+    touchedFields,
+  });
+  return force || conflicts.size === 0 ? writeWithForce() : { kind: "conflict", conflicts, touchedFields, writeWithForce };
 }
 
 /** Replaces the object. The writer takes the changed and added fields from all other managers. */
-export function update(write: Write): WriteOutcome {
+export function update(write: WriteRequest): WriteOutcome {
   const { live, object, type, apiVersion, self, filter } = write;
-  const reconciled = reconcileOwners(write);
-  if (typeof reconciled === "string") return { kind: "failed", message: reconciled };
+  const ownersOrError = reconcileOwners(write);
+  if (typeof ownersOrError === "string") return { kind: "failed", message: ownersOrError };
   const comparison = compare(live, object, type);
-  if (!comparison.valid) return { kind: "failed", message: incomparable(live, object, type) };
-  const { touched, ownersAfter } = resolveOwnership(filterComparison(comparison, filter), reconciled, self);
-  const owners = new Map(ownersAfter());
-  const before = owners.get(self)?.set ?? emptySet;
-  const set = filter(union(difference(before, comparison.removed), union(comparison.modified, comparison.added)));
+  if (!comparison.isValid) return { kind: "failed", message: formatComparisonError(live, object, type) };
+  const { touchedFields, computeNewOwners } = resolveOwnership(filterComparison(comparison, filter), ownersOrError, self);
+  const owners = new Map(computeNewOwners());
+  const previousFields = owners.get(self)?.set ?? emptySet;
+  const set = filter(union(difference(previousFields, comparison.removed), union(comparison.modified, comparison.added)));
   if (isEmpty(set)) owners.delete(self);
-  else owners.set(self, { set, apiVersion, applied: false });
-  return { kind: "written", owners, touched, object, unchanged: equalValues(live, object) };
+  else owners.set(self, { set, apiVersion, isApplied: false });
+  return { kind: "written", owners, touchedFields, object, unchanged: equalValues(live, object) };
 }
 
 interface OwnershipResult {
   readonly conflicts: ReadonlyMap<string, FieldSet>;
-  readonly touched: FieldSet;
+  readonly touchedFields: FieldSet;
   /** The owners after other managers have lost the taken and removed fields. */
-  readonly ownersAfter: () => Owners;
+  readonly computeNewOwners: () => OwnedSetsByManager;
 }
 
 /** Computes a change's conflicts with other managers, and the resulting ownership. */
-function resolveOwnership({ removed, modified, added }: Comparison, owners: Owners, self: string): OwnershipResult {
-  const changed = union(modified, added);
+function resolveOwnership({ removed, modified, added }: Comparison, owners: OwnedSetsByManager, writerKey: string): OwnershipResult {
+  const changedFields = union(modified, added);
   const conflicts = new Map<string, FieldSet>();
   for (const [key, { set }] of owners) {
-    if (key === self) continue;
-    const conflict = intersection(set, changed);
-    if (!isEmpty(conflict)) conflicts.set(key, conflict);
+    if (key === writerKey) continue;
+    const conflictingFields = intersection(set, changedFields);
+    if (!isEmpty(conflictingFields)) conflicts.set(key, conflictingFields);
   }
-  const ownersAfter = (): Owners => {
-    const left = new Map<string, OwnedSet>();
-    for (const [key, owned] of owners) {
-      const set = key === self ? owned.set : difference(difference(owned.set, conflicts.get(key) ?? emptySet), removed);
-      if (!isEmpty(set)) left.set(key, set === owned.set ? owned : { ...owned, set });
+  const computeNewOwners = (): OwnedSetsByManager => {
+    const remainingOwners = new Map<string, VersionedSet>();
+    for (const [key, ownedSet] of owners) {
+      const set = key === writerKey ? ownedSet.set : difference(difference(ownedSet.set, conflicts.get(key) ?? emptySet), removed);
+      if (!isEmpty(set)) remainingOwners.set(key, set === ownedSet.set ? ownedSet : { ...ownedSet, set });
     }
-    return left;
+    return remainingOwners;
   };
-  return { conflicts, touched: union(changed, removed), ownersAfter };
+  return { conflicts, touchedFields: union(changedFields, removed), computeNewOwners };
 }
 
-function filterComparison({ removed, modified, added, valid }: Comparison, filter: Filter): Comparison {
-  return { removed: filter(removed), modified: filter(modified), added: filter(added), valid };
+function filterComparison({ removed, modified, added, isValid }: Comparison, filter: FieldSetFilter): Comparison {
+  return { removed: filter(removed), modified: filter(modified), added: filter(added), isValid };
 }
 
-/** Pruning can empty a list's item into null, which no comparison accepts. */
-function incomparable(live: Value, object: Value, type: SchemaType): string {
+/** Builds the error message for two objects that cannot be compared. This can happen when pruning empties a list item to null. */
+function formatComparisonError(live: Value, object: Value, type: SchemaType): string {
   const problems = [live, object].flatMap((value) => validate(value, type, { allowDuplicates: true }));
   return `failed to compare objects: ${problems.length > 0 ? printProblems(problems) : "a list's items cannot be told apart"}`;
 }
 
 /** Reconciles each owner's set with the current schema of its version, or returns an error message. */
-function reconcileOwners({ owners, type, apiVersion, typeAt }: Write): Owners | string {
-  let changed: Map<string, OwnedSet> | undefined;
-  for (const [key, owned] of owners) {
-    const ownType = owned.apiVersion === apiVersion ? type : (typeAt?.(owned.apiVersion) ?? type);
-    const { set, problem } = reconcile(owned.set, ownType);
+function reconcileOwners({ owners, type, apiVersion, typeAt }: WriteRequest): OwnedSetsByManager | string {
+  let reconciledOwners: Map<string, VersionedSet> | undefined;
+  for (const [key, ownedSet] of owners) {
+    const ownerType = ownedSet.apiVersion === apiVersion ? type : (typeAt?.(ownedSet.apiVersion) ?? type);
+    const { set, problem } = reconcile(ownedSet.set, ownerType);
     if (problem !== undefined) return `errors reconciling field set with schema: ${problem}`;
-    if (set !== owned.set) {
-      changed ??= new Map(owners);
-      changed.set(key, { ...owned, set });
+    if (set !== ownedSet.set) {
+      reconciledOwners ??= new Map(owners);
+      reconciledOwners.set(key, { ...ownedSet, set });
     }
   }
-  return changed ?? owners;
+  return reconciledOwners ?? owners;
 }
 
 /**
- * Removes the fields that the applier dropped and no other manager owns. `last` is the set of its previous apply; `owners` already has the
- * new one. A list item or free-form map key is removed with its descendants; a declared struct stays while any of its fields is owned.
+ * Removes the fields that the applier dropped and no other manager owns. `previousApply` holds the applier's old fields; `owners` already
+ * has its new ones. A list item or free-form map key is removed with its descendants; a declared struct stays while any of its fields is
+ * owned.
  * Counterpart in Go: merge `Updater.prune`, addBackOwnedItems, addBackDanglingItems.
  */
-function prune(merged: Value, last: OwnedSet, now: FieldSet, owners: Iterable<OwnedSet>, type: SchemaType): Value {
-  const dropped = difference(last.set, now);
-  if (isEmpty(dropped)) return merged;
-  const part = droppedPart(merged, dropped, now, type);
-  const toNamedFieldSet = (value: Value): FieldSet => ensureNamed(fieldSetOf(value, type), type);
-  const all = toNamedFieldSet(part);
-  let pruned = removeItems(part, ensureNamed(last.set, type), type);
-  for (const sets of groupSetsByVersion(owners, last.apiVersion)) {
-    const lost = difference(all, toNamedFieldSet(pruned));
-    pruned = removeItems(
-      part,
-      sets.reduce((rest, owned) => differenceNamed(rest, owned, type), lost),
+function prune(
+  mergedObject: Value,
+  previousApply: VersionedSet,
+  appliedFields: FieldSet,
+  owners: Iterable<VersionedSet>,
+  type: SchemaType,
+): Value {
+  const droppedFields = difference(previousApply.set, appliedFields);
+  if (isEmpty(droppedFields)) return mergedObject;
+  const droppedSubtree = reduceForPruning(mergedObject, droppedFields, appliedFields, type);
+  const toNamedFieldSet = (value: Value): FieldSet => ensureNamed(computeFieldSet(value, type), type);
+  const subtreeFields = toNamedFieldSet(droppedSubtree);
+  let prunedSubtree = removeItems(droppedSubtree, ensureNamed(previousApply.set, type), type);
+  for (const sets of groupSetsByVersion(owners, previousApply.apiVersion)) {
+    const missingFields = difference(subtreeFields, toNamedFieldSet(prunedSubtree));
+    prunedSubtree = removeItems(
+      droppedSubtree,
+      sets.reduce((unownedFields, ownedFields) => differenceNamed(unownedFields, ownedFields, type), missingFields),
       type,
     );
   }
-  const gone = difference(all, toNamedFieldSet(pruned));
-  return removeItems(merged, difference(gone, differenceNamed(gone, last.set, type)), type);
+  const prunedFields = difference(subtreeFields, toNamedFieldSet(prunedSubtree));
+  return removeItems(mergedObject, difference(prunedFields, differenceNamed(prunedFields, previousApply.set, type)), type);
 }
 
 /** Groups the managers' sets by API version, starting with that of the previous apply. */
-function groupSetsByVersion(owners: Iterable<OwnedSet>, first: string): readonly (readonly FieldSet[])[] {
-  const byVersion = new Map<string, FieldSet[]>();
+function groupSetsByVersion(owners: Iterable<VersionedSet>, firstVersion: string): readonly (readonly FieldSet[])[] {
+  const setsByVersion = new Map<string, FieldSet[]>();
   for (const { apiVersion, set } of owners) {
-    const existing = byVersion.get(apiVersion);
-    if (existing === undefined) byVersion.set(apiVersion, [set]);
-    else existing.push(set);
+    const versionSets = setsByVersion.get(apiVersion);
+    if (versionSets === undefined) setsByVersion.set(apiVersion, [set]);
+    else versionSets.push(set);
   }
-  const versions = [...byVersion].sort(([a], [b]) => (a === first ? -1 : b === first ? 1 : compareNames(a, b)));
+  const versions = [...setsByVersion].sort(([a], [b]) => (a === firstVersion ? -1 : b === firstVersion ? 1 : compareNames(a, b)));
   return versions.map(([, sets]) => sets);
 }

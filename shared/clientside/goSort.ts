@@ -14,22 +14,22 @@ export function sortAsGo<T>(items: T[], less: LessThan<T>): void {
 
 /** Sorts as `sort.SliceStable`. */
 export function sortStablyAsGo<T>(items: T[], less: LessThan<T>): void {
-  let size = 20;
-  for (let from = 0; from < items.length; from += size) insertionSort(items, from, Math.min(from + size, items.length), less);
-  for (; size < items.length; size *= 2) {
-    for (let from = 0; from + size < items.length; from += 2 * size) {
-      mergeNeighbours(items, from, from + size, Math.min(from + 2 * size, items.length), less);
+  let blockSize = 20;
+  for (let from = 0; from < items.length; from += blockSize) insertionSort(items, from, Math.min(from + blockSize, items.length), less);
+  for (; blockSize < items.length; blockSize *= 2) {
+    for (let from = 0; from + blockSize < items.length; from += 2 * blockSize) {
+      mergeAdjacentRanges(items, from, from + blockSize, Math.min(from + 2 * blockSize, items.length), less);
     }
   }
 }
 
 function insertionSort<T>(items: T[], from: number, to: number, less: LessThan<T>): void {
-  for (let i = from + 1; i < to; i++) sink(items, i, from, less);
+  for (let i = from + 1; i < to; i++) shiftItemLeft(items, i, from, less);
 }
 
-/** Moves an item towards the start as long as it belongs before its neighbour. */
-function sink<T>(items: T[], at: number, from: number, less: LessThan<T>): void {
-  for (let i = at; i > from && less(items[i] as T, items[i - 1] as T); i--) swap(items, i, i - 1);
+/** Insertion sort step: moves the item at `index` left until it no longer sorts before its left neighbour. */
+function shiftItemLeft<T>(items: T[], index: number, from: number, less: LessThan<T>): void {
+  for (let i = index; i > from && less(items[i] as T, items[i - 1] as T); i--) swap(items, i, i - 1);
 }
 
 function swap<T>(items: T[], i: number, j: number): void {
@@ -38,20 +38,20 @@ function swap<T>(items: T[], i: number, j: number): void {
   items[j] = item;
 }
 
-/** Pattern-defeating quicksort. Falls back to heapsort after `badChoices` unbalanced partitions. */
-function quickSort<T>(items: T[], start: number, end: number, badChoices: number, less: LessThan<T>): void {
-  let [from, to, badChoicesLeft] = [start, end, badChoices];
-  let balanced = true;
-  let inOrder = true;
+/** Pattern-defeating quicksort. Falls back to heapsort after `badPivotLimit` unbalanced partitions. */
+function quickSort<T>(items: T[], start: number, end: number, badPivotLimit: number, less: LessThan<T>): void {
+  let [from, to, badPivotsLeft] = [start, end, badPivotLimit];
+  let wasBalanced = true;
+  let wasPartitioned = true;
   while (to - from > 12) {
     const length = to - from;
-    if (badChoicesLeft === 0) {
+    if (badPivotsLeft === 0) {
       heapSort(items, from, to, less);
       return;
     }
-    if (!balanced) {
-      shuffleMiddle(items, from, length);
-      badChoicesLeft--;
+    if (!wasBalanced) {
+      breakPatterns(items, from, length);
+      badPivotsLeft--;
     }
     let { pivot, swaps } = choosePivot(items, from, length, less);
     if (swaps === 12) {
@@ -59,17 +59,17 @@ function quickSort<T>(items: T[], start: number, end: number, badChoices: number
       pivot = to - 1 - (pivot - from);
       swaps = 0;
     }
-    if (balanced && inOrder && swaps === 0 && finishSorted(items, from, to, less)) return;
-    const parts = partition(items, from, to, pivot, less);
-    inOrder = parts.inOrder;
-    const [leftLength, rightLength] = [parts.middle - from, to - parts.middle];
-    balanced = Math.min(leftLength, rightLength) >= Math.floor(length / 8);
+    if (wasBalanced && wasPartitioned && swaps === 0 && partialInsertionSort(items, from, to, less)) return;
+    const partitionResult = partition(items, from, to, pivot, less);
+    wasPartitioned = partitionResult.wasPartitioned;
+    const [leftLength, rightLength] = [partitionResult.pivotIndex - from, to - partitionResult.pivotIndex];
+    wasBalanced = Math.min(leftLength, rightLength) >= Math.floor(length / 8);
     if (leftLength < rightLength) {
-      quickSort(items, from, parts.middle, badChoicesLeft, less);
-      from = parts.middle + 1;
+      quickSort(items, from, partitionResult.pivotIndex, badPivotsLeft, less);
+      from = partitionResult.pivotIndex + 1;
     } else {
-      quickSort(items, parts.middle + 1, to, badChoicesLeft, less);
-      to = parts.middle;
+      quickSort(items, partitionResult.pivotIndex + 1, to, badPivotsLeft, less);
+      to = partitionResult.pivotIndex;
     }
   }
   insertionSort(items, from, to, less);
@@ -81,17 +81,17 @@ function partition<T>(
   to: number,
   pivot: number,
   less: LessThan<T>,
-): { readonly middle: number; readonly inOrder: boolean } {
+): { readonly pivotIndex: number; readonly wasPartitioned: boolean } {
   swap(items, from, pivot);
-  const value = items[from] as T;
+  const pivotValue = items[from] as T;
   let i = from + 1;
   let j = to - 1;
   for (let swaps = 0; ; swaps++) {
-    while (i <= j && less(items[i] as T, value)) i++;
-    while (i <= j && !less(items[j] as T, value)) j--;
+    while (i <= j && less(items[i] as T, pivotValue)) i++;
+    while (i <= j && !less(items[j] as T, pivotValue)) j--;
     if (i > j) {
       swap(items, j, from);
-      return { middle: j, inOrder: swaps === 0 };
+      return { pivotIndex: j, wasPartitioned: swaps === 0 };
     }
     swap(items, i++, j--);
   }
@@ -100,48 +100,48 @@ function partition<T>(
 /** Picks the median of three, or of three medians for longer lists, and counts the out-of-order pairs. */
 function choosePivot<T>(items: T[], from: number, length: number, less: LessThan<T>): { pivot: number; swaps: number } {
   let swaps = 0;
-  const order = (a: number, b: number): readonly [number, number] => {
+  const orderIndexPair = (a: number, b: number): readonly [number, number] => {
     if (!less(items[b] as T, items[a] as T)) return [a, b];
     swaps++;
     return [b, a];
   };
-  const median = (a: number, b: number, c: number): number => {
-    const [low, high] = order(a, b);
-    const [middle] = order(high, c);
-    return order(low, middle)[1];
+  const getMedianIndex = (a: number, b: number, c: number): number => {
+    const [low, high] = orderIndexPair(a, b);
+    const [middle] = orderIndexPair(high, c);
+    return orderIndexPair(low, middle)[1];
   };
   const quarter = Math.floor(length / 4);
-  const candidates = [1, 2, 3].map((part) => from + quarter * part);
-  const [a = 0, b = 0, c = 0] = length < 50 ? candidates : candidates.map((index) => median(index - 1, index, index + 1));
-  const pivot = median(a, b, c);
+  const candidates = [1, 2, 3].map((quartile) => from + quarter * quartile);
+  const [a = 0, b = 0, c = 0] = length < 50 ? candidates : candidates.map((index) => getMedianIndex(index - 1, index, index + 1));
+  const pivot = getMedianIndex(a, b, c);
   return { pivot, swaps };
 }
 
 /** Partial insertion sort: moves a few misplaced items and returns whether the range is then sorted. */
-function finishSorted<T>(items: T[], from: number, to: number, less: LessThan<T>): boolean {
+function partialInsertionSort<T>(items: T[], from: number, to: number, less: LessThan<T>): boolean {
   let i = from + 1;
-  for (let moved = 0; moved < 5; moved++) {
+  for (let moveCount = 0; moveCount < 5; moveCount++) {
     while (i < to && !less(items[i] as T, items[i - 1] as T)) i++;
     if (i === to) return true;
     if (to - from < 50) return false;
     swap(items, i, i - 1);
-    if (i - from >= 2) sink(items, i - 1, 0, less);
+    if (i - from >= 2) shiftItemLeft(items, i - 1, 0, less);
     if (to - i >= 2) for (let j = i + 1; j < to && less(items[j] as T, items[j - 1] as T); j++) swap(items, j, j - 1);
   }
   return false;
 }
 
 /** Breaks patterns that cause bad pivots, using random numbers seeded with the length. */
-function shuffleMiddle<T>(items: T[], from: number, length: number): void {
+function breakPatterns<T>(items: T[], from: number, length: number): void {
   let random = BigInt(length);
   const mask = (1n << BigInt(32 - Math.clz32(length))) - 1n;
   const middle = from + Math.floor(length / 4) * 2;
-  for (let at = middle - 1; at <= middle + 1; at++) {
+  for (let index = middle - 1; index <= middle + 1; index++) {
     random = BigInt.asUintN(64, random ^ (random << 13n));
     random ^= random >> 7n;
     random = BigInt.asUintN(64, random ^ (random << 17n));
-    const other = Number(random & mask);
-    swap(items, at, from + (other >= length ? other - length : other));
+    const randomIndex = Number(random & mask);
+    swap(items, index, from + (randomIndex >= length ? randomIndex - length : randomIndex));
   }
 }
 
@@ -161,50 +161,50 @@ function heapSort<T>(items: T[], from: number, to: number, less: LessThan<T>): v
   }
 }
 
-/** Merges two sorted neighbours in place: `from` … `middle` and `middle` … `to`. */
-function mergeNeighbours<T>(items: T[], from: number, middle: number, to: number, less: LessThan<T>): void {
+/** Merges the two adjacent sorted ranges [from, middle) and [middle, to) in place. */
+function mergeAdjacentRanges<T>(items: T[], from: number, middle: number, to: number, less: LessThan<T>): void {
   if (middle - from === 1) {
-    rotate(
+    swapAdjacentRanges(
       items,
       from,
       middle,
-      search(middle, to, (at) => !less(items[at] as T, items[from] as T)),
+      binarySearch(middle, to, (index) => !less(items[index] as T, items[from] as T)),
     );
     return;
   }
   if (to - middle === 1) {
-    rotate(
+    swapAdjacentRanges(
       items,
-      search(from, middle, (at) => less(items[middle] as T, items[at] as T)),
+      binarySearch(from, middle, (index) => less(items[middle] as T, items[index] as T)),
       middle,
       to,
     );
     return;
   }
-  const half = Math.floor((from + to) / 2);
-  const sum = half + middle;
-  const [low, high] = middle > half ? [sum - to, half] : [from, middle];
-  const start = search(low, high, (at) => less(items[sum - 1 - at] as T, items[at] as T));
-  const end = sum - start;
-  if (start < middle && middle < end) rotate(items, start, middle, end);
-  if (from < start && start < half) mergeNeighbours(items, from, start, half, less);
-  if (half < end && end < to) mergeNeighbours(items, half, end, to, less);
+  const midpoint = Math.floor((from + to) / 2);
+  const mirrorIndexSum = midpoint + middle;
+  const [low, high] = middle > midpoint ? [mirrorIndexSum - to, midpoint] : [from, middle];
+  const start = binarySearch(low, high, (index) => less(items[mirrorIndexSum - 1 - index] as T, items[index] as T));
+  const end = mirrorIndexSum - start;
+  if (start < middle && middle < end) swapAdjacentRanges(items, start, middle, end);
+  if (from < start && start < midpoint) mergeAdjacentRanges(items, from, start, midpoint, less);
+  if (midpoint < end && end < to) mergeAdjacentRanges(items, midpoint, end, to, less);
 }
 
 /** Binary search for the first index at which a monotonic predicate holds. */
-function search(from: number, to: number, holds: (at: number) => boolean): number {
+function binarySearch(from: number, to: number, predicate: (index: number) => boolean): number {
   let [low, high] = [from, to];
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    if (holds(middle)) high = middle;
+    if (predicate(middle)) high = middle;
     else low = middle + 1;
   }
   return low;
 }
 
-/** Swaps two adjacent ranges. */
-function rotate<T>(items: T[], from: number, middle: number, to: number): void {
-  const first = items.slice(from, middle);
+/** Swaps the ranges [from, middle) and [middle, to) in place. */
+function swapAdjacentRanges<T>(items: T[], from: number, middle: number, to: number): void {
+  const firstRange = items.slice(from, middle);
   items.copyWithin(from, middle, to);
-  for (const [at, item] of first.entries()) items[to - first.length + at] = item;
+  for (const [offset, item] of firstRange.entries()) items[to - firstRange.length + offset] = item;
 }

@@ -5,13 +5,13 @@
  */
 import { isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { sortStablyAsGo } from "./goSort.ts";
-import { directiveKey, findByKey, requireMergeKey, type Walk } from "./patching.ts";
+import { findByKey, type PatchTraversal, patchDirectiveKey, requireMergeKey } from "./patching.ts";
 
 /** How the items of a list are identified. */
-export interface ItemKeys {
-  /** Whether the items are maps. */
-  readonly maps: boolean;
-  /** "" if the list has no merge key. */
+export interface ListItemIdentity {
+  /** True if the list's items are maps, false if they are scalars. */
+  readonly itemsAreMaps: boolean;
+  /** The field that identifies an item, or "" if the list has no merge key. */
   readonly mergeKey: string;
 }
 
@@ -19,71 +19,84 @@ export interface ItemKeys {
  * Orders a merged list. Items in the patch follow the patch's order and the rest follow the live order. The two are interleaved: a
  * live-only item comes first only if it did in the live list.
  */
-export function orderMergedItems(walk: Walk, merged: ValueList, order: ValueList, live: ValueList, keys: ItemKeys): ValueList {
-  const { mergeKey } = keys;
+export function orderMergedItems(
+  walk: PatchTraversal,
+  mergedItems: ValueList,
+  patchOrder: ValueList,
+  liveItems: ValueList,
+  identity: ListItemIdentity,
+): ValueList {
+  const { mergeKey } = identity;
   const orderedKeys = new Set<Value>();
-  for (const item of order) {
+  for (const item of patchOrder) {
     if (mergeKey === "") orderedKeys.add(item);
     else if (isMap(item) && item.has(mergeKey)) orderedKeys.add(item.get(mergeKey) ?? null);
   }
-  const patched: Value[] = [];
-  const others: Value[] = [];
-  for (const item of merged) {
+  const patchItems: Value[] = [];
+  const liveOnlyItems: Value[] = [];
+  for (const item of mergedItems) {
     const key = mergeKey === "" ? item : requireMergeKey(walk, item, mergeKey);
-    (orderedKeys.has(key) ? patched : others).push(item);
+    (orderedKeys.has(key) ? patchItems : liveOnlyItems).push(item);
   }
-  const [left, right] = [sortByOrder(walk, others, live, keys), sortByOrder(walk, patched, order, keys)];
-  if (left.length === 0) return right;
-  return right.length === 0 ? left : interleave(left, right, createIndexLookup(walk, live, keys));
+  const [sortedLiveOnlyItems, sortedPatchItems] = [
+    sortByOrder(walk, liveOnlyItems, liveItems, identity),
+    sortByOrder(walk, patchItems, patchOrder, identity),
+  ];
+  if (sortedLiveOnlyItems.length === 0) return sortedPatchItems;
+  return sortedPatchItems.length === 0
+    ? sortedLiveOnlyItems
+    : interleave(sortedLiveOnlyItems, sortedPatchItems, createIndexLookup(walk, liveItems, identity));
 }
 
-/** The items in the order in which another list has them; those to be deleted come last. */
-export function sortByOrder(walk: Walk, items: ValueList, order: ValueList, keys: ItemKeys): ValueList {
-  if (keys.maps) for (const list of [items, order]) for (const item of list) requireMergeKey(walk, item, keys.mergeKey);
-  const isDeletion = (item: Value): boolean => keys.maps && isMap(item) && item.get(directiveKey) === "delete";
-  const rest = items.filter((item) => !isDeletion(item));
-  if (rest.length < 2) return rest.length === items.length ? items : [...rest, ...items.filter(isDeletion)];
-  const getIndex = createIndexLookup(walk, order, keys);
-  const indexed = rest.map((item) => ({ item, index: getIndex(item) }));
-  if (indexed.every(({ index }) => index >= 0)) indexed.sort((a, b) => a.index - b.index);
+/** Sorts items by their position in the list `order`. Items with a `$patch: delete` directive come last. */
+export function sortByOrder(walk: PatchTraversal, items: ValueList, order: ValueList, identity: ListItemIdentity): ValueList {
+  if (identity.itemsAreMaps) for (const list of [items, order]) for (const item of list) requireMergeKey(walk, item, identity.mergeKey);
+  const isDeletion = (item: Value): boolean => identity.itemsAreMaps && isMap(item) && item.get(patchDirectiveKey) === "delete";
+  const keptItems = items.filter((item) => !isDeletion(item));
+  if (keptItems.length < 2) return keptItems.length === items.length ? items : [...keptItems, ...items.filter(isDeletion)];
+  const getIndex = createIndexLookup(walk, order, identity);
+  const indexedItems = keptItems.map((item) => ({ item, index: getIndex(item) }));
+  if (indexedItems.every(({ index }) => index >= 0)) indexedItems.sort((a, b) => a.index - b.index);
   // Go's comparator is true in both directions if either item has no index.
-  else sortStablyAsGo(indexed, (a, b) => a.index < 0 || b.index < 0 || a.index < b.index);
-  const sorted = indexed.map(({ item }) => item);
-  return rest.length === items.length ? sorted : [...sorted, ...items.filter(isDeletion)];
+  else sortStablyAsGo(indexedItems, (a, b) => a.index < 0 || b.index < 0 || a.index < b.index);
+  const sortedItems = indexedItems.map(({ item }) => item);
+  return keptItems.length === items.length ? sortedItems : [...sortedItems, ...items.filter(isDeletion)];
 }
 
 type IndexLookup = (item: Value) => number;
 
 /** Builds a lookup for the first index of an item's key in a list; −1 if absent. */
-function createIndexLookup(walk: Walk, list: ValueList, { maps, mergeKey }: ItemKeys): IndexLookup {
-  const getKey = (item: Value): Value => (maps ? ((isMap(item) ? item.get(mergeKey) : null) ?? null) : item);
-  const indexes = new Map<Value, number>();
+function createIndexLookup(walk: PatchTraversal, list: ValueList, { itemsAreMaps, mergeKey }: ListItemIdentity): IndexLookup {
+  const getKey = (item: Value): Value => (itemsAreMaps ? ((isMap(item) ? item.get(mergeKey) : null) ?? null) : item);
+  const firstIndexByKey = new Map<Value, number>();
   for (const [index, item] of list.entries()) {
     const key = getKey(item);
-    if (!indexes.has(key)) indexes.set(key, index);
+    if (!firstIndexByKey.has(key)) firstIndexByKey.set(key, index);
   }
-  return (item) => findByKey(walk, indexes, getKey(item)) ?? -1;
+  return (item) => findByKey(walk, firstIndexByKey, getKey(item)) ?? -1;
 }
 
-function interleave(others: ValueList, patched: ValueList, getIndex: IndexLookup): ValueList {
+function interleave(liveOnlyItems: ValueList, patchItems: ValueList, getIndex: IndexLookup): ValueList {
   const result: Value[] = [];
   let i = 0;
   let j = 0;
-  while (i < others.length && j < patched.length) {
-    const other = getIndex(others[i] as Value);
-    const next = getIndex(patched[j] as Value);
-    result.push((other >= 0 && next >= 0 && other < next ? others[i++] : patched[j++]) as Value);
+  while (i < liveOnlyItems.length && j < patchItems.length) {
+    const liveOnlyItemIndex = getIndex(liveOnlyItems[i] as Value);
+    const patchItemIndex = getIndex(patchItems[j] as Value);
+    result.push(
+      (liveOnlyItemIndex >= 0 && patchItemIndex >= 0 && liveOnlyItemIndex < patchItemIndex ? liveOnlyItems[i++] : patchItems[j++]) as Value,
+    );
   }
-  for (; i < others.length; i++) result.push(others[i] as Value);
-  for (; j < patched.length; j++) result.push(patched[j] as Value);
+  for (; i < liveOnlyItems.length; i++) result.push(liveOnlyItems[i] as Value);
+  for (; j < patchItems.length; j++) result.push(patchItems[j] as Value);
   return result;
 }
 
 /** Deduplicates scalars in place by moving the last item over each duplicate, and returns the new length. */
 export function dedupeInPlace(items: Value[]): number {
-  const distinct = new Set(items).size;
+  const distinctCount = new Set(items).size;
   let length = items.length;
-  if (length === distinct) return length;
+  if (length === distinctCount) return length;
   const indexesByValue = new Map<Value, number[]>();
   const recordIndex = (index: number): void => {
     const indexes = indexesByValue.get(items[index] as Value);
@@ -91,9 +104,9 @@ export function dedupeInPlace(items: Value[]): number {
     else indexes.push(index);
   };
   for (const index of items.keys()) recordIndex(index);
-  for (let i = 0; length > distinct; i++) {
+  for (let i = 0; length > distinctCount; i++) {
     const item = items[i] as Value;
-    // The old index of a moved item is beyond the new length.
+    // Indexes recorded for items that have since moved are stale. They lie beyond the new length, so they are skipped.
     for (const index of (indexesByValue.get(item) ?? []).sort((a, b) => a - b)) {
       if (index <= i || index >= length) continue;
       while (index < length && items[index] === item) items[index] = items[--length] as Value;

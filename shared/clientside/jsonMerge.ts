@@ -7,68 +7,68 @@ import { equalValues } from "../fieldpath/compare.ts";
 import { parseJson, printJsonNumber } from "../fieldpath/json.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { type Patched, printGo } from "./patching.ts";
+import { formatAsGoValue, type PatchResult } from "./patching.ts";
 import type { ThreeWayInputs } from "./strategicDiff.ts";
 
-/** The object after a patch. */
+/** Applies a JSON merge patch and returns the patched object. */
 export function applyJsonMergePatch(current: ValueMap, patch: ValueMap): ValueMap {
   const result = new Map(current);
-  for (const [key, part] of patch) {
-    const before = result.get(key);
-    if (part === null) result.delete(key);
+  for (const [key, patchValue] of patch) {
+    const currentValue = result.get(key);
+    if (patchValue === null) result.delete(key);
     // A list that replaces a map keeps its nulls, unlike any other new value.
-    else if (isMap(before)) result.set(key, isMap(part) ? applyJsonMergePatch(before, part) : part);
-    else result.set(key, withoutNulls(part));
+    else if (isMap(currentValue)) result.set(key, isMap(patchValue) ? applyJsonMergePatch(currentValue, patchValue) : patchValue);
+    else result.set(key, withoutNulls(patchValue));
   }
   return result;
 }
 
-/** The value without the nulls in its maps, as kubectl creates objects too. Items that are null stay. */
+/** Recursively removes map entries whose value is null, as kubectl also does when it creates an object. Null list items stay. */
 export function withoutNulls(value: Value): Value {
   if (isList(value)) return value.map(withoutNulls);
   if (!isMap(value)) return value;
-  return new Map([...value].filter(([, part]) => part !== null).map(([key, part]) => [key, withoutNulls(part)]));
+  return new Map([...value].filter(([, child]) => child !== null).map(([key, child]) => [key, withoutNulls(child)]));
 }
 
 /** Creates a three-way JSON merge patch. */
-export function createJsonMergePatch({ original, modified, current }: ThreeWayInputs): Patched {
-  const wanted = toFloatMap(modified);
+export function createJsonMergePatch({ original, modified, current }: ThreeWayInputs): PatchResult {
+  const desiredObject = toFloatMap(modified);
   const patch = applyJsonMergePatch(
-    filterPatch(diff(toFloatMap(original), wanted), "deletions"),
-    filterPatch(diff(toFloatMap(current), wanted), "changes"),
+    filterPatch(createTwoWayPatch(toFloatMap(original), desiredObject), "deletions"),
+    filterPatch(createTwoWayPatch(toFloatMap(current), desiredObject), "changes"),
   );
-  const changed = identityFields.find((path) => valueAt(patch, ...path) !== undefined);
-  if (changed === undefined) return { value: patch };
-  return { problem: { path: fieldPath(...changed), message: `precondition failed for: ${printGo(patch)}` } };
+  const changedIdentityPath = identityFields.find((path) => valueAt(patch, ...path) !== undefined);
+  if (changedIdentityPath === undefined) return { value: patch };
+  return { problem: { path: fieldPath(...changedIdentityPath), message: `precondition failed for: ${formatAsGoValue(patch)}` } };
 }
 
 /** Identity fields that an apply must not change. */
 const identityFields = [["apiVersion"], ["kind"], ["metadata", "name"]];
 
-/** The patch from one map to another. */
-function diff(from: ValueMap, to: ValueMap): ValueMap {
+/** Creates the JSON merge patch that turns `from` into `to`. */
+function createTwoWayPatch(from: ValueMap, to: ValueMap): ValueMap {
   const patch = new Map<string, Value>();
-  for (const [key, after] of to) {
-    const before = from.get(key);
-    if (isMap(before) && isMap(after)) {
-      const below = diff(before, after);
-      if (below.size > 0) patch.set(key, below);
-    } else if (before === undefined || !equalValues(before, after)) patch.set(key, after);
+  for (const [key, newValue] of to) {
+    const oldValue = from.get(key);
+    if (isMap(oldValue) && isMap(newValue)) {
+      const nestedPatch = createTwoWayPatch(oldValue, newValue);
+      if (nestedPatch.size > 0) patch.set(key, nestedPatch);
+    } else if (oldValue === undefined || !equalValues(oldValue, newValue)) patch.set(key, newValue);
   }
   for (const key of from.keys()) if (!to.has(key)) patch.set(key, null);
   return patch;
 }
 
 /** Extracts either the deletions (nulls) or the changes from a patch. An empty map counts as a change. */
-function filterPatch(patch: ValueMap, wanted: "deletions" | "changes"): ValueMap {
-  const part = new Map<string, Value>();
+function filterPatch(patch: ValueMap, selection: "deletions" | "changes"): ValueMap {
+  const filteredPatch = new Map<string, Value>();
   for (const [key, value] of patch) {
     if (isMap(value) && value.size > 0) {
-      const below = filterPatch(value, wanted);
-      if (below.size > 0) part.set(key, below);
-    } else if ((value === null) === (wanted === "deletions")) part.set(key, value);
+      const nestedPatch = filterPatch(value, selection);
+      if (nestedPatch.size > 0) filteredPatch.set(key, nestedPatch);
+    } else if ((value === null) === (selection === "deletions")) filteredPatch.set(key, value);
   }
-  return part;
+  return filteredPatch;
 }
 
 function toFloatMap(map: ValueMap): ValueMap {

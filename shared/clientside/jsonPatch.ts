@@ -5,7 +5,7 @@
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, utf8Length } from "../fieldpath/json.ts";
-import { isList, isMap, maxDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, maxNestingDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 
 /** The server's error for a rejected patch. `reason`: why the operation failed, which the server's response omits. */
 export interface PatchRefusal {
@@ -14,86 +14,87 @@ export interface PatchRefusal {
   readonly reason?: string;
 }
 
-/** The object after the patch, or the refusal. */
+/** Applies a JSON patch. Returns the patched object, or the error with which the server would reject the patch. */
 export function applyJsonPatch(object: Value, patch: Value): { readonly value: Value } | { readonly refusal: PatchRefusal } {
-  const malformed = findShapeProblem(patch);
-  if (malformed !== undefined) return { refusal: { code: 400, message: `error decoding patch: json: cannot unmarshal ${malformed}` } };
+  const shapeProblem = findShapeProblem(patch);
+  if (shapeProblem !== undefined)
+    return { refusal: { code: 400, message: `error decoding patch: json: cannot unmarshal ${shapeProblem}` } };
   const operations = isList(patch) ? patch : [];
   if (operations.length > maxOperations) {
     const message = `The allowed maximum operations in a JSON patch is ${maxOperations}, got ${operations.length}`;
     return { refusal: { code: 413, message: `Request entity too large: ${message}` } };
   }
-  const state: PatchState = { top: new Map([["", deepCopy(object)]]), copiedBytes: 0 };
+  const state: PatchState = { rootHolder: new Map([["", deepCopy(object)]]), copiedBytes: 0 };
   for (const [index, operation] of operations.entries()) {
-    const reason = perform(state, operation);
-    if (reason !== undefined) return { refusal: failure(`operation ${index + 1}: ${reason}`) };
+    const reason = applyOperation(state, operation);
+    if (reason !== undefined) return { refusal: createPatchRefusal(`operation ${index + 1}: ${reason}`) };
   }
-  const value = state.top.get("") ?? null;
-  return isTooDeep(value) ? { refusal: failure(tooDeep) } : { value };
+  const value = state.rootHolder.get("") ?? null;
+  return isTooDeep(value) ? { refusal: createPatchRefusal(tooDeepMessage) } : { value };
 }
 
-/** The server's limits. */
+/** The API server's limits on a JSON patch: the number of operations, and the bytes that copy operations may add. */
 const maxOperations = 10_000;
 const maxCopiedBytes = 3 * 1024 * 1024;
 
-const tooDeep = `the object would nest deeper than ${maxDepth} levels`;
+const tooDeepMessage = `the object would nest deeper than ${maxNestingDepth} levels`;
 
-function failure(reason: string): PatchRefusal {
+function createPatchRefusal(reason: string): PatchRefusal {
   return { code: 422, message: "the server rejected our request due to an error in our request", reason };
 }
 
-/** A value that is changed in place. */
-type Draft = Exclude<Value, object> | null | Parent;
-type Parent = Draft[] | Map<string, Draft>;
+/** A mutable copy of a JSON value, which patch operations change in place. */
+type MutableValue = Exclude<Value, object> | null | MutableContainer;
+type MutableContainer = MutableValue[] | Map<string, MutableValue>;
 
 interface PatchState {
   /** Wraps the object under an empty key, so that the root has a parent like any other value. */
-  readonly top: Map<string, Draft>;
+  readonly rootHolder: Map<string, MutableValue>;
   /** The total size added by copy operations. */
   copiedBytes: number;
 }
 
 /** The target of a JSON pointer, which need not exist. */
 interface PointerTarget {
-  readonly parent: Parent;
-  readonly step: string;
+  readonly parent: MutableContainer;
+  readonly keyOrIndex: string;
 }
 
-/** Performs an operation, or says why it can't. */
-function perform(state: PatchState, operation: Value): string | undefined {
-  const kind = stringAt(operation, "op") ?? "";
+/** Applies one patch operation. Returns the reason if it fails, and undefined on success. */
+function applyOperation(state: PatchState, operation: Value): string | undefined {
+  const operationName = stringAt(operation, "op") ?? "";
   const path = stringAt(operation, "path");
   const from = stringAt(operation, "from") ?? "";
   const value = deepCopy(valueAt(operation, "value") ?? null);
   if (path === undefined) return "it has no path";
-  switch (kind) {
+  switch (operationName) {
     case "add":
-      return insert(resolvePointer(state, path), value) ? undefined : describeFailedAdd(path);
+      return insertAtTarget(resolvePointer(state, path), value) ? undefined : describeFailedAdd(path);
     case "remove":
-      return remove(resolvePointer(state, path)) ? undefined : describeMissing(path);
+      return removeTarget(resolvePointer(state, path)) ? undefined : describeMissing(path);
     case "replace":
-      if (path === "" && !isParent(value)) return "only a map can replace the object";
-      return replace(resolvePointerOrRoot(state, path), value) ? undefined : describeMissing(path);
+      if (path === "" && !isContainer(value)) return "only a map can replace the object";
+      return replaceTarget(resolvePointerOrRoot(state, path), value) ? undefined : describeMissing(path);
     case "test": {
-      const found = read(resolvePointerOrRoot(state, path));
-      return found !== undefined && equalValues(found, value) ? undefined : `${path} has another value`;
+      const actualValue = readTarget(resolvePointerOrRoot(state, path));
+      return actualValue !== undefined && equalValues(actualValue, value) ? undefined : `${path} has another value`;
     }
     case "move": {
       const source = resolvePointer(state, from);
-      const moved = read(source);
-      if (moved === undefined || !remove(source)) return describeMissing(from);
-      return insert(resolvePointer(state, path), moved) ? undefined : describeFailedAdd(path);
+      const movedValue = readTarget(source);
+      if (movedValue === undefined || !removeTarget(source)) return describeMissing(from);
+      return insertAtTarget(resolvePointer(state, path), movedValue) ? undefined : describeFailedAdd(path);
     }
     case "copy": {
-      const original = read(resolvePointer(state, from));
-      if (original === undefined) return describeMissing(from);
-      if (isTooDeep(original)) return tooDeep;
-      state.copiedBytes += utf8Length(printJson(original, { html: true }));
+      const sourceValue = readTarget(resolvePointer(state, from));
+      if (sourceValue === undefined) return describeMissing(from);
+      if (isTooDeep(sourceValue)) return tooDeepMessage;
+      state.copiedBytes += utf8Length(printJson(sourceValue, { html: true }));
       if (state.copiedBytes > maxCopiedBytes) return "copies may add 3 MiB";
-      return insert(resolvePointer(state, path), deepCopy(original)) ? undefined : describeFailedAdd(path);
+      return insertAtTarget(resolvePointer(state, path), deepCopy(sourceValue)) ? undefined : describeFailedAdd(path);
     }
     default:
-      return `"${kind}" is no operation`;
+      return `"${operationName}" is no operation`;
   }
 }
 
@@ -106,74 +107,74 @@ function describeFailedAdd(path: string): string {
 }
 
 /** Resolves a pointer. Undefined if the parent is missing, and for the root, which cannot be added, removed or copied. */
-function resolvePointer({ top }: PatchState, path: string): PointerTarget | undefined {
-  const [, ...steps] = path.split("/").map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
-  const last = steps.pop();
-  let parent = top.get("");
-  for (const step of steps) parent = isParent(parent) ? read({ parent, step }) : undefined;
-  return last !== undefined && isParent(parent) ? { parent, step: last } : undefined;
+function resolvePointer({ rootHolder }: PatchState, path: string): PointerTarget | undefined {
+  const [, ...segments] = path.split("/").map((segment) => segment.replaceAll("~1", "/").replaceAll("~0", "~"));
+  const lastSegment = segments.pop();
+  let parent = rootHolder.get("");
+  for (const segment of segments) parent = isContainer(parent) ? readTarget({ parent, keyOrIndex: segment }) : undefined;
+  return lastSegment !== undefined && isContainer(parent) ? { parent, keyOrIndex: lastSegment } : undefined;
 }
 
 function resolvePointerOrRoot(state: PatchState, path: string): PointerTarget | undefined {
-  return path === "" ? { parent: state.top, step: "" } : resolvePointer(state, path);
+  return path === "" ? { parent: state.rootHolder, keyOrIndex: "" } : resolvePointer(state, path);
 }
 
 /** Reads a pointer's target: null for a missing map key, undefined for a missing list item. */
-function read(target: PointerTarget | undefined): Draft | undefined {
+function readTarget(target: PointerTarget | undefined): MutableValue | undefined {
   if (target === undefined) return undefined;
-  const { parent, step } = target;
-  return isList(parent) ? parent[parseIndex(step, parent.length)] : (parent.get(step) ?? null);
+  const { parent, keyOrIndex } = target;
+  return isList(parent) ? parent[parseIndex(keyOrIndex, parent.length)] : (parent.get(keyOrIndex) ?? null);
 }
 
-/** Returns whether it succeeded, as do `remove` and `replace`. */
-function insert(target: PointerTarget | undefined, value: Draft): boolean {
+/** Adds a value at the pointer's target. Returns whether it succeeded, as do `removeTarget` and `replaceTarget`. */
+function insertAtTarget(target: PointerTarget | undefined, value: MutableValue): boolean {
   if (target === undefined) return false;
-  const { parent, step } = target;
-  if (!isList(parent)) parent.set(step, value);
+  const { parent, keyOrIndex } = target;
+  if (!isList(parent)) parent.set(keyOrIndex, value);
   else {
-    const index = step === "-" ? parent.length : parseIndex(step, parent.length + 1);
+    const index = keyOrIndex === "-" ? parent.length : parseIndex(keyOrIndex, parent.length + 1);
     if (Number.isNaN(index)) return false;
     parent.splice(index, 0, value);
   }
   return true;
 }
 
-function remove(target: PointerTarget | undefined): boolean {
-  if (target === undefined || read(target) === undefined) return false;
-  const { parent, step } = target;
-  return isList(parent) ? parent.splice(parseIndex(step, parent.length), 1).length > 0 : parent.delete(step);
+function removeTarget(target: PointerTarget | undefined): boolean {
+  if (target === undefined || readTarget(target) === undefined) return false;
+  const { parent, keyOrIndex } = target;
+  return isList(parent) ? parent.splice(parseIndex(keyOrIndex, parent.length), 1).length > 0 : parent.delete(keyOrIndex);
 }
 
-function replace(target: PointerTarget | undefined, value: Draft): boolean {
-  if (target === undefined || read(target) === undefined) return false;
-  const { parent, step } = target;
-  if (isList(parent)) parent[parseIndex(step, parent.length)] = value;
-  else parent.set(step, value);
+function replaceTarget(target: PointerTarget | undefined, value: MutableValue): boolean {
+  if (target === undefined || readTarget(target) === undefined) return false;
+  const { parent, keyOrIndex } = target;
+  if (isList(parent)) parent[parseIndex(keyOrIndex, parent.length)] = value;
+  else parent.set(keyOrIndex, value);
   return true;
 }
 
 /** Parses a list index, counting from the end if negative; NaN if it is invalid or out of range. */
-function parseIndex(step: string, count: number): number {
-  const number = /^[-+]?\d+$/.test(step) ? Number(step) : Number.NaN;
-  const index = number < 0 ? number + count : number;
-  return index >= 0 && index < count ? index : Number.NaN;
+function parseIndex(segment: string, listLength: number): number {
+  const signedIndex = /^[-+]?\d+$/.test(segment) ? Number(segment) : Number.NaN;
+  const index = signedIndex < 0 ? signedIndex + listLength : signedIndex;
+  return index >= 0 && index < listLength ? index : Number.NaN;
 }
 
-function isParent(value: Draft | undefined): value is Parent {
+function isContainer(value: MutableValue | undefined): value is MutableContainer {
   return isMap(value) || isList(value);
 }
 
-function deepCopy(value: Value): Draft {
+function deepCopy(value: Value): MutableValue {
   if (isList(value)) return value.map(deepCopy);
-  return isMap(value) ? new Map([...value].map(([key, part]) => [key, deepCopy(part)])) : value;
+  return isMap(value) ? new Map([...value].map(([key, child]) => [key, deepCopy(child)])) : value;
 }
 
-/** Move operations can nest an object beyond the parser's depth limit. */
+/** Whether a value is nested deeper than the parser's limit, which move operations can cause. */
 function isTooDeep(value: Value): boolean {
-  let level: readonly Value[] = [value];
-  for (let depth = 0; depth <= maxDepth; depth++) {
-    level = level.flatMap((node) => (isMap(node) ? [...node.values()] : isList(node) ? node : []));
-    if (level.length === 0) return false;
+  let valuesAtDepth: readonly Value[] = [value];
+  for (let depth = 0; depth <= maxNestingDepth; depth++) {
+    valuesAtDepth = valuesAtDepth.flatMap((node) => (isMap(node) ? [...node.values()] : isList(node) ? node : []));
+    if (valuesAtDepth.length === 0) return false;
   }
   return true;
 }

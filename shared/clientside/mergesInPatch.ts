@@ -4,8 +4,8 @@ import { resolve } from "../schema/resolve.ts";
 import { typeAtPath } from "../typed/atPath.ts";
 
 /** Whether a strategic merge patch merges the items of the list at this path, rather than replacing the list. */
-export function mergesInPatch(type: SchemaType, path: FieldPath): boolean {
-  const [parentType, list] = [typeAtPath(type, path.slice(0, -1)), path.at(-1)];
-  const declared = parentType && list?.kind === "field" ? resolve(parentType)?.map?.fields.get(list.name) : undefined;
-  return declared?.patch?.strategy?.includes("merge") === true;
+export function isListMergedByPatch(type: SchemaType, path: FieldPath): boolean {
+  const [parentType, lastElement] = [typeAtPath(type, path.slice(0, -1)), path.at(-1)];
+  const listField = parentType && lastElement?.kind === "field" ? resolve(parentType)?.map?.fields.get(lastElement.name) : undefined;
+  return listField?.patch?.strategy?.includes("merge") === true;
 }

@@ -8,93 +8,104 @@ import type { StructField, TypeRef } from "../schema/model.ts";
 import { dedupeInPlace } from "./itemOrder.ts";
 import {
   abortAsUnpredictable,
-  directiveKey,
-  fail,
+  failPatch,
+  formatAsGoValue,
   getGoTypeName,
+  getListItemType,
   getPatchStrategy,
-  itemType,
-  mapType,
-  printGo,
+  goMapTypeName,
+  type PatchTraversal,
+  patchDirectiveKey,
   requireDeclaredField,
   requireUniformItemType,
   retainKeysKey,
-  type Walk,
 } from "./patching.ts";
 
 /**
  * Returns the patch if it agrees with other writers' changes on every field that both touch. Lists of scalars that both replace come out
  * sorted, because kubectl sorts them for the comparison.
  */
-export function requireNoConflicts(walk: Walk, patch: ValueMap, others: ValueMap, type: TypeRef): ValueMap {
+export function requireNoConflicts(walk: PatchTraversal, patch: ValueMap, liveChanges: ValueMap, type: TypeRef): ValueMap {
   let result: Map<string, Value> | undefined;
   for (const [key, value] of patch) {
-    const other = others.get(key);
-    if (key === directiveKey || key === retainKeysKey || other === undefined) continue;
+    const liveChange = liveChanges.get(key);
+    if (key === patchDirectiveKey || key === retainKeysKey || liveChange === undefined) continue;
     walk.steps.push(key);
-    const compared = compareField(walk, value, other, isMap(value) || isList(value) ? requireDeclaredField(walk, type, key) : undefined);
+    const checkedValue = checkFieldConflicts(
+      walk,
+      value,
+      liveChange,
+      isMap(value) || isList(value) ? requireDeclaredField(walk, type, key) : undefined,
+    );
     walk.steps.pop();
-    if (compared !== value) result = (result ?? new Map(patch)).set(key, compared);
+    if (checkedValue !== value) result = (result ?? new Map(patch)).set(key, checkedValue);
   }
   return result ?? patch;
 }
 
-function compareField(walk: Walk, value: Value, other: Value, field: StructField | undefined): Value {
+function checkFieldConflicts(walk: PatchTraversal, value: Value, liveChange: Value, field: StructField | undefined): Value {
   const { name: strategy } = getPatchStrategy(walk, field?.patch);
-  if (field !== undefined && isMap(value)) return compareMaps(walk, value, other, field.type, strategy);
-  if (field === undefined || !isList(value)) return equalValues(value, other) ? value : conflict(walk);
-  if (!isList(other)) return conflict(walk);
-  const maps = requireUniformItemType(walk, value, other) === mapType;
+  if (field !== undefined && isMap(value)) return checkMapConflicts(walk, value, liveChange, field.type, strategy);
+  if (field === undefined || !isList(value)) return equalValues(value, liveChange) ? value : failWithConflict(walk);
+  if (!isList(liveChange)) return failWithConflict(walk);
+  const itemsAreMaps = requireUniformItemType(walk, value, liveChange) === goMapTypeName;
   if (strategy === "merge")
-    return maps ? compareMergedItems(walk, value, other, itemType(walk, field), field.patch?.mergeKey ?? "") : value;
-  if (value.length !== other.length) return conflict(walk);
-  if (!maps) return compareScalars(walk, value, other);
-  const type = itemType(walk, field);
-  return replaceItems(value, (item, index) => compareMaps(walk, item, other[index] as Value, type, ""));
+    return itemsAreMaps
+      ? checkMergedListConflicts(walk, value, liveChange, getListItemType(walk, field), field.patch?.mergeKey ?? "")
+      : value;
+  if (value.length !== liveChange.length) return failWithConflict(walk);
+  if (!itemsAreMaps) return checkScalarListConflicts(walk, value, liveChange);
+  const type = getListItemType(walk, field);
+  return mapItemsIfChanged(value, (item, index) => checkMapConflicts(walk, item, liveChange[index] as Value, type, ""));
 }
 
-function compareMaps(walk: Walk, value: Value, other: Value, type: TypeRef, strategy: string): Value {
-  if (!isMap(value) || !isMap(other) || value.get(directiveKey) !== other.get(directiveKey)) return conflict(walk);
-  return strategy === "replace" ? value : requireNoConflicts(walk, value, other, type);
+function checkMapConflicts(walk: PatchTraversal, value: Value, liveChange: Value, type: TypeRef, strategy: string): Value {
+  if (!isMap(value) || !isMap(liveChange) || value.get(patchDirectiveKey) !== liveChange.get(patchDirectiveKey))
+    return failWithConflict(walk);
+  return strategy === "replace" ? value : requireNoConflicts(walk, value, liveChange, type);
 }
 
-function compareMergedItems(walk: Walk, items: ValueList, others: ValueList, type: TypeRef, mergeKey: string): Value {
+function checkMergedListConflicts(walk: PatchTraversal, items: ValueList, liveChanges: ValueList, type: TypeRef, mergeKey: string): Value {
   const printKey = (item: Value): string => {
     const key = isMap(item) ? item.get(mergeKey) : undefined;
-    if (key === undefined) return fail(walk, `cannot find merge key \`${mergeKey}\` in merging list element:${printGo(item)}`);
-    return `${getGoTypeName(key)} ${printGo(key)}`;
+    if (key === undefined) return failPatch(walk, `cannot find merge key \`${mergeKey}\` in merging list element:${formatAsGoValue(item)}`);
+    return `${getGoTypeName(key)} ${formatAsGoValue(key)}`;
   };
-  // If items share a key, the last one wins.
-  const last = new Map(items.map((item) => [printKey(item), item]));
-  const other = new Map(others.map((item) => [printKey(item), item]));
-  return replaceItems(items, (item) => {
-    const text = printKey(item);
-    const counterpart = last.get(text) === item ? other.get(text) : undefined;
-    return counterpart === undefined ? item : compareMaps(walk, item, counterpart, type, "");
+  // If several list items have the same merge key, only the last one is compared.
+  const patchItemsByKey = new Map(items.map((item) => [printKey(item), item]));
+  const liveChangesByKey = new Map(liveChanges.map((item) => [printKey(item), item]));
+  return mapItemsIfChanged(items, (item) => {
+    const keyText = printKey(item);
+    const liveChange = patchItemsByKey.get(keyText) === item ? liveChangesByKey.get(keyText) : undefined;
+    return liveChange === undefined ? item : checkMapConflicts(walk, item, liveChange, type, "");
   });
 }
 
-function compareScalars(walk: Walk, items: ValueList, others: ValueList): ValueList {
-  const [sorted, other] = [sortScalars(items), sortScalars(others)];
-  for (let index = 0; index < sorted.length; index++) {
-    if (index >= other.length) abortAsUnpredictable(walk, "lists of which one repeats more than the other");
-    if (sorted.items[index] !== other.items[index]) conflict(walk);
+function checkScalarListConflicts(walk: PatchTraversal, items: ValueList, liveItems: ValueList): ValueList {
+  const [sortedPatchList, sortedLiveList] = [sortScalars(items), sortScalars(liveItems)];
+  for (let index = 0; index < sortedPatchList.length; index++) {
+    if (index >= sortedLiveList.length) abortAsUnpredictable(walk, "lists of which one repeats more than the other");
+    if (sortedPatchList.items[index] !== sortedLiveList.items[index]) failWithConflict(walk);
   }
-  return sorted.items;
+  return sortedPatchList.items;
 }
 
-/** Deduplicates and sorts scalars by printed value. Items beyond `length` mirror the remains of Go's backing array. */
+/**
+ * Deduplicates scalars and sorts them by their printed value. `length` counts the distinct items; those after it reproduce the leftovers in
+ * Go's backing array.
+ */
 function sortScalars(list: ValueList): { readonly items: ValueList; readonly length: number } {
   const items = [...list];
   const length = dedupeInPlace(items);
-  const sorted = items.slice(0, length).sort((a, b) => compareNames(printGo(a), printGo(b)));
-  return { items: [...sorted, ...items.slice(length)], length };
+  const sortedItems = items.slice(0, length).sort((a, b) => compareNames(formatAsGoValue(a), formatAsGoValue(b)));
+  return { items: [...sortedItems, ...items.slice(length)], length };
 }
 
-function replaceItems(items: ValueList, replace: (item: Value, index: number) => Value): ValueList {
-  const replaced = items.map(replace);
-  return replaced.every((item, index) => item === items[index]) ? items : replaced;
+function mapItemsIfChanged(items: ValueList, mapItem: (item: Value, index: number) => Value): ValueList {
+  const mappedItems = items.map(mapItem);
+  return mappedItems.every((item, index) => item === items[index]) ? items : mappedItems;
 }
 
-function conflict(walk: Walk): never {
-  return fail(walk, "the patch conflicts with changes made from original to current");
+function failWithConflict(walk: PatchTraversal): never {
+  return failPatch(walk, "the patch conflicts with changes made from original to current");
 }

@@ -1,56 +1,59 @@
 /**
  * Helpers for creating and applying strategic merge patches: patch strategies, error messages and directive keys.
- * Invariant: only `fail`, `abortAsUnpredictable` and `rethrowProblem` throw, and `catchFailure` turns that into a problem.
+ * Invariant: only `failPatch`, `abortAsUnpredictable` and `rethrowProblem` throw, and `catchFailure` turns the exception into a problem.
  * Counterpart in Go: strategicpatch meta.go, mergepatch errors.go.
  */
 import { compareNames } from "../fieldpath/compare.ts";
 import { type FieldPath, field, type KeyField, keyElement } from "../fieldpath/pathElement.ts";
-import { printValue, quote } from "../fieldpath/printPath.ts";
+import { printValue, quoteAsGo } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { PatchMeta, Schema, StructField, TypeRef } from "../schema/model.ts";
 import { resolveRef } from "../schema/resolve.ts";
 
-/** A patch, or an object after a patch; or why there is none. */
-export type Patched = Answer<ValueMap>;
+/** The result of creating or applying a patch: the patch or patched object, or the problem that prevented it. */
+export type PatchResult = ValueOrProblem<ValueMap>;
 
-export type Answer<T> = { readonly value: T } | { readonly problem: PatchProblem };
+export type ValueOrProblem<T> = { readonly value: T } | { readonly problem: PatchProblem };
 
 export interface PatchProblem {
   /** The field or item in which the problem was found. */
   readonly path: FieldPath;
-  /** The error text of kubectl or the server. It may quote values, and with several problems they may report any one. */
+  /**
+   * The error text of kubectl or the API server, which may quote field values. If there are several problems, the real tool may report a
+   * different one.
+   */
   readonly message: string;
   /** Set if Kubernetes' code panics or is nondeterministic here, so the result cannot be predicted. */
-  readonly undecided?: true;
+  readonly isUnpredictable?: true;
 }
 
-/** The directive for a whole map: `replace` or `delete`. */
-export const directiveKey = "$patch";
-/** Lists the only fields that the patched map keeps. */
+/** The key of the strategic merge directive that applies to a whole map. Its value is `replace` or `delete`. */
+export const patchDirectiveKey = "$patch";
+/** The key of the strategic merge directive that lists the only fields that the patched map keeps. */
 export const retainKeysKey = "$retainKeys";
 /** The prefix of the directive that lists scalars to delete, followed by `/` and the list's name. */
-export const deletionPrefix = "$deleteFromPrimitiveList";
+export const deleteDirectivePrefix = "$deleteFromPrimitiveList";
 /** The prefix of the directive that orders items, followed by `/` and the list's name. */
-export const orderPrefix = "$setElementOrder";
+export const orderDirectivePrefix = "$setElementOrder";
 
 /** The state of a traversal through an object. */
-export interface Walk {
+export interface PatchTraversal {
   readonly schema: Schema;
   /** The current path, as field names and merge keys. */
   readonly steps: (string | KeyField)[];
 }
 
-/** Runs a computation and converts a thrown Failure into a problem. */
-export function catchFailure<T>(compute: () => T): Answer<T> {
+/** Runs a computation and converts a thrown `PatchFailure` into a problem. */
+export function catchFailure<T>(compute: () => T): ValueOrProblem<T> {
   try {
     return { value: compute() };
   } catch (error) {
-    if (error instanceof Failure) return { problem: error.problem };
+    if (error instanceof PatchFailure) return { problem: error.problem };
     throw error;
   }
 }
 
-class Failure extends Error {
+class PatchFailure extends Error {
   readonly problem: PatchProblem;
 
   constructor(problem: PatchProblem) {
@@ -60,66 +63,72 @@ class Failure extends Error {
 }
 
 /** Aborts with an error that kubectl or the server would report. */
-export function fail({ steps }: Walk, message: string): never {
-  throw new Failure({ path: toFieldPath(steps), message });
+export function failPatch({ steps }: PatchTraversal, message: string): never {
+  throw new PatchFailure({ path: toFieldPath(steps), message });
 }
 
 /** Aborts because the result cannot be predicted. */
-export function abortAsUnpredictable({ steps }: Walk, message: string): never {
-  throw new Failure({ path: toFieldPath(steps), message, undecided: true });
+export function abortAsUnpredictable({ steps }: PatchTraversal, message: string): never {
+  throw new PatchFailure({ path: toFieldPath(steps), message, isUnpredictable: true });
 }
 
 /** Rethrows the problem of a nested computation. */
 export function rethrowProblem(problem: PatchProblem): never {
-  throw new Failure(problem);
+  throw new PatchFailure(problem);
 }
 
-function toFieldPath(steps: Walk["steps"]): FieldPath {
+function toFieldPath(steps: PatchTraversal["steps"]): FieldPath {
   return steps.map((step) => (typeof step === "string" ? field(step) : keyElement([step])));
 }
 
-/** How the value of a field is patched: lists by `merge` or as a whole, maps by their fields or, with `replace`, as a whole. */
-export interface Strategy {
+/**
+ * A field's strategic merge patch strategy. A list is merged if the name is `merge`, and replaced otherwise. A map is replaced if the name
+ * is `replace`, and merged field by field otherwise.
+ */
+export interface PatchStrategy {
   readonly name: string;
-  /** The patch lists the fields that stay. */
+  /** Whether the patch has a `$retainKeys` directive that lists the fields to keep. */
   readonly retainKeys: boolean;
 }
 
-/** A declared field; undefined where the type doesn't know the name. */
-export function findDeclaredField({ schema }: Walk, type: TypeRef, name: string): StructField | undefined {
+/** Looks up a field in the type's schema; undefined if the type does not declare it. */
+export function findDeclaredField({ schema }: PatchTraversal, type: TypeRef, name: string): StructField | undefined {
   return resolveRef(schema, type)?.map?.fields.get(name);
 }
 
 /** Looks up a declared field, and fails if there is none because its patch strategy is then unknown. */
-export function requireDeclaredField(walk: Walk, type: TypeRef, name: string): StructField {
-  return findDeclaredField(walk, type, name) ?? failUndeclared(walk, type, name);
+export function requireDeclaredField(walk: PatchTraversal, type: TypeRef, name: string): StructField {
+  return findDeclaredField(walk, type, name) ?? failOnUndeclaredField(walk, type, name);
 }
 
-export function failUndeclared(walk: Walk, { named, inlined }: TypeRef, name: string): never {
+export function failOnUndeclaredField(walk: PatchTraversal, { named, inlined }: TypeRef, name: string): never {
   if (named !== undefined && !named.startsWith("__")) {
-    return fail(walk, `unable to find api field in struct ${named.slice(named.lastIndexOf(".") + 1)} for the json field ${quote(name)}`);
+    return failPatch(
+      walk,
+      `unable to find api field in struct ${named.slice(named.lastIndexOf(".") + 1)} for the json field ${quoteAsGo(name)}`,
+    );
   }
-  if ((inlined?.map?.fields.size ?? 0) > 0) return fail(walk, `unable to find api field ${quote(name)}`);
-  return fail(walk, "merging an object in json but data type is not struct, instead is: map");
+  if ((inlined?.map?.fields.size ?? 0) > 0) return failPatch(walk, `unable to find api field ${quoteAsGo(name)}`);
+  return failPatch(walk, "merging an object in json but data type is not struct, instead is: map");
 }
 
-/** The type of the items of a field's list. */
-export function itemType({ schema }: Walk, { type }: StructField): TypeRef {
+/** The schema type of the items of a list field. */
+export function getListItemType({ schema }: PatchTraversal, { type }: StructField): TypeRef {
   return resolveRef(schema, type)?.list?.element ?? type;
 }
 
-export function getPatchStrategy(walk: Walk, patch: PatchMeta | undefined): Strategy {
-  const text = patch?.strategy ?? "";
-  const predefined = strategies.get(text);
-  if (predefined !== undefined) return predefined;
-  const names = text.split(",");
-  if (names.length === 1) return { name: text, retainKeys: false };
-  const other = names.findIndex((name) => name !== "retainKeys");
-  if (names.length > 2 || !names.includes("retainKeys")) fail(walk, `unexpected patch strategy: ${printGo(names)}`);
-  return { name: names[other] ?? "retainKeys", retainKeys: true };
+export function getPatchStrategy(walk: PatchTraversal, patchMeta: PatchMeta | undefined): PatchStrategy {
+  const strategyTag = patchMeta?.strategy ?? "";
+  const commonStrategy = commonStrategiesByTag.get(strategyTag);
+  if (commonStrategy !== undefined) return commonStrategy;
+  const names = strategyTag.split(",");
+  if (names.length === 1) return { name: strategyTag, retainKeys: false };
+  const mainStrategyIndex = names.findIndex((name) => name !== "retainKeys");
+  if (names.length > 2 || !names.includes("retainKeys")) failPatch(walk, `unexpected patch strategy: ${formatAsGoValue(names)}`);
+  return { name: names[mainStrategyIndex] ?? "retainKeys", retainKeys: true };
 }
 
-const strategies: ReadonlyMap<string, Strategy> = new Map([
+const commonStrategiesByTag: ReadonlyMap<string, PatchStrategy> = new Map([
   ["", { name: "", retainKeys: false }],
   ["merge", { name: "merge", retainKeys: false }],
   ["retainKeys", { name: "", retainKeys: true }],
@@ -139,61 +148,62 @@ export function getGoTypeName(value: Value): string {
       return Number.isSafeInteger(value) ? "int64" : "float64";
   }
   if (value === null) return "%!s(<nil>)";
-  return isMap(value) ? mapType : listType;
+  return isMap(value) ? goMapTypeName : goListTypeName;
 }
 
-export const mapType = "map[string]interface {}";
-export const listType = "[]interface {}";
+export const goMapTypeName = "map[string]interface {}";
+export const goListTypeName = "[]interface {}";
 
 /** Formats a value like Go's `%v`. List items are also matched by this text. */
-export function printGo(value: Value): string {
+export function formatAsGoValue(value: Value): string {
   if (typeof value === "string") return value;
   if (value === null) return "<nil>";
-  if (isList(value)) return `[${value.map(printGo).join(" ")}]`;
+  if (isList(value)) return `[${value.map(formatAsGoValue).join(" ")}]`;
   if (!isMap(value)) return printValue(value, false);
   const entries = [...value].sort(([a], [b]) => compareNames(a, b));
-  return `map[${entries.map(([key, item]) => `${key}:${printGo(item)}`).join(" ")}]`;
+  return `map[${entries.map(([key, item]) => `${key}:${formatAsGoValue(item)}`).join(" ")}]`;
 }
 
-/** The one type that all items have; fails where they differ or there are none. */
-export function requireUniformItemType(walk: Walk, ...lists: readonly ValueList[]): string {
-  let common: string | undefined;
+/** Returns the Go type name that all items of the lists share. Fails if their types differ or there are no items. */
+export function requireUniformItemType(walk: PatchTraversal, ...lists: readonly ValueList[]): string {
+  let commonType: string | undefined;
   for (const list of lists) {
     for (const item of list) {
       const type = getGoTypeName(item);
-      if (common === undefined) {
+      if (commonType === undefined) {
         if (item === null) abortAsUnpredictable(walk, "a list that begins with null");
-        if (type === listType) fail(walk, "lists of lists are not supported");
-        common = type;
-      } else if (type !== common) fail(walk, `list element types are not identical: ${printGo(lists)}`);
+        if (type === goListTypeName) failPatch(walk, "lists of lists are not supported");
+        commonType = type;
+      } else if (type !== commonType) failPatch(walk, `list element types are not identical: ${formatAsGoValue(lists)}`);
     }
   }
-  return common ?? fail(walk, "no elements in any of the given slices");
+  return commonType ?? failPatch(walk, "no elements in any of the given slices");
 }
 
-/** The list's merge key in an item. */
-export function requireMergeKey(walk: Walk, item: Value, mergeKey: string): Value {
-  if (!isMap(item)) return fail(walk, `expected a ${mapType}, but received a ${getGoTypeName(item)}`);
+/** Returns the value of a list item's merge key. Fails if the item is not a map or lacks the key. */
+export function requireMergeKey(walk: PatchTraversal, item: Value, mergeKey: string): Value {
+  if (!isMap(item)) return failPatch(walk, `expected a ${goMapTypeName}, but received a ${getGoTypeName(item)}`);
   return (
-    item.get(mergeKey) ?? (item.has(mergeKey) ? null : fail(walk, `map: ${printGo(item)} does not contain declared merge key: ${mergeKey}`))
+    item.get(mergeKey) ??
+    (item.has(mergeKey) ? null : failPatch(walk, `map: ${formatAsGoValue(item)} does not contain declared merge key: ${mergeKey}`))
   );
 }
 
-/** Whether two keys identify the same item. Go can't compare two maps or two lists. */
-export function isSameKey(walk: Walk, a: Value | undefined, b: Value | undefined): boolean {
-  if ((isMap(a) && isMap(b)) || (isList(a) && isList(b))) abortAsUnpredictable(walk, incomparable);
+/** Whether two merge key values identify the same list item. Aborts if both are maps or both are lists, which Go cannot compare. */
+export function isSameKey(walk: PatchTraversal, a: Value | undefined, b: Value | undefined): boolean {
+  if ((isMap(a) && isMap(b)) || (isList(a) && isList(b))) abortAsUnpredictable(walk, incomparableKeyMessage);
   return a === b;
 }
 
 /** Looks up a key, emulating Go's linear search, which panics on incomparable keys. */
-export function findByKey<T>(walk: Walk, entries: ReadonlyMap<Value, T>, key: Value): T | undefined {
-  if (isMap(key) || isList(key)) for (const other of entries.keys()) isSameKey(walk, key, other);
+export function findByKey<T>(walk: PatchTraversal, entries: ReadonlyMap<Value, T>, key: Value): T | undefined {
+  if (isMap(key) || isList(key)) for (const entryKey of entries.keys()) isSameKey(walk, key, entryKey);
   return entries.get(key);
 }
 
 /** Returns the key if Go can hash it, and aborts otherwise. */
-export function requireHashable(walk: Walk, key: Value): Value {
-  return isMap(key) || isList(key) ? abortAsUnpredictable(walk, incomparable) : key;
+export function requireHashable(walk: PatchTraversal, key: Value): Value {
+  return isMap(key) || isList(key) ? abortAsUnpredictable(walk, incomparableKeyMessage) : key;
 }
 
-const incomparable = "a map or a list as the key of an item";
+const incomparableKeyMessage = "a map or a list as the key of an item";

@@ -6,180 +6,195 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
-import { dedupeInPlace, type ItemKeys, orderMergedItems } from "./itemOrder.ts";
+import { dedupeInPlace, type ListItemIdentity, orderMergedItems } from "./itemOrder.ts";
 import {
-  type Answer,
   abortAsUnpredictable,
   catchFailure,
-  deletionPrefix,
-  directiveKey,
-  fail,
+  deleteDirectivePrefix,
+  failPatch,
   findByKey,
+  formatAsGoValue,
   getGoTypeName,
+  getListItemType,
   getPatchStrategy,
+  goListTypeName,
+  goMapTypeName,
   isSameKey,
-  itemType,
-  listType,
-  mapType,
-  orderPrefix,
-  type Patched,
-  printGo,
+  orderDirectivePrefix,
+  type PatchResult,
+  type PatchTraversal,
+  patchDirectiveKey,
   requireDeclaredField,
   requireHashable,
   requireMergeKey,
   requireUniformItemType,
   retainKeysKey,
   rethrowProblem,
-  type Walk,
+  type ValueOrProblem,
 } from "./patching.ts";
 
-/** The object after the patch. */
-export function applyStrategicPatch(current: ValueMap, patch: ValueMap, { schema, type }: SchemaType): Patched {
+/** Applies a strategic merge patch and returns the patched object. */
+export function applyStrategicPatch(current: ValueMap, patch: ValueMap, { schema, type }: SchemaType): PatchResult {
   return catchFailure(() => {
-    const walk: Merge = { schema, steps: [], isMergingPatches: false, bothOrdersDepth: 0, ambiguous: [] };
-    const merged = mergeMap(walk, current, patch, type);
-    const [location] = walk.ambiguous;
-    return location === undefined ? merged : abortAsUnpredictable(location, "one list with changes and with items to delete");
+    const walk: MergeTraversal = { schema, steps: [], isMergingPatches: false, bothOrdersDepth: 0, ambiguousLocations: [] };
+    const patchedObject = mergeMap(walk, current, patch, type);
+    const [ambiguousLocation] = walk.ambiguousLocations;
+    return ambiguousLocation === undefined
+      ? patchedObject
+      : abortAsUnpredictable(ambiguousLocation, "one list with changes and with items to delete");
   });
 }
 
-/** The patch that does what the two do one after the other. */
-export function mergePatches({ schema }: Walk, first: ValueMap, second: ValueMap, type: TypeRef): ValueMap {
-  return mergeMap({ schema, steps: [], isMergingPatches: true, bothOrdersDepth: 0, ambiguous: [] }, first, second, type);
+/** Combines two patches into one that has the effect of applying them in sequence. */
+export function mergePatches({ schema }: PatchTraversal, firstPatch: ValueMap, secondPatch: ValueMap, type: TypeRef): ValueMap {
+  return mergeMap({ schema, steps: [], isMergingPatches: true, bothOrdersDepth: 0, ambiguousLocations: [] }, firstPatch, secondPatch, type);
 }
 
-interface Merge extends Walk {
+interface MergeTraversal extends PatchTraversal {
   /** Whether two patches are being combined, in which case directives are kept. */
   readonly isMergingPatches: boolean;
-  /** The number of enclosing lists that are being evaluated in both of Go's possible orders. */
+  /**
+   * Go may apply a list's changes and deletions in either order, so both orders are tried. This counts the enclosing lists for which that
+   * is in progress.
+   */
   readonly bothOrdersDepth: number;
-  /** The paths at which the two orders give different results. A definite error elsewhere takes precedence. */
-  readonly ambiguous: Walk[];
+  /** The lists whose result depends on whether Go applies changes or deletions first. A definite error elsewhere takes precedence. */
+  readonly ambiguousLocations: PatchTraversal[];
 }
 
-function mergeMap(walk: Merge, current: ValueMap, patch: ValueMap, type: TypeRef): ValueMap {
-  const directive = patch.get(directiveKey);
+function mergeMap(walk: MergeTraversal, current: ValueMap, patch: ValueMap, type: TypeRef): ValueMap {
+  const directive = patch.get(patchDirectiveKey);
   if (directive !== undefined) return replaceMap(walk, directive, patch);
-  const merged = new Map(current);
-  const retained = patch.get(retainKeysKey);
-  if (retained !== undefined) retainKeys(walk, merged, patch, retained);
-  const done = mergeOrderedLists(walk, merged, patch, type);
-  const rest = [...patch].filter(([key]) => !done.has(key));
-  for (const [key, value] of rest) {
+  const mergedMap = new Map(current);
+  const retainedKeys = patch.get(retainKeysKey);
+  if (retainedKeys !== undefined) retainKeys(walk, mergedMap, patch, retainedKeys);
+  const orderedListNames = mergeOrderedLists(walk, mergedMap, patch, type);
+  const remainingEntries = [...patch].filter(([key]) => !orderedListNames.has(key));
+  for (const [key, value] of remainingEntries) {
     if (isDirectiveKey(key)) {
-      if (walk.isMergingPatches && key.startsWith(deletionPrefix)) merged.set(key, value);
+      if (walk.isMergingPatches && key.startsWith(deleteDirectivePrefix)) mergedMap.set(key, value);
       continue;
     }
-    // If the patch also deletes items from this list, both are handled below. An empty key never names a list.
-    const hasNoDeletions = walk.isMergingPatches || key === "" || !patch.has(`${deletionPrefix}/${key}`);
-    if (hasNoDeletions) set(merged, key, mergeField(walk, merged.get(key), key, value, type));
+    // A list that also has a `$deleteFromPrimitiveList` directive is merged in the next loop instead. An empty key never names a list.
+    const hasNoDeletions = walk.isMergingPatches || key === "" || !patch.has(`${deleteDirectivePrefix}/${key}`);
+    if (hasNoDeletions) setOrDelete(mergedMap, key, mergeField(walk, mergedMap.get(key), key, value, type));
   }
-  if (walk.isMergingPatches) return merged;
-  for (const [key, value] of rest) {
-    if (!key.startsWith(deletionPrefix)) continue;
-    const name = (getListName(key, deletionPrefix) ?? fail(walk, "invalid patch format of primitive list")) || key;
-    const changes = done.has(name) || isDirectiveKey(name) ? undefined : patch.get(name);
-    set(merged, name, deleteItems(walk, merged.get(name), name, value, changes, type));
+  if (walk.isMergingPatches) return mergedMap;
+  for (const [key, value] of remainingEntries) {
+    if (!key.startsWith(deleteDirectivePrefix)) continue;
+    const name = (getListName(key, deleteDirectivePrefix) ?? failPatch(walk, "invalid patch format of primitive list")) || key;
+    const changes = orderedListNames.has(name) || isDirectiveKey(name) ? undefined : patch.get(name);
+    setOrDelete(mergedMap, name, deleteItems(walk, mergedMap.get(name), name, value, changes, type));
   }
-  return merged;
+  return mergedMap;
 }
 
-/** The whole map is replaced by the rest of the patch, or emptied. */
-function replaceMap(walk: Merge, directive: Value, patch: ValueMap): ValueMap {
+/** Handles a map's `$patch` directive: `replace` returns the rest of the patch, and `delete` returns an empty map. */
+function replaceMap(walk: MergeTraversal, directive: Value, patch: ValueMap): ValueMap {
   if (directive === "delete") return new Map();
-  if (directive !== "replace") return fail(walk, `unknown patch type: ${printGo(directive)} in map: ${printGo(patch)}`);
-  const rest = new Map(patch);
-  rest.delete(directiveKey);
-  return rest;
+  if (directive !== "replace")
+    return failPatch(walk, `unknown patch type: ${formatAsGoValue(directive)} in map: ${formatAsGoValue(patch)}`);
+  const replacement = new Map(patch);
+  replacement.delete(patchDirectiveKey);
+  return replacement;
 }
 
-function retainKeys(walk: Merge, merged: Map<string, Value>, patch: ValueMap, retained: Value): void {
+function retainKeys(walk: MergeTraversal, mergedMap: Map<string, Value>, patch: ValueMap, retainedKeys: Value): void {
   if (walk.isMergingPatches) {
-    const other = merged.get(retainKeysKey);
-    if (other !== undefined && !equalValues(other, retained)) {
-      fail(walk, `${printGo(other)} and ${printGo(retained)} are not deep equal: this may happen when calculating the 3-way diff patch`);
+    const existingRetainedKeys = mergedMap.get(retainKeysKey);
+    if (existingRetainedKeys !== undefined && !equalValues(existingRetainedKeys, retainedKeys)) {
+      failPatch(
+        walk,
+        `${formatAsGoValue(existingRetainedKeys)} and ${formatAsGoValue(retainedKeys)} are not deep equal: this may happen when calculating the 3-way diff patch`,
+      );
     }
-    merged.set(retainKeysKey, retained);
+    mergedMap.set(retainKeysKey, retainedKeys);
     return;
   }
-  const malformed = "invalid patch format of retainKeys";
-  if (!isList(retained)) fail(walk, malformed);
-  const names = new Set(retained.map((name) => requireHashable(walk, name)));
+  const invalidFormatMessage = "invalid patch format of retainKeys";
+  if (!isList(retainedKeys)) failPatch(walk, invalidFormatMessage);
+  const names = new Set(retainedKeys.map((name) => requireHashable(walk, name)));
   for (const [key, value] of patch) {
-    if (value !== null && !isDirectiveKey(key) && !names.has(key)) fail(walk, malformed);
+    if (value !== null && !isDirectiveKey(key) && !names.has(key)) failPatch(walk, invalidFormatMessage);
   }
-  for (const key of merged.keys()) if (!names.has(key)) merged.delete(key);
+  for (const key of mergedMap.keys()) if (!names.has(key)) mergedMap.delete(key);
 }
 
-/** Merges the lists whose order the patch gives, and returns which those were. */
-function mergeOrderedLists(walk: Merge, merged: Map<string, Value>, patch: ValueMap, type: TypeRef): ReadonlySet<string> {
-  const done = new Set<string>();
+/** Merges the lists that have a `$setElementOrder` directive in the patch, and returns their field names. */
+function mergeOrderedLists(walk: MergeTraversal, mergedMap: Map<string, Value>, patch: ValueMap, type: TypeRef): ReadonlySet<string> {
+  const orderedListNames = new Set<string>();
   for (const [key, order] of patch) {
-    if (!key.startsWith(orderPrefix)) continue;
-    const malformed = "invalid patch format of setElementOrder list";
+    if (!key.startsWith(orderDirectivePrefix)) continue;
+    const invalidFormatMessage = "invalid patch format of setElementOrder list";
     if (walk.isMergingPatches) {
-      const other = merged.get(key);
-      if (other !== undefined && !equalValues(other, order)) fail(walk, malformed);
-      merged.set(key, order);
+      const existingOrder = mergedMap.get(key);
+      if (existingOrder !== undefined && !equalValues(existingOrder, order)) failPatch(walk, invalidFormatMessage);
+      mergedMap.set(key, order);
     }
-    const items = asList(walk, order);
-    const name = getListName(key, orderPrefix) ?? fail(walk, malformed);
+    const orderItems = requireList(walk, order);
+    const name = getListName(key, orderDirectivePrefix) ?? failPatch(walk, invalidFormatMessage);
     walk.steps.push(name);
-    const list = mergeOrderedList(walk, merged.get(name), patch.get(name), items, requireDeclaredField(walk, type, name));
+    const list = mergeOrderedList(walk, mergedMap.get(name), patch.get(name), orderItems, requireDeclaredField(walk, type, name));
     walk.steps.pop();
     if (list === undefined) continue;
-    merged.set(name, list);
-    done.add(name);
+    mergedMap.set(name, list);
+    orderedListNames.add(name);
   }
-  return done;
+  return orderedListNames;
 }
 
 function mergeOrderedList(
-  walk: Merge,
+  walk: MergeTraversal,
   current: Value | undefined,
   patch: Value | undefined,
   order: ValueList,
   field: StructField,
 ): ValueList | undefined {
-  const old = current === undefined ? [] : asList(walk, current);
-  const changes = patch === undefined ? [] : asList(walk, patch);
+  const currentItems = current === undefined ? [] : requireList(walk, current);
+  const changes = patch === undefined ? [] : requireList(walk, patch);
   const { name: strategy } = getPatchStrategy(walk, field.patch);
   const mergeKey = field.patch?.mergeKey ?? "";
   checkOrder(walk, changes, order, mergeKey);
-  let list = { merged: old, live: old };
-  if (patch !== undefined && current === undefined) list = { merged: asList(walk, stripDirectives(changes, false) ?? []), live: old };
-  else if (patch !== undefined && strategy === "merge") list = mergeList(walk, old, changes, itemType(walk, field), mergeKey);
-  else if (patch !== undefined) list = { merged: changes, live: old };
+  let mergeResult = { merged: currentItems, live: currentItems };
+  if (patch !== undefined && current === undefined)
+    mergeResult = { merged: requireList(walk, stripDirectives(changes, false) ?? []), live: currentItems };
+  else if (patch !== undefined && strategy === "merge")
+    mergeResult = mergeList(walk, currentItems, changes, getListItemType(walk, field), mergeKey);
+  else if (patch !== undefined) mergeResult = { merged: changes, live: currentItems };
   else if (current === undefined) return undefined;
   // Without a merge key, Go's strategicpatch uses each item as a map key, so it must be hashable.
-  if (mergeKey === "") for (const item of [...order, ...list.merged]) requireHashable(walk, item);
-  const maps = requireUniformItemType(walk, old, changes) === mapType;
-  return orderMergedItems(walk, list.merged, order, list.live, { maps, mergeKey });
+  if (mergeKey === "") for (const item of [...order, ...mergeResult.merged]) requireHashable(walk, item);
+  const itemsAreMaps = requireUniformItemType(walk, currentItems, changes) === goMapTypeName;
+  return orderMergedItems(walk, mergeResult.merged, order, mergeResult.live, { itemsAreMaps, mergeKey });
 }
 
-/** The items of the patch must be named by the order, and in the same order. */
-function checkOrder(walk: Merge, changes: ValueList, order: ValueList, mergeKey: string): void {
+/** Fails unless the patch's list items all appear in the `$setElementOrder` list, in the same order. */
+function checkOrder(walk: MergeTraversal, changes: ValueList, order: ValueList, mergeKey: string): void {
   if (changes.length === 0 || order.length === 0) return;
   let index = 0;
   for (const item of changes) {
-    if (mergeKey !== "" && !isMap(item)) fail(walk, `expected a ${mapType}, but received a ${getGoTypeName(item)}`);
-    const directive = isMap(item) ? item.get(directiveKey) : undefined;
-    // Directives other than delete count as missing from the order, unless order entries remain.
+    if (mergeKey !== "" && !isMap(item)) failPatch(walk, `expected a ${goMapTypeName}, but received a ${getGoTypeName(item)}`);
+    const directive = isMap(item) ? item.get(patchDirectiveKey) : undefined;
+    // An item with a directive other than `$patch: delete` is skipped only while `$setElementOrder` entries remain. After that, it counts
+    // as missing from the order.
     if ((mergeKey !== "" && directive === "delete") || (directive !== undefined && index < order.length)) continue;
     while (index < order.length && !isSameKey(walk, getItemKey(walk, item, mergeKey), getItemKey(walk, order[index] as Value, mergeKey)))
       index++;
     if (index++ >= order.length) {
-      fail(walk, `The order in patch list:\n${printGo(changes)}\n doesn't match ${orderPrefix} list:\n${printGo(order)}\n`);
+      failPatch(
+        walk,
+        `The order in patch list:\n${formatAsGoValue(changes)}\n doesn't match ${orderDirectivePrefix} list:\n${formatAsGoValue(order)}\n`,
+      );
     }
   }
 }
 
-function getItemKey(walk: Merge, item: Value, mergeKey: string): Value {
+function getItemKey(walk: MergeTraversal, item: Value, mergeKey: string): Value {
   return mergeKey === "" ? item : requireMergeKey(walk, item, mergeKey);
 }
 
 function isDirectiveKey(key: string): boolean {
-  return key.startsWith("$") && (key === retainKeysKey || key.startsWith(deletionPrefix) || key.startsWith(orderPrefix));
+  return key.startsWith("$") && (key === retainKeysKey || key.startsWith(deleteDirectivePrefix) || key.startsWith(orderDirectivePrefix));
 }
 
 /** The name of the list that a directive key refers to. */
@@ -187,94 +202,110 @@ function getListName(key: string, prefix: string): string | undefined {
   return key.startsWith(`${prefix}/`) ? key.slice(prefix.length + 1) : undefined;
 }
 
-function asList(walk: Merge, value: Value): ValueList {
-  return isList(value) ? value : fail(walk, `expected a ${listType}, but received a ${getGoTypeName(value)}`);
+function requireList(walk: MergeTraversal, value: Value): ValueList {
+  return isList(value) ? value : failPatch(walk, `expected a ${goListTypeName}, but received a ${getGoTypeName(value)}`);
 }
 
-/** Deletes scalars from a list. If the patch also changes the list, Go may do the two in either order. */
+/**
+ * Applies a `$deleteFromPrimitiveList` directive. If the patch also changes the list, Go may apply the deletions and the changes in either
+ * order, so both are tried.
+ */
 function deleteItems(
-  walk: Merge,
+  walk: MergeTraversal,
   list: Value | undefined,
   name: string,
-  deleted: Value,
+  itemsToDelete: Value,
   changes: Value | undefined,
   type: TypeRef,
 ): Value | undefined {
-  if (changes === undefined) return mergeField(walk, list, name, deleted, type, true);
-  const location: Walk = { schema: walk.schema, steps: [...walk.steps, name] };
+  if (changes === undefined) return mergeField(walk, list, name, itemsToDelete, type, true);
+  const location: PatchTraversal = { schema: walk.schema, steps: [...walk.steps, name] };
   if (walk.bothOrdersDepth === maxBothOrdersDepth) {
-    walk.ambiguous.push(location);
+    walk.ambiguousLocations.push(location);
     return list;
   }
-  const inOrder = (deletesFirst: boolean): Answer<Value | undefined> =>
+  const mergeInOrder = (deletesFirst: boolean): ValueOrProblem<Value | undefined> =>
     catchFailure(() => {
-      const nested = { ...walk, steps: [...walk.steps], bothOrdersDepth: walk.bothOrdersDepth + 1 };
-      const halfway = mergeField(nested, list, name, deletesFirst ? deleted : changes, type, deletesFirst);
-      return mergeField(nested, halfway, name, deletesFirst ? changes : deleted, type, !deletesFirst);
+      const nestedWalk = { ...walk, steps: [...walk.steps], bothOrdersDepth: walk.bothOrdersDepth + 1 };
+      const intermediateList = mergeField(nestedWalk, list, name, deletesFirst ? itemsToDelete : changes, type, deletesFirst);
+      return mergeField(nestedWalk, intermediateList, name, deletesFirst ? changes : itemsToDelete, type, !deletesFirst);
     });
-  const changedFirst = inOrder(false);
-  const deletedFirst = inOrder(true);
-  if ("problem" in changedFirst && "problem" in deletedFirst) return rethrowProblem(changedFirst.problem);
-  const [left, right] = [changedFirst, deletedFirst].map((answer) => ("value" in answer ? (answer.value ?? null) : undefined));
-  if (left === undefined || right === undefined || !equalValues(left, right)) walk.ambiguous.push(location);
-  return left ?? undefined;
+  const changesFirstResult = mergeInOrder(false);
+  const deletesFirstResult = mergeInOrder(true);
+  if ("problem" in changesFirstResult && "problem" in deletesFirstResult) return rethrowProblem(changesFirstResult.problem);
+  const [changesFirstList, deletesFirstList] = [changesFirstResult, deletesFirstResult].map((result) =>
+    "value" in result ? (result.value ?? null) : undefined,
+  );
+  if (changesFirstList === undefined || deletesFirstList === undefined || !equalValues(changesFirstList, deletesFirstList))
+    walk.ambiguousLocations.push(location);
+  return changesFirstList ?? undefined;
 }
 
-/** Nesting limit, because each list evaluated in both orders doubles the time. */
+/** The maximum nesting of lists that are merged in both orders (changes first, deletions first). Each level doubles the running time. */
 const maxBothOrdersDepth = 3;
 
-function set(map: Map<string, Value>, key: string, value: Value | undefined): void {
+function setOrDelete(map: Map<string, Value>, key: string, value: Value | undefined): void {
   if (value === undefined) map.delete(key);
   else map.set(key, value);
 }
 
-/** The value of a field after the patch, undefined if it is removed. `deletes`: the patch is a list of what to delete. */
-function mergeField(walk: Merge, old: Value | undefined, name: string, patch: Value, type: TypeRef, deletes = false): Value | undefined {
+/**
+ * Returns a field's value after the patch, or undefined if the field is removed. With `isDeletionList`, `patch` lists the items to delete.
+ */
+function mergeField(
+  walk: MergeTraversal,
+  currentValue: Value | undefined,
+  name: string,
+  patch: Value,
+  type: TypeRef,
+  isDeletionList = false,
+): Value | undefined {
   if (patch === null) return walk.isMergingPatches ? null : undefined;
   const dropNulls = !walk.isMergingPatches;
-  if (old === undefined) return deletes ? undefined : stripDirectives(patch, dropNulls);
-  if (getGoTypeName(old) !== getGoTypeName(patch)) return deletes ? old : stripDirectives(patch, dropNulls);
+  if (currentValue === undefined) return isDeletionList ? undefined : stripDirectives(patch, dropNulls);
+  if (getGoTypeName(currentValue) !== getGoTypeName(patch)) return isDeletionList ? currentValue : stripDirectives(patch, dropNulls);
   if (!isMap(patch) && !isList(patch)) return patch;
   walk.steps.push(name);
   const field = requireDeclaredField(walk, type, name);
   const { name: strategy } = getPatchStrategy(walk, field.patch);
-  let merged: Value = patch;
-  if (isMap(old) && isMap(patch)) {
-    if (strategy !== "replace") merged = mergeMap(walk, old, patch, field.type);
-  } else if (isList(old) && isList(patch) && (strategy === "merge" || deletes)) {
-    merged = deletes
-      ? withoutItems(walk, old, patch, itemType(walk, field), field.patch?.mergeKey ?? "")
-      : mergeList(walk, old, patch, itemType(walk, field), field.patch?.mergeKey ?? "").merged;
+  let mergedValue: Value = patch;
+  if (isMap(currentValue) && isMap(patch)) {
+    if (strategy !== "replace") mergedValue = mergeMap(walk, currentValue, patch, field.type);
+  } else if (isList(currentValue) && isList(patch) && (strategy === "merge" || isDeletionList)) {
+    mergedValue = isDeletionList
+      ? withoutItems(walk, currentValue, patch, getListItemType(walk, field), field.patch?.mergeKey ?? "")
+      : mergeList(walk, currentValue, patch, getListItemType(walk, field), field.patch?.mergeKey ?? "").merged;
   }
   walk.steps.pop();
-  return merged;
+  return mergedValue;
 }
 
-/** Strips directives and, on the server, nulls from a new value. Undefined if nothing remains. */
+/** Strips patch directives from a new value, and also nulls if `dropNulls` is set, as the server does. Undefined if nothing remains. */
 function stripDirectives(value: Value, dropNulls: boolean): Value | undefined {
   if (isList(value)) {
     const items = value.map((item) => stripDirectives(item, dropNulls));
     return items.every((item, index) => item === value[index]) ? value : items.filter((item) => item !== undefined);
   }
   if (!isMap(value)) return value;
-  const directive = value.get(directiveKey);
+  const directive = value.get(patchDirectiveKey);
   if (directive !== undefined && !(directive === null && dropNulls)) return undefined;
-  let rest: Map<string, Value> | undefined;
+  let strippedMap: Map<string, Value> | undefined;
   for (const [key, child] of value) {
-    const kept = child === null && dropNulls ? undefined : stripDirectives(child, dropNulls);
-    if (kept === child) continue;
-    rest ??= new Map(value);
-    set(rest, key, kept);
+    const strippedChild = child === null && dropNulls ? undefined : stripDirectives(child, dropNulls);
+    if (strippedChild === child) continue;
+    strippedMap ??= new Map(value);
+    setOrDelete(strippedMap, key, strippedChild);
   }
-  return rest ?? value;
+  return strippedMap ?? value;
 }
 
-function withoutItems(walk: Merge, list: ValueList, deleted: ValueList, type: TypeRef, mergeKey: string): ValueList {
-  if (list.length === 0 && deleted.length === 0) return list;
+function withoutItems(walk: MergeTraversal, list: ValueList, itemsToDelete: ValueList, type: TypeRef, mergeKey: string): ValueList {
+  if (list.length === 0 && itemsToDelete.length === 0) return list;
   // Go merges maps in a deletion list instead of deleting them.
-  if (requireUniformItemType(walk, list, deleted) === mapType) return mergeList(walk, list, deleted, type, mergeKey).merged;
-  const removed = new Set(deleted);
-  return list.filter((item) => !removed.has(item));
+  if (requireUniformItemType(walk, list, itemsToDelete) === goMapTypeName)
+    return mergeList(walk, list, itemsToDelete, type, mergeKey).merged;
+  const deletionSet = new Set(itemsToDelete);
+  return list.filter((item) => !deletionSet.has(item));
 }
 
 interface MergedList {
@@ -283,41 +314,48 @@ interface MergedList {
   readonly live: ValueList;
 }
 
-function mergeList(walk: Merge, old: ValueList, patch: ValueList, type: TypeRef, mergeKey: string): MergedList {
-  if (old.length === 0 && patch.length === 0) return { merged: old, live: old };
-  const keys: ItemKeys = { maps: requireUniformItemType(walk, old, patch) === mapType, mergeKey };
-  if (!keys.maps) return mergeScalars(walk, old, patch, keys);
-  if (mergeKey === "") fail(walk, "cannot merge lists without merge key for struct");
-  return mergeItems(walk, old, patch as readonly ValueMap[], type, keys);
+function mergeList(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, type: TypeRef, mergeKey: string): MergedList {
+  if (currentItems.length === 0 && patch.length === 0) return { merged: currentItems, live: currentItems };
+  const identity: ListItemIdentity = { itemsAreMaps: requireUniformItemType(walk, currentItems, patch) === goMapTypeName, mergeKey };
+  if (!identity.itemsAreMaps) return mergeScalars(walk, currentItems, patch, identity);
+  if (mergeKey === "") failPatch(walk, "cannot merge lists without merge key for struct");
+  return mergeKeyedItems(walk, currentItems, patch as readonly ValueMap[], type, identity);
 }
 
-function mergeScalars(walk: Merge, old: ValueList, patch: ValueList, keys: ItemKeys): MergedList {
-  const all = [...old, ...patch];
-  const length = dedupeInPlace(all);
+function mergeScalars(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, identity: ListItemIdentity): MergedList {
+  const combinedItems = [...currentItems, ...patch];
+  const distinctCount = dedupeInPlace(combinedItems);
   // If the live slice has enough capacity, Go's append shares its array and modifies it in place.
-  const capacity = sliceCapacities.find((size) => size >= old.length) ?? 0;
-  const live = all.length <= capacity ? all.slice(0, old.length) : old;
-  return { merged: orderMergedItems(walk, all.slice(0, length), patch, live, keys), live };
+  const capacity = sliceCapacities.find((size) => size >= currentItems.length) ?? 0;
+  const live = combinedItems.length <= capacity ? combinedItems.slice(0, currentItems.length) : currentItems;
+  return { merged: orderMergedItems(walk, combinedItems.slice(0, distinctCount), patch, live, identity), live };
 }
 
 /** The capacities of a Go slice that grows by single appends. */
 const sliceCapacities: readonly number[] = [1, 2, 4, 8, 16, 32, 71, 143, 303, 591, 1023];
 
-function mergeItems(walk: Merge, old: ValueList, patch: readonly ValueMap[], type: TypeRef, keys: ItemKeys): MergedList {
-  const { mergeKey } = keys;
-  const { deleted, replaces, changes } = splitDirectives(walk, patch, mergeKey);
-  const { rest, vacated } = deleted.length === 0 ? { rest: [...old], vacated: [] } : withoutDeleted(walk, old, deleted, mergeKey);
-  if (replaces) return { merged: orderMergedItems(walk, changes, [], changes, keys), live: [...rest, ...vacated] };
-  const indexes = new Map<Value, number>();
+function mergeKeyedItems(
+  walk: MergeTraversal,
+  currentItems: ValueList,
+  patch: readonly ValueMap[],
+  type: TypeRef,
+  identity: ListItemIdentity,
+): MergedList {
+  const { mergeKey } = identity;
+  const { deletedKeys, replacesList, changes } = splitDirectives(walk, patch, mergeKey);
+  const { rest, vacated } =
+    deletedKeys.length === 0 ? { rest: [...currentItems], vacated: [] } : deleteItemsByKey(walk, currentItems, deletedKeys, mergeKey);
+  if (replacesList) return { merged: orderMergedItems(walk, changes, [], changes, identity), live: [...rest, ...vacated] };
+  const firstIndexByKey = new Map<Value, number>();
   const recordIndex = (item: Value, index: number): void => {
     const key = isMap(item) ? item.get(mergeKey) : undefined;
-    if (key !== undefined && !indexes.has(key)) indexes.set(key, index);
+    if (key !== undefined && !firstIndexByKey.has(key)) firstIndexByKey.set(key, index);
   };
   rest.forEach(recordIndex);
-  const before = rest.length;
+  const keptCount = rest.length;
   for (const item of changes) {
     const key = requireMergeKey(walk, item, mergeKey);
-    const index = findByKey(walk, indexes, key);
+    const index = findByKey(walk, firstIndexByKey, key);
     if (index === undefined) {
       recordIndex(item, rest.length);
       rest.push(item);
@@ -327,35 +365,38 @@ function mergeItems(walk: Merge, old: ValueList, patch: readonly ValueMap[], typ
     rest[index] = mergeMap(walk, rest[index] as ValueMap, item, type);
     walk.steps.pop();
   }
-  const live = [...rest, ...vacated.slice(rest.length - before)].slice(0, old.length);
-  return { merged: orderMergedItems(walk, rest, changes, rest.slice(0, before), keys), live };
+  const live = [...rest, ...vacated.slice(rest.length - keptCount)].slice(0, currentItems.length);
+  return { merged: orderMergedItems(walk, rest, changes, rest.slice(0, keptCount), identity), live };
 }
 
 /** Splits a patch's list into changed or added items and directives. */
 function splitDirectives(
-  walk: Merge,
+  walk: MergeTraversal,
   patch: readonly ValueMap[],
   mergeKey: string,
-): { readonly deleted: ValueList; readonly replaces: boolean; readonly changes: readonly ValueMap[] } {
-  const deleted: Value[] = [];
-  let replaces = false;
+): { readonly deletedKeys: ValueList; readonly replacesList: boolean; readonly changes: readonly ValueMap[] } {
+  const deletedKeys: Value[] = [];
+  let replacesList = false;
   const changes = patch.filter((item) => {
-    const directive = item.get(directiveKey);
+    const directive = item.get(patchDirectiveKey);
     if (directive === undefined) return true;
-    if (directive === "delete") deleted.push(requireMergeKey(walk, item, mergeKey));
-    else if (directive === "replace") replaces = true;
-    else if (directive === "merge") fail(walk, "merging lists cannot yet be specified in the patch");
-    else fail(walk, `unknown patch type: ${printGo(directive)} in map: ${printGo(item)}`);
+    if (directive === "delete") deletedKeys.push(requireMergeKey(walk, item, mergeKey));
+    else if (directive === "replace") replacesList = true;
+    else if (directive === "merge") failPatch(walk, "merging lists cannot yet be specified in the patch");
+    else failPatch(walk, `unknown patch type: ${formatAsGoValue(directive)} in map: ${formatAsGoValue(item)}`);
     return false;
   });
-  return { deleted, replaces, changes };
+  return { deletedKeys, replacesList, changes };
 }
 
-/** The remaining items, and the vacated slots of Go's backing array, each holding the item that was last at that deletion. */
-function withoutDeleted(
-  walk: Merge,
+/**
+ * Deletes the list items with the given merge keys. Also returns the slots that this vacates in Go's backing array, each of which still
+ * holds the item that was last in the list at that deletion.
+ */
+function deleteItemsByKey(
+  walk: MergeTraversal,
   list: ValueList,
-  deleted: ValueList,
+  deletedKeys: ValueList,
   mergeKey: string,
 ): { readonly rest: Value[]; readonly vacated: ValueList } {
   const indexesByKey = new Map<Value, number[]>();
@@ -366,16 +407,16 @@ function withoutDeleted(
     if (indexes === undefined) indexesByKey.set(key, [index]);
     else indexes.push(index);
   }
-  const removed = new Set<number>();
-  const vacated: Value[] = [];
-  let last = list.length - 1;
-  for (const key of deleted) {
+  const removedIndexes = new Set<number>();
+  const vacatedSlots: Value[] = [];
+  let lastKeptIndex = list.length - 1;
+  for (const key of deletedKeys) {
     for (const index of findByKey(walk, indexesByKey, key) ?? []) {
-      vacated.push(list[last] as Value);
-      removed.add(index);
-      while (removed.has(last)) last--;
+      vacatedSlots.push(list[lastKeptIndex] as Value);
+      removedIndexes.add(index);
+      while (removedIndexes.has(lastKeptIndex)) lastKeptIndex--;
     }
     indexesByKey.delete(key);
   }
-  return { rest: list.filter((_, index) => !removed.has(index)), vacated: vacated.reverse() };
+  return { rest: list.filter((_, index) => !removedIndexes.has(index)), vacated: vacatedSlots.reverse() };
 }

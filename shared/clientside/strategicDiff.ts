@@ -11,22 +11,22 @@ import { dedupeInPlace, sortByOrder } from "./itemOrder.ts";
 import { requireNoConflicts } from "./patchConflicts.ts";
 import {
   catchFailure,
-  deletionPrefix,
-  directiveKey,
-  fail,
-  failUndeclared,
+  deleteDirectivePrefix,
+  failOnUndeclaredField,
+  failPatch,
   findDeclaredField,
+  formatAsGoValue,
+  getListItemType,
   getPatchStrategy,
+  goMapTypeName,
   isSameKey,
-  itemType,
-  mapType,
-  orderPrefix,
-  type Patched,
-  printGo,
+  orderDirectivePrefix,
+  type PatchResult,
+  type PatchTraversal,
+  patchDirectiveKey,
   requireMergeKey,
   requireUniformItemType,
   retainKeysKey,
-  type Walk,
 } from "./patching.ts";
 import { mergePatches } from "./strategicApply.ts";
 
@@ -34,211 +34,247 @@ import { mergePatches } from "./strategicApply.ts";
 export interface ThreeWayInputs {
   /** The last-applied configuration; empty if there is none. */
   readonly original: ValueMap;
-  /** The manifest. */
+  /** The desired object, as written in the manifest. */
   readonly modified: ValueMap;
   /** The live object. */
   readonly current: ValueMap;
 }
 
-/** Creates the patch. Without `overwrite`, it fails if live changes conflict with the manifest's. */
+/** Creates a three-way strategic merge patch. Without `overwrite`, it fails if changes to the live object conflict with the manifest's. */
 export function createStrategicPatch(
   { original, modified, current }: ThreeWayInputs,
   { schema, type }: SchemaType,
   overwrite = true,
-): Patched {
+): PatchResult {
   return catchFailure(() => {
-    const walk = (options: Options): Diff => ({ schema, steps: [], ...options });
-    const changes = diffMaps(walk({ changes: true, deletions: false, order: true }), current, modified, type, false);
-    const deletions = diffMaps(walk({ changes: false, deletions: true, order: true }), original, modified, type, false);
+    const createWalk = (options: DiffOptions): DiffTraversal => ({ schema, steps: [], ...options });
+    const changes = diffMaps(
+      createWalk({ includeChanges: true, includeDeletions: false, includeOrder: true }),
+      current,
+      modified,
+      type,
+      false,
+    );
+    const deletions = diffMaps(
+      createWalk({ includeChanges: false, includeDeletions: true, includeOrder: true }),
+      original,
+      modified,
+      type,
+      false,
+    );
     const patch = mergePatches({ schema, steps: [] }, deletions, changes, type);
     if (overwrite) return patch;
-    const others = diffMaps(walk({ changes: true, deletions: true, order: false }), original, current, type, false);
-    return requireNoConflicts({ schema, steps: [] }, patch, others, type);
+    const liveChanges = diffMaps(
+      createWalk({ includeChanges: true, includeDeletions: true, includeOrder: false }),
+      original,
+      current,
+      type,
+      false,
+    );
+    return requireNoConflicts({ schema, steps: [] }, patch, liveChanges, type);
   });
 }
 
-interface Options {
+interface DiffOptions {
   /** Whether to include additions and changes. */
-  readonly changes: boolean;
+  readonly includeChanges: boolean;
   /** Whether to include deletions. */
-  readonly deletions: boolean;
+  readonly includeDeletions: boolean;
   /** Whether to include list order directives. */
-  readonly order: boolean;
+  readonly includeOrder: boolean;
 }
 
-type Diff = Walk & Options;
+type DiffTraversal = PatchTraversal & DiffOptions;
 
-/** The patch from one map to another; empty if they match. */
-function diffMaps(walk: Diff, old: ValueMap, next: ValueMap, type: TypeRef, retainKeys: boolean): Map<string, Value> {
+/** Creates the patch that turns `oldMap` into `newMap`; empty if they match. */
+function diffMaps(walk: DiffTraversal, oldMap: ValueMap, newMap: ValueMap, type: TypeRef, retainKeys: boolean): Map<string, Value> {
   const patch = new Map<string, Value>();
-  for (const [key, value] of next) {
-    const before = old.get(key);
-    if (before === undefined) {
-      if (walk.changes) patch.set(key, value);
-    } else if (key === directiveKey) {
-      if (typeof before !== "string" || typeof value !== "string") fail(walk, `invalid value for special key: ${directiveKey}`);
-      if (before !== value) patch.set(key, value);
-    } else if ((isMap(before) && isMap(value)) || (isList(before) && isList(value))) {
+  for (const [key, value] of newMap) {
+    const oldValue = oldMap.get(key);
+    if (oldValue === undefined) {
+      if (walk.includeChanges) patch.set(key, value);
+    } else if (key === patchDirectiveKey) {
+      if (typeof oldValue !== "string" || typeof value !== "string") failPatch(walk, `invalid value for special key: ${patchDirectiveKey}`);
+      if (oldValue !== value) patch.set(key, value);
+    } else if ((isMap(oldValue) && isMap(value)) || (isList(oldValue) && isList(value))) {
       walk.steps.push(key);
-      diffField(walk, before, value, key, patch, type);
+      diffField(walk, oldValue, value, key, patch, type);
       walk.steps.pop();
-    } else if (walk.changes && before !== value) patch.set(key, value);
+    } else if (walk.includeChanges && oldValue !== value) patch.set(key, value);
   }
-  if (walk.deletions) for (const key of old.keys()) if (!next.has(key)) patch.set(key, null);
-  if (retainKeys) retainFields(patch, old, next);
+  if (walk.includeDeletions) for (const key of oldMap.keys()) if (!newMap.has(key)) patch.set(key, null);
+  if (retainKeys) addRetainKeysDirective(patch, oldMap, newMap);
   return patch;
 }
 
 /** Adds the `$retainKeys` directive if anything changes. */
-function retainFields(patch: Map<string, Value>, old: ValueMap, next: ValueMap): void {
-  const names = [...next].filter(([, value]) => value !== null).map(([key]) => key);
-  const removesField = [...old].some(([key, value]) => value !== null && !next.has(key));
-  if (names.length > 0 && (patch.size > 0 || removesField)) patch.set(retainKeysKey, names.sort(compareNames));
+function addRetainKeysDirective(patch: Map<string, Value>, oldMap: ValueMap, newMap: ValueMap): void {
+  const retainedKeys = [...newMap].filter(([, value]) => value !== null).map(([key]) => key);
+  const removesField = [...oldMap].some(([key, value]) => value !== null && !newMap.has(key));
+  if (retainedKeys.length > 0 && (patch.size > 0 || removesField)) patch.set(retainKeysKey, retainedKeys.sort(compareNames));
 }
 
 function diffField(
-  walk: Diff,
-  old: ValueMap | ValueList,
-  next: ValueMap | ValueList,
+  walk: DiffTraversal,
+  oldValue: ValueMap | ValueList,
+  newValue: ValueMap | ValueList,
   key: string,
   patch: Map<string, Value>,
   type: TypeRef,
 ): void {
   const field = findDeclaredField(walk, type, key);
   if (field === undefined) {
-    if (!equalValues(old, next)) failUndeclared(walk, type, key);
+    if (!equalValues(oldValue, newValue)) failOnUndeclaredField(walk, type, key);
     return;
   }
   const { name: strategy, retainKeys } = getPatchStrategy(walk, field.patch);
-  if (isMap(old) && isMap(next)) {
+  if (isMap(oldValue) && isMap(newValue)) {
     if (strategy === "replace") {
-      if (walk.changes) patch.set(key, next);
+      if (walk.includeChanges) patch.set(key, newValue);
       return;
     }
-    const changes = diffMaps(walk, old, next, field.type, retainKeys);
+    const changes = diffMaps(walk, oldValue, newValue, field.type, retainKeys);
     if (changes.size > 0) patch.set(key, changes);
-  } else if (isList(old) && isList(next) && strategy === "merge") diffList(walk, old, next, key, patch, field, retainKeys);
-  else if (walk.changes && !equalValues(old, next)) patch.set(key, next);
+  } else if (isList(oldValue) && isList(newValue) && strategy === "merge")
+    diffList(walk, oldValue, newValue, key, patch, field, retainKeys);
+  else if (walk.includeChanges && !equalValues(oldValue, newValue)) patch.set(key, newValue);
 }
 
 /** Adds the diff of a merged list to the patch: changes, scalars to delete, and item order. */
 function diffList(
-  walk: Diff,
-  old: ValueList,
-  next: ValueList,
+  walk: DiffTraversal,
+  oldItems: ValueList,
+  newItems: ValueList,
   key: string,
   patch: Map<string, Value>,
   field: StructField,
   retainKeys: boolean,
 ): void {
-  if (old.length === 0) {
-    if (next.length > 0 && walk.changes) patch.set(key, next);
+  if (oldItems.length === 0) {
+    if (newItems.length > 0 && walk.includeChanges) patch.set(key, newItems);
     return;
   }
   const mergeKey = field.patch?.mergeKey ?? "";
-  const maps = requireUniformItemType(walk, old, next) === mapType;
-  const { changes, deleted, order } = maps
-    ? diffItems(walk, old as readonly ValueMap[], next as readonly ValueMap[], mergeKey, itemType(walk, field), retainKeys)
-    : diffScalars(walk, old, next);
+  const itemsAreMaps = requireUniformItemType(walk, oldItems, newItems) === goMapTypeName;
+  const { changes, deletedScalars, elementOrder } = itemsAreMaps
+    ? diffKeyedItems(
+        walk,
+        oldItems as readonly ValueMap[],
+        newItems as readonly ValueMap[],
+        mergeKey,
+        getListItemType(walk, field),
+        retainKeys,
+      )
+    : diffScalars(walk, oldItems, newItems);
   if (changes.length > 0) patch.set(key, changes);
-  if (deleted.length > 0) patch.set(`${deletionPrefix}/${key}`, deleted);
-  if (order.length > 0) patch.set(`${orderPrefix}/${key}`, order);
+  if (deletedScalars.length > 0) patch.set(`${deleteDirectivePrefix}/${key}`, deletedScalars);
+  if (elementOrder.length > 0) patch.set(`${orderDirectivePrefix}/${key}`, elementOrder);
 }
 
 interface ListChanges {
   readonly changes: ValueList;
-  readonly deleted: ValueList;
-  readonly order: ValueList;
+  readonly deletedScalars: ValueList;
+  readonly elementOrder: ValueList;
 }
 
-function diffScalars(walk: Diff, old: ValueList, next: ValueList): ListChanges {
-  const before = sortByText(old, printGo);
-  const after = sortByText(next, printGo);
-  const added: Value[] = [];
-  const deleted: Value[] = [];
-  matchByText(before, after, (left, right) => {
-    if (left === undefined && right !== undefined && walk.changes) added.push(right.item);
-    if (right === undefined && left !== undefined && walk.deletions) deleted.push(left.item);
+function diffScalars(walk: DiffTraversal, oldItems: ValueList, newItems: ValueList): ListChanges {
+  const sortedOldItems = sortByKeyText(oldItems, formatAsGoValue);
+  const sortedNewItems = sortByKeyText(newItems, formatAsGoValue);
+  const addedItems: Value[] = [];
+  const deletedItems: Value[] = [];
+  pairByKeyText(sortedOldItems, sortedNewItems, (oldEntry, newEntry) => {
+    if (oldEntry === undefined && newEntry !== undefined && walk.includeChanges) addedItems.push(newEntry.item);
+    if (newEntry === undefined && oldEntry !== undefined && walk.includeDeletions) deletedItems.push(oldEntry.item);
   });
-  deleted.length = dedupeInPlace(deleted);
+  deletedItems.length = dedupeInPlace(deletedItems);
   // Go compares the old list after sorting it, so an unsorted list counts as changed.
-  const differs = old.length !== next.length || before.some(({ item }, index) => item !== next[index]);
-  const ordered = walk.order && ((walk.deletions && deleted.length > 0) || (walk.changes && differs));
-  return { changes: sortByOrder(walk, added, next, { maps: false, mergeKey: "" }), deleted, order: ordered ? next : [] };
+  const listsDiffer = oldItems.length !== newItems.length || sortedOldItems.some(({ item }, index) => item !== newItems[index]);
+  const needsOrderDirective =
+    walk.includeOrder && ((walk.includeDeletions && deletedItems.length > 0) || (walk.includeChanges && listsDiffer));
+  return {
+    changes: sortByOrder(walk, addedItems, newItems, { itemsAreMaps: false, mergeKey: "" }),
+    deletedScalars: deletedItems,
+    elementOrder: needsOrderDirective ? newItems : [],
+  };
 }
 
-function diffItems(
-  walk: Diff,
-  old: readonly ValueMap[],
-  next: readonly ValueMap[],
+function diffKeyedItems(
+  walk: DiffTraversal,
+  oldItems: readonly ValueMap[],
+  newItems: readonly ValueMap[],
   mergeKey: string,
   type: TypeRef,
   retainKeys: boolean,
 ): ListChanges {
-  const printKey = (item: ValueMap): string => printGo(requireMergeKey(walk, item, mergeKey));
-  const changed: Value[] = [];
-  const deleted: Value[] = [];
-  matchByText(sortByText(old, printKey), sortByText(next, printKey), (left, right) => {
-    if (right === undefined) {
-      if (left !== undefined && walk.deletions) deleted.push(deletion(mergeKey, left.item));
-    } else if (left === undefined) {
-      if (walk.changes) changed.push(right.item);
+  const printKey = (item: ValueMap): string => formatAsGoValue(requireMergeKey(walk, item, mergeKey));
+  const changedItems: Value[] = [];
+  const deleteDirectives: Value[] = [];
+  pairByKeyText(sortByKeyText(oldItems, printKey), sortByKeyText(newItems, printKey), (oldEntry, newEntry) => {
+    if (newEntry === undefined) {
+      if (oldEntry !== undefined && walk.includeDeletions) deleteDirectives.push(createDeleteDirective(mergeKey, oldEntry.item));
+    } else if (oldEntry === undefined) {
+      if (walk.includeChanges) changedItems.push(newEntry.item);
     } else {
-      const key = right.item.get(mergeKey) ?? null;
+      const key = newEntry.item.get(mergeKey) ?? null;
       walk.steps.push({ name: mergeKey, value: key });
-      const patch = diffMaps(walk, left.item, right.item, type, retainKeys);
+      const patch = diffMaps(walk, oldEntry.item, newEntry.item, type, retainKeys);
       walk.steps.pop();
-      if (patch.size > 0) changed.push(patch.set(mergeKey, key));
+      if (patch.size > 0) changedItems.push(patch.set(mergeKey, key));
     }
   });
-  const changes = [...sortByOrder(walk, changed, next, { maps: true, mergeKey }), ...deleted];
-  const sameOrder =
-    old.length === next.length && next.every((item, index) => isSameKey(walk, item.get(mergeKey), old[index]?.get(mergeKey)));
-  const ordered = walk.order && (changes.length > 0 || (walk.changes && !sameOrder));
-  return { changes, deleted: [], order: ordered ? next.map((item) => new Map([[mergeKey, item.get(mergeKey) ?? null]])) : [] };
+  const changes = [...sortByOrder(walk, changedItems, newItems, { itemsAreMaps: true, mergeKey }), ...deleteDirectives];
+  const isSameOrder =
+    oldItems.length === newItems.length &&
+    newItems.every((item, index) => isSameKey(walk, item.get(mergeKey), oldItems[index]?.get(mergeKey)));
+  const needsOrderDirective = walk.includeOrder && (changes.length > 0 || (walk.includeChanges && !isSameOrder));
+  return {
+    changes,
+    deletedScalars: [],
+    elementOrder: needsOrderDirective ? newItems.map((item) => new Map([[mergeKey, item.get(mergeKey) ?? null]])) : [],
+  };
 }
 
-function deletion(mergeKey: string, item: ValueMap): ValueMap {
+function createDeleteDirective(mergeKey: string, item: ValueMap): ValueMap {
   return new Map<string, Value>([
     [mergeKey, item.get(mergeKey) ?? null],
-    [directiveKey, "delete"],
+    [patchDirectiveKey, "delete"],
   ]);
 }
 
-interface Printed<T> {
+interface ItemWithKeyText<T> {
   readonly item: T;
   readonly text: string;
 }
 
 /** Walks two sorted lists, pairing items with the same printed key. */
-function matchByText<T>(
-  left: readonly Printed<T>[],
-  right: readonly Printed<T>[],
-  visit: (left: Printed<T> | undefined, right: Printed<T> | undefined) => void,
+function pairByKeyText<T>(
+  left: readonly ItemWithKeyText<T>[],
+  right: readonly ItemWithKeyText<T>[],
+  visit: (left: ItemWithKeyText<T> | undefined, right: ItemWithKeyText<T> | undefined) => void,
 ): void {
   let i = 0;
   let j = 0;
   while (i < left.length || j < right.length) {
-    const a = left[i];
-    const b = right[j];
-    const order = a === undefined ? 1 : b === undefined ? -1 : compareNames(a.text, b.text);
-    visit(order <= 0 ? a : undefined, order >= 0 ? b : undefined);
+    const leftEntry = left[i];
+    const rightEntry = right[j];
+    const order = leftEntry === undefined ? 1 : rightEntry === undefined ? -1 : compareNames(leftEntry.text, rightEntry.text);
+    visit(order <= 0 ? leftEntry : undefined, order >= 0 ? rightEntry : undefined);
     if (order <= 0) i++;
     if (order >= 0) j++;
   }
 }
 
 /** Sorts items by their printed key. */
-function sortByText<T extends Value>(items: readonly T[], printKey: (item: T) => string): readonly Printed<T>[] {
-  const printed = items.map((item) => ({ item, text: printKey(item) }));
-  if (isAscending(printed)) return printed;
-  const sorted = [...printed].sort((a, b) => compareNames(a.text, b.text));
-  if (isAscending(sorted)) return sorted;
-  sortAsGo(printed, (a, b) => compareNames(a.text, b.text) <= 0);
-  return printed;
+function sortByKeyText<T extends Value>(items: readonly T[], printKey: (item: T) => string): readonly ItemWithKeyText<T>[] {
+  const keyedItems = items.map((item) => ({ item, text: printKey(item) }));
+  if (isAscending(keyedItems)) return keyedItems;
+  const sortedItems = [...keyedItems].sort((a, b) => compareNames(a.text, b.text));
+  if (isAscending(sortedItems)) return sortedItems;
+  sortAsGo(keyedItems, (a, b) => compareNames(a.text, b.text) <= 0);
+  return keyedItems;
 }
 
 /** Whether the printed keys are strictly ascending. */
-function isAscending(items: readonly Printed<Value>[]): boolean {
-  return items.every(({ text }, index) => index === 0 || compareNames((items[index - 1] as Printed<Value>).text, text) < 0);
+function isAscending(items: readonly ItemWithKeyText<Value>[]): boolean {
+  return items.every(({ text }, index) => index === 0 || compareNames((items[index - 1] as ItemWithKeyText<Value>).text, text) < 0);
 }

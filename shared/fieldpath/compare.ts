@@ -1,11 +1,11 @@
 /**
- * The order of names and values, on which the order of path elements, field sets and FieldsV1 rests.
- * Invariant: names order by their UTF-8 bytes; an int and a float compare as float64, two ints exactly.
+ * Comparison of field names and JSON values. It defines the sort order of path elements, field sets and FieldsV1.
+ * Invariant: names are ordered by their UTF-8 bytes. An int and a float are compared as float64, two ints exactly.
  * Counterpart in Go: structured-merge-diff `value.Compare`.
  */
 import type { Value, ValueList, ValueMap } from "./value.ts";
 
-/** Negative, 0 or positive: number < string < boolean < list < map < null. */
+/** Compares two values for sorting. Values of different types are ordered number < string < boolean < list < map < null. */
 export function compareValues(a: Value, b: Value): number {
   if (typeof a === "string" && typeof b === "string") return compareNames(a, b);
   if (a === b) return 0;
@@ -35,29 +35,30 @@ export function equalValues(a: Value, b: Value): boolean {
   if (a instanceof Map) {
     if (!(b instanceof Map) || a.size !== b.size) return false;
     for (const [key, value] of a) {
-      const other = b.get(key);
-      if (other === undefined || !equalValues(value, other)) return false;
+      const valueInB = b.get(key);
+      if (valueInB === undefined || !equalValues(value, valueInB)) return false;
     }
     return true;
   }
   return typeof a === "bigint" || typeof b === "bigint" ? compareValues(a, b) === 0 : false;
 }
 
-/** Bytewise order of two strings in UTF-8, which for characters outside the BMP is not that of JavaScript's `<`. */
+/** Compares two strings by their UTF-8 bytes. This differs from JavaScript's `<` for characters outside the Basic Multilingual Plane. */
 export function compareNames(a: string, b: string): number {
   if (a === b) return 0;
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
-    const x = a.charCodeAt(i);
-    const y = b.charCodeAt(i);
-    if (x !== y) return x >= 0xd800 && y >= 0xd800 ? aboveSurrogates(x) - aboveSurrogates(y) : x - y;
+    const codeUnitA = a.charCodeAt(i);
+    const codeUnitB = b.charCodeAt(i);
+    if (codeUnitA !== codeUnitB)
+      return codeUnitA >= 0xd800 && codeUnitB >= 0xd800 ? toCodePointOrder(codeUnitA) - toCodePointOrder(codeUnitB) : codeUnitA - codeUnitB;
   }
   return a.length - b.length;
 }
 
-/** Surrogates stand for code points above the whole BMP, so they move behind its last block. */
-function aboveSurrogates(unit: number): number {
-  return unit >= 0xe000 ? unit - 0x800 : unit + 0x2000;
+/** Remaps a UTF-16 code unit so that surrogates sort after U+E000 to U+FFFF, as the code points that they encode do. */
+function toCodePointOrder(codeUnit: number): number {
+  return codeUnit >= 0xe000 ? codeUnit - 0x800 : codeUnit + 0x2000;
 }
 
 function getTypeRank(value: Value): number {
@@ -76,9 +77,9 @@ function getTypeRank(value: Value): number {
 
 function compareNumbers(a: number | bigint, b: number | bigint): number {
   if (typeof a === typeof b) return a < b ? -1 : a > b ? 1 : 0;
-  const x = Number(a);
-  const y = Number(b);
-  return x < y ? -1 : x > y ? 1 : 0;
+  const floatA = Number(a);
+  const floatB = Number(b);
+  return floatA < floatB ? -1 : floatA > floatB ? 1 : 0;
 }
 
 function compareLists(a: ValueList, b: ValueList): number {
@@ -90,17 +91,17 @@ function compareLists(a: ValueList, b: ValueList): number {
   return a.length - b.length;
 }
 
-/** Walks the sorted keys of both; where one map lacks a key the other holds, the holder is smaller. */
+/** Compares two maps entry by entry, in key order. At the first differing key, the map with the smaller key sorts first. */
 function compareMaps(a: ValueMap, b: ValueMap): number {
-  const left = [...a.keys()].sort(compareNames);
-  const right = [...b.keys()].sort(compareNames);
-  const length = Math.min(left.length, right.length);
+  const sortedKeysA = [...a.keys()].sort(compareNames);
+  const sortedKeysB = [...b.keys()].sort(compareNames);
+  const length = Math.min(sortedKeysA.length, sortedKeysB.length);
   for (let i = 0; i < length; i++) {
-    const key = left[i] as string;
-    const order = compareNames(key, right[i] as string);
-    if (order !== 0) return order;
-    const result = compareValues(a.get(key) as Value, b.get(key) as Value);
-    if (result !== 0) return result;
+    const key = sortedKeysA[i] as string;
+    const keyOrder = compareNames(key, sortedKeysB[i] as string);
+    if (keyOrder !== 0) return keyOrder;
+    const valueOrder = compareValues(a.get(key) as Value, b.get(key) as Value);
+    if (valueOrder !== 0) return valueOrder;
   }
-  return left.length - right.length;
+  return sortedKeysA.length - sortedKeysB.length;
 }

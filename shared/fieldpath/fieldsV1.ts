@@ -6,121 +6,123 @@
  */
 import { printJsonString } from "./json.ts";
 import { JsonError, JsonReader } from "./jsonReader.ts";
-import { comparePathElements, elementFromText, elementText, type PathElement } from "./pathElement.ts";
+import { comparePathElements, type PathElement, parsePathElement, serializePathElement } from "./pathElement.ts";
 import { emptySet, type FieldSet } from "./set.ts";
-import { SetBuilder } from "./setBuilder.ts";
-import { isMap, maxDepth, type Value } from "./value.ts";
+import { FieldSetBuilder } from "./setBuilder.ts";
+import { isMap, maxNestingDepth, type Value } from "./value.ts";
 
-export interface FieldsV1Answer {
+export interface FieldsV1ParseResult {
   readonly set: FieldSet;
   /** The parse error, if any. The set is then empty. */
   readonly problem?: string;
 }
 
 /** Interns path elements by their text. Names and keys recur, so sharing them saves memory and time. */
-export type ElementTable = Map<string, PathElement>;
+export type PathElementCache = Map<string, PathElement>;
 
-/** Reads FieldsV1 text. */
-export function parseFieldsV1(text: string): FieldsV1Answer {
-  return guarded(() => {
+/** Parses FieldsV1 JSON text into a field set. */
+export function parseFieldsV1(text: string): FieldsV1ParseResult {
+  return catchJsonError(() => {
     const reader = new JsonReader(text, "float");
-    const set = reader.nothing() ? emptySet : readText(reader, { elements: new Map(), below: new Map() }, 0).set;
-    reader.end();
+    const set = reader.skipNullOrEmptyObject()
+      ? emptySet
+      : parseNode(reader, { elementsByText: new Map(), lastSubtreeByElement: new Map() }, 0).set;
+    reader.expectEnd();
     return set;
   });
 }
 
 /** Reads FieldsV1 that was decoded from JSON or YAML together with its object. */
-export function readFieldsV1(value: Value, elements: ElementTable = new Map()): FieldsV1Answer {
-  return guarded(() => readValue(value, 0, elements).set);
+export function readFieldsV1(value: Value, elementCache: PathElementCache = new Map()): FieldsV1ParseResult {
+  return catchJsonError(() => decodeNode(value, 0, elementCache).set);
 }
 
-/** Canonical FieldsV1 text. */
+/** Prints a field set as canonical FieldsV1 JSON. */
 export function printFieldsV1(set: FieldSet): string {
   return `{${printEntries(set)}}`;
 }
 
-interface Node {
+interface FieldsV1Node {
   readonly set: FieldSet;
-  readonly member: boolean;
+  readonly isMember: boolean;
 }
 
-/** A member without recognized children. */
-const mereMember: Node = { set: emptySet, member: true };
+/** A FieldsV1 node that is itself in the set and has no recognized children. */
+const leafNode: FieldsV1Node = { set: emptySet, isMember: true };
 
 /** Caches for one parse. */
 interface ParseCache {
-  readonly elements: ElementTable;
+  readonly elementsByText: PathElementCache;
   /** The last subtree parsed below each element. List items often have identical text, so it can be reused. */
-  readonly below: Map<PathElement, { readonly text: string; readonly depth: number; readonly node: Node }>;
+  readonly lastSubtreeByElement: Map<PathElement, { readonly text: string; readonly depth: number; readonly node: FieldsV1Node }>;
 }
 
-function readText(reader: JsonReader, cached: ParseCache, depth: number): Node {
-  const builder = new SetBuilder();
-  let member = false;
-  for (let key = reader.firstKey(); key !== undefined; key = reader.nextKey()) {
-    const element = cached.elements.get(key) ?? readElement(key, cached.elements);
-    if (element === undefined) reader.value();
-    else addNode(builder, element, readBelow(reader, element, cached, depth + 1));
-    if (key === ".") member = true;
+function parseNode(reader: JsonReader, cache: ParseCache, depth: number): FieldsV1Node {
+  const builder = new FieldSetBuilder();
+  let isMember = false;
+  for (let key = reader.readFirstKey(); key !== undefined; key = reader.readNextKey()) {
+    const element = cache.elementsByText.get(key) ?? parseAndCacheElement(key, cache.elementsByText);
+    if (element === undefined) reader.readValue();
+    else addNode(builder, element, parseChildNode(reader, element, cache, depth + 1));
+    if (key === ".") isMember = true;
   }
-  return toNode(builder.build(), member);
+  return toNode(builder.build(), isMember);
 }
 
-function readBelow(reader: JsonReader, element: PathElement, cached: ParseCache, depth: number): Node {
-  if (reader.nothing()) return mereMember;
-  const last = cached.below.get(element);
-  // At a greater depth, the same text could exceed the nesting limit.
-  if (last !== undefined && depth <= last.depth && reader.repeats(last.text)) return last.node;
+function parseChildNode(reader: JsonReader, element: PathElement, cache: ParseCache, depth: number): FieldsV1Node {
+  if (reader.skipNullOrEmptyObject()) return leafNode;
+  const lastSubtree = cache.lastSubtreeByElement.get(element);
+  // Reuse the cached subtree only if it was parsed at least this deep: at a greater depth, the same text could exceed the nesting limit.
+  if (lastSubtree !== undefined && depth <= lastSubtree.depth && reader.skipIfNext(lastSubtree.text)) return lastSubtree.node;
   const start = reader.place;
-  const node = readText(reader, cached, depth);
-  cached.below.set(element, { text: reader.textSince(start), depth, node });
+  const node = parseNode(reader, cache, depth);
+  cache.lastSubtreeByElement.set(element, { text: reader.textSince(start), depth, node });
   return node;
 }
 
-function readValue(value: Value, depth: number, elements: ElementTable): Node {
-  if (value === null) return mereMember;
+function decodeNode(value: Value, depth: number, elementCache: PathElementCache): FieldsV1Node {
+  if (value === null) return leafNode;
   if (!isMap(value)) throw new JsonError("expected an object or null");
-  if (depth > maxDepth) throw new JsonError(`nested deeper than ${maxDepth} levels`);
-  if (value.size === 0) return mereMember;
-  const builder = new SetBuilder();
-  let member = false;
-  for (const [key, below] of value) {
-    const element = elements.get(key) ?? readElement(key, elements);
-    if (element !== undefined) addNode(builder, element, readValue(below, depth + 1, elements));
-    if (key === ".") member = true;
+  if (depth > maxNestingDepth) throw new JsonError(`nested deeper than ${maxNestingDepth} levels`);
+  if (value.size === 0) return leafNode;
+  const builder = new FieldSetBuilder();
+  let isMember = false;
+  for (const [key, childValue] of value) {
+    const element = elementCache.get(key) ?? parseAndCacheElement(key, elementCache);
+    if (element !== undefined) addNode(builder, element, decodeNode(childValue, depth + 1, elementCache));
+    if (key === ".") isMember = true;
   }
-  return toNode(builder.build(), member);
+  return toNode(builder.build(), isMember);
 }
 
-function addNode(builder: SetBuilder, element: PathElement, { set, member }: Node): void {
-  if (member) builder.member(element);
-  builder.child(element, set);
+function addNode(builder: FieldSetBuilder, element: PathElement, { set, isMember }: FieldsV1Node): void {
+  if (isMember) builder.addMember(element);
+  builder.addChild(element, set);
 }
 
-function toNode(set: FieldSet, member: boolean): Node {
-  return set === emptySet ? mereMember : { set, member };
+function toNode(set: FieldSet, isMember: boolean): FieldsV1Node {
+  return set === emptySet ? leafNode : { set, isMember };
 }
 
 /** Returns undefined for "." (the node itself) and for unknown element kinds. */
-function readElement(text: string, elements: ElementTable): PathElement | undefined {
+function parseAndCacheElement(text: string, elementCache: PathElementCache): PathElement | undefined {
   if (text === ".") return undefined;
-  const { element, problem } = elementFromText(text);
+  const { element, problem } = parsePathElement(text);
   if (problem !== undefined) throw new JsonError(problem);
-  if (element !== undefined) elements.set(text, element);
+  if (element !== undefined) elementCache.set(text, element);
   return element;
 }
 
-function guarded(read: () => FieldSet): FieldsV1Answer {
+function catchJsonError(readFieldSet: () => FieldSet): FieldsV1ParseResult {
   try {
-    return { set: read() };
+    return { set: readFieldSet() };
   } catch (error) {
     if (error instanceof JsonError) return { set: emptySet, problem: error.message };
     throw error;
   }
 }
 
-/** Members and children interleaved in element order. */
+/** Prints a set's members and children as FieldsV1 entries, interleaved in path element order. */
 function printEntries({ members, children }: FieldSet): string {
   let text = "";
   let i = 0;
@@ -132,25 +134,25 @@ function printEntries({ members, children }: FieldSet): string {
       if (order <= 0) break;
       text += printEntry(text, member, "");
     }
-    const both = i < members.length && order === 0;
-    if (both) i++;
-    text += printEntry(text, element, `${both ? '".":{},' : ""}${printEntries(set)}`);
+    const isAlsoMember = i < members.length && order === 0;
+    if (isAlsoMember) i++;
+    text += printEntry(text, element, `${isAlsoMember ? '".":{},' : ""}${printEntries(set)}`);
   }
   for (; i < members.length; i++) text += printEntry(text, members[i] as PathElement, "");
   return text;
 }
 
-function printEntry(before: string, element: PathElement, content: string): string {
-  return `${before === "" ? "" : ","}${printKey(element)}:{${content}}`;
+function printEntry(precedingText: string, element: PathElement, content: string): string {
+  return `${precedingText === "" ? "" : ","}${printKey(element)}:{${content}}`;
 }
 
-/** Memoised: sets that were read share their elements, and most are written as they were read. */
+/** Prints a path element as a FieldsV1 key. Memoized, because parsed sets share their elements and most are printed again unchanged. */
 function printKey(element: PathElement): string {
-  const cached = printed.get(element);
-  if (cached !== undefined) return cached;
-  const text = printJsonString(elementText(element), false);
-  printed.set(element, text);
+  const cachedText = keyTextByElement.get(element);
+  if (cachedText !== undefined) return cachedText;
+  const text = printJsonString(serializePathElement(element), false);
+  keyTextByElement.set(element, text);
   return text;
 }
 
-const printed = new WeakMap<PathElement, string>();
+const keyTextByElement = new WeakMap<PathElement, string>();

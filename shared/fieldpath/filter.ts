@@ -1,31 +1,34 @@
 /**
- * Filters that keep only what lies along given patterns.
- * Invariant: a member survives at a pattern, below it, or on the way to it; of several patterns a wildcard step is tried first.
+ * Filters a field set by path patterns.
+ * Invariant: a field is kept if it matches a pattern, or is a descendant or ancestor of a match. At each step, wildcard patterns take
+ * precedence over exact ones.
  * Counterpart in Go: fieldpath `IncludeMatcher`, `Set.FilterIncludeMatches`.
  */
 import { comparePathElements, type PathElement } from "./pathElement.ts";
 import type { FieldSet } from "./set.ts";
-import { SetBuilder } from "./setBuilder.ts";
+import { FieldSetBuilder } from "./setBuilder.ts";
 
-/** Steps from the root; `*` stands for any one step. */
-export type Pattern = readonly (PathElement | "*")[];
+/** A field path from the root of the object, in which `*` matches any one path element. */
+export type FieldPathPattern = readonly (PathElement | "*")[];
 
-/** The part of a set that lies along the patterns. */
-export function keepAlong(set: FieldSet, patterns: readonly Pattern[]): FieldSet {
+/** Keeps the fields that match a pattern, and the ancestors and descendants of matches. */
+export function filterByPatterns(set: FieldSet, patterns: readonly FieldPathPattern[]): FieldSet {
   if (patterns.some((pattern) => pattern.length === 0)) return set;
-  const builder = new SetBuilder();
-  for (const member of set.members) if (below(patterns, member) !== undefined) builder.member(member);
-  for (const { element, set: content } of set.children) {
-    const rest = below(patterns, element);
-    if (rest !== undefined) builder.child(element, keepAlong(content, rest));
+  const builder = new FieldSetBuilder();
+  for (const member of set.members) if (advancePatterns(patterns, member) !== undefined) builder.addMember(member);
+  for (const { element, set: childSet } of set.children) {
+    const childPatterns = advancePatterns(patterns, element);
+    if (childPatterns !== undefined) builder.addChild(element, filterByPatterns(childSet, childPatterns));
   }
   return builder.build();
 }
 
-/** What is left of the patterns after a step; undefined where none allows it. */
-function below(patterns: readonly Pattern[], element: PathElement): readonly Pattern[] | undefined {
-  const wild = patterns.filter(([first]) => first === "*");
-  const exact = patterns.filter(([first]) => first !== undefined && first !== "*" && comparePathElements(first, element) === 0);
-  const matching = wild.length > 0 ? wild : exact;
-  return matching.length === 0 ? undefined : matching.map((pattern) => pattern.slice(1));
+/** Returns the patterns whose first step matches `element`, without that step. Undefined if none matches. */
+function advancePatterns(patterns: readonly FieldPathPattern[], element: PathElement): readonly FieldPathPattern[] | undefined {
+  const wildcardPatterns = patterns.filter(([firstStep]) => firstStep === "*");
+  const exactPatterns = patterns.filter(
+    ([firstStep]) => firstStep !== undefined && firstStep !== "*" && comparePathElements(firstStep, element) === 0,
+  );
+  const matchingPatterns = wildcardPatterns.length > 0 ? wildcardPatterns : exactPatterns;
+  return matchingPatterns.length === 0 ? undefined : matchingPatterns.map((pattern) => pattern.slice(1));
 }

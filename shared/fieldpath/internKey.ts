@@ -1,17 +1,17 @@
 /**
- * Shares one string among all uses of a field name. Engines compare shared strings by address, but slices of a parsed text character by
- * character, and each name is looked up in dozens of maps.
+ * Interns field names. JavaScript engines compare interned strings by address, but slices of a parsed text character by character, and each
+ * name is looked up in dozens of maps.
  */
-const keys = new Map<string, string>();
-const [maxKeys, maxLength] = [10_000, 64];
+const internedKeys = new Map<string, string>();
+const [maxKeys, maxKeyLength] = [10_000, 64];
 
 export function internKey(key: string): string {
-  if (key.length > maxLength) return key;
-  const interned = keys.get(key);
-  if (interned !== undefined) return interned;
-  if (keys.size >= maxKeys) keys.clear();
-  // A property name is the engine's own shared copy, which is also that of the literals in our code.
-  const [shared = key] = Object.keys({ [key]: true });
-  keys.set(shared, shared);
-  return shared;
+  if (key.length > maxKeyLength) return key;
+  const cachedKey = internedKeys.get(key);
+  if (cachedKey !== undefined) return cachedKey;
+  if (internedKeys.size >= maxKeys) internedKeys.clear();
+  // Using the string as a property name makes the engine intern it, which yields the same instance as an equal string literal.
+  const [internedKey = key] = Object.keys({ [key]: true });
+  internedKeys.set(internedKey, internedKey);
+  return internedKey;
 }

@@ -12,16 +12,16 @@ export interface ParsedJson {
   readonly problem?: string;
 }
 
-/** Parses JSON, returning null and a problem if it is invalid. Use `copies` if any part of the value outlives the text. */
-export function parseJson(text: string, strings: StringMode = "slices", maxValues?: number): ParsedJson {
-  return readJson(new JsonReader(text, "exact", strings, maxValues), (reader) => reader.value());
+/** Parses JSON, returning null and a problem if it is invalid. Pass the string mode "copies" if any part of the value outlives the text. */
+export function parseJson(text: string, stringMode: StringMode = "slices", maxValues?: number): ParsedJson {
+  return readJson(new JsonReader(text, "exact", stringMode, maxValues), (reader) => reader.readValue());
 }
 
-/** Reads a whole text with `read`, and turns the reader's errors into a problem. */
-export function readJson(reader: JsonReader, read: (reader: JsonReader) => Value): ParsedJson {
+/** Reads a whole JSON text with `readValue`, and returns a `JsonError` as a problem instead of throwing it. */
+export function readJson(reader: JsonReader, readValue: (reader: JsonReader) => Value): ParsedJson {
   try {
-    const value = read(reader);
-    reader.end();
+    const value = readValue(reader);
+    reader.expectEnd();
     return { value };
   } catch (error) {
     if (error instanceof JsonError) return { value: null, problem: error.message };
@@ -31,23 +31,23 @@ export function readJson(reader: JsonReader, read: (reader: JsonReader) => Value
 
 /** Compact JSON with keys in bytewise order, as Go prints it. `html` also escapes `<`, `>`, `&`, U+2028 and U+2029. */
 export function printJson(value: Value, options: { readonly html?: boolean } = {}): string {
-  return print(value, options.html === true);
+  return printJsonValue(value, options.html === true);
 }
 
 /** A JSON string literal as Go's encoders write it. */
-export function printJsonString(text: string, html: boolean): string {
-  let escaped = "";
-  let done = 0;
+export function printJsonString(text: string, escapeHtml: boolean): string {
+  let escapedText = "";
+  let copiedLength = 0;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
-    if (!needsEscape(code, html)) continue;
-    escaped += text.slice(done, i) + getEscape(code);
-    done = i + 1;
+    if (!needsEscape(code, escapeHtml)) continue;
+    escapedText += text.slice(copiedLength, i) + getEscape(code);
+    copiedLength = i + 1;
   }
-  return done === 0 ? `"${text}"` : `"${escaped}${text.slice(done)}"`;
+  return copiedLength === 0 ? `"${text}"` : `"${escapedText}${text.slice(copiedLength)}"`;
 }
 
-/** A float64 as Go's encoders write it: JavaScript's form, but with at least two digits in a negative exponent, and −0. */
+/** Formats a number as Go's JSON encoders do. Unlike in JavaScript, a negative exponent has at least two digits and -0 keeps its sign. */
 export function printJsonNumber(number: number | bigint): string {
   if (typeof number === "bigint") return number.toString();
   if (Object.is(number, -0)) return "-0";
@@ -63,10 +63,10 @@ export function utf8Length(text: string): number {
   return bytes;
 }
 
-function print(value: Value, html: boolean): string {
+function printJsonValue(value: Value, escapeHtml: boolean): string {
   switch (typeof value) {
     case "string":
-      return printJsonString(value, html);
+      return printJsonString(value, escapeHtml);
     case "number":
     case "bigint":
       return printJsonNumber(value);
@@ -77,34 +77,35 @@ function print(value: Value, html: boolean): string {
   // String concatenation is faster than joining arrays.
   if (isMap(value)) {
     let text = "{";
-    for (const [key, item] of inOrder(value)) text += `${text === "{" ? "" : ","}${printJsonString(key, html)}:${print(item, html)}`;
+    for (const [key, item] of sortByKey(value))
+      text += `${text === "{" ? "" : ","}${printJsonString(key, escapeHtml)}:${printJsonValue(item, escapeHtml)}`;
     return `${text}}`;
   }
   let text = "[";
-  for (const item of value) text += `${text === "[" ? "" : ","}${print(item, html)}`;
+  for (const item of value) text += `${text === "[" ? "" : ","}${printJsonValue(item, escapeHtml)}`;
   return `${text}]`;
 }
 
-/** Sorts entries by key. Server responses are already sorted. */
-function inOrder(map: ValueMap): ValueMap {
-  let last: string | undefined;
+/** Returns the map with its entries sorted by key. A map that is already sorted, as in API server responses, is not copied. */
+function sortByKey(map: ValueMap): ValueMap {
+  let previousKey: string | undefined;
   for (const key of map.keys()) {
-    if (last !== undefined && compareNames(last, key) > 0) return new Map([...map].sort(([a], [b]) => compareNames(a, b)));
-    last = key;
+    if (previousKey !== undefined && compareNames(previousKey, key) > 0) return new Map([...map].sort(([a], [b]) => compareNames(a, b)));
+    previousKey = key;
   }
   return map;
 }
 
-function needsEscape(code: number, html: boolean): boolean {
+function needsEscape(code: number, escapeHtml: boolean): boolean {
   if (code < 0x20 || code === 0x22 || code === 0x5c) return true;
-  return html && (code === 0x3c || code === 0x3e || code === 0x26 || code === 0x2028 || code === 0x2029);
+  return escapeHtml && (code === 0x3c || code === 0x3e || code === 0x26 || code === 0x2028 || code === 0x2029);
 }
 
 function getEscape(code: number): string {
-  return shortEscapes.get(code) ?? `\\u${code.toString(16).padStart(4, "0")}`;
+  return shortEscapesByCharCode.get(code) ?? `\\u${code.toString(16).padStart(4, "0")}`;
 }
 
-const shortEscapes: ReadonlyMap<number, string> = new Map([
+const shortEscapesByCharCode: ReadonlyMap<number, string> = new Map([
   [0x22, '\\"'],
   [0x5c, "\\\\"],
   [0x0a, "\\n"],

@@ -1,26 +1,32 @@
 /**
- * A strict JSON pull parser, so that FieldsV1, where a repeated key has a meaning, is read straight from text.
- * Invariant: it fails only by JsonError, which every public function of this module turns into a problem.
+ * A strict JSON pull parser. It lets FieldsV1, in which a repeated key is meaningful, be read directly from text.
+ * Invariant: the parser throws only JsonError, which every public function of the fieldpath module returns as a problem.
  * Counterpart in Go: json-iterator, with which structured-merge-diff reads FieldsV1; encoding/json for everything else.
  */
 import { internKey } from "./internKey.ts";
-import { maxDepth, type Value, type ValueList, type ValueMap } from "./value.ts";
+import { maxNestingDepth, type Value, type ValueList, type ValueMap } from "./value.ts";
 
 /** Thrown for malformed JSON and caught by the module's public functions. */
 export class JsonError extends Error {}
 
-/** The error for exceeding the value limit, which exists because a tiny value takes a hundred times its text size in memory. */
-export const tooManyValues = "more values than are read";
+/**
+ * The error message for JSON with too many values. Their number is limited because a tiny value takes a hundred times its text size in
+ * memory.
+ */
+export const tooManyValuesMessage = "more values than are read";
 
 /** Truncates untrusted text for an error message. */
-export function excerpt(text: string): string {
+export function truncateForMessage(text: string): string {
   return text.length > 80 ? `${text.slice(0, 60)}…` : text;
 }
 
 /** How numbers are read: `exact` keeps int64 apart from float64; `float` makes all of them float64, as a decoded FieldsV1 has them. */
 export type NumberMode = "exact" | "float";
 
-/** How strings are read: engines make `slices` of the text, which keep all of it in memory; `copies` don't, and take a little longer. */
+/**
+ * How strings are read: `slices` are substrings, which keep the whole input text in memory; `copies` are independent of it, but a little
+ * slower.
+ */
 export type StringMode = "slices" | "copies";
 
 export class JsonReader {
@@ -34,17 +40,17 @@ export class JsonReader {
   /** The cached offset of the next backslash or control character; stale once the reader has passed it. */
   #special = -1;
 
-  constructor(text: string, numbers: NumberMode, strings: StringMode = "slices", maxValues: number = Number.POSITIVE_INFINITY) {
+  constructor(text: string, numberMode: NumberMode, stringMode: StringMode = "slices", maxValues: number = Number.POSITIVE_INFINITY) {
     // Lone surrogates become U+FFFD, as in Go.
     this.#text = text.toWellFormed();
-    this.#numbers = numbers;
-    this.#strings = strings;
+    this.#numbers = numberMode;
+    this.#strings = stringMode;
     this.#left = maxValues;
   }
 
   /** Reads the next value. */
-  value(): Value {
-    if (--this.#left < 0) throw new JsonError(tooManyValues);
+  readValue(): Value {
+    if (--this.#left < 0) throw new JsonError(tooManyValuesMessage);
     switch (this.#peek()) {
       case 0x7b:
         return this.#map();
@@ -70,12 +76,12 @@ export class JsonReader {
     return this.#peek() === 0x7b;
   }
 
-  /** Consumes the next value and returns its text. Of a collection, only the balance of its brackets is checked. */
+  /** Skips the next value and returns its source text. An object or array is only checked for balanced brackets. */
   skipValue(): string {
-    const first = this.#peek();
+    const firstCharCode = this.#peek();
     const start = this.#at;
-    if (first !== 0x7b && first !== 0x5b) this.value();
-    else if (--this.#left < 0) throw new JsonError(tooManyValues);
+    if (firstCharCode !== 0x7b && firstCharCode !== 0x5b) this.readValue();
+    else if (--this.#left < 0) throw new JsonError(tooManyValuesMessage);
     else this.#skipCollection();
     return this.#text.slice(start, this.#at);
   }
@@ -90,24 +96,24 @@ export class JsonReader {
       else if (Number.isNaN(code)) throw this.#unexpected();
       this.#at++;
       if (depth === 0) return;
-      untilBracket.lastIndex = this.#at;
-      untilBracket.test(this.#text);
-      this.#at = untilBracket.lastIndex;
+      skipToBracketPattern.lastIndex = this.#at;
+      skipToBracketPattern.test(this.#text);
+      this.#at = skipToBracketPattern.lastIndex;
     }
   }
 
   /** The offset of the quote that ends the string whose content begins at `start`. */
   #findClosingQuote(start: number): number {
     for (let end = this.#text.indexOf('"', start); end >= 0; end = this.#text.indexOf('"', end + 1)) {
-      let backslashes = 0;
-      while (this.#text.charCodeAt(end - 1 - backslashes) === 0x5c) backslashes++;
-      if (backslashes % 2 === 0) return end;
+      let backslashCount = 0;
+      while (this.#text.charCodeAt(end - 1 - backslashCount) === 0x5c) backslashCount++;
+      if (backslashCount % 2 === 0) return end;
     }
     throw new JsonError(`unterminated string at offset ${start - 1}`);
   }
 
   /** Enters an object and reads its first key. If it is empty, consumes it and returns undefined. */
-  firstKey(): string | undefined {
+  readFirstKey(): string | undefined {
     this.#open(0x7b);
     if (this.#peek() !== 0x7d) return this.#key();
     this.#at++;
@@ -116,42 +122,42 @@ export class JsonReader {
   }
 
   /** Reads the next key after a value. At the end of the object, consumes the brace and returns undefined. */
-  nextKey(): string | undefined {
+  readNextKey(): string | undefined {
     return this.#another(0x7d) ? this.#key() : undefined;
   }
 
   /** Consumes `null` or `{}` if it comes next. */
-  nothing(): boolean {
-    const next = this.#peek();
-    if (next === 0x6e) this.#word("null");
-    else if (next === 0x7b && this.#depth < maxDepth && this.#text.charCodeAt(this.#at + 1) === 0x7d) this.#at += 2;
+  skipNullOrEmptyObject(): boolean {
+    const nextCharCode = this.#peek();
+    if (nextCharCode === 0x6e) this.#word("null");
+    else if (nextCharCode === 0x7b && this.#depth < maxNestingDepth && this.#text.charCodeAt(this.#at + 1) === 0x7d) this.#at += 2;
     else return false;
     return true;
   }
 
-  /** The current offset. */
+  /** The reader's current offset in the JSON text. */
   get place(): number {
     return this.#at;
   }
 
   /** The text that was read since an offset. */
-  textSince(place: number): string {
-    return this.#text.slice(place, this.#at);
+  textSince(startOffset: number): string {
+    return this.#text.slice(startOffset, this.#at);
   }
 
   /** Consumes `text`, a previously parsed value, if it comes next. */
-  repeats(text: string): boolean {
+  skipIfNext(text: string): boolean {
     if (!this.#text.startsWith(text, this.#at)) return false;
     this.#at += text.length;
     return true;
   }
 
-  /** Nothing but white space may be left. */
-  end(): void {
+  /** Throws unless only whitespace remains in the input. */
+  expectEnd(): void {
     if (!Number.isNaN(this.#peek())) throw new JsonError(`unexpected data after the JSON value at offset ${this.#at}`);
   }
 
-  /** The code of the next character that is no white space; NaN at the end. */
+  /** Skips whitespace and returns the next character's code without consuming it; NaN at the end of the input. */
   #peek(): number {
     for (;;) {
       const code = this.#text.charCodeAt(this.#at);
@@ -162,7 +168,7 @@ export class JsonReader {
 
   #map(): ValueMap {
     const map = new Map<string, Value>();
-    for (let key = this.firstKey(); key !== undefined; key = this.nextKey()) map.set(key, this.value());
+    for (let key = this.readFirstKey(); key !== undefined; key = this.readNextKey()) map.set(key, this.readValue());
     return map;
   }
 
@@ -181,23 +187,23 @@ export class JsonReader {
       this.#depth--;
       return list;
     }
-    do list.push(this.value());
+    do list.push(this.readValue());
     while (this.#another(0x5d));
     return list;
   }
 
   #open(bracket: number): void {
     this.#expect(bracket);
-    if (++this.#depth > maxDepth) throw new JsonError(`nested deeper than ${maxDepth} levels at offset ${this.#at}`);
+    if (++this.#depth > maxNestingDepth) throw new JsonError(`nested deeper than ${maxNestingDepth} levels at offset ${this.#at}`);
   }
 
   /** Consumes `,` or the closing bracket, and returns whether another entry follows. */
-  #another(close: number): boolean {
+  #another(closingBracket: number): boolean {
     const code = this.#peek();
-    if (code !== 0x2c && code !== close) throw this.#unexpected();
+    if (code !== 0x2c && code !== closingBracket) throw this.#unexpected();
     this.#at++;
-    if (code === close) this.#depth--;
-    return code !== close;
+    if (code === closingBracket) this.#depth--;
+    return code !== closingBracket;
   }
 
   #expect(code: number): void {
@@ -205,10 +211,10 @@ export class JsonReader {
     this.#at++;
   }
 
-  #word(word: string): void {
+  #word(keyword: string): void {
     this.#peek();
-    if (!this.#text.startsWith(word, this.#at)) throw this.#unexpected();
-    this.#at += word.length;
+    if (!this.#text.startsWith(keyword, this.#at)) throw this.#unexpected();
+    this.#at += keyword.length;
   }
 
   /** Reads a string. Most have no escapes, and `indexOf` finds the closing quote much faster than a loop. */
@@ -216,45 +222,47 @@ export class JsonReader {
     const text = this.#text;
     const start = this.#at + 1;
     const end = text.indexOf('"', start);
-    if (this.#special < start) this.#special = placeOfSpecial(text, start);
+    if (this.#special < start) this.#special = findSpecialCharOffset(text, start);
     if (end < 0 || this.#special < end) return this.#specialString(start);
     this.#at = end + 1;
-    if (this.#strings === "slices" || end - start < leastSlice) return text.slice(start, end);
+    if (this.#strings === "slices" || end - start < minSlicedStringLength) return text.slice(start, end);
     return JSON.parse(text.slice(start - 1, end + 1)) as string;
   }
 
-  /** A string with escapes. */
+  /** Reads a string that contains backslash escapes or control characters. */
   #specialString(start: number): string {
     const text = this.#text;
     if (this.#numbers === "exact") {
       this.#at = this.#findClosingQuote(start) + 1;
-      const quoted = text.slice(start - 1, this.#at);
-      if (!controlCharacter.test(quoted)) return this.#unescape(quoted);
+      const quotedText = text.slice(start - 1, this.#at);
+      if (!controlCharPattern.test(quotedText)) return this.#unescape(quotedText);
     }
-    let escaped = false;
-    let controls = false;
+    let hasSeenEscape = false;
+    let hasControlChars = false;
     for (let i = start; i < text.length; i++) {
       const code = text.charCodeAt(i);
       if (code === 0x22) {
         this.#at = i + 1;
-        const quoted = text.slice(start - 1, i + 1);
-        return this.#unescape(controls ? quoted.replace(/\p{Cc}/gu, (control) => JSON.stringify(control).slice(1, -1)) : quoted);
+        const quotedText = text.slice(start - 1, i + 1);
+        return this.#unescape(
+          hasControlChars ? quotedText.replace(/\p{Cc}/gu, (control) => JSON.stringify(control).slice(1, -1)) : quotedText,
+        );
       }
       // json-iterator, which reads FieldsV1 in Go, looks for raw control characters only up to the first escape.
       if (code < 0x20) {
-        if (!escaped || this.#numbers !== "float") break;
-        controls = true;
+        if (!hasSeenEscape || this.#numbers !== "float") break;
+        hasControlChars = true;
       }
       if (code === 0x5c) {
-        escaped = true;
+        hasSeenEscape = true;
         i++;
       }
     }
     throw new JsonError(`unterminated string at offset ${start - 1}`);
   }
 
-  #unescape(quoted: string): string {
-    const text = this.#numbers === "float" && /\\ud[89a-f]/i.test(quoted) ? withoutBrokenPairs(quoted) : quoted;
+  #unescape(quotedText: string): string {
+    const text = this.#numbers === "float" && /\\ud[89a-f]/i.test(quotedText) ? replaceBrokenSurrogates(quotedText) : quotedText;
     try {
       return (JSON.parse(text) as string).toWellFormed();
     } catch {
@@ -268,7 +276,7 @@ export class JsonReader {
     const text = this.#text.slice(this.#at, numberPattern.lastIndex);
     this.#at = numberPattern.lastIndex;
     const number = Number(text);
-    if (!Number.isFinite(number)) throw new JsonError(`number ${excerpt(text)} is out of range`);
+    if (!Number.isFinite(number)) throw new JsonError(`number ${truncateForMessage(text)} is out of range`);
     if (this.#numbers === "float") return number;
     if (Number.isSafeInteger(number)) return text === "-0" ? 0 : number;
     if (/[.eE]/.test(text)) return number;
@@ -277,34 +285,37 @@ export class JsonReader {
   }
 
   #unexpected(): JsonError {
-    const found = this.#text.codePointAt(this.#at);
-    const what = found === undefined ? "end of text" : JSON.stringify(String.fromCodePoint(found));
-    return new JsonError(`unexpected ${what} at offset ${this.#at}`);
+    const codePoint = this.#text.codePointAt(this.#at);
+    const description = codePoint === undefined ? "end of text" : JSON.stringify(String.fromCodePoint(codePoint));
+    return new JsonError(`unexpected ${description} at offset ${this.#at}`);
   }
 }
 
 /** The shortest substring that V8 slices instead of copying. */
-const leastSlice = 13;
+const minSlicedStringLength = 13;
 
-/** json-iterator consumes a surrogate with the following escape, even if they are not a valid pair. */
-function withoutBrokenPairs(quoted: string): string {
-  return quoted.replace(escapePattern, (all: string, first: string | undefined, second: string) => {
-    if (first === undefined || (/^d[89ab]/i.test(first) && /^d[c-f]/i.test(second))) return all;
-    return `\\ufffd\\u${/^d[89a-f]/i.test(second) ? "fffd" : second}`;
+/**
+ * Replaces invalid surrogate escapes with U+FFFD as Go's json-iterator does: it consumes a surrogate together with the following escape,
+ * even if they are not a valid pair.
+ */
+function replaceBrokenSurrogates(quotedText: string): string {
+  return quotedText.replace(escapePattern, (escapeText: string, firstHex: string | undefined, secondHex: string) => {
+    if (firstHex === undefined || (/^d[89ab]/i.test(firstHex) && /^d[c-f]/i.test(secondHex))) return escapeText;
+    return `\\ufffd\\u${/^d[89a-f]/i.test(secondHex) ? "fffd" : secondHex}`;
   });
 }
 
 /** Skips up to a bracket or a string with an escape. The repetition is bounded because each one takes stack in the regex engine. */
-const untilBracket = /(?:[^"[\]{}]+|"[^"\\]*"){0,64}/y;
-const controlCharacter = /[^ -\uffff]/;
+const skipToBracketPattern = /(?:[^"[\]{}]+|"[^"\\]*"){0,64}/y;
+const controlCharPattern = /[^ -\uffff]/;
 const escapePattern = /\\(?:u(d[89a-f][\da-f]{2})\\u([\da-f]{4})|.)/gis;
 const numberPattern = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.])/y;
 
 /** The offset of the first backslash or control character from `start`, or the text's length. */
-function placeOfSpecial(text: string, start: number): number {
-  specialPattern.lastIndex = start;
-  return specialPattern.test(text) ? specialPattern.lastIndex - 1 : text.length;
+function findSpecialCharOffset(text: string, start: number): number {
+  specialCharPattern.lastIndex = start;
+  return specialCharPattern.test(text) ? specialCharPattern.lastIndex - 1 : text.length;
 }
 
 /** Matches a backslash or a control character. */
-const specialPattern = /[^ -[\]-\uffff]/g;
+const specialCharPattern = /[^ -[\]-\uffff]/g;

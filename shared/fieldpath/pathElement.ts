@@ -7,12 +7,12 @@
 import { compareNames, compareValues } from "./compare.ts";
 import { internKey } from "./internKey.ts";
 import { printJson, printJsonString } from "./json.ts";
-import { excerpt, JsonError, JsonReader } from "./jsonReader.ts";
+import { JsonError, JsonReader, truncateForMessage } from "./jsonReader.ts";
 import type { Value } from "./value.ts";
 
 /**
- * One step of a field path. `decoded` marks values that were read from FieldsV1, whose numbers are floats there and print as
- * such; it takes no part in comparison.
+ * One step of a field path. `decoded` is set on elements read from FieldsV1, whose numbers are floats and print as floats. Comparison
+ * ignores it.
  */
 export type PathElement =
   | { readonly kind: "field"; readonly name: string }
@@ -28,25 +28,25 @@ export interface KeyField {
   readonly value: Value;
 }
 
-/** Steps from the object's root; `[]` is the object itself. */
+/** The path elements from an object's root to one of its fields; `[]` is the object itself. */
 export type FieldPath = readonly PathElement[];
 
-/** A step to a map's key. */
+/** Creates the path element for a struct field or map key. */
 export function field(name: string): PathElement {
   return { kind: "field", name };
 }
 
-/** A path of map keys. */
+/** Creates a field path from a sequence of field names. */
 export function fieldPath(...names: readonly string[]): FieldPath {
   return names.map(field);
 }
 
-/** A step to an item of a keyed list; the keys may come in any order. */
+/** Creates the path element for an item of a keyed list. The merge keys may be given in any order. */
 export function keyElement(keys: readonly KeyField[]): PathElement {
   return { kind: "key", keys: sortKeys(keys) };
 }
 
-/** Negative, 0 or positive; 0 means one and the same element. */
+/** Compares two path elements for sorting; 0 means that they identify the same field or item. */
 export function comparePathElements(a: PathElement, b: PathElement): number {
   if (a === b) return 0;
   if (a.kind === "field" && b.kind === "field") return compareNames(a.name, b.name);
@@ -66,8 +66,8 @@ export function isAtOrBelow(path: FieldPath, ancestor: FieldPath): boolean {
   return path.length >= ancestor.length && ancestor.every((element, i) => comparePathElements(element, path[i] as PathElement) === 0);
 }
 
-/** The element as FieldsV1 writes it. */
-export function elementText(element: PathElement): string {
+/** Serializes a path element as a FieldsV1 key, such as `f:spec`. */
+export function serializePathElement(element: PathElement): string {
   switch (element.kind) {
     case "field":
       return `f:${element.name}`;
@@ -81,35 +81,35 @@ export function elementText(element: PathElement): string {
 }
 
 /** Parses a FieldsV1 key. Returns a problem if it is malformed, and nothing for an unknown kind that a later version may have added. */
-export function elementFromText(text: string): { readonly element?: PathElement; readonly problem?: string } {
-  if (text.length < 2) return { problem: `path element ${JSON.stringify(excerpt(text))} is shorter than two characters` };
+export function parsePathElement(text: string): { readonly element?: PathElement; readonly problem?: string } {
+  if (text.length < 2) return { problem: `path element ${JSON.stringify(truncateForMessage(text))} is shorter than two characters` };
   if (text.charCodeAt(0) >= 0x80 || text.charCodeAt(1) !== 0x3a)
-    return { problem: `path element ${JSON.stringify(excerpt(text))} has no colon as its second byte` };
-  const rest = text.slice(2);
+    return { problem: `path element ${JSON.stringify(truncateForMessage(text))} has no colon as its second byte` };
+  const payload = text.slice(2);
   switch (text.charAt(0)) {
     case "f":
-      return { element: field(internKey(rest)) };
+      return { element: field(internKey(payload)) };
     case "i":
-      return indexFromText(rest);
+      return parseIndexElement(payload);
     case "v":
-      return readElement(rest, (reader) => ({ kind: "value", value: reader.value(), decoded: true }));
+      return parseJsonElement(payload, (reader) => ({ kind: "value", value: reader.readValue(), decoded: true }));
     case "k":
-      return readElement(rest, (reader) => ({ kind: "key", keys: readKeys(reader), decoded: true }));
+      return parseJsonElement(payload, (reader) => ({ kind: "key", keys: readKeys(reader), decoded: true }));
     default:
       return {};
   }
 }
 
-/** A path as plain data, for example in the `data` of a diagnostic. */
-export function pathToData(path: FieldPath): string[] {
-  return path.map(elementText);
+/** Serializes a path as an array of FieldsV1 keys, for example for the `data` of a diagnostic. */
+export function serializePath(path: FieldPath): string[] {
+  return path.map(serializePathElement);
 }
 
-/** The inverse of `pathToData`; undefined for invalid data. */
-export function pathFromData(data: readonly string[]): FieldPath | undefined {
+/** The inverse of `serializePath`; undefined if an element is invalid. */
+export function deserializePath(elementTexts: readonly string[]): FieldPath | undefined {
   const path: PathElement[] = [];
-  for (const text of data) {
-    const { element } = elementFromText(text);
+  for (const text of elementTexts) {
+    const { element } = parsePathElement(text);
     if (element === undefined) return undefined;
     path.push(element);
   }
@@ -118,13 +118,13 @@ export function pathFromData(data: readonly string[]): FieldPath | undefined {
 
 const kindOrder = { field: 0, key: 1, value: 2, index: 3 } as const;
 
-/** Pairwise, name before value; a strict prefix is smaller. */
+/** Compares two merge key lists pair by pair, name before value. A list that is a strict prefix of the other sorts first. */
 function compareKeys(a: readonly KeyField[], b: readonly KeyField[]): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
-    const x = a[i] as KeyField;
-    const y = b[i] as KeyField;
-    const order = compareNames(x.name, y.name) || compareValues(x.value, y.value);
+    const keyA = a[i] as KeyField;
+    const keyB = b[i] as KeyField;
+    const order = compareNames(keyA.name, keyB.name) || compareValues(keyA.value, keyB.value);
     if (order !== 0) return order;
   }
   return a.length - b.length;
@@ -134,14 +134,14 @@ function sortKeys(keys: readonly KeyField[]): readonly KeyField[] {
   return keys.length < 2 ? keys : [...keys].sort((a, b) => compareNames(a.name, b.name));
 }
 
-function readElement(
+function parseJsonElement(
   text: string,
-  read: (reader: JsonReader) => PathElement,
+  readElement: (reader: JsonReader) => PathElement,
 ): { readonly element?: PathElement; readonly problem?: string } {
   try {
     const reader = new JsonReader(text, "float");
-    const element = read(reader);
-    reader.end();
+    const element = readElement(reader);
+    reader.expectEnd();
     return { element };
   } catch (error) {
     if (error instanceof JsonError) return { problem: `in a path element: ${error.message}` };
@@ -149,24 +149,25 @@ function readElement(
   }
 }
 
-/** A repeated name keeps both of its values, as in Go. */
+/** Reads the merge keys of a `k:` element. A repeated key name keeps both of its values, as in Go. */
 function readKeys(reader: JsonReader): readonly KeyField[] {
   const keys: KeyField[] = [];
-  if (reader.nothing()) return keys;
-  for (let name = reader.firstKey(); name !== undefined; name = reader.nextKey()) keys.push({ name, value: reader.value() });
+  if (reader.skipNullOrEmptyObject()) return keys;
+  for (let name = reader.readFirstKey(); name !== undefined; name = reader.readNextKey()) keys.push({ name, value: reader.readValue() });
   return sortKeys(keys);
 }
 
-function indexFromText(text: string): { readonly element?: PathElement; readonly problem?: string } {
+function parseIndexElement(text: string): { readonly element?: PathElement; readonly problem?: string } {
   // Limit the length, because parsing a huge BigInt is slow.
   const index = text.length < 100 && /^[+-]?\d+$/.test(text) ? BigInt(text.replace("+", "")) : undefined;
-  if (index === undefined || BigInt.asIntN(64, index) !== index) return { problem: `index ${JSON.stringify(excerpt(text))} is no integer` };
+  if (index === undefined || BigInt.asIntN(64, index) !== index)
+    return { problem: `index ${JSON.stringify(truncateForMessage(text))} is no integer` };
   const number = Number(index);
   return { element: { kind: "index", index: Number.isSafeInteger(number) ? number : index } };
 }
 
 /** Whether the path ends in one of the keys that identify its list item. */
 export function isMergeKey(path: FieldPath): boolean {
-  const [item, last] = path.slice(-2);
-  return item?.kind === "key" && last?.kind === "field" && item.keys.some((key) => key.name === last.name);
+  const [itemElement, lastElement] = path.slice(-2);
+  return itemElement?.kind === "key" && lastElement?.kind === "field" && itemElement.keys.some((key) => key.name === lastElement.name);
 }

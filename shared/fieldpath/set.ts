@@ -1,13 +1,12 @@
 /**
- * Sets of field paths, and their algebra.
- *
- * A set is a tree: a node's members are the steps that belong to it, its children are the steps with something below.
- * Membership of a parent says nothing about its children, nor the other way round.
- * Invariant: members and children are sorted and without repetition; no child set is empty. Sets are never changed.
+ * Sets of field paths, and set operations on them.
+ * A set is a tree. A node's `members` are the path elements that are themselves in the set; its `children` are the elements that have
+ * descendants in the set. A path and its descendants are members independently of each other.
+ * Invariant: members and children are sorted and have no duplicates; no child set is empty. Sets are immutable.
  * Counterpart in Go: fieldpath `Set`.
  */
 import { comparePathElements, type FieldPath, type PathElement } from "./pathElement.ts";
-import { common, find, merged, replaced } from "./sorted.ts";
+import { findByElement, intersectSorted, mergeSorted, replaceCommonItems } from "./sorted.ts";
 
 export interface FieldSet {
   readonly members: readonly PathElement[];
@@ -22,16 +21,17 @@ export interface FieldSetChild {
 export const emptySet: FieldSet = { members: [], children: [] };
 
 /** The set of exactly these paths, without their parents. The empty path belongs to no set. */
-export function setOf(...paths: readonly FieldPath[]): FieldSet {
-  return setOfAll(paths);
+export function createFieldSet(...paths: readonly FieldPath[]): FieldSet {
+  return fieldSetFromPaths(paths);
 }
 
-/** Like `setOf`, without the limit on argument count. */
-export function setOfAll(paths: readonly FieldPath[]): FieldSet {
-  // Halving keeps the cost at n·log n.
-  if (paths.length > 1) return union(setOfAll(paths.slice(0, paths.length >> 1)), setOfAll(paths.slice(paths.length >> 1)));
+/** Like `createFieldSet`, but takes an array, so the engine's limit on argument count does not apply. */
+export function fieldSetFromPaths(paths: readonly FieldPath[]): FieldSet {
+  // Splitting the paths in half and uniting the results keeps the cost at O(n log n).
+  if (paths.length > 1)
+    return union(fieldSetFromPaths(paths.slice(0, paths.length >> 1)), fieldSetFromPaths(paths.slice(paths.length >> 1)));
   const [path = []] = paths;
-  return path.length === 0 ? emptySet : single(path, 0);
+  return path.length === 0 ? emptySet : createSinglePathSet(path, 0);
 }
 
 export function isEmpty(set: FieldSet): boolean {
@@ -47,39 +47,39 @@ export function size(set: FieldSet): number {
 export function has(set: FieldSet, path: FieldPath): boolean {
   let node: FieldSet | undefined = set;
   for (let i = 0; i < path.length - 1 && node !== undefined; i++) node = childAt(node, path[i] as PathElement);
-  const last = path.at(-1);
-  return node !== undefined && last !== undefined && hasMember(node, last);
+  const lastElement = path.at(-1);
+  return node !== undefined && lastElement !== undefined && hasMember(node, lastElement);
 }
 
 /** Whether the set holds the path or anything below it. */
 export function hasAtOrBelow(set: FieldSet, path: FieldPath): boolean {
-  return has(set, path) || setBelow(set, path) !== undefined;
+  return has(set, path) || subsetAt(set, path) !== undefined;
 }
 
-/** Whether a step from the root belongs to the set. */
+/** Whether the one-element path `[element]` is in the set. */
 export function hasMember(set: FieldSet, element: PathElement): boolean {
-  return find(set.members, self, element) !== undefined;
+  return findByElement(set.members, getMemberElement, element) !== undefined;
 }
 
 /** The subset below a path element, if any. */
 export function childAt(set: FieldSet, element: PathElement): FieldSet | undefined {
-  return find(set.children, childElement, element)?.set;
+  return findByElement(set.children, getChildElement, element)?.set;
 }
 
 /** The subset below a path, if any. */
-export function setBelow(set: FieldSet, path: FieldPath): FieldSet | undefined {
+export function subsetAt(set: FieldSet, path: FieldPath): FieldSet | undefined {
   let node: FieldSet | undefined = set;
   for (const element of path) node = node && childAt(node, element);
   return node;
 }
 
-/** Every path, all members of a node before anything below it: the order in which conflicts are listed. */
-export function* iteratePaths(set: FieldSet, below: FieldPath = []): Generator<FieldPath, void, undefined> {
-  for (const member of set.members) yield [...below, member];
-  for (const child of set.children) yield* iteratePaths(child.set, [...below, child.element]);
+/** Yields every path in the set, a node's members before their descendants. The API server lists conflicts in this order. */
+export function* iteratePaths(set: FieldSet, prefix: FieldPath = []): Generator<FieldPath, void, undefined> {
+  for (const member of set.members) yield [...prefix, member];
+  for (const child of set.children) yield* iteratePaths(child.set, [...prefix, child.element]);
 }
 
-/** The set without members that have something below them. */
+/** Returns the leaf paths of a set: those that have no descendants in it. */
 export function leaves(set: FieldSet): FieldSet {
   return {
     members: set.members.filter((member) => childAt(set, member) === undefined),
@@ -87,8 +87,8 @@ export function leaves(set: FieldSet): FieldSet {
   };
 }
 
-/** The paths that have no other path of the set above them. */
-export function highest(set: FieldSet): readonly FieldPath[] {
+/** Lists the paths that have no ancestor in the set. */
+export function listTopmostPaths(set: FieldSet): readonly FieldPath[] {
   return [...iteratePaths(set)].filter((path) => !path.some((_, length) => length > 0 && has(set, path.slice(0, length))));
 }
 
@@ -97,8 +97,8 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b || isEmpty(b)) return a;
   if (isEmpty(a)) return b;
   return {
-    members: merged(a.members, b.members, self, (_, right) => right),
-    children: merged(a.children, b.children, childElement, (left, right) => ({
+    members: mergeSorted(a.members, b.members, getMemberElement, (_, right) => right),
+    children: mergeSorted(a.children, b.children, getChildElement, (left, right) => ({
       element: left.element,
       set: union(left.set, right.set),
     })),
@@ -108,31 +108,35 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
 export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
   return {
-    members: common(a.members, b.members, self, (left) => left),
-    children: common(a.children, b.children, childElement, (left, right) => childWith(left, intersection(left.set, right.set))),
+    members: intersectSorted(a.members, b.members, getMemberElement, (left) => left),
+    children: intersectSorted(a.children, b.children, getChildElement, (left, right) =>
+      withChildSet(left, intersection(left.set, right.set)),
+    ),
   };
 }
 
 /** Removes exactly the paths of `b` from `a`: `{a.b} − {a}` is `{a.b}`. Returns `a` itself if nothing is removed. */
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
   if (isEmpty(b)) return a;
-  const members = replaced(a.members, b.members, self, () => undefined);
-  const children = replaced(a.children, b.children, childElement, (left, right) => childWith(left, difference(left.set, right.set)));
+  const members = replaceCommonItems(a.members, b.members, getMemberElement, () => undefined);
+  const children = replaceCommonItems(a.children, b.children, getChildElement, (left, right) =>
+    withChildSet(left, difference(left.set, right.set)),
+  );
   return members === a.members && children === a.children ? a : { members, children };
 }
 
 /** Paths of `a` that are neither in `b` nor below a path of `b`. Returns `a` itself if nothing is removed. */
 export function recursiveDifference(a: FieldSet, b: FieldSet): FieldSet {
   if (isEmpty(b)) return a;
-  const members = replaced(a.members, b.members, self, () => undefined);
-  const children = replaced(a.children, b.children, childElement, (left, right) =>
-    childWith(left, recursiveDifference(left.set, right.set)),
+  const members = replaceCommonItems(a.members, b.members, getMemberElement, () => undefined);
+  const children = replaceCommonItems(a.children, b.children, getChildElement, (left, right) =>
+    withChildSet(left, recursiveDifference(left.set, right.set)),
   );
-  const left = b.members.length === 0 ? children : children.filter(({ element }) => !hasMember(b, element));
-  return members === a.members && left === a.children ? a : { members, children: left };
+  const remainingChildren = b.members.length === 0 ? children : children.filter(({ element }) => !hasMember(b, element));
+  return members === a.members && remainingChildren === a.children ? a : { members, children: remainingChildren };
 }
 
-/** Whether both hold the same paths. */
+/** Whether two field sets contain the same paths. */
 export function equalSets(a: FieldSet, b: FieldSet): boolean {
   if (a === b) return true;
   return (
@@ -140,24 +144,24 @@ export function equalSets(a: FieldSet, b: FieldSet): boolean {
     a.children.length === b.children.length &&
     a.members.every((member, i) => comparePathElements(member, b.members[i] as PathElement) === 0) &&
     a.children.every((child, i) => {
-      const other = b.children[i] as FieldSetChild;
-      return comparePathElements(child.element, other.element) === 0 && equalSets(child.set, other.set);
+      const childOfB = b.children[i] as FieldSetChild;
+      return comparePathElements(child.element, childOfB.element) === 0 && equalSets(child.set, childOfB.set);
     })
   );
 }
 
-function single(path: FieldPath, from: number): FieldSet {
-  const element = path[from] as PathElement;
-  return from === path.length - 1
+function createSinglePathSet(path: FieldPath, startIndex: number): FieldSet {
+  const element = path[startIndex] as PathElement;
+  return startIndex === path.length - 1
     ? { members: [element], children: [] }
-    : { members: [], children: [{ element, set: single(path, from + 1) }] };
+    : { members: [], children: [{ element, set: createSinglePathSet(path, startIndex + 1) }] };
 }
 
 /** Replaces a child's subset; undefined if the new subset is empty. */
-function childWith(child: FieldSetChild, set: FieldSet): FieldSetChild | undefined {
+function withChildSet(child: FieldSetChild, set: FieldSet): FieldSetChild | undefined {
   if (set === child.set) return child;
   return isEmpty(set) ? undefined : { element: child.element, set };
 }
 
-const self = (element: PathElement): PathElement => element;
-const childElement = (child: FieldSetChild): PathElement => child.element;
+const getMemberElement = (element: PathElement): PathElement => element;
+const getChildElement = (child: FieldSetChild): PathElement => child.element;

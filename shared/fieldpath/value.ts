@@ -18,30 +18,30 @@ export function isList(value: Value | undefined): value is ValueList {
   return Array.isArray(value);
 }
 
-/** The value below `value` at the given map keys, undefined where one is absent or its parent is no map. */
+/** Returns the nested value at a sequence of map keys; undefined if a key is absent or its parent is not a map. */
 export function valueAt(value: Value | undefined, ...keys: readonly string[]): Value | undefined {
-  let at = value;
+  let currentValue = value;
   for (const key of keys) {
-    if (!isMap(at)) return undefined;
-    at = at.get(key);
+    if (!isMap(currentValue)) return undefined;
+    currentValue = currentValue.get(key);
   }
-  return at;
+  return currentValue;
 }
 
 /** Like `valueAt`, but returns only strings. */
 export function stringAt(value: Value | undefined, ...keys: readonly string[]): string | undefined {
-  const found = valueAt(value, ...keys);
-  return typeof found === "string" ? found : undefined;
+  const nestedValue = valueAt(value, ...keys);
+  return typeof nestedValue === "string" ? nestedValue : undefined;
 }
 
-/** The items of the list that `valueAt` finds; none where there is no list. */
+/** Like `valueAt`, but returns an empty list if the value is missing or not a list. */
 export function listAt(value: Value | undefined, ...keys: readonly string[]): ValueList {
-  const found = valueAt(value, ...keys);
-  return isList(found) ? found : [];
+  const nestedValue = valueAt(value, ...keys);
+  return isList(nestedValue) ? nestedValue : [];
 }
 
 /** The string items of the list that `valueAt` finds. */
-export function textsAt(value: Value | undefined, ...keys: readonly string[]): readonly string[] {
+export function stringsAt(value: Value | undefined, ...keys: readonly string[]): readonly string[] {
   return listAt(value, ...keys).filter((item) => typeof item === "string");
 }
 
@@ -49,16 +49,16 @@ export function textsAt(value: Value | undefined, ...keys: readonly string[]): r
  * The nesting limit; deeper input is reported as a problem. Real manifests are shallower, and every traversal to this depth fits in a 400
  * kB stack.
  */
-export const maxDepth = 256;
+export const maxNestingDepth = 256;
 
 /** Converts plain JSON data to a Value. Only for bundled tables, whose keys and numbers are known to be safe. */
-export function plainValue(plain: unknown): Value {
-  if (Array.isArray(plain)) return plain.map(plainValue);
-  if (typeof plain !== "object" || plain === null) return plain as Value;
-  return new Map(Object.entries(plain).map(([name, value]) => [name, plainValue(value)]));
+export function fromPlainJson(plainJson: unknown): Value {
+  if (Array.isArray(plainJson)) return plainJson.map(fromPlainJson);
+  if (typeof plainJson !== "object" || plainJson === null) return plainJson as Value;
+  return new Map(Object.entries(plainJson).map(([name, value]) => [name, fromPlainJson(value)]));
 }
 
-/** All scalars at any depth, except null. */
+/** Lists all non-null scalars in a value, at any depth. */
 export function listScalars(value: Value | undefined): readonly (string | number | bigint | boolean)[] {
   if (isMap(value) || isList(value)) return [...value.values()].flatMap(listScalars);
   return value === undefined || value === null ? [] : [value];

@@ -5,22 +5,29 @@ export function sortEdits(edits: readonly TextEdit[]): readonly TextEdit[] {
   return edits.toSorted((a, b) => a.range.start - b.range.start || a.range.end - b.range.end);
 }
 
-/** The text after edits that do not overlap. */
+/** Applies non-overlapping edits to a text. */
 export function applyEdits(text: string, edits: readonly TextEdit[]): string {
-  let [result, done] = ["", 0];
+  let [result, copiedUpTo] = ["", 0];
   for (const { range, newText } of sortEdits(edits)) {
-    result += text.slice(done, range.start) + newText;
-    done = range.end;
+    result += text.slice(copiedUpTo, range.start) + newText;
+    copiedUpTo = range.end;
   }
-  return result + text.slice(done);
+  return result + text.slice(copiedUpTo);
 }
 
 /** The one edit that spans all differences between two texts. */
-export function editBetween(before: string, after: string): TextEdit {
-  const max = Math.min(before.length, after.length);
+export function computeSpanningEdit(oldText: string, editedText: string): TextEdit {
+  const shorterLength = Math.min(oldText.length, editedText.length);
   let start = 0;
-  while (start < max && before.charCodeAt(start) === after.charCodeAt(start)) start++;
-  let tail = 0;
-  while (tail < max - start && before.charCodeAt(before.length - 1 - tail) === after.charCodeAt(after.length - 1 - tail)) tail++;
-  return { range: { start, end: before.length - tail }, newText: after.slice(start, after.length - tail) };
+  while (start < shorterLength && oldText.charCodeAt(start) === editedText.charCodeAt(start)) start++;
+  let commonSuffixLength = 0;
+  while (
+    commonSuffixLength < shorterLength - start &&
+    oldText.charCodeAt(oldText.length - 1 - commonSuffixLength) === editedText.charCodeAt(editedText.length - 1 - commonSuffixLength)
+  )
+    commonSuffixLength++;
+  return {
+    range: { start, end: oldText.length - commonSuffixLength },
+    newText: editedText.slice(start, editedText.length - commonSuffixLength),
+  };
 }

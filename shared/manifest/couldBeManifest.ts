@@ -4,7 +4,7 @@
  */
 
 /** API groups of tool configuration, which no cluster serves. */
-const toolGroups: ReadonlySet<string> = new Set([
+const toolConfigApiGroups: ReadonlySet<string> = new Set([
   "apiserver.config.k8s.io",
   "audit.k8s.io",
   "backstage.io",
@@ -30,26 +30,26 @@ const toolGroups: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether the object is configuration for a local tool rather than a cluster resource. */
-export function isForTool(apiVersion: string, kind: string): boolean {
+export function isLocalToolConfig(apiVersion: string, kind: string): boolean {
   if (apiVersion === "v1") return kind === "Config"; // a kubeconfig
-  return toolGroups.has(apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/"))));
+  return toolConfigApiGroups.has(apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/"))));
 }
 
-/** Whether one of the documents of a YAML or JSON text could be an object. */
+/** Whether any document of a YAML or JSON text could be a Kubernetes object. */
 export function couldBeManifest(text: string): boolean {
   return text.split(/^---/m).some((document) => {
-    const key = /^\s*\{/.test(document) ? flowKey : blockKey;
-    const [apiVersion, kind] = [key.apiVersion, key.kind].map((pattern) => pattern.exec(document)?.[1]);
-    return apiVersion !== undefined && kind !== undefined && !isForTool(apiVersion, kind);
+    const keyPatterns = /^\s*\{/.test(document) ? flowKeyPatterns : blockKeyPatterns;
+    const [apiVersion, kind] = [keyPatterns.apiVersion, keyPatterns.kind].map((pattern) => pattern.exec(document)?.[1]);
+    return apiVersion !== undefined && kind !== undefined && !isLocalToolConfig(apiVersion, kind);
   });
 }
 
-const blockKey = {
+const blockKeyPatterns = {
   apiVersion: /^["']?apiVersion["']?[ \t]*:[ \t]+["']?([^\s"']+)/m,
   kind: /^["']?kind["']?[ \t]*:[ \t]+["']?([^\s"']+)/m,
 };
 /** Key patterns for flow style and JSON. */
-const flowKey = {
+const flowKeyPatterns = {
   apiVersion: /\bapiVersion["']?\s*:\s*["']?([^\s"',}]+)/,
   kind: /\bkind["']?\s*:\s*["']?([^\s"',}]+)/,
 };

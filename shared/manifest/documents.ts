@@ -8,7 +8,7 @@ import { looksLikeJson, parseJsonTree } from "../yaml/parseJson.ts";
 import { parseYaml } from "../yaml/parseYaml.ts";
 
 export interface DocumentText {
-  /** Offset in the file. */
+  /** The offset in the file at which this YAML document starts. */
   readonly start: number;
   readonly text: string;
 }
@@ -24,8 +24,8 @@ export function findDocumentStarts(text: string): number[] {
   let start = 0;
   while (start < text.length) {
     starts.push(start);
-    const separator = text.indexOf("\n---", start);
-    start = separator < 0 ? text.length : separator + 1;
+    const separatorOffset = text.indexOf("\n---", start);
+    start = separatorOffset < 0 ? text.length : separatorOffset + 1;
   }
   return starts;
 }
@@ -37,7 +37,7 @@ export function copyDocumentText(text: string, start: number, end?: number): str
 
 /** The parse result of one document. */
 export interface DocumentTrees {
-  /** The roots, in text order. */
+  /** The root nodes in text order: at most one for YAML, and one per value for a JSON stream. */
   readonly roots: readonly YamlNode[];
   readonly error: YamlError | undefined;
   /** The offset at which parsing stopped. The rest is ignored or contains the error. */
@@ -50,16 +50,16 @@ export interface DocumentTrees {
  * Parses a document, treating its last line as terminated. `withSeparator`: kubectl also parses the leading separator line as YAML, which
  * matters only for `---#comment`.
  */
-export function readTrees(text: string, withSeparator = false): DocumentTrees {
+export function parseDocumentTrees(text: string, withSeparator = false): DocumentTrees {
   if (looksLikeJson(text)) {
-    const json = readJsonStream(text);
-    if (json.roots.length > 1 || (json.roots.length === 1 && json.error === undefined)) return json;
+    const jsonResult = readJsonStream(text);
+    if (jsonResult.roots.length > 1 || (jsonResult.roots.length === 1 && jsonResult.error === undefined)) return jsonResult;
   }
   const separator = findSeparatorLine(text);
   if (separator.problem !== undefined) return { roots: [], error: separator.problem, end: separator.end, json: false, sawTemplate: false };
   const bodyStart = withSeparator ? 0 : separator.end;
-  const from = text.charCodeAt(bodyStart) === 0xfeff ? bodyStart + 1 : bodyStart;
-  const { root, error, end, sawTemplate } = parseYaml(/[\r\n]$/.test(text) ? text : `${text}\n`, from);
+  const parseStart = text.charCodeAt(bodyStart) === 0xfeff ? bodyStart + 1 : bodyStart;
+  const { root, error, end, sawTemplate } = parseYaml(/[\r\n]$/.test(text) ? text : `${text}\n`, parseStart);
   return { roots: root === undefined ? [] : [root], error, end, json: false, sawTemplate };
 }
 
@@ -69,10 +69,10 @@ export function readJsonStream(text: string): DocumentTrees {
   let end = 0;
   try {
     for (;;) {
-      const { root, end: next } = parseJsonTree(text, end);
-      if (root === undefined) return { roots, error: undefined, end: next, json: true, sawTemplate: false };
+      const { root, end: valueEnd } = parseJsonTree(text, end);
+      if (root === undefined) return { roots, error: undefined, end: valueEnd, json: true, sawTemplate: false };
       roots.push(root);
-      end = next;
+      end = valueEnd;
     }
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
@@ -80,17 +80,20 @@ export function readJsonStream(text: string): DocumentTrees {
   }
 }
 
-/** The `---` line at the start of a text, if there is one: only a comment may follow the dashes. */
+/** Finds the end of a leading `---` line (0 if there is none). Reports a problem if anything but a comment follows the dashes. */
 export function findSeparatorLine(text: string): { readonly end: number; readonly problem: YamlError | undefined } {
   if (!text.startsWith("---")) return { end: 0, problem: undefined };
-  const lineFeed = text.indexOf("\n");
-  const end = lineFeed < 0 ? text.length : lineFeed + 1;
-  const start = 3 + text.slice(3, end).search(notBlank);
+  const lineFeedOffset = text.indexOf("\n");
+  const end = lineFeedOffset < 0 ? text.length : lineFeedOffset + 1;
+  const start = 3 + text.slice(3, end).search(nonBlankPattern);
   if (start < 3 || text[start] === "#") return { end, problem: undefined };
-  let last = end - 1;
-  while (!notBlank.test(text.charAt(last))) last--;
-  return { end, problem: new YamlError("syntax", "only a comment may follow --- on its line: kubectl refuses the file", start, last + 1) };
+  let lastNonBlankOffset = end - 1;
+  while (!nonBlankPattern.test(text.charAt(lastNonBlankOffset))) lastNonBlankOffset--;
+  return {
+    end,
+    problem: new YamlError("syntax", "only a comment may follow --- on its line: kubectl refuses the file", start, lastNonBlankOffset + 1),
+  };
 }
 
 /** Matches a character that Go does not treat as whitespace. */
-const notBlank = /[^\s\x85]|\ufeff/;
+const nonBlankPattern = /[^\s\x85]|\ufeff/;

@@ -6,28 +6,28 @@
  */
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { SchemaType } from "../schema/model.ts";
-import type { CollectionNode, Entry, YamlNode } from "../yaml/node.ts";
+import type { CollectionEntry, CollectionNode, YamlNode } from "../yaml/node.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
-import { findKeyEntries, findOccurrences, type Occurrence } from "./locate.ts";
+import { type FieldOccurrence, findKeyEntries, findOccurrences } from "./locate.ts";
 import type { ManifestObject, Range, TextEdit } from "./model.ts";
 
-export interface DroppedFields {
-  /** In text order, without overlaps; computed lazily. */
+export interface FieldRemovalResult {
+  /** The text edits that remove the fields, in text order and without overlaps. Computed lazily. */
   readonly edits: readonly TextEdit[];
   /** The fields that could not be removed, each with a reason phrased to end a sentence. */
   readonly refused: readonly { readonly path: FieldPath; readonly reason: string }[];
 }
 
 /** A field to remove: all its occurrences, or one duplicate list item or map key. */
-export interface Removal {
+export interface FieldRemoval {
   readonly path: FieldPath;
-  /** The occurrence to remove; undefined removes all. */
+  /** The zero-based index of the occurrence to remove; undefined removes all occurrences. */
   readonly nth?: number | undefined;
 }
 
 /** The edits that take the fields at these paths out of the object's text. */
-export function dropFields(object: ManifestObject, paths: readonly FieldPath[], type: SchemaType): DroppedFields {
-  return drop(
+export function dropFields(object: ManifestObject, paths: readonly FieldPath[], type: SchemaType): FieldRemovalResult {
+  return computeRemovalEdits(
     object,
     paths.map((path) => ({ path })),
     type,
@@ -35,37 +35,37 @@ export function dropFields(object: ManifestObject, paths: readonly FieldPath[], 
 }
 
 /** Computes the edits for all removals together, including parents that they jointly empty. */
-export function drop(object: ManifestObject, removals: readonly Removal[], type: SchemaType): DroppedFields {
+export function computeRemovalEdits(object: ManifestObject, removals: readonly FieldRemoval[], type: SchemaType): FieldRemovalResult {
   const { root, text } = object.source;
-  const removed = new Removed();
-  const refused: { readonly path: FieldPath; readonly reason: string }[] = [];
+  const removedEntries = new RemovedEntryTracker();
+  const refusedRemovals: { readonly path: FieldPath; readonly reason: string }[] = [];
   for (const removal of removals) {
     try {
-      for (const occurrence of listOccurrences(root, removal, type)) removeOccurrence(occurrence, removed);
-      removed.keep();
+      for (const occurrence of listOccurrences(root, removal, type)) removeOccurrence(occurrence, removedEntries);
+      removedEntries.commit();
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
-      removed.undo();
-      refused.push({ path: removal.path, reason: error.message });
+      if (!(error instanceof RemovalRefusedError)) throw error;
+      removedEntries.rollBack();
+      refusedRemovals.push({ path: removal.path, reason: error.message });
     }
   }
   let edits: readonly TextEdit[] | undefined;
   return {
     get edits() {
-      edits ??= removed.entries.size === 0 ? [] : buildRemovalEdits(text, root, removed.entries);
+      edits ??= removedEntries.entries.size === 0 ? [] : buildRemovalEdits(text, root, removedEntries.entries);
       return edits;
     },
-    refused,
+    refused: refusedRemovals,
   };
 }
 
 /** Tracks the removed entries and their count per collection. Additions since the last commit can be rolled back. */
-class Removed {
-  readonly entries = new Set<Entry>();
+class RemovedEntryTracker {
+  readonly entries = new Set<CollectionEntry>();
   readonly #counts = new Map<CollectionNode, number>();
-  #fresh: { readonly container: CollectionNode; readonly entry: Entry }[] = [];
+  #fresh: { readonly container: CollectionNode; readonly entry: CollectionEntry }[] = [];
 
-  add(container: CollectionNode, entry: Entry): void {
+  add(container: CollectionNode, entry: CollectionEntry): void {
     if (this.entries.has(entry)) return;
     this.entries.add(entry);
     this.#counts.set(container, this.#count(container) + 1);
@@ -76,11 +76,11 @@ class Removed {
     return this.#count(container) === container.entries.length;
   }
 
-  keep(): void {
+  commit(): void {
     this.#fresh = [];
   }
 
-  undo(): void {
+  rollBack(): void {
     for (const { container, entry } of this.#fresh) {
       this.entries.delete(entry);
       this.#counts.set(container, this.#count(container) - 1);
@@ -94,89 +94,95 @@ class Removed {
 }
 
 /** Thrown if a field cannot be removed; always caught in this file. */
-class Refusal extends Error {}
+class RemovalRefusedError extends Error {}
 
-/** The occurrences of a field. If a parent is duplicated, only those in the effective one. */
-function listOccurrences(root: YamlNode, { path, nth }: Removal, type: SchemaType): readonly Occurrence[] {
+/**
+ * Lists the occurrences of a field that a removal selects. If a parent key is duplicated, only those under the parent that takes effect
+ * count.
+ */
+function listOccurrences(root: YamlNode, { path, nth }: FieldRemoval, type: SchemaType): readonly FieldOccurrence[] {
   const occurrences = findOccurrences(root, path, type).filter(({ parent }) => parent?.effective !== false);
-  const through = occurrences.find((occurrence) => occurrence.through !== undefined)?.through;
-  if (through?.kind === "merge") throw new Refusal("it comes through a merge key (<<)");
-  if (through !== undefined) throw new Refusal(`it comes from the anchor &${through.use.name}`);
-  const seen = new Map<CollectionNode, number>();
-  const found = occurrences.filter(({ container }) => {
-    const index = seen.get(container) ?? 0;
-    seen.set(container, index + 1);
+  const indirection = occurrences.find((occurrence) => occurrence.through !== undefined)?.through;
+  if (indirection?.kind === "merge") throw new RemovalRefusedError("it comes through a merge key (<<)");
+  if (indirection !== undefined) throw new RemovalRefusedError(`it comes from the anchor &${indirection.use.name}`);
+  const countsByContainer = new Map<CollectionNode, number>();
+  const selectedOccurrences = occurrences.filter(({ container }) => {
+    const index = countsByContainer.get(container) ?? 0;
+    countsByContainer.set(container, index + 1);
     return nth === undefined || index === nth;
   });
-  if (found.length === 0) throw new Refusal("the text does not hold it");
-  return found;
+  if (selectedOccurrences.length === 0) throw new RemovalRefusedError("the text does not hold it");
+  return selectedOccurrences;
 }
 
 /** Removes the entry, then every occurrence of each parent that becomes empty. */
-function removeOccurrence(occurrence: Occurrence, removed: Removed): void {
-  removeEntries(occurrence, [occurrence.entry], removed);
-  for (let at = occurrence; removed.isEmpty(at.container); ) {
-    if (at.parent === undefined) throw new Refusal("nothing of the object would be left");
-    at = at.parent;
-    const { container, entry } = at;
-    const writes = container.kind === "map" ? findKeyEntries(container, entry.name ?? "") : [{ entry }];
+function removeOccurrence(occurrence: FieldOccurrence, removedEntries: RemovedEntryTracker): void {
+  removeEntries(occurrence, [occurrence.entry], removedEntries);
+  for (let currentOccurrence = occurrence; removedEntries.isEmpty(currentOccurrence.container); ) {
+    if (currentOccurrence.parent === undefined) throw new RemovalRefusedError("nothing of the object would be left");
+    currentOccurrence = currentOccurrence.parent;
+    const { container, entry } = currentOccurrence;
+    const keyEntries = container.kind === "map" ? findKeyEntries(container, entry.name ?? "") : [{ entry }];
     removeEntries(
-      at,
-      writes.map((write) => write.entry),
-      removed,
+      currentOccurrence,
+      keyEntries.map((keyEntry) => keyEntry.entry),
+      removedEntries,
     );
   }
 }
 
-function removeEntries(occurrence: Occurrence, entries: readonly Entry[], removed: Removed): void {
+function removeEntries(occurrence: FieldOccurrence, entries: readonly CollectionEntry[], removedEntries: RemovedEntryTracker): void {
   const { container, entry } = occurrence;
-  for (let at: Occurrence | undefined = occurrence; at !== undefined; at = at.parent) {
-    const { uses, anchor } = at.container;
-    if (uses.length > 0) throw new Refusal(`it stands in the anchor &${anchor}, which other fields use`);
+  for (let ancestor: FieldOccurrence | undefined = occurrence; ancestor !== undefined; ancestor = ancestor.parent) {
+    const { uses, anchor } = ancestor.container;
+    if (uses.length > 0) throw new RemovalRefusedError(`it stands in the anchor &${anchor}, which other fields use`);
   }
   if (container.kind === "map" && findKeyEntries(container, entry.name ?? "").some(({ merge }) => merge !== undefined))
-    throw new Refusal("a merge key (<<) would bring it back");
-  for (const one of entries) {
-    const anchor = findSharedAnchor(one);
-    if (anchor !== undefined) throw new Refusal(`it holds the anchor &${anchor}, which other fields use`);
-    removed.add(container, one);
+    throw new RemovalRefusedError("a merge key (<<) would bring it back");
+  for (const entryToRemove of entries) {
+    const anchor = findSharedAnchor(entryToRemove);
+    if (anchor !== undefined) throw new RemovalRefusedError(`it holds the anchor &${anchor}, which other fields use`);
+    removedEntries.add(container, entryToRemove);
   }
 }
 
-/** An anchor within the entry that is used outside of it. */
-function findSharedAnchor(entry: Entry): string | undefined {
+/** Finds the name of a YAML anchor that is defined within the entry and used outside of it. */
+function findSharedAnchor(entry: CollectionEntry): string | undefined {
   const isOutside = (use: YamlNode): boolean => use.start < entry.start || use.end > entry.value.end;
-  const search = (node: YamlNode): string | undefined => {
+  const findAnchorInNode = (node: YamlNode): string | undefined => {
     if (node.uses.some(isOutside)) return node.anchor;
     if (node.kind === "scalar" || node.kind === "alias") return undefined;
     for (const { key, value } of node.entries) {
-      const found = (key === undefined ? undefined : search(key)) ?? search(value);
-      if (found !== undefined) return found;
+      const anchorName = (key === undefined ? undefined : findAnchorInNode(key)) ?? findAnchorInNode(value);
+      if (anchorName !== undefined) return anchorName;
     }
     return undefined;
   };
-  return (entry.key === undefined ? undefined : search(entry.key)) ?? search(entry.value);
+  return (entry.key === undefined ? undefined : findAnchorInNode(entry.key)) ?? findAnchorInNode(entry.value);
 }
 
-/** The deletions for these entries below a root, in text order and without overlaps. */
-function buildRemovalEdits(text: string, root: YamlNode, removed: ReadonlySet<Entry>): TextEdit[] {
+/** Builds the text edits that delete the removed entries from a YAML tree, in text order and without overlaps. */
+function buildRemovalEdits(text: string, root: YamlNode, removedEntries: ReadonlySet<CollectionEntry>): TextEdit[] {
   const ranges: Range[] = [];
   const visit = (node: YamlNode): void => {
     if (node.kind === "scalar" || node.kind === "alias") return;
-    if (node.entries.some((entry) => removed.has(entry))) {
-      ranges.push(...(node.flow ? listFlowRanges(text, node, removed) : listBlockRanges(text, node, removed)));
+    if (node.entries.some((entry) => removedEntries.has(entry))) {
+      ranges.push(...(node.flow ? listFlowRanges(text, node, removedEntries) : listBlockRanges(text, node, removedEntries)));
     }
-    for (const entry of node.entries) if (!removed.has(entry)) visit(entry.value);
+    for (const entry of node.entries) if (!removedEntries.has(entry)) visit(entry.value);
   };
   visit(root);
-  return mergeRanges(ranges).map((range) => ({ range: withoutDanglingBreak(text, range), newText: "" }));
+  return mergeRanges(ranges).map((range) => ({ range: preserveMissingFinalNewline(text, range), newText: "" }));
 }
 
-/** In block style each entry has its own lines, except a first entry that follows its parent's dash. */
-function listBlockRanges(text: string, { entries }: CollectionNode, removed: ReadonlySet<Entry>): Range[] {
+/**
+ * The text ranges to delete from a block-style collection. Each entry has its own lines, except a first entry that follows its parent's
+ * dash.
+ */
+function listBlockRanges(text: string, { entries }: CollectionNode, removedEntries: ReadonlySet<CollectionEntry>): Range[] {
   const ranges: Range[] = [];
   for (const [index, entry] of entries.entries()) {
-    if (!removed.has(entry)) continue;
+    if (!removedEntries.has(entry)) continue;
     const lineStart = startOfLine(text, entry.start);
     const end = findEndAfterComments(text, entry, entry.start - lineStart);
     const prefix = text.slice(lineStart, entry.start);
@@ -184,98 +190,99 @@ function listBlockRanges(text: string, { entries }: CollectionNode, removed: Rea
       ranges.push({ start: lineStart, end });
       continue;
     }
-    const next = entries.slice(index + 1).find((candidate) => !removed.has(candidate)) as Entry;
-    const between = entries.slice(index + 1).filter((candidate) => candidate.start < next.start);
-    const movesUp = isBlankText(textWithout(text, end, next.start, between));
-    if (movesUp) ranges.push({ start: entry.start, end: next.start });
-    else ranges.push({ start: lineStart + prefix.trimEnd().length, end: end - lineBreakBefore(text, end) });
+    const nextKeptEntry = entries.slice(index + 1).find((candidate) => !removedEntries.has(candidate)) as CollectionEntry;
+    const entriesBetween = entries.slice(index + 1).filter((candidate) => candidate.start < nextKeptEntry.start);
+    const canMoveNextEntryUp = isBlankText(sliceWithoutEntries(text, end, nextKeptEntry.start, entriesBetween));
+    if (canMoveNextEntryUp) ranges.push({ start: entry.start, end: nextKeptEntry.start });
+    else ranges.push({ start: lineStart + prefix.trimEnd().length, end: end - getLineBreakLengthBefore(text, end) });
   }
   return ranges;
 }
 
-/** In flow style, keep exactly the commas between the remaining entries. */
-function listFlowRanges(text: string, { entries }: CollectionNode, removed: ReadonlySet<Entry>): Range[] {
+/** The text ranges to delete from a flow-style collection, so that exactly the commas between the remaining entries stay. */
+function listFlowRanges(text: string, { entries }: CollectionNode, removedEntries: ReadonlySet<CollectionEntry>): Range[] {
   const ranges: Range[] = [];
-  const lastKept = entries.findLastIndex((entry) => !removed.has(entry));
+  const lastKeptIndex = entries.findLastIndex((entry) => !removedEntries.has(entry));
   for (const [index, entry] of entries.entries()) {
-    if (!removed.has(entry)) continue;
-    const end = entry.comma === undefined ? getEntryEnd(entry) : entry.comma + 1;
+    if (!removedEntries.has(entry)) continue;
+    const end = entry.commaOffset === undefined ? getEntryEnd(entry) : entry.commaOffset + 1;
     const lineStart = startOfLine(text, entry.start);
-    const next = entries[index + 1];
+    const nextEntry = entries[index + 1];
     if (isBlankText(text.slice(lineStart, entry.start)) && /^[ \t]*(?:#.*)?$/.test(text.slice(end, endOfLine(text, end)))) {
-      ranges.push({ start: lineStart, end: nextLine(text, end) });
-    } else if (next !== undefined) {
-      ranges.push({ start: entry.start, end: isBlankText(text.slice(end, next.start)) ? next.start : end });
+      ranges.push({ start: lineStart, end: findNextLineStart(text, end) });
+    } else if (nextEntry !== undefined) {
+      ranges.push({ start: entry.start, end: isBlankText(text.slice(end, nextEntry.start)) ? nextEntry.start : end });
     } else {
       ranges.push({ start: entry.start, end });
     }
   }
-  const kept = entries[lastKept];
-  if (kept?.comma === undefined || lastKept === entries.length - 1) return ranges;
-  const first = entries[lastKept + 1] as Entry;
-  const hadTrailingComma = entries.at(-1)?.comma !== undefined;
-  const gap = text.slice(kept.comma + 1, first.start);
-  const joins = isBlankText(gap) && !ranges.some((range) => range.start > (kept.comma ?? 0) && range.start < first.start);
-  const from = hadTrailingComma ? kept.comma + 1 : kept.comma;
-  ranges.push({ start: from, end: joins ? first.start : kept.comma + 1 });
+  const lastKeptEntry = entries[lastKeptIndex];
+  if (lastKeptEntry?.commaOffset === undefined || lastKeptIndex === entries.length - 1) return ranges;
+  const firstTrailingRemoved = entries[lastKeptIndex + 1] as CollectionEntry;
+  const hadTrailingComma = entries.at(-1)?.commaOffset !== undefined;
+  const gap = text.slice(lastKeptEntry.commaOffset + 1, firstTrailingRemoved.start);
+  const canRemoveGap =
+    isBlankText(gap) && !ranges.some((range) => range.start > (lastKeptEntry.commaOffset ?? 0) && range.start < firstTrailingRemoved.start);
+  const removalStart = hadTrailingComma ? lastKeptEntry.commaOffset + 1 : lastKeptEntry.commaOffset;
+  ranges.push({ start: removalStart, end: canRemoveGap ? firstTrailingRemoved.start : lastKeptEntry.commaOffset + 1 });
   return ranges;
 }
 
 function mergeRanges(ranges: readonly Range[]): Range[] {
   const result: Range[] = [];
   for (const range of [...ranges].sort((a, b) => a.start - b.start || a.end - b.end)) {
-    const last = result.at(-1);
-    if (last !== undefined && range.start <= last.end)
-      result[result.length - 1] = { start: last.start, end: Math.max(last.end, range.end) };
+    const lastRange = result.at(-1);
+    if (lastRange !== undefined && range.start <= lastRange.end)
+      result[result.length - 1] = { start: lastRange.start, end: Math.max(lastRange.end, range.end) };
     else if (range.end > range.start) result.push(range);
   }
   return result;
 }
 
-/** Preserves the absence of a final newline. */
-function withoutDanglingBreak(text: string, { start, end }: Range): Range {
-  const atEnd = end === text.length && !text.endsWith("\n") && start === startOfLine(text, start);
-  return atEnd ? { start: start - lineBreakBefore(text, start), end } : { start, end };
+/** If a deletion removes the last line of a text that has no final newline, extends it over the preceding line break. */
+function preserveMissingFinalNewline(text: string, { start, end }: Range): Range {
+  const removesLastLine = end === text.length && !text.endsWith("\n") && start === startOfLine(text, start);
+  return removesLastLine ? { start: start - getLineBreakLengthBefore(text, start), end } : { start, end };
 }
 
-function getEntryEnd({ key, value }: Entry): number {
+function getEntryEnd({ key, value }: CollectionEntry): number {
   return Math.max(value.end, key?.end ?? 0);
 }
 
 /** The start of the line after the entry and the comments that are indented deeper than it. */
-export function findEndAfterComments(text: string, entry: Entry, column: number): number {
-  let end = nextLine(text, getEntryEnd(entry));
-  for (let line = end; line < text.length; line = nextLine(text, line)) {
-    const content = text.slice(line, endOfLine(text, line));
+export function findEndAfterComments(text: string, entry: CollectionEntry, column: number): number {
+  let end = findNextLineStart(text, getEntryEnd(entry));
+  for (let lineStart = end; lineStart < text.length; lineStart = findNextLineStart(text, lineStart)) {
+    const content = text.slice(lineStart, endOfLine(text, lineStart));
     if (isBlankText(content)) continue;
     if (content.search(/\S/) <= column || !content.trimStart().startsWith("#")) break;
-    end = nextLine(text, line);
+    end = findNextLineStart(text, lineStart);
   }
   return end;
 }
 
 /** The text between two offsets, without the lines of the given entries. */
-function textWithout(text: string, from: number, to: number, entries: readonly Entry[]): string {
-  let rest = "";
-  let at = from;
+function sliceWithoutEntries(text: string, from: number, to: number, entries: readonly CollectionEntry[]): string {
+  let remainingText = "";
+  let offset = from;
   for (const entry of entries) {
     const lineStart = startOfLine(text, entry.start);
-    if (lineStart > at) rest += text.slice(at, lineStart);
-    at = Math.max(at, findEndAfterComments(text, entry, entry.start - lineStart));
+    if (lineStart > offset) remainingText += text.slice(offset, lineStart);
+    offset = Math.max(offset, findEndAfterComments(text, entry, entry.start - lineStart));
   }
-  return rest + text.slice(Math.min(at, to), to);
+  return remainingText + text.slice(Math.min(offset, to), to);
 }
 
 function isBlankText(text: string): boolean {
   return !/\S/.test(text);
 }
 
-function nextLine(text: string, offset: number): number {
+function findNextLineStart(text: string, offset: number): number {
   const end = Math.min(endOfLine(text, offset), text.length);
   return end === text.length ? end : end + (text.startsWith("\r\n", end) ? 2 : 1);
 }
 
-function lineBreakBefore(text: string, offset: number): number {
+function getLineBreakLengthBefore(text: string, offset: number): number {
   if (text.startsWith("\r\n", offset - 2)) return 2;
   return offset > 0 && startOfLine(text, offset) === offset ? 1 : 0;
 }

@@ -11,86 +11,95 @@ export interface Glob {
 }
 
 /** Limits for untrusted globs, far above realistic use. */
-const maxLength = 1_000;
+const maxGlobLength = 1_000;
 const maxAlternatives = 100;
 
-/** Why a glob matches nothing, whatever the path; completes "`GLOB` …". */
+/** Returns the reason if a glob exceeds the limits and so matches nothing. The reason is phrased to follow the glob in a message. */
 export function checkGlob(glob: string): string | undefined {
-  if (glob.length > maxLength) return `is longer than ${maxLength} characters`;
+  if (glob.length > maxGlobLength) return `is longer than ${maxGlobLength} characters`;
   return expandBraces(glob).length > maxAlternatives ? `has more than ${maxAlternatives} alternatives` : undefined;
 }
 
 export function parseGlob(glob: string): Glob {
   if (checkGlob(glob) !== undefined) return { test: () => false };
-  const alternatives = expandBraces(glob).map((one) => one.replace(/(^|\/)\*\*$/, "$1**/*").split("/"));
+  const alternatives = expandBraces(glob).map((alternative) => alternative.replace(/(^|\/)\*\*$/, "$1**/*").split("/"));
   return {
     test(path) {
-      const names = path.split("/");
-      return alternatives.some((parts) => matches(parts, names, "**", matchesName));
+      const pathSegments = path.split("/");
+      return alternatives.some((globSegments) => matchesWildcards(globSegments, pathSegments, "**", matchesName));
     },
   };
 }
 
 /** The folder below which every match lies: the part before the first wildcard. */
 export function getGlobBase(glob: string): string {
-  const wild = glob.search(/[*?{]/);
-  return wild < 0 ? glob : glob.slice(0, glob.lastIndexOf("/", wild) + 1);
+  const firstWildcardIndex = glob.search(/[*?{]/);
+  return firstWildcardIndex < 0 ? glob : glob.slice(0, glob.lastIndexOf("/", firstWildcardIndex) + 1);
 }
 
 function matchesName(pattern: string, name: string): boolean {
-  return matches(pattern, name, "*", (wanted, character) => wanted === "?" || wanted === character);
+  return matchesWildcards(pattern, name, "*", (patternChar, character) => patternChar === "?" || patternChar === character);
 }
 
 /** Wildcard matching that backtracks only to the most recent star, which is sufficient. */
-function matches<T>(pattern: Indexed<T>, items: Indexed<T>, star: T, isMatch: (wanted: T, item: T) => boolean): boolean {
-  let [wanted, at] = [0, 0];
-  let afterStar = -1;
-  let retryAt = 0;
-  while (at < items.length) {
-    const next = pattern[wanted];
-    if (next === star) {
-      afterStar = ++wanted;
-      retryAt = at;
-    } else if (next !== undefined && isMatch(next, items[at] as T)) {
-      wanted++;
-      at++;
-    } else if (afterStar >= 0) {
-      wanted = afterStar;
-      at = ++retryAt;
+function matchesWildcards<T>(
+  pattern: IndexedSequence<T>,
+  items: IndexedSequence<T>,
+  star: T,
+  isMatch: (patternItem: T, item: T) => boolean,
+): boolean {
+  let [patternIndex, itemIndex] = [0, 0];
+  let patternIndexAfterStar = -1;
+  let retryItemIndex = 0;
+  while (itemIndex < items.length) {
+    const nextPatternItem = pattern[patternIndex];
+    if (nextPatternItem === star) {
+      patternIndexAfterStar = ++patternIndex;
+      retryItemIndex = itemIndex;
+    } else if (nextPatternItem !== undefined && isMatch(nextPatternItem, items[itemIndex] as T)) {
+      patternIndex++;
+      itemIndex++;
+    } else if (patternIndexAfterStar >= 0) {
+      patternIndex = patternIndexAfterStar;
+      itemIndex = ++retryItemIndex;
     } else return false;
   }
-  while (pattern[wanted] === star) wanted++;
-  return wanted === pattern.length;
+  while (pattern[patternIndex] === star) patternIndex++;
+  return patternIndex === pattern.length;
 }
 
-interface Indexed<T> {
+interface IndexedSequence<T> {
   readonly length: number;
   readonly [index: number]: T;
 }
 
 function expandBraces(glob: string): readonly string[] {
-  return isBalanced(glob) ? expand(glob) : [glob];
+  return hasBalancedBraces(glob) ? expandBalancedBraces(glob) : [glob];
 }
 
 /** Expands brace alternatives, stopping at one more than the limit. */
-function expand(glob: string): readonly string[] {
-  const open = glob.indexOf("{");
-  if (open < 0) return [glob];
+function expandBalancedBraces(glob: string): readonly string[] {
+  const openBraceIndex = glob.indexOf("{");
+  if (openBraceIndex < 0) return [glob];
   let depth = 0;
-  const cuts = [open];
-  for (let at = open; ; at++) {
-    if (glob[at] === "{") depth++;
-    if (glob[at] === "}") depth--;
-    if (depth === 0 || (depth === 1 && glob[at] === ",")) cuts.push(at);
+  const delimiterIndexes = [openBraceIndex];
+  for (let offset = openBraceIndex; ; offset++) {
+    if (glob[offset] === "{") depth++;
+    if (glob[offset] === "}") depth--;
+    if (depth === 0 || (depth === 1 && glob[offset] === ",")) delimiterIndexes.push(offset);
     if (depth === 0) break;
   }
-  const choices = cuts.slice(1).flatMap((cut, index) => expand(glob.slice((cuts[index] ?? 0) + 1, cut)));
-  const rests = expand(glob.slice((cuts.at(-1) ?? 0) + 1));
-  return choices.flatMap((choice) => rests.map((rest) => glob.slice(0, open) + choice + rest)).slice(0, maxAlternatives + 1);
+  const choices = delimiterIndexes
+    .slice(1)
+    .flatMap((delimiterIndex, index) => expandBalancedBraces(glob.slice((delimiterIndexes[index] ?? 0) + 1, delimiterIndex)));
+  const suffixes = expandBalancedBraces(glob.slice((delimiterIndexes.at(-1) ?? 0) + 1));
+  return choices
+    .flatMap((choice) => suffixes.map((suffix) => glob.slice(0, openBraceIndex) + choice + suffix))
+    .slice(0, maxAlternatives + 1);
 }
 
 /** Whether the braces are balanced. Unbalanced braces match literally. */
-function isBalanced(glob: string): boolean {
+function hasBalancedBraces(glob: string): boolean {
   let depth = 0;
   for (const character of glob) {
     if (character === "{") depth++;

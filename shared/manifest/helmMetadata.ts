@@ -17,19 +17,22 @@ export function readReleaseAnnotations(object: Value | undefined): AnnotatedRele
   return name === undefined || namespace === undefined ? undefined : { name, namespace };
 }
 
-/** The release that an object is part of. Hooks are not, nor are objects onto which a controller copied the annotations, such as ReplicaSets. */
+/**
+ * Returns the Helm release that an object belongs to. Undefined for hooks, and for objects such as ReplicaSets onto which a controller
+ * copied the release annotations.
+ */
 export function findReleaseMembership(object: Value): AnnotatedRelease | undefined {
   if (stringAt(object, "metadata", "annotations", "helm.sh/hook") !== undefined) return undefined;
-  const annotators = listAt(object, "metadata", "managedFields")
+  const annotationManagers = listAt(object, "metadata", "managedFields")
     .filter((entry) => valueAt(entry, "fieldsV1", "f:metadata", "f:annotations", `f:${releaseNameAnnotation}`) !== undefined)
     .map((entry) => stringAt(entry, "manager") ?? "");
   const isGenerated =
     listAt(object, "metadata", "ownerReferences").length > 0 ||
-    annotators.some((name) => /controller|operator|^manager$|replicator/i.test(name));
-  return isGenerated && !annotators.some(isHelmManager) ? undefined : readReleaseAnnotations(object);
+    annotationManagers.some((name) => /controller|operator|^manager$|replicator/i.test(name));
+  return isGenerated && !annotationManagers.some(isHelmManager) ? undefined : readReleaseAnnotations(object);
 }
 
-/** Programs that embed Helm write under their own names, such as helm-controller or terraform-provider-helm. */
+/** Whether a field manager is Helm or a program that embeds it, such as helm-controller or terraform-provider-helm. */
 export function isHelmManager(manager: string): boolean {
   return /helm/i.test(manager);
 }

@@ -5,11 +5,11 @@
 import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import { listParts } from "../typed/atPath.ts";
-import { evaluate } from "../yaml/evaluate.ts";
+import { listValueChildren } from "../typed/atPath.ts";
+import { evaluateYaml } from "../yaml/evaluate.ts";
 import { YamlError, type YamlNode } from "../yaml/node.ts";
 import { looksLikeJson } from "../yaml/parseJson.ts";
-import { type DocumentTrees, findSeparatorLine, readJsonStream, readTrees, splitDocuments } from "./documents.ts";
+import { type DocumentTrees, findSeparatorLine, parseDocumentTrees, readJsonStream, splitDocuments } from "./documents.ts";
 
 export interface KubectlDocuments {
   /** The objects, with lists flattened and empty documents skipped. After an error, those that are still readable. */
@@ -17,13 +17,13 @@ export interface KubectlDocuments {
   readonly error?: string;
 }
 
-/** What kubectl reads from a file. */
+/** Parses a file into the objects that kubectl would read from it. */
 export function readDocumentsAsKubectl(text: string): KubectlDocuments {
   const documents: Value[] = [];
   const errors: string[] = [];
-  const add = (root: YamlNode): void => {
+  const addDocumentObjects = (root: YamlNode): void => {
     try {
-      const { value } = evaluate(root);
+      const { value } = evaluateYaml(root);
       if (value === null) return;
       const { objects, error } = listDocumentObjects(value);
       for (const object of objects) documents.push(object);
@@ -34,22 +34,25 @@ export function readDocumentsAsKubectl(text: string): KubectlDocuments {
     }
   };
   for (const { roots, error } of parseTrees(text)) {
-    for (const root of roots) add(root);
+    for (const root of roots) addDocumentObjects(root);
     if (error !== undefined) errors.push(error.message);
   }
   const [error] = errors;
   return error === undefined ? { documents } : { documents, error };
 }
 
-/** The objects of one document: itself, or the items of a list, which take kind and apiVersion from a typed list. */
+/**
+ * Lists the Kubernetes objects of one YAML document: the document itself, or the items of a List. Items of a typed list inherit its kind
+ * and apiVersion.
+ */
 export function listDocumentObjects(value: Value): { readonly objects: readonly Value[]; readonly error?: string } {
   if (!(value instanceof Map)) return { objects: [], error: "a document must be a map with apiVersion and kind" };
   const kind = stringAt(value, "kind") ?? "";
   const apiVersion = stringAt(value, "apiVersion") ?? "";
-  const wrong = checkMetadata(value);
+  const metadataProblem = checkMetadata(value);
   const refusal =
-    wrong !== undefined
-      ? `${printPath(wrong.path)} must be ${wrong.wanted}`
+    metadataProblem !== undefined
+      ? `${printPath(metadataProblem.path)} must be ${metadataProblem.expectedType}`
       : kind === ""
         ? "kind is missing"
         : apiVersion.split("/").length > 2
@@ -84,26 +87,26 @@ export function inheritListType(item: Value, kind: string, apiVersion: string): 
  * values there is no fallback to YAML.
  */
 function* parseTrees(text: string): Generator<Pick<DocumentTrees, "roots" | "error">, void, undefined> {
-  let rest = text;
+  let yamlText = text;
   if (looksLikeJson(text)) {
     const json = readJsonStream(text);
     if (json.roots.length > 1 || json.error === undefined) return yield json;
     if (json.roots.length === 1) yield { roots: json.roots, error: undefined };
-    rest = text.slice(json.end).replace(/^(?:[^\S\n\ufeff]|\x85)*\n?/, "");
+    yamlText = text.slice(json.end).replace(/^(?:[^\S\n\ufeff]|\x85)*\n?/, "");
   }
-  // A separator ends the document before it; where there is none, kubectl leaves the line in the text.
-  let pending = false;
-  for (const { text: document } of splitDocuments(rest)) {
-    const keeps: boolean = document.startsWith("---") && !pending;
-    pending = keeps || document.length > findSeparatorLine(document).end;
-    yield readTrees(document, keeps);
+  // kubectl consumes a `---` line only if it ends a document. If no content precedes it, the line stays in the next document's text.
+  let hasPendingContent = false;
+  for (const { text: document } of splitDocuments(yamlText)) {
+    const keepsSeparator: boolean = document.startsWith("---") && !hasPendingContent;
+    hasPendingContent = keepsSeparator || document.length > findSeparatorLine(document).end;
+    yield parseDocumentTrees(document, keepsSeparator);
   }
 }
 
 interface MetadataProblem {
   readonly path: FieldPath;
   /** A description of the expected type. */
-  readonly wanted: string;
+  readonly expectedType: string;
 }
 
 /**
@@ -114,88 +117,88 @@ export function checkMetadata(object: Value): MetadataProblem | undefined {
   return findShapeProblem(object, objectShape, []);
 }
 
-type Shape =
+type ExpectedShape =
   | { readonly is: "string" | "boolean" | "integer" | "time" }
-  | { readonly fields: ReadonlyMap<string, Shape> }
-  | { readonly valuesOf: Shape }
-  | { readonly itemsOf: Shape };
+  | { readonly fields: ReadonlyMap<string, ExpectedShape> }
+  | { readonly valuesOf: ExpectedShape }
+  | { readonly itemsOf: ExpectedShape };
 
-const string: Shape = { is: "string" };
-const boolean: Shape = { is: "boolean" };
-const integer: Shape = { is: "integer" };
-const time: Shape = { is: "time" };
+const stringShape: ExpectedShape = { is: "string" };
+const booleanShape: ExpectedShape = { is: "boolean" };
+const integerShape: ExpectedShape = { is: "integer" };
+const timeShape: ExpectedShape = { is: "time" };
 
-const ownerReference = fields({
-  apiVersion: string,
-  kind: string,
-  name: string,
-  uid: string,
-  controller: boolean,
-  blockOwnerDeletion: boolean,
+const ownerReferenceShape = createStructShape({
+  apiVersion: stringShape,
+  kind: stringShape,
+  name: stringShape,
+  uid: stringShape,
+  controller: booleanShape,
+  blockOwnerDeletion: booleanShape,
 });
-const managedFieldsEntry = fields({
-  manager: string,
-  operation: string,
-  apiVersion: string,
-  time,
-  fieldsType: string,
-  subresource: string,
+const managedFieldsEntryShape = createStructShape({
+  manager: stringShape,
+  operation: stringShape,
+  apiVersion: stringShape,
+  time: timeShape,
+  fieldsType: stringShape,
+  subresource: stringShape,
 });
-const objectShape = fields({
-  apiVersion: string,
-  kind: string,
-  metadata: fields({
-    name: string,
-    generateName: string,
-    namespace: string,
-    selfLink: string,
-    uid: string,
-    resourceVersion: string,
-    generation: integer,
-    creationTimestamp: time,
-    deletionTimestamp: time,
-    deletionGracePeriodSeconds: integer,
-    labels: { valuesOf: string },
-    annotations: { valuesOf: string },
-    ownerReferences: { itemsOf: ownerReference },
-    finalizers: { itemsOf: string },
-    managedFields: { itemsOf: managedFieldsEntry },
+const objectShape = createStructShape({
+  apiVersion: stringShape,
+  kind: stringShape,
+  metadata: createStructShape({
+    name: stringShape,
+    generateName: stringShape,
+    namespace: stringShape,
+    selfLink: stringShape,
+    uid: stringShape,
+    resourceVersion: stringShape,
+    generation: integerShape,
+    creationTimestamp: timeShape,
+    deletionTimestamp: timeShape,
+    deletionGracePeriodSeconds: integerShape,
+    labels: { valuesOf: stringShape },
+    annotations: { valuesOf: stringShape },
+    ownerReferences: { itemsOf: ownerReferenceShape },
+    finalizers: { itemsOf: stringShape },
+    managedFields: { itemsOf: managedFieldsEntryShape },
   }),
 });
 
-function fields(shapes: Readonly<Record<string, Shape>>): Shape {
-  return { fields: new Map(Object.entries(shapes)) };
+function createStructShape(shapesByField: Readonly<Record<string, ExpectedShape>>): ExpectedShape {
+  return { fields: new Map(Object.entries(shapesByField)) };
 }
 
-function findShapeProblem(value: Value, shape: Shape, path: FieldPath): MetadataProblem | undefined {
+function findShapeProblem(value: Value, shape: ExpectedShape, path: FieldPath): MetadataProblem | undefined {
   if (value === null) return undefined;
-  if ("is" in shape) return scalarFits(value, shape.is) ? undefined : { path, wanted: wantedWords[shape.is] };
-  if ("itemsOf" in shape && !isList(value)) return { path, wanted: "a list" };
-  if (!("itemsOf" in shape) && !isMap(value)) return { path, wanted: "a map" };
-  for (const { element, value: part } of listParts(value, undefined)) {
-    const below = shapeBelow(shape, element);
-    const problem = below && findShapeProblem(part, below, [...path, element]);
+  if ("is" in shape) return matchesScalarType(value, shape.is) ? undefined : { path, expectedType: descriptionsByScalarType[shape.is] };
+  if ("itemsOf" in shape && !isList(value)) return { path, expectedType: "a list" };
+  if (!("itemsOf" in shape) && !isMap(value)) return { path, expectedType: "a map" };
+  for (const { element, value: childValue } of listValueChildren(value, undefined)) {
+    const childShape = getChildShape(shape, element);
+    const problem = childShape && findShapeProblem(childValue, childShape, [...path, element]);
     if (problem !== undefined) return problem;
   }
   return undefined;
 }
 
-function shapeBelow(shape: Exclude<Shape, { readonly is: unknown }>, element: PathElement): Shape | undefined {
+function getChildShape(shape: Exclude<ExpectedShape, { readonly is: unknown }>, element: PathElement): ExpectedShape | undefined {
   if ("fields" in shape) return element.kind === "field" ? shape.fields.get(element.name) : undefined;
   return "itemsOf" in shape ? shape.itemsOf : shape.valuesOf;
 }
 
-const wantedWords = {
+const descriptionsByScalarType = {
   string: "a string (quote it)",
   boolean: "true or false",
   integer: "a whole number",
   time: "a time such as 2006-01-02T15:04:05Z",
 };
 
-function scalarFits(value: Value, is: "string" | "boolean" | "integer" | "time"): boolean {
-  if (is === "integer") return typeof value === "bigint" || (typeof value === "number" && Number.isSafeInteger(value));
-  if (is === "time") return typeof value === "string" && rfc3339.test(value) && !Number.isNaN(Date.parse(value));
-  return typeof value === is;
+function matchesScalarType(value: Value, scalarType: "string" | "boolean" | "integer" | "time"): boolean {
+  if (scalarType === "integer") return typeof value === "bigint" || (typeof value === "number" && Number.isSafeInteger(value));
+  if (scalarType === "time") return typeof value === "string" && rfc3339Pattern.test(value) && !Number.isNaN(Date.parse(value));
+  return typeof value === scalarType;
 }
 
-const rfc3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[-+]\d\d:\d\d)$/;
+const rfc3339Pattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[-+]\d\d:\d\d)$/;

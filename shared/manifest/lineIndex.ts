@@ -17,63 +17,63 @@ export interface LineIndex {
 }
 
 export function createLineIndex(text: string): LineIndex {
-  const starts = lineStarts(text);
+  const lineStartOffsets = findLineStarts(text);
   const getLineEnd = (line: number): number => {
-    let end = starts[line + 1] ?? text.length;
-    if (line + 1 < starts.length && text[end - 1] === "\n") end--;
-    if (line + 1 < starts.length && text[end - 1] === "\r" && end > (starts[line] ?? 0)) end--;
+    let end = lineStartOffsets[line + 1] ?? text.length;
+    if (line + 1 < lineStartOffsets.length && text[end - 1] === "\n") end--;
+    if (line + 1 < lineStartOffsets.length && text[end - 1] === "\r" && end > (lineStartOffsets[line] ?? 0)) end--;
     return end;
   };
   return {
-    lineCount: starts.length,
+    lineCount: lineStartOffsets.length,
     positionAt: (offset) => {
-      const at = Math.min(Math.max(offset, 0), text.length);
-      const line = lastAtOrBefore(starts, at);
-      return { line, column: at - (starts[line] ?? 0) };
+      const clampedOffset = Math.min(Math.max(offset, 0), text.length);
+      const line = findLineAtOffset(lineStartOffsets, clampedOffset);
+      return { line, column: clampedOffset - (lineStartOffsets[line] ?? 0) };
     },
     offsetAt: ({ line, column }) => {
       if (line < 0) return 0;
-      const start = starts[line];
+      const start = lineStartOffsets[line];
       return start === undefined ? text.length : Math.min(start + Math.max(column, 0), getLineEnd(line));
     },
-    lineText: (line) => (starts[line] === undefined ? "" : text.slice(starts[line], getLineEnd(line))),
+    lineText: (line) => (lineStartOffsets[line] === undefined ? "" : text.slice(lineStartOffsets[line], getLineEnd(line))),
   };
 }
 
 /** The start of the line that contains an offset. For many lookups, use `createLineIndex`. */
 export function startOfLine(text: string, offset: number): number {
-  let at = offset;
-  while (at > 0 && !isLineBreak(text.charCodeAt(at - 1))) at--;
-  return at;
+  let position = offset;
+  while (position > 0 && !isLineBreak(text.charCodeAt(position - 1))) position--;
+  return position;
 }
 
 /** Where the line of an offset ends, before its line break. */
 export function endOfLine(text: string, offset: number): number {
-  let at = offset;
-  while (at < text.length && !isLineBreak(text.charCodeAt(at))) at++;
-  return at;
+  let position = offset;
+  while (position < text.length && !isLineBreak(text.charCodeAt(position))) position++;
+  return position;
 }
 
 function isLineBreak(code: number): boolean {
   return code === 10 || code === 13;
 }
 
-function lineStarts(text: string): number[] {
+function findLineStarts(text: string): number[] {
   const starts = [0];
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (unit === 13 && text.charCodeAt(at + 1) === 10) at++;
-    if (isLineBreak(unit)) starts.push(at + 1);
+  for (let offset = 0; offset < text.length; offset++) {
+    const charCode = text.charCodeAt(offset);
+    if (charCode === 13 && text.charCodeAt(offset + 1) === 10) offset++;
+    if (isLineBreak(charCode)) starts.push(offset + 1);
   }
   return starts;
 }
 
-function lastAtOrBefore(starts: readonly number[], offset: number): number {
+function findLineAtOffset(lineStartOffsets: readonly number[], offset: number): number {
   let low = 0;
-  let high = starts.length - 1;
+  let high = lineStartOffsets.length - 1;
   while (low < high) {
     const middle = (low + high + 1) >> 1;
-    if ((starts[middle] ?? 0) <= offset) low = middle;
+    if ((lineStartOffsets[middle] ?? 0) <= offset) low = middle;
     else high = middle - 1;
   }
   return low;

@@ -11,8 +11,8 @@ import { typeBelow } from "../typed/atPath.ts";
 import { listItemElements } from "../typed/listItem.ts";
 import {
   type AliasNode,
+  type CollectionEntry,
   type CollectionNode,
-  type Entry,
   type ListNode,
   type MapNode,
   resolveAlias,
@@ -21,29 +21,31 @@ import {
 } from "../yaml/node.ts";
 import type { FieldLocation, ManifestObject, Range } from "./model.ts";
 
-type Source = Pick<ManifestObject, "source">;
+type ObjectSource = Pick<ManifestObject, "source">;
 
 /** The locations of a path in text order; empty if it is absent. `[]` is the object itself. */
-export function locate({ source: { root } }: Source, path: FieldPath, type: SchemaType): readonly FieldLocation[] {
+export function findFieldLocations({ source: { root } }: ObjectSource, path: FieldPath, type: SchemaType): readonly FieldLocation[] {
   if (path.length === 0) {
     const range = getRange(root);
     return [{ path, ordinal: 0, key: undefined, value: range, entry: range, through: undefined, anchor: undefined, effective: true }];
   }
-  const last = lastLookup.get(root);
-  if (last !== undefined && last.type === type && equalPaths(last.path, path)) return last.found;
+  const cachedLookup = lastLookupByRoot.get(root);
+  if (cachedLookup !== undefined && cachedLookup.type === type && equalPaths(cachedLookup.path, path)) return cachedLookup.found;
   const locations = findOccurrences(root, path, type).map((occurrence) => toLocation(path, occurrence));
-  const found = locations.sort((a, b) => a.value.start - b.value.start).map((location, ordinal) => ({ ...location, ordinal }));
-  lastLookup.set(root, { path, type, found });
-  return found;
+  const orderedLocations = locations.sort((a, b) => a.value.start - b.value.start).map((location, ordinal) => ({ ...location, ordinal }));
+  lastLookupByRoot.set(root, { path, type, found: orderedLocations });
+  return orderedLocations;
 }
 
 /** Caches the last lookup, because the same path is looked up once per duplicate item. */
-const lastLookup: WeakMap<YamlNode, { readonly path: FieldPath; readonly type: SchemaType; readonly found: readonly FieldLocation[] }> =
-  new WeakMap();
+const lastLookupByRoot: WeakMap<
+  YamlNode,
+  { readonly path: FieldPath; readonly type: SchemaType; readonly found: readonly FieldLocation[] }
+> = new WeakMap();
 
 export interface PathAtOffset {
   readonly path: FieldPath;
-  /** Which occurrence of the path, in the numbering of `locate`. */
+  /** The index of this occurrence among the locations that `findFieldLocations` returns for the path. */
   readonly ordinal: number;
   readonly part: "key" | "value" | "item";
 }
@@ -52,92 +54,111 @@ export interface PathAtOffset {
  * The path at an offset on a key, value, anchor, dash or bracket, but not in whitespace or comments between entries. An alias resolves to
  * the field that uses it; `<<` and its value resolve to the enclosing map.
  */
-export function pathAt(object: Source, offset: number, type: SchemaType): PathAtOffset | undefined {
-  const found = pathBelow(object.source.root, offset, [], type);
-  if (found === undefined) return undefined;
-  const ordinal = locate(object, found.path, type).findIndex(({ entry }) => entry.start <= offset && offset <= entry.end);
-  return { ...found, ordinal: Math.max(ordinal, 0) };
+export function pathAt(object: ObjectSource, offset: number, type: SchemaType): PathAtOffset | undefined {
+  const pathAndPart = findPathInNode(object.source.root, offset, [], type);
+  if (pathAndPart === undefined) return undefined;
+  const ordinal = findFieldLocations(object, pathAndPart.path, type).findIndex(({ entry }) => entry.start <= offset && offset <= entry.end);
+  return { ...pathAndPart, ordinal: Math.max(ordinal, 0) };
 }
 
 /**
  * The other fields that reuse the anchored text at an offset through aliases or merge keys. `path`: the field at the offset itself. Merged
  * keys that are overridden are excluded.
  */
-export function usesAt(object: Source, offset: number, path: FieldPath, type: SchemaType): readonly FieldPath[] {
-  const anchored = findAnchoredNode(object.source.root, offset);
-  const own = anchored && pathAt(object, anchored.start, type)?.path;
-  if (anchored === undefined || own === undefined || own.length > path.length) return [];
-  const below = path.slice(own.length);
-  return anchored.uses.flatMap((alias) => {
-    const use = pathAt(object, alias.start, type)?.path;
-    if (use === undefined || below.length === 0) return use === undefined ? [] : [use];
-    const field = [...use, ...below];
-    return locate(object, field, type).some(({ effective, through }) => effective && through !== undefined) ? [field] : [];
+export function findAliasUsesAt(object: ObjectSource, offset: number, path: FieldPath, type: SchemaType): readonly FieldPath[] {
+  const anchoredNode = findAnchoredNode(object.source.root, offset);
+  const anchorPath = anchoredNode && pathAt(object, anchoredNode.start, type)?.path;
+  if (anchoredNode === undefined || anchorPath === undefined || anchorPath.length > path.length) return [];
+  const relativePath = path.slice(anchorPath.length);
+  return anchoredNode.uses.flatMap((alias) => {
+    const aliasPath = pathAt(object, alias.start, type)?.path;
+    if (aliasPath === undefined || relativePath.length === 0) return aliasPath === undefined ? [] : [aliasPath];
+    const aliasedPath = [...aliasPath, ...relativePath];
+    return findFieldLocations(object, aliasedPath, type).some(({ effective, through }) => effective && through !== undefined)
+      ? [aliasedPath]
+      : [];
   });
 }
 
-/** The effective node at a path. `shared`: editing it would change other fields too. */
-export interface WrittenNode<N = ScalarNode | CollectionNode> {
+/**
+ * The YAML node that provides a path's value. `shared` is true if an alias or merge key reuses it, so that editing it would change other
+ * fields too.
+ */
+export interface NodeAtPath<N = ScalarNode | CollectionNode> {
   readonly node: N;
   readonly shared: boolean;
 }
 
 /** The scalar node at a path, whose quoting determines how kubectl parses it. A tag or anchor also makes it `shared`. */
-export function scalarAt(object: Source, path: FieldPath, type: SchemaType): WrittenNode<ScalarNode> | undefined {
+export function scalarAt(object: ObjectSource, path: FieldPath, type: SchemaType): NodeAtPath<ScalarNode> | undefined {
   const { node, shared } = nodeAt(object, path, type) ?? {};
   if (node?.kind !== "scalar") return undefined;
   return { node, shared: shared === true || node.anchor !== undefined || node.tag !== undefined };
 }
 
-/** The node at a path, undefined where the text does not hold it. */
-export function nodeAt({ source: { root } }: Source, path: FieldPath, type: SchemaType): WrittenNode | undefined {
+/** The YAML node at a path, with aliases resolved; undefined if the manifest does not have the field. */
+export function nodeAt({ source: { root } }: ObjectSource, path: FieldPath, type: SchemaType): NodeAtPath | undefined {
   const occurrence = findOccurrences(root, path, type).find(({ effective }) => effective);
   if (occurrence === undefined && path.length > 0) return undefined;
-  const written = occurrence?.entry.value ?? root;
-  const node = resolveAlias(written);
-  let shared = written.kind === "alias" || occurrence?.through !== undefined || node.uses.length > 0;
-  for (let at = occurrence; at !== undefined; at = at.parent) shared ||= at.container.uses.length > 0;
+  const unresolvedNode = occurrence?.entry.value ?? root;
+  const node = resolveAlias(unresolvedNode);
+  let shared = unresolvedNode.kind === "alias" || occurrence?.through !== undefined || node.uses.length > 0;
+  for (let ancestor = occurrence; ancestor !== undefined; ancestor = ancestor.parent) shared ||= ancestor.container.uses.length > 0;
   return { node, shared };
 }
 
 /** One occurrence of a field in the YAML tree, linked to its ancestors. */
-export interface Occurrence {
+export interface FieldOccurrence {
   /** The occurrence of the parent. */
-  readonly parent: Occurrence | undefined;
-  /** The map or list that writes the field, or into which `<<` merges it. */
+  readonly parent: FieldOccurrence | undefined;
+  /** The YAML map or list that contains the field, or into which `<<` merges it. */
   readonly container: CollectionNode;
-  readonly entry: Entry;
+  readonly entry: CollectionEntry;
   /** The first alias or `<<` between the root and this field. */
-  readonly through: { readonly kind: "alias"; readonly use: AliasNode } | { readonly kind: "merge"; readonly use: Entry } | undefined;
+  readonly through:
+    | { readonly kind: "alias"; readonly use: AliasNode }
+    | { readonly kind: "merge"; readonly use: CollectionEntry }
+    | undefined;
   /** False if a later entry overrides the field or an ancestor. */
   readonly effective: boolean;
 }
 
 /** Finds all occurrences of a path; none for `[]`. All other path lookups build on this. */
-export function findOccurrences(root: YamlNode, path: FieldPath, type: SchemaType): readonly Occurrence[] {
-  const found: Occurrence[] = [];
-  const descend = (node: YamlNode, depth: number, at: SchemaType | undefined, before: Occurrence | undefined): void => {
+export function findOccurrences(root: YamlNode, path: FieldPath, type: SchemaType): readonly FieldOccurrence[] {
+  const occurrences: FieldOccurrence[] = [];
+  const descend = (
+    node: YamlNode,
+    depth: number,
+    nodeType: SchemaType | undefined,
+    parentOccurrence: FieldOccurrence | undefined,
+  ): void => {
     const element = path[depth] as PathElement;
     const container = resolveAlias(node);
     if (container.kind === "scalar") return;
-    const reached = before?.through ?? (node.kind === "alias" ? { kind: "alias", use: node } : undefined);
-    const below = depth === path.length - 1 ? undefined : at && typeBelow(at, element);
-    for (const { entry, merge, effective } of findMatchingEntries(container, element, at)) {
-      const through = reached ?? (merge && { kind: "merge", use: merge });
-      const occurrence: Occurrence = { parent: before, container, entry, through, effective: effective && before?.effective !== false };
-      if (depth === path.length - 1) found.push(occurrence);
-      else descend(entry.value, depth + 1, below, occurrence);
+    const outerIndirection = parentOccurrence?.through ?? (node.kind === "alias" ? { kind: "alias", use: node } : undefined);
+    const childType = depth === path.length - 1 ? undefined : nodeType && typeBelow(nodeType, element);
+    for (const { entry, merge, effective } of findMatchingEntries(container, element, nodeType)) {
+      const through = outerIndirection ?? (merge && { kind: "merge", use: merge });
+      const occurrence: FieldOccurrence = {
+        parent: parentOccurrence,
+        container,
+        entry,
+        through,
+        effective: effective && parentOccurrence?.effective !== false,
+      };
+      if (depth === path.length - 1) occurrences.push(occurrence);
+      else descend(entry.value, depth + 1, childType, occurrence);
     }
   };
   if (path.length > 0) descend(root, 0, type, undefined);
-  return found;
+  return occurrences;
 }
 
 /** A map or list entry that matches one path element. */
 interface MatchedEntry {
-  readonly entry: Entry;
+  readonly entry: CollectionEntry;
   /** The `<<` entry that merges it in, if any. */
-  readonly merge: Entry | undefined;
+  readonly merge: CollectionEntry | undefined;
   /** False if a later entry overrides it. */
   readonly effective: boolean;
 }
@@ -145,55 +166,55 @@ interface MatchedEntry {
 function findMatchingEntries(container: CollectionNode, element: PathElement, type: SchemaType | undefined): readonly MatchedEntry[] {
   if (container.kind === "map") return element.kind === "field" ? findKeyEntries(container, element.name) : [];
   if (element.kind === "field") return [];
-  return itemsAt(container, element, type).map((entry) => ({ entry, merge: undefined, effective: true }));
+  return findListItems(container, element, type).map((entry) => ({ entry, merge: undefined, effective: true }));
 }
 
 /** The entries that set a map key, in evaluation order. */
 export function findKeyEntries(map: MapNode, name: string): readonly MatchedEntry[] {
-  const found: MatchedEntry[] = [];
+  const matches: MatchedEntry[] = [];
   for (const entry of listCandidateEntries(map, name)) {
     if (entry.merge !== true) {
-      if (entry.name === name) found.push({ entry, merge: undefined, effective: true });
+      if (entry.name === name) matches.push({ entry, merge: undefined, effective: true });
       continue;
     }
-    for (const source of mergeSources(entry)) {
+    for (const source of listMergeSources(entry)) {
       const target = resolveAlias(source);
-      if (target.kind === "map") for (const inner of findKeyEntries(target, name)) found.push({ ...inner, merge: entry });
+      if (target.kind === "map") for (const mergedMatch of findKeyEntries(target, name)) matches.push({ ...mergedMatch, merge: entry });
     }
   }
-  if (found.length < 2) return found;
-  const winner = found.findLastIndex((write) => write.effective);
-  return found.map((write, index) => (index === winner || !write.effective ? write : { ...write, effective: false }));
+  if (matches.length < 2) return matches;
+  const effectiveIndex = matches.findLastIndex((match) => match.effective);
+  return matches.map((match, index) => (index === effectiveIndex || !match.effective ? match : { ...match, effective: false }));
 }
 
 /** The entries that may set the key. Large maps are indexed once. */
-function listCandidateEntries(map: MapNode, name: string): readonly Entry[] {
+function listCandidateEntries(map: MapNode, name: string): readonly CollectionEntry[] {
   if (map.entries.length < 16 || map.value === undefined) return map.entries;
-  let index = byName.get(map);
-  if (index === undefined) {
-    index = map.entries.some(({ merge }) => merge === true) ? undefined : groupByKey(map.entries, (entry) => entry.name ?? "");
-    byName.set(map, index ?? null);
+  let entriesByKey = mapEntryIndexCache.get(map);
+  if (entriesByKey === undefined) {
+    entriesByKey = map.entries.some(({ merge }) => merge === true) ? undefined : groupByKey(map.entries, (entry) => entry.name ?? "");
+    mapEntryIndexCache.set(map, entriesByKey ?? null);
   }
-  return index == null ? map.entries : (index.get(name) ?? []);
+  return entriesByKey == null ? map.entries : (entriesByKey.get(name) ?? []);
 }
 
-/** The maps that a `<<` entry merges, in the order in which they are written: the first of a list comes last and wins. */
-function mergeSources(entry: Entry): readonly YamlNode[] {
+/** The maps that a `<<` entry merges, in evaluation order. A list of maps is reversed, because its first map takes precedence. */
+function listMergeSources(entry: CollectionEntry): readonly YamlNode[] {
   return entry.value.kind === "list" ? entry.value.entries.map((item) => item.value).reverse() : [entry.value];
 }
 
-/** The items that a path element names. */
-function itemsAt(list: ListNode, element: PathElement, type: SchemaType | undefined): readonly Entry[] {
-  const all = listItemElements(list.value ?? noItems, type);
-  const isMatch = (at: PathElement): boolean => comparePathElements(at, element) === 0;
-  if (all.length < 16) return list.entries.filter((_, index) => isMatch(all[index] as PathElement));
-  let index = byElement.get(all);
-  if (index === undefined) {
-    index = groupByKey([...all.entries()], ([, at]) => toLookupKey(at));
-    byElement.set(all, index);
+/** Finds the entries of a YAML list that match a path element. */
+function findListItems(list: ListNode, element: PathElement, type: SchemaType | undefined): readonly CollectionEntry[] {
+  const itemElements = listItemElements(list.value ?? noItems, type);
+  const isMatch = (itemElement: PathElement): boolean => comparePathElements(itemElement, element) === 0;
+  if (itemElements.length < 16) return list.entries.filter((_, index) => isMatch(itemElements[index] as PathElement));
+  let itemsByLookupKey = listItemIndexCache.get(itemElements);
+  if (itemsByLookupKey === undefined) {
+    itemsByLookupKey = groupByKey([...itemElements.entries()], ([, itemElement]) => toLookupKey(itemElement));
+    listItemIndexCache.set(itemElements, itemsByLookupKey);
   }
-  const found = index.get(toLookupKey(element)) ?? [];
-  return found.filter(([, at]) => isMatch(at)).map(([at]) => list.entries[at] as Entry);
+  const candidates = itemsByLookupKey.get(toLookupKey(element)) ?? [];
+  return candidates.filter(([, itemElement]) => isMatch(itemElement)).map(([itemIndex]) => list.entries[itemIndex] as CollectionEntry);
 }
 
 /** A lookup key that is equal for equal path elements, including those from FieldsV1, whose numbers print differently. */
@@ -202,33 +223,42 @@ function toLookupKey(element: PathElement): string {
   return element.kind === "value" ? printJson(element.value) : String(element.kind === "field" ? element.name : element.index);
 }
 
-function groupByKey<T>(all: readonly T[], keyOf: (one: T) => string): ReadonlyMap<string, readonly T[]> {
+function groupByKey<T>(items: readonly T[], getKey: (item: T) => string): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
-  for (const one of all) {
-    const group = groups.get(keyOf(one));
-    if (group === undefined) groups.set(keyOf(one), [one]);
-    else group.push(one);
+  for (const item of items) {
+    const group = groups.get(getKey(item));
+    if (group === undefined) groups.set(getKey(item), [item]);
+    else group.push(item);
   }
   return groups;
 }
 
 /** Map entries by key. Null if the map has a merge key (`<<`), because its own entries are then incomplete. */
-const byName: WeakMap<MapNode, ReadonlyMap<string, readonly Entry[]> | null> = new WeakMap();
-const byElement: WeakMap<readonly PathElement[], ReadonlyMap<string, readonly (readonly [number, PathElement])[]>> = new WeakMap();
+const mapEntryIndexCache: WeakMap<MapNode, ReadonlyMap<string, readonly CollectionEntry[]> | null> = new WeakMap();
+const listItemIndexCache: WeakMap<readonly PathElement[], ReadonlyMap<string, readonly (readonly [number, PathElement])[]>> = new WeakMap();
 const noItems: ValueList = [];
 
-function toLocation(path: FieldPath, { entry, through, effective }: Occurrence): FieldLocation {
-  const own = getEntryRange(entry);
+function toLocation(path: FieldPath, { entry, through, effective }: FieldOccurrence): FieldLocation {
+  const entryRange = getEntryRange(entry);
   if (through !== undefined) {
-    const use = through.kind === "alias" ? getRange(through.use) : getEntryRange(through.use);
-    return { path, ordinal: 0, key: undefined, value: use, entry: use, through: through.kind, anchor: own, effective };
+    const referenceRange = through.kind === "alias" ? getRange(through.use) : getEntryRange(through.use);
+    return {
+      path,
+      ordinal: 0,
+      key: undefined,
+      value: referenceRange,
+      entry: referenceRange,
+      through: through.kind,
+      anchor: entryRange,
+      effective,
+    };
   }
   return {
     path,
     ordinal: 0,
     key: entry.key && getRange(entry.key),
     value: getRange(entry.value),
-    entry: own,
+    entry: entryRange,
     through: undefined,
     anchor: entry.value.kind === "alias" ? getRange(entry.value.target) : undefined,
     effective,
@@ -239,51 +269,51 @@ function getRange({ start, end }: YamlNode): Range {
   return { start, end };
 }
 
-function getEntryRange({ start, key, value }: Entry): Range {
+function getEntryRange({ start, key, value }: CollectionEntry): Range {
   return { start, end: Math.max(value.end, key?.end ?? 0) };
 }
 
-type PathPart = Omit<PathAtOffset, "ordinal">;
+type PathAndPart = Omit<PathAtOffset, "ordinal">;
 
-function pathBelow(node: YamlNode, offset: number, path: FieldPath, type: SchemaType | undefined): PathPart | undefined {
+function findPathInNode(node: YamlNode, offset: number, path: FieldPath, type: SchemaType | undefined): PathAndPart | undefined {
   if (node.kind === "alias" || node.kind === "scalar") return { path, part: "value" };
-  const index = node.entries.findIndex((entry) => entry.start <= offset && offset <= endWithColon(entry));
+  const index = node.entries.findIndex((entry) => entry.start <= offset && offset <= getEntryEndWithColon(entry));
   const entry = node.entries[index];
   if (entry === undefined) return node.flow || isOnAnchor(node, offset) ? { path, part: "value" } : undefined;
-  if (entry.merge === true) return pathInMerge(entry, offset, path, type);
+  if (entry.merge === true) return findPathInMerge(entry, offset, path, type);
   const element = node.kind === "map" ? field(entry.name ?? "") : (listItemElements(node.value ?? noItems, type)[index] as PathElement);
-  const below = [...path, element];
+  const childPath = [...path, element];
   const { key, value } = entry;
   if (value.start <= offset && offset <= value.end && value.end > value.start) {
-    return pathBelow(value, offset, below, type && typeBelow(type, element));
+    return findPathInNode(value, offset, childPath, type && typeBelow(type, element));
   }
-  if (key !== undefined) return offset <= key.end + 1 ? { path: below, part: "key" } : undefined;
-  return offset <= entry.start + 1 ? { path: below, part: "item" } : undefined;
+  if (key !== undefined) return offset <= key.end + 1 ? { path: childPath, part: "key" } : undefined;
+  return offset <= entry.start + 1 ? { path: childPath, part: "item" } : undefined;
 }
 
 function isOnAnchor({ anchor, start }: CollectionNode, offset: number): boolean {
   return anchor !== undefined && start <= offset && offset <= start + 1 + anchor.length;
 }
 
-/** The colon belongs to the key. */
-function endWithColon({ key, value }: Entry): number {
+/** The end offset of a YAML entry, including the colon after a key that has no value. */
+function getEntryEndWithColon({ key, value }: CollectionEntry): number {
   return Math.max(value.end, (key?.end ?? -1) + 1);
 }
 
-/** A field of a merged map belongs to the map that it is merged into. */
-function pathInMerge({ value }: Entry, offset: number, path: FieldPath, type: SchemaType | undefined): PathPart {
+/** Finds the path at an offset inside a `<<` entry. The merged fields count as fields of the enclosing map. */
+function findPathInMerge({ value }: CollectionEntry, offset: number, path: FieldPath, type: SchemaType | undefined): PathAndPart {
   const sources = value.kind === "list" ? value.entries.map((item) => item.value) : [value];
   const source = sources.find(({ start, end }) => start <= offset && offset <= end);
-  return (source === undefined ? undefined : pathBelow(source, offset, path, type)) ?? { path, part: "value" };
+  return (source === undefined ? undefined : findPathInNode(source, offset, path, type)) ?? { path, part: "value" };
 }
 
 /** The innermost node around an offset that an alias refers to. */
 function findAnchoredNode(root: YamlNode, offset: number): YamlNode | undefined {
-  let found: YamlNode | undefined;
+  let anchoredNode: YamlNode | undefined;
   for (let node: YamlNode | undefined = root; node !== undefined; ) {
-    if (node.uses.length > 0) found = node;
-    const entries: readonly Entry[] = node.kind === "map" || node.kind === "list" ? node.entries : [];
+    if (node.uses.length > 0) anchoredNode = node;
+    const entries: readonly CollectionEntry[] = node.kind === "map" || node.kind === "list" ? node.entries : [];
     node = entries.find(({ value }) => value.start <= offset && offset <= value.end)?.value;
   }
-  return found;
+  return anchoredNode;
 }

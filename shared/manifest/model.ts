@@ -20,12 +20,12 @@ export interface TextEdit {
 export interface ManifestDocument {
   readonly text: string;
   /**
-   * `objects`: compared with live. All else is left alone: `template` (Helm's `{{ }}`), `encrypted` (SOPS), `empty`,
-   * `other` (no Kubernetes object), `broken` (does not parse; see problems), `tooLarge` (over 3 MiB).
+   * How the document is classified. Only `objects` is compared with the cluster. The rest are skipped: `template` (Helm's `{{ }}`),
+   * `encrypted` (SOPS), `empty`, `other` (not a Kubernetes object), `broken` (does not parse; see `problems`) and `tooLarge` (over 3 MiB).
    */
   readonly kind: "objects" | "template" | "encrypted" | "empty" | "other" | "broken" | "tooLarge";
   readonly problems: readonly ManifestProblem[];
-  /** One, or the items of a `kind: List`. Empty unless `kind` is `objects`. */
+  /** The document's Kubernetes object, or the items of a `kind: List`. Empty unless `kind` is `objects`. */
   readonly objects: readonly ManifestObject[];
   /** The identifying field that an object, or an item of a list, lacks. Such an object is not in `objects`, and no tool can apply it. */
   readonly lacks?: "apiVersion" | "kind" | "metadata.name";
@@ -58,7 +58,7 @@ export interface ManifestObject {
   readonly range: Range;
   /** The source text and its YAML tree. Secret values are not masked here. */
   readonly source: { readonly text: string; readonly root: MapNode };
-  /** `# field-manager: NAME` and `# apply-with: METHOD` of this document. */
+  /** The settings from this document's `# field-manager: NAME` and `# apply-with: METHOD` comments. */
   readonly directives: Directives;
   /** Whether the object contains masked values, as a Secret does. */
   readonly hidesValues?: boolean;
@@ -79,11 +79,11 @@ export interface FieldLocation {
   readonly path: FieldPath;
   /** 0 for the first occurrence of this path, in text order. */
   readonly ordinal: number;
-  /** Absent for list items, and for what comes through an alias or merge key. */
+  /** The range of the field's key. Undefined for list items, and for fields that come from an alias or merge key. */
   readonly key: Range | undefined;
   /** The value's range or, if it comes from an alias or merge key, the range of that reference. */
   readonly value: Range;
-  /** Key, value and the list item's dash. */
+  /** The range of the whole entry: its key or list dash, and its value. */
   readonly entry: Range;
   /** Set if the value comes from an anchor, so that editing it would change other fields too. */
   readonly through: "alias" | "merge" | undefined;

@@ -6,59 +6,73 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { deducedType } from "../schema/deduced.ts";
-import { evaluate, type LostKey } from "../yaml/evaluate.ts";
+import { evaluateYaml, type OverriddenKey } from "../yaml/evaluate.ts";
 import { type MapNode, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
-import { isForTool } from "./couldBeManifest.ts";
-import { type DocumentTrees, readTrees } from "./documents.ts";
+import { isLocalToolConfig } from "./couldBeManifest.ts";
+import { type DocumentTrees, parseDocumentTrees } from "./documents.ts";
 import { checkMetadata, inheritListType } from "./kubectlValues.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
-import { locate } from "./locate.ts";
+import { findFieldLocations } from "./locate.ts";
 import type { Directives, ManifestDocument, ManifestObject, ManifestProblem, Range } from "./model.ts";
 
-/** Longer texts would hold up the editor. */
-const maxLength = 3 * 1024 * 1024;
+/** Longer YAML documents are not parsed, because that would block the editor. */
+const maxDocumentLength = 3 * 1024 * 1024;
 
 /** Parses one of the documents that `splitDocuments` returns. */
 export function parseDocument(text: string): ManifestDocument {
-  if (text.length > maxLength) {
+  if (text.length > maxDocumentLength) {
     const message = "documents over 3 MiB are not checked";
-    return { text, kind: "tooLarge", problems: [createProblem("too-large", message, lineRange(text, 0), "warning")], objects: [] };
+    return {
+      text,
+      kind: "tooLarge",
+      problems: [createProblem("too-large", message, getTrimmedLineRange(text, 0), "warning")],
+      objects: [],
+    };
   }
-  const read = readTrees(text);
-  const wrongLine = read.error === undefined ? text.length : startOfLine(text, read.error.start);
-  if (read.sawTemplate || hasTemplateLine(text.slice(wrongLine))) return createPlainDocument(text, "template");
-  if (read.error !== undefined) return createPlainDocument(text, "broken", [toSyntaxProblem(text, read.error)]);
-  const problems: ManifestProblem[] = [...findTextAfterEnd(text, read)];
+  const parseResult = parseDocumentTrees(text);
+  const errorLineStart = parseResult.error === undefined ? text.length : startOfLine(text, parseResult.error.start);
+  if (parseResult.sawTemplate || hasTemplateLine(text.slice(errorLineStart))) return createObjectlessDocument(text, "template");
+  if (parseResult.error !== undefined) return createObjectlessDocument(text, "broken", [toSyntaxProblem(text, parseResult.error)]);
+  const problems: ManifestProblem[] = [...findTextAfterEnd(text, parseResult)];
   const roots: { readonly node: YamlNode; readonly value: Value }[] = [];
   try {
-    for (const node of read.roots) {
-      const { value, lostKeys } = evaluate(node);
+    for (const node of parseResult.roots) {
+      const { value, lostKeys } = evaluateYaml(node);
       if (value !== null) roots.push({ node, value });
-      for (const key of lostKeys) problems.push({ code: "duplicate-key", ...describeLostKey(text, key) });
+      for (const key of lostKeys) problems.push({ code: "duplicate-key", ...describeOverriddenKey(text, key) });
     }
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
-    return createPlainDocument(text, "broken", [toSyntaxProblem(text, error)]);
+    return createObjectlessDocument(text, "broken", [toSyntaxProblem(text, error)]);
   }
-  if (roots.length === 0) return createPlainDocument(text, "empty", problems);
-  if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops")))) return createPlainDocument(text, "encrypted");
+  if (roots.length === 0) return createObjectlessDocument(text, "empty", problems);
+  if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops")))) return createObjectlessDocument(text, "encrypted");
   const objects = roots.flatMap(({ node, value }) => listObjects(text, node, value));
-  const [lacks] = roots.flatMap(({ value }) => listMissingIdentity(value));
-  if (objects.length === 0) return { ...createPlainDocument(text, "other", problems), ...(lacks && { lacks }) };
+  const [missingIdentityField] = roots.flatMap(({ value }) => listMissingIdentity(value));
+  if (objects.length === 0)
+    return { ...createObjectlessDocument(text, "other", problems), ...(missingIdentityField && { lacks: missingIdentityField }) };
   for (const { node, value } of roots) {
     const problem = checkMetadata(value);
     const root = resolveAlias(node);
     if (problem === undefined || root.kind !== "map") continue;
-    const location = locate({ source: { text, root } }, problem.path, deducedType).find(({ effective }) => effective);
+    const location = findFieldLocations({ source: { text, root } }, problem.path, deducedType).find(({ effective }) => effective);
     const { start, end } = location?.value ?? root;
     problems.push(
-      createProblem("bad-object", `${printPath(problem.path).slice(1)} must be ${problem.wanted}`, wordRange(text, start, end)),
+      createProblem(
+        "bad-object",
+        `${printPath(problem.path).slice(1)} must be ${problem.expectedType}`,
+        toDiagnosticRange(text, start, end),
+      ),
     );
   }
-  return { text, kind: "objects", problems, objects, ...(lacks && { lacks }) };
+  return { text, kind: "objects", problems, objects, ...(missingIdentityField && { lacks: missingIdentityField }) };
 }
 
-function createPlainDocument(text: string, kind: ManifestDocument["kind"], problems: readonly ManifestProblem[] = []): ManifestDocument {
+function createObjectlessDocument(
+  text: string,
+  kind: ManifestDocument["kind"],
+  problems: readonly ManifestProblem[] = [],
+): ManifestDocument {
   return { text, kind, problems, objects: [] };
 }
 
@@ -67,23 +81,26 @@ function listObjects(text: string, node: YamlNode, value: Value): ManifestObject
   const kind = stringAt(value, "kind") ?? "";
   const apiVersion = stringAt(value, "apiVersion") ?? "";
   const root = resolveAlias(node);
-  if (root.kind !== "map" || kind === "" || apiVersion === "" || isForTool(apiVersion, kind)) return [];
+  if (root.kind !== "map" || kind === "" || apiVersion === "" || isLocalToolConfig(apiVersion, kind)) return [];
   const directives = parseDirectives(text);
-  const items = root.entries.findLast((entry) => entry.name === "items");
-  if (items === undefined || !Array.isArray(valueAt(value, "items"))) return toManifestObject(text, root, value, directives);
-  const list = resolveAlias(items.value);
+  const itemsEntry = root.entries.findLast((entry) => entry.name === "items");
+  if (itemsEntry === undefined || !Array.isArray(valueAt(value, "items"))) return toManifestObject(text, root, value, directives);
+  const list = resolveAlias(itemsEntry.value);
   if (list.kind !== "list") return [];
   return list.entries.flatMap((entry, index) => {
     const item = inheritListType(list.value?.[index] ?? null, kind.replace(/List$/, ""), apiVersion);
-    const at = resolveAlias(entry.value);
-    return at.kind === "map" && item !== undefined ? toManifestObject(text, at, item, directives) : [];
+    const itemNode = resolveAlias(entry.value);
+    return itemNode.kind === "map" && item !== undefined ? toManifestObject(text, itemNode, item, directives) : [];
   });
 }
 
-/** Other YAML may have a `kind` or `metadata` too, so only a document with most of an object's identity counts as one. */
+/**
+ * Lists the identifying fields (apiVersion, kind or name) that a document's objects lack. Other YAML may have a `kind` or `metadata` too,
+ * so a document counts as an object only if it has most of its identity.
+ */
 function listMissingIdentity(value: Value): readonly NonNullable<ManifestDocument["lacks"]>[] {
   const [apiVersion = "", kind = ""] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
-  if (isForTool(apiVersion, kind)) return [];
+  if (isLocalToolConfig(apiVersion, kind)) return [];
   const items = valueAt(value, "items");
   if (isList(items))
     return apiVersion === "" || kind === ""
@@ -116,36 +133,44 @@ function toManifestObject(text: string, root: MapNode, value: Value, directives:
 }
 
 function toSyntaxProblem(text: string, error: YamlError): ManifestProblem {
-  const marker = error.code === "syntax" ? /^(?:<{7}|={7}|>{7})(?:[ \r\n]|$)/m.exec(text) : null;
-  if (marker !== null) return createProblem("syntax", "a merge conflict is not resolved here", lineRange(text, marker.index));
-  return createProblem(error.code, error.message, wordRange(text, error.start, error.end));
+  const conflictMarker = error.code === "syntax" ? /^(?:<{7}|={7}|>{7})(?:[ \r\n]|$)/m.exec(text) : null;
+  if (conflictMarker !== null)
+    return createProblem("syntax", "a merge conflict is not resolved here", getTrimmedLineRange(text, conflictMarker.index));
+  return createProblem(error.code, error.message, toDiagnosticRange(text, error.start, error.end));
 }
 
-/** kubectl reads one document between two separator lines, and drops what follows it. */
+/** Warns about text after the end of the YAML document. kubectl reads only one document between two `---` lines, and ignores the rest. */
 function findTextAfterEnd(text: string, { end, json }: DocumentTrees): ManifestProblem[] {
   if (json) return [];
-  const rest = /(?<=^|\n)(?!(?:\.\.\.)?[ \t\r]*(?:#[^\n]*)?(?:\n|$)).+/.exec(text.slice(end).replace(/^[ \t]*#.*/, ""));
-  if (rest === null) return [];
-  const lost = text.slice(end).indexOf(rest[0]);
-  return [createProblem("text-after-document-end", "Ignored: the document ended before this text", lineRange(text, end + lost), "warning")];
+  const trailingTextMatch = /(?<=^|\n)(?!(?:\.\.\.)?[ \t\r]*(?:#[^\n]*)?(?:\n|$)).+/.exec(text.slice(end).replace(/^[ \t]*#.*/, ""));
+  if (trailingTextMatch === null) return [];
+  const trailingTextOffset = text.slice(end).indexOf(trailingTextMatch[0]);
+  return [
+    createProblem(
+      "text-after-document-end",
+      "Ignored: the document ended before this text",
+      getTrimmedLineRange(text, end + trailingTextOffset),
+      "warning",
+    ),
+  ];
 }
 
 /**
- * Whether a line, an item or a value begins with `{{` or Jinja's `{%`: for texts that do not parse. Braces inside a value are data, such as the
- * templates of alerting rules and workflows.
+ * Whether a line, list item or value begins with `{{` or Jinja's `{%`. Used on text that does not parse, to recognize templates. Braces
+ * later in a value are data, as in alerting rules and workflows.
  */
 function hasTemplateLine(text: string): boolean {
   return /^(?:[ \t-]*|[^"'#\r\n\u2028\u2029]*:[ \t]+)\{[{%]/m.test(text);
 }
 
 /**
- * The comments at the head of a text that say who applies, `# field-manager: NAME`, `# apply-with: METHOD` and `# apply-partial: true`.
- * Those of a whole file hold for all its documents that have none of their own.
+ * Parses the leading comments that declare how a manifest is applied: `# field-manager: NAME`, `# apply-with: METHOD` and `# apply-partial:
+ * true`. Those at the top of a file apply to every document that has none of its own.
  */
 export function parseDirectives(text: string): Directives {
   const directives: { manager?: string; applyWith?: string; partial?: boolean } = {};
-  for (const [written] of text.slice(text.startsWith("---") ? 3 : 0).matchAll(/[^\r\n]+/g)) {
-    const line = written.trim();
+  for (const [rawLine] of text.slice(text.startsWith("---") ? 3 : 0).matchAll(/[^\r\n]+/g)) {
+    const line = rawLine.trim();
     if (line !== "" && !line.startsWith("#")) break;
     const [, name, value] = /^#\s*(field-manager|apply-with|apply-partial):\s*(\S+)$/.exec(line) ?? [];
     if (name === "field-manager" && value !== undefined) directives.manager ??= value;
@@ -164,27 +189,27 @@ function createProblem(
   return { code, severity, message, range };
 }
 
-export function describeLostKey(text: string, { entry, name }: LostKey): Omit<ManifestProblem, "code"> {
+export function describeOverriddenKey(text: string, { entry, name }: OverriddenKey): Omit<ManifestProblem, "code"> {
   const key = entry.key as YamlNode;
   const message = `Ignored: "${name}" is written again below`;
-  return { severity: "warning", message, range: wordRange(text, key.start, key.end) };
+  return { severity: "warning", message, range: toDiagnosticRange(text, key.start, key.end) };
 }
 
 /** Clips a range to its first line. An empty range becomes the next word, or the last character at the end of the text. */
-export function wordRange(text: string, start: number, end: number): Range {
-  if (start >= text.trimEnd().length) return lastCharacter(text);
-  const word = start === end ? (/^[^\s:,]+/.exec(text.slice(start, start + 100))?.[0].length ?? 1) : end - start;
-  return { start, end: Math.max(Math.min(start + word, endOfLine(text, start)), start + 1) };
+export function toDiagnosticRange(text: string, start: number, end: number): Range {
+  if (start >= text.trimEnd().length) return getLastCharacterRange(text);
+  const rangeLength = start === end ? (/^[^\s:,]+/.exec(text.slice(start, start + 100))?.[0].length ?? 1) : end - start;
+  return { start, end: Math.max(Math.min(start + rangeLength, endOfLine(text, start)), start + 1) };
 }
 
-/** The line at an offset, without the blanks around it. */
-function lineRange(text: string, offset: number): Range {
+/** The range of the line that starts at `offset`, without leading and trailing whitespace. */
+function getTrimmedLineRange(text: string, offset: number): Range {
   const start = offset + (/^[ \t]*/.exec(text.slice(offset, endOfLine(text, offset)))?.[0].length ?? 0);
   const end = start + text.slice(start, endOfLine(text, start)).trimEnd().length;
-  return wordRange(text, start, end);
+  return toDiagnosticRange(text, start, end);
 }
 
-function lastCharacter(text: string): Range {
+function getLastCharacterRange(text: string): Range {
   const end = text.trimEnd().length;
   return { start: Math.max(end - 1, 0), end };
 }

@@ -6,15 +6,15 @@
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import { deducedType } from "../schema/deduced.ts";
-import { evaluate } from "../yaml/evaluate.ts";
-import { type Entry, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
-import { readTrees } from "./documents.ts";
+import { evaluateYaml } from "../yaml/evaluate.ts";
+import { type CollectionEntry, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
+import { parseDocumentTrees } from "./documents.ts";
 import { findEndAfterComments } from "./dropFields.ts";
 import { checkGlob } from "./glob.ts";
 import { startOfLine } from "./lineIndex.ts";
-import { locate } from "./locate.ts";
+import { findFieldLocations } from "./locate.ts";
 import type { ManifestProblem, Range, TextEdit } from "./model.ts";
-import { describeLostKey, wordRange } from "./parseDocument.ts";
+import { describeOverriddenKey, toDiagnosticRange } from "./parseDocument.ts";
 import { printFlow } from "./printYaml.ts";
 
 /** The settings for files that match a path glob. */
@@ -32,12 +32,15 @@ export interface PathRule {
   readonly overlay?: string;
   /** The Helm release name for the chart at `path`. */
   readonly release?: string;
-  /** The release's chart where `path` names its values instead. `range` is that of the key `version`, or else `chart`. */
+  /**
+   * The Helm chart of the release, for a rule whose `path` matches values files rather than a chart. `range` locates the rule's `version`
+   * key, or else its `chart` key.
+   */
   readonly chart?: { readonly reference: string; readonly version?: string; readonly range: Range };
   /** The release's values files, relative to the config file's folder; the last wins. */
   readonly values?: readonly string[];
-  /** The severity of findings, by code. */
-  readonly severities?: Readonly<Record<string, (typeof levels)[number]>>;
+  /** Severity overrides, keyed by finding code. */
+  readonly severities?: Readonly<Record<string, (typeof severityLevels)[number]>>;
   readonly ignores?: readonly PathIgnore[];
   /** Display names by field manager name. */
   readonly aliases?: Readonly<Record<string, string>>;
@@ -55,7 +58,7 @@ interface PathIgnore {
 }
 
 export interface PathRules {
-  /** In text order; empty where there is an error. */
+  /** The rules in file order; empty if the config file has an error. */
   readonly rules: readonly PathRule[];
   readonly problems: readonly RulesProblem[];
 }
@@ -64,26 +67,26 @@ export interface PathRules {
 export type RulesProblem = Omit<ManifestProblem, "code">;
 
 export const applyMethods = ["server-side", "client-side", "helm3"] as const;
-const levels = ["error", "warning", "information", "hint", "off"] as const;
+const severityLevels = ["error", "warning", "information", "hint", "off"] as const;
 
 /** Parses the config file's single document. An empty file has no rules. */
 export function readPathRules(text: string): PathRules {
   try {
-    const { roots, error } = readTrees(text);
+    const { roots, error } = parseDocumentTrees(text);
     if (error !== undefined) throw error;
     const [node] = roots;
     if (node === undefined) return { rules: [], problems: [] };
-    const { value, lostKeys } = evaluate(node);
-    const lost = lostKeys.map((key) => describeLostKey(text, key));
-    if (value === null) return { rules: [], problems: lost };
+    const { value, lostKeys } = evaluateYaml(node);
+    const duplicateKeyProblems = lostKeys.map((key) => describeOverriddenKey(text, key));
+    if (value === null) return { rules: [], problems: duplicateKeyProblems };
     const root = resolveAlias(node);
-    const reading = new RulesReader(text, root);
-    const rules = reading.rules(value);
-    const problems = [...lost, ...reading.problems];
+    const reader = new RulesReader(text, root);
+    const rules = reader.readRules(value);
+    const problems = [...duplicateKeyProblems, ...reader.problems];
     return { rules: problems.some(({ severity }) => severity === "error") ? [] : rules, problems };
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
-    return { rules: [], problems: [{ severity: "error", message: error.message, range: wordRange(text, error.start, error.end) }] };
+    return { rules: [], problems: [{ severity: "error", message: error.message, range: toDiagnosticRange(text, error.start, error.end) }] };
   }
 }
 
@@ -104,64 +107,82 @@ export function addRule(text: string, rule: ChosenRule): readonly TextEdit[] | u
   const isBroken = readPathRules(text).problems.some(({ severity }) => severity === "error");
   const edits = isBroken ? undefined : buildRuleEdits(text, rule);
   if (edits === undefined) return undefined;
-  const after = edits.reduceRight((old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end), text);
-  const added = readPathRules(after).rules.at(-1);
-  const last = new Map(Object.entries({ ...added, chart: added?.chart?.reference, version: added?.chart?.version }));
-  return Object.entries(rule).every(([key, value]) => String(last.get(key)) === String(value)) ? edits : undefined;
+  const editedText = edits.reduceRight(
+    (currentText, { range, newText }) => currentText.slice(0, range.start) + newText + currentText.slice(range.end),
+    text,
+  );
+  const addedRule = readPathRules(editedText).rules.at(-1);
+  const addedValuesByKey = new Map(
+    Object.entries({ ...addedRule, chart: addedRule?.chart?.reference, version: addedRule?.chart?.version }),
+  );
+  return Object.entries(rule).every(([key, value]) => String(addedValuesByKey.get(key)) === String(value)) ? edits : undefined;
 }
 
-/** The edits that write the rule, in text order. */
+/** Builds the edits that write a rule into the config file, in text order. */
 function buildRuleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | undefined {
   const newline = text.includes("\r\n") ? "\r\n" : "\n";
-  const printed = Object.entries(rule).map(([key, value]) => `${key}: ${printFlow(value)}`);
-  const item = (column: number): string => `${" ".repeat(column)}- ${printed.join(`${newline}${" ".repeat(column + 2)}`)}`;
-  const insert = (at: number, newText: string, end = at): readonly TextEdit[] => [{ range: { start: at, end }, newText }];
+  const printedEntries = Object.entries(rule).map(([key, value]) => `${key}: ${printFlow(value)}`);
+  const printRuleItem = (column: number): string => `${" ".repeat(column)}- ${printedEntries.join(`${newline}${" ".repeat(column + 2)}`)}`;
+  const createInsertion = (offset: number, newText: string, end = offset): readonly TextEdit[] => [
+    { range: { start: offset, end }, newText },
+  ];
   /** Inserts whole lines, terminating the previous line if necessary. */
-  const insertLines = (at: number, lines: string): readonly TextEdit[] =>
-    insert(at, at === 0 || text[at - 1] === "\n" ? `${lines}${newline}` : `${newline}${lines}`);
+  const insertLines = (offset: number, lines: string): readonly TextEdit[] =>
+    createInsertion(offset, offset === 0 || text[offset - 1] === "\n" ? `${lines}${newline}` : `${newline}${lines}`);
 
-  const [node] = readTrees(text).roots;
+  const [node] = parseDocumentTrees(text).roots;
   const root = node && resolveAlias(node);
   if (root === undefined || (root.kind === "scalar" && root.style === "absent")) {
-    return insertLines(text.length, `paths:${newline}${item(0)}`);
+    return insertLines(text.length, `paths:${newline}${printRuleItem(0)}`);
   }
   if (root.kind !== "map" || root.flow) return undefined;
-  const paths = root.entries.find(({ key }) => key?.kind === "scalar" && key.text === "paths");
-  if (paths === undefined) return insertLines(text.length, `paths:${newline}${item(0)}`);
-  const list = paths.value;
-  const last = list.kind === "list" ? list.entries.at(-1) : undefined;
-  if (last === undefined) {
-    const behindKey = text.indexOf(":", paths.key?.end) + 1;
-    return insert(behindKey, `${newline}${item(0)}`, Math.max(list.end, behindKey));
+  const pathsEntry = root.entries.find(({ key }) => key?.kind === "scalar" && key.text === "paths");
+  if (pathsEntry === undefined) return insertLines(text.length, `paths:${newline}${printRuleItem(0)}`);
+  const list = pathsEntry.value;
+  const lastRuleEntry = list.kind === "list" ? list.entries.at(-1) : undefined;
+  if (lastRuleEntry === undefined) {
+    const offsetAfterColon = text.indexOf(":", pathsEntry.key?.end) + 1;
+    return createInsertion(offsetAfterColon, `${newline}${printRuleItem(0)}`, Math.max(list.end, offsetAfterColon));
   }
-  if (list.kind === "list" && list.flow) return insert(last.value.end, `, {${printed.join(", ")}}`);
-  const same = updateLastRule(last, rule);
-  if (same !== undefined) return same;
-  const column = last.start - startOfLine(text, last.start);
-  return insertLines(findEndAfterComments(text, last, column), item(column));
+  if (list.kind === "list" && list.flow) return createInsertion(lastRuleEntry.value.end, `, {${printedEntries.join(", ")}}`);
+  const inPlaceEdits = updateLastRule(lastRuleEntry, rule);
+  if (inPlaceEdits !== undefined) return inPlaceEdits;
+  const column = lastRuleEntry.start - startOfLine(text, lastRuleEntry.start);
+  return insertLines(findEndAfterComments(text, lastRuleEntry, column), printRuleItem(column));
 }
 
 /** Updates the last rule in place if it has the same path and sets exactly these keys. */
-function updateLastRule({ value }: Entry, { path, ...chosen }: ChosenRule): readonly TextEdit[] | undefined {
-  const writtenNodes = new Map(
-    value.kind === "map" ? value.entries.map(({ key, value: own }) => [key?.kind === "scalar" ? key.text : "", own]) : [],
+function updateLastRule({ value }: CollectionEntry, { path, ...chosenSettings }: ChosenRule): readonly TextEdit[] | undefined {
+  const valueNodesByKey = new Map(
+    value.kind === "map" ? value.entries.map(({ key, value: valueNode }) => [key?.kind === "scalar" ? key.text : "", valueNode]) : [],
   );
-  const own = writtenNodes.get("path");
-  const entries = Object.entries(chosen);
-  if (writtenNodes.size !== entries.length + 1 || own?.kind !== "scalar" || own.text !== path) return undefined;
-  // A release with other values is one more release of the chart.
-  const values = writtenNodes.get("values");
-  if ("release" in chosen && values?.kind === "scalar" && values.text !== chosen.values) return undefined;
+  const pathNode = valueNodesByKey.get("path");
+  const entries = Object.entries(chosenSettings);
+  if (valueNodesByKey.size !== entries.length + 1 || pathNode?.kind !== "scalar" || pathNode.text !== path) return undefined;
+  // A rule with different values files describes another release of the same chart, so the last rule must not be overwritten.
+  const valuesNode = valueNodesByKey.get("values");
+  if ("release" in chosenSettings && valuesNode?.kind === "scalar" && valuesNode.text !== chosenSettings.values) return undefined;
   const edits = entries.flatMap(([key, text]): readonly TextEdit[] => {
-    const written = writtenNodes.get(key);
-    return written?.kind === "scalar" ? [{ range: { start: written.start, end: written.end }, newText: printFlow(text) }] : [];
+    const existingNode = valueNodesByKey.get(key);
+    return existingNode?.kind === "scalar"
+      ? [{ range: { start: existingNode.start, end: existingNode.end }, newText: printFlow(text) }]
+      : [];
   });
   return edits.length === entries.length ? edits.sort((a, b) => a.range.start - b.range.start) : undefined;
 }
 
-const textKeys = ["path", "context", "namespace", "manager", "applyWith", "overlay", "release", "chart", "version"];
-const knownKeys: ReadonlySet<string> = new Set([...textKeys, "values", "force", "partial", "severities", "ignores", "aliases", "us"]);
-const ignoreKeys: ReadonlySet<string> = new Set(["code", "reason", "field", "until"]);
+const stringValuedKeys = ["path", "context", "namespace", "manager", "applyWith", "overlay", "release", "chart", "version"];
+const knownRuleKeys: ReadonlySet<string> = new Set([
+  ...stringValuedKeys,
+  "values",
+  "force",
+  "partial",
+  "severities",
+  "ignores",
+  "aliases",
+  "us",
+]);
+const knownIgnoreKeys: ReadonlySet<string> = new Set(["code", "reason", "field", "until"]);
 
 class RulesReader {
   readonly problems: RulesProblem[] = [];
@@ -173,37 +194,37 @@ class RulesReader {
     this.root = root;
   }
 
-  rules(value: Value): readonly PathRule[] {
+  readRules(value: Value): readonly PathRule[] {
     if (!isMap(value)) return this.reportError([], 'must be a map with the key "paths"') ?? [];
     for (const key of value.keys()) if (key !== "paths") this.reportUnknownKey(fieldPath(key), key);
     const list = value.get("paths") ?? [];
     if (!isList(list)) return this.reportError(fieldPath("paths"), "paths must be a list") ?? [];
-    return list.flatMap((item, index) => this.rule([...fieldPath("paths"), { kind: "index", index }], item) ?? []);
+    return list.flatMap((item, index) => this.readRule([...fieldPath("paths"), { kind: "index", index }], item) ?? []);
   }
 
-  private rule(at: FieldPath, item: Value): PathRule | undefined {
-    if (!isMap(item)) return this.reportError(at, "an item of paths must be a map");
-    for (const key of item.keys()) if (!knownKeys.has(key)) this.reportUnknownKey([...at, ...fieldPath(key)], key);
-    const path = this.readString(at, item, "path");
-    if (path === undefined) return item.has("path") ? undefined : this.reportError(at, "an item of paths needs the key path");
-    const unusable = checkGlob(path);
-    if (unusable !== undefined) return this.reportError([...at, ...fieldPath("path")], `path ${unusable}`);
-    const applyWith = this.readString(at, item, "applyWith");
-    const method = applyMethods.find((one) => one === applyWith);
+  private readRule(rulePath: FieldPath, item: Value): PathRule | undefined {
+    if (!isMap(item)) return this.reportError(rulePath, "an item of paths must be a map");
+    for (const key of item.keys()) if (!knownRuleKeys.has(key)) this.reportUnknownKey([...rulePath, ...fieldPath(key)], key);
+    const path = this.readString(rulePath, item, "path");
+    if (path === undefined) return item.has("path") ? undefined : this.reportError(rulePath, "an item of paths needs the key path");
+    const globProblem = checkGlob(path);
+    if (globProblem !== undefined) return this.reportError([...rulePath, ...fieldPath("path")], `path ${globProblem}`);
+    const applyWith = this.readString(rulePath, item, "applyWith");
+    const method = applyMethods.find((knownMethod) => knownMethod === applyWith);
     if (applyWith !== undefined && method === undefined)
-      this.reportError([...at, ...fieldPath("applyWith")], `applyWith is ${applyMethods.join(", ")}`);
-    const [force, partial] = ["force", "partial"].map((key) => this.readBoolean(at, item, key));
+      this.reportError([...rulePath, ...fieldPath("applyWith")], `applyWith is ${applyMethods.join(", ")}`);
+    const [force, partial] = ["force", "partial"].map((key) => this.readBoolean(rulePath, item, key));
     const severities = item.has("severities")
-      ? this.severities([...at, ...fieldPath("severities")], item.get("severities") ?? null)
+      ? this.readSeverities([...rulePath, ...fieldPath("severities")], item.get("severities") ?? null)
       : undefined;
-    const ignores = item.has("ignores") ? this.ignores([...at, ...fieldPath("ignores")], item.get("ignores") ?? null) : undefined;
-    const aliases = item.has("aliases") ? this.aliases([...at, ...fieldPath("aliases")], item.get("aliases") ?? null) : undefined;
-    const us = item.has("us") ? this.us([...at, ...fieldPath("us")], item.get("us") ?? null) : undefined;
+    const ignores = item.has("ignores") ? this.readIgnores([...rulePath, ...fieldPath("ignores")], item.get("ignores") ?? null) : undefined;
+    const aliases = item.has("aliases") ? this.readAliases([...rulePath, ...fieldPath("aliases")], item.get("aliases") ?? null) : undefined;
+    const us = item.has("us") ? this.readOwnManagers([...rulePath, ...fieldPath("us")], item.get("us") ?? null) : undefined;
     const [context, namespace, manager, overlay, release] = ["context", "namespace", "manager", "overlay", "release"].map((key) =>
-      this.readString(at, item, key),
+      this.readString(rulePath, item, key),
     );
-    const values = item.has("values") ? this.texts([...at, ...fieldPath("values")], item.get("values") ?? null) : undefined;
-    const chart = this.chart(at, item);
+    const values = item.has("values") ? this.readValuesFiles([...rulePath, ...fieldPath("values")], item.get("values") ?? null) : undefined;
+    const chart = this.readChart(rulePath, item);
     return {
       path,
       ...(chart !== undefined && { chart }),
@@ -223,99 +244,102 @@ class RulesReader {
     };
   }
 
-  /** Mistakes are warnings, as they were while these keys were unknown. */
-  private chart(at: FieldPath, item: ValueMap): PathRule["chart"] {
+  /** Reads a rule's `chart` and `version`. Invalid values are only warnings, like unknown keys, so they do not disable the file. */
+  private readChart(rulePath: FieldPath, item: ValueMap): PathRule["chart"] {
     const [reference, version] = [item.get("chart"), item.get("version")];
-    const key = [...at, ...fieldPath(version === undefined ? "chart" : "version")];
-    if (reference === undefined) return version === undefined ? undefined : this.reportWarning(key, "version needs the key chart");
-    if (typeof reference !== "string" || reference === "") return this.reportWarning(key, "chart must be REPO/NAME, an address or a path");
-    if (version !== undefined && typeof version !== "string") return this.reportWarning(key, "version must be a string: put it in quotes");
-    return { reference, ...(version !== undefined && { version }), range: this.findRange(key) };
+    const keyPath = [...rulePath, ...fieldPath(version === undefined ? "chart" : "version")];
+    if (reference === undefined) return version === undefined ? undefined : this.reportWarning(keyPath, "version needs the key chart");
+    if (typeof reference !== "string" || reference === "")
+      return this.reportWarning(keyPath, "chart must be REPO/NAME, an address or a path");
+    if (version !== undefined && typeof version !== "string")
+      return this.reportWarning(keyPath, "version must be a string: put it in quotes");
+    return { reference, ...(version !== undefined && { version }), range: this.findRange(keyPath) };
   }
 
   /** Invalid severities are only warnings, because presentation settings should not disable the whole file. */
-  private severities(at: FieldPath, value: Value): PathRule["severities"] {
-    if (!isMap(value)) return this.reportWarning(at, "severities must be a map of codes");
-    const entries = [...value].flatMap(([code, written]) => {
+  private readSeverities(settingPath: FieldPath, value: Value): PathRule["severities"] {
+    if (!isMap(value)) return this.reportWarning(settingPath, "severities must be a map of codes");
+    const entries = [...value].flatMap(([code, rawLevel]) => {
       // YAML 1.1 reads off as false.
-      const level = levels.find((one) => one === (written === false ? "off" : written));
-      if (level === undefined) this.reportWarning([...at, ...fieldPath(code)], `the severity of ${code} is ${levels.join(", ")}`);
+      const level = severityLevels.find((knownLevel) => knownLevel === (rawLevel === false ? "off" : rawLevel));
+      if (level === undefined)
+        this.reportWarning([...settingPath, ...fieldPath(code)], `the severity of ${code} is ${severityLevels.join(", ")}`);
       return level === undefined ? [] : [[code, level] as const];
     });
     return Object.fromEntries(entries);
   }
 
-  private ignores(at: FieldPath, value: Value): readonly PathIgnore[] | undefined {
-    if (!isList(value)) return this.reportWarning(at, "ignores must be a list");
-    return value.flatMap((item, index) => this.ignore([...at, { kind: "index", index }], item) ?? []);
+  private readIgnores(settingPath: FieldPath, value: Value): readonly PathIgnore[] | undefined {
+    if (!isList(value)) return this.reportWarning(settingPath, "ignores must be a list");
+    return value.flatMap((item, index) => this.readIgnore([...settingPath, { kind: "index", index }], item) ?? []);
   }
 
-  private ignore(at: FieldPath, item: Value): PathIgnore | undefined {
-    if (!isMap(item)) return this.reportWarning(at, "an item of ignores must be a map");
-    for (const key of item.keys()) if (!ignoreKeys.has(key)) this.reportUnknownKey([...at, ...fieldPath(key)], key);
+  private readIgnore(ignorePath: FieldPath, item: Value): PathIgnore | undefined {
+    if (!isMap(item)) return this.reportWarning(ignorePath, "an item of ignores must be a map");
+    for (const key of item.keys()) if (!knownIgnoreKeys.has(key)) this.reportUnknownKey([...ignorePath, ...fieldPath(key)], key);
     const [code, reason, field, until] = ["code", "reason", "field", "until"].map((key) => item.get(key));
-    if (typeof code !== "string") return this.reportWarning(at, "an item of ignores needs the key code");
-    if (typeof reason !== "string" || reason.trim() === "") return this.reportWarning(at, `${code} is not ignored: add a reason`);
-    if (field !== undefined && typeof field !== "string") return this.reportWarning(at, "field must be a text");
+    if (typeof code !== "string") return this.reportWarning(ignorePath, "an item of ignores needs the key code");
+    if (typeof reason !== "string" || reason.trim() === "") return this.reportWarning(ignorePath, `${code} is not ignored: add a reason`);
+    if (field !== undefined && typeof field !== "string") return this.reportWarning(ignorePath, "field must be a text");
     if (until === undefined) return { code, ...(field !== undefined && { field }) };
     if (typeof until !== "string" || !/^\d{4}-\d{2}-\d{2}$/.test(until))
-      return this.reportWarning(at, `${code} is not ignored: until is a day, YYYY-MM-DD`);
+      return this.reportWarning(ignorePath, `${code} is not ignored: until is a day, YYYY-MM-DD`);
     return { code, until, ...(field !== undefined && { field }) };
   }
 
-  private aliases(at: FieldPath, value: Value): PathRule["aliases"] {
-    if (!isMap(value)) return this.reportWarning(at, "aliases must be a map of managers' names");
-    const entries = [...value].flatMap(([name, meaning]) => {
-      if (typeof meaning === "string" && meaning.trim() !== "") return [[name, meaning] as const];
-      this.reportWarning([...at, ...fieldPath(name)], `the alias of ${name} must be a text`);
+  private readAliases(settingPath: FieldPath, value: Value): PathRule["aliases"] {
+    if (!isMap(value)) return this.reportWarning(settingPath, "aliases must be a map of managers' names");
+    const entries = [...value].flatMap(([name, displayName]) => {
+      if (typeof displayName === "string" && displayName.trim() !== "") return [[name, displayName] as const];
+      this.reportWarning([...settingPath, ...fieldPath(name)], `the alias of ${name} must be a text`);
       return [];
     });
     return Object.fromEntries(entries);
   }
 
-  private us(at: FieldPath, value: Value): PathRule["us"] {
-    if (!isList(value)) return this.reportWarning(at, "us must be a list of managers' names");
+  private readOwnManagers(settingPath: FieldPath, value: Value): PathRule["us"] {
+    if (!isList(value)) return this.reportWarning(settingPath, "us must be a list of managers' names");
     return value.flatMap((name, index) => {
       if (typeof name === "string" && name !== "") return [name];
-      this.reportWarning([...at, { kind: "index", index }], "a manager's name must be a text");
+      this.reportWarning([...settingPath, { kind: "index", index }], "a manager's name must be a text");
       return [];
     });
   }
 
   /** Reads a string or a list of strings. */
-  private texts(at: FieldPath, value: Value): readonly string[] | undefined {
-    const texts = isList(value) ? value : [value];
-    if (texts.every((one) => typeof one === "string")) return texts;
-    return this.reportError(at, "values must be a file, or a list of files");
+  private readValuesFiles(settingPath: FieldPath, value: Value): readonly string[] | undefined {
+    const files = isList(value) ? value : [value];
+    if (files.every((file) => typeof file === "string")) return files;
+    return this.reportError(settingPath, "values must be a file, or a list of files");
   }
 
-  private readBoolean(at: FieldPath, item: ValueMap, key: string): boolean | undefined {
+  private readBoolean(rulePath: FieldPath, item: ValueMap, key: string): boolean | undefined {
     const value = item.get(key) ?? undefined;
     if (value === undefined || typeof value === "boolean") return value;
-    this.reportError([...at, ...fieldPath(key)], `${key} is true or false`);
+    this.reportError([...rulePath, ...fieldPath(key)], `${key} is true or false`);
     return undefined;
   }
 
-  private readString(at: FieldPath, item: ValueMap, key: string): string | undefined {
+  private readString(rulePath: FieldPath, item: ValueMap, key: string): string | undefined {
     const value = item.get(key);
     if (value === undefined || (typeof value === "string" && value !== "")) return value;
-    this.reportError([...at, ...fieldPath(key)], `${key} must be a text${typeof value === "string" ? " that is not empty" : ""}`);
+    this.reportError([...rulePath, ...fieldPath(key)], `${key} must be a text${typeof value === "string" ? " that is not empty" : ""}`);
     return undefined;
   }
 
   private reportUnknownKey(path: FieldPath, key: string): void {
-    this.add("warning", path, `unknown key "${key}": it is left out`);
+    this.addProblem("warning", path, `unknown key "${key}": it is left out`);
   }
 
   private reportWarning(path: FieldPath, message: string): undefined {
-    this.add("warning", path, message);
+    this.addProblem("warning", path, message);
   }
 
   private reportError(path: FieldPath, message: string): undefined {
-    this.add("error", path, message);
+    this.addProblem("error", path, message);
   }
 
-  private add(severity: RulesProblem["severity"], path: FieldPath, message: string): void {
+  private addProblem(severity: RulesProblem["severity"], path: FieldPath, message: string): void {
     this.problems.push({ severity, message, range: this.findRange(path) });
   }
 
@@ -323,9 +347,11 @@ class RulesReader {
   private findRange(path: FieldPath): Range {
     const { text, root } = this;
     const location =
-      root.kind === "map" ? locate({ source: { text, root } }, path, deducedType).find(({ effective }) => effective) : undefined;
-    const written = location?.value.start === location?.value.end ? location?.entry : location?.value;
-    const range = location?.key ?? written ?? root;
-    return wordRange(text, range.start, range.end);
+      root.kind === "map"
+        ? findFieldLocations({ source: { text, root } }, path, deducedType).find(({ effective }) => effective)
+        : undefined;
+    const valueOrEntryRange = location?.value.start === location?.value.end ? location?.entry : location?.value;
+    const range = location?.key ?? valueOrEntryRange ?? root;
+    return toDiagnosticRange(text, range.start, range.end);
   }
 }

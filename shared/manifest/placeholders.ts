@@ -16,21 +16,21 @@ import type { ManifestObject } from "./model.ts";
 export function touchesPlaceholder(object: ManifestObject, path: FieldPath, type: SchemaType): boolean {
   if (!mayHavePlaceholder(object.source)) return false;
   if (hasPlaceholderName(path)) return true;
-  if (path.length === 0) return holdsPlaceholder(object);
-  return findOccurrences(object.source.root, path, type).some(({ entry }) => nodeHoldsPlaceholder(object, entry.value, entry.name));
+  if (path.length === 0) return containsPlaceholder(object);
+  return findOccurrences(object.source.root, path, type).some(({ entry }) => nodeContainsPlaceholder(object, entry.value, entry.name));
 }
 
 /** Whether the value has a placeholder that could resolve to the live value, so that no difference can be reported. */
-export function mayBecomeLive(object: ManifestObject, path: FieldPath, type: SchemaType, live: Value | undefined): boolean {
+export function mayResolveToLiveValue(object: ManifestObject, path: FieldPath, type: SchemaType, liveValue: Value | undefined): boolean {
   if (!touchesPlaceholder(object, path, type)) return false;
   if (object.hidesValues === true || hasPlaceholderName(path)) return true;
-  const sent = valueAtPath(object.value, path, type);
-  return sent === undefined || (live !== undefined && canResolveTo(sent, live));
+  const sentValue = valueAtPath(object.value, path, type);
+  return sentValue === undefined || (liveValue !== undefined && canResolveTo(sentValue, liveValue));
 }
 
 /** Whether the object contains any placeholder. */
-export function holdsPlaceholder(object: ManifestObject): boolean {
-  return mayHavePlaceholder(object.source) && nodeHoldsPlaceholder(object, object.source.root, undefined);
+export function containsPlaceholder(object: ManifestObject): boolean {
+  return mayHavePlaceholder(object.source) && nodeContainsPlaceholder(object, object.source.root, undefined);
 }
 
 /**
@@ -38,48 +38,56 @@ export function holdsPlaceholder(object: ManifestObject): boolean {
  * characters, so an opening delimiter or template braces are enough.
  */
 export function isPlaceholderName(text: string): boolean {
-  return ["${", "$(", "{{"].some((opening) => text.includes(opening)) || encloses(text, "<", ">") || encloses(text, "__", "__");
+  return (
+    ["${", "$(", "{{"].some((opening) => text.includes(opening)) || hasDelimitedText(text, "<", ">") || hasDelimitedText(text, "__", "__")
+  );
 }
 
-function encloses(text: string, opening: string, closing: string): boolean {
+function hasDelimitedText(text: string, opening: string, closing: string): boolean {
   const start = text.indexOf(opening);
   return start >= 0 && text.lastIndexOf(closing) > start + opening.length;
 }
 
 /** A value that is exactly `${VAR}`, `<VAR>` or `__VAR__`, to be replaced by envsubst, sed or hand. */
-const wholePlaceholder = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A-Za-z]\w*__)$/;
+const wholePlaceholderPattern = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A-Za-z]\w*__)$/;
 /** Template expressions specific to Helm. */
-const helmWords = /\{\{-?[ \t]*(?:\$?\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|(?:include|template|tpl)[ \t])/;
-const variable = /\$\{\w[^{}]*\}/;
+const helmExpressionPattern = /\{\{-?[ \t]*(?:\$?\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|(?:include|template|tpl)[ \t])/;
+const variablePattern = /\$\{\w[^{}]*\}/;
 /** Also matches the extra `$` that escapes a variable for Flux. */
-const variables = /\$?\$\{\w[^{}]*\}/g;
+const escapableVariablePattern = /\$?\$\{\w[^{}]*\}/g;
 
-/** `name`: the field that holds the string. In an image, an embedded `${TAG}` counts too, because it cannot be literal there. */
-function isPlaceholder({ substituted }: ManifestObject, text: string, name: string | undefined): boolean {
-  if (wholePlaceholder.test(text.trim()) || isHelmValue(text)) return true;
-  return (substituted === true || name === "image") && variable.test(text);
+/**
+ * Whether a string value has a placeholder. An embedded `${VAR}` counts only if Flux substitutes variables in the object, or in an `image`
+ * field, where it cannot be literal.
+ */
+function isPlaceholder({ substituted }: ManifestObject, text: string, fieldName: string | undefined): boolean {
+  if (wholePlaceholderPattern.test(text.trim()) || hasHelmExpression(text)) return true;
+  return (substituted === true || fieldName === "image") && variablePattern.test(text);
 }
 
-/** Templates of several lines are data, such as those of sidecars. */
-function isHelmValue(text: string): boolean {
-  return text.includes("{{") && !text.trimEnd().includes("\n") && helmWords.test(text);
+/**
+ * Whether a single-line string contains a Helm template expression. Multi-line templates, such as those for sidecars, count as literal
+ * data.
+ */
+function hasHelmExpression(text: string): boolean {
+  return text.includes("{{") && !text.trimEnd().includes("\n") && helmExpressionPattern.test(text);
 }
 
-function nodeHoldsPlaceholder(object: ManifestObject, node: YamlNode, name: string | undefined): boolean {
+function nodeContainsPlaceholder(object: ManifestObject, node: YamlNode, fieldName: string | undefined): boolean {
   const target = resolveAlias(node);
-  if (target.kind === "scalar") return isPlaceholder(object, target.text, name);
+  if (target.kind === "scalar") return isPlaceholder(object, target.text, fieldName);
   return target.entries.some(
     (entry) =>
-      (entry.key !== undefined && nodeHoldsPlaceholder(object, entry.key, undefined)) ||
-      nodeHoldsPlaceholder(object, entry.value, entry.name),
+      (entry.key !== undefined && nodeContainsPlaceholder(object, entry.key, undefined)) ||
+      nodeContainsPlaceholder(object, entry.value, entry.name),
   );
 }
 
 /** Whether a map key or merge key on the path is a placeholder, which makes the field's identity unknown. */
 function hasPlaceholderName(path: FieldPath): boolean {
   return path.some((element) => {
-    if (element.kind === "field") return wholePlaceholder.test(element.name);
-    if (element.kind === "value") return typeof element.value === "string" && wholePlaceholder.test(element.value);
+    if (element.kind === "field") return wholePlaceholderPattern.test(element.name);
+    if (element.kind === "value") return typeof element.value === "string" && wholePlaceholderPattern.test(element.value);
     return (
       element.kind === "key" &&
       element.keys.some(({ name, value }) => name === "name" && typeof value === "string" && isPlaceholderName(value))
@@ -88,53 +96,62 @@ function hasPlaceholderName(path: FieldPath): boolean {
 }
 
 /** Whether substitution could turn the sent value into the live one. Extra live map keys may be defaults. */
-function canResolveTo(sent: Value, live: Value): boolean {
-  if (isMap(sent))
-    return isMap(live) && [...sent].every(([key, value]) => isPlaceholderName(key) || canResolveTo(value, live.get(key) ?? null));
-  if (isList(sent))
-    return isList(live) && sent.length === live.length && sent.every((item, index) => canResolveTo(item, live[index] ?? null));
-  if (typeof sent !== "string" || equalValues(sent, live)) return equalValues(sent, live);
-  if (wholePlaceholder.test(sent.trim())) return true;
-  return !isMap(live) && !isList(live) && hasInOrder(String(live), fixedParts(sent));
+function canResolveTo(sentValue: Value, liveValue: Value): boolean {
+  if (isMap(sentValue))
+    return (
+      isMap(liveValue) && [...sentValue].every(([key, value]) => isPlaceholderName(key) || canResolveTo(value, liveValue.get(key) ?? null))
+    );
+  if (isList(sentValue))
+    return (
+      isList(liveValue) &&
+      sentValue.length === liveValue.length &&
+      sentValue.every((item, index) => canResolveTo(item, liveValue[index] ?? null))
+    );
+  if (typeof sentValue !== "string" || equalValues(sentValue, liveValue)) return equalValues(sentValue, liveValue);
+  if (wholePlaceholderPattern.test(sentValue.trim())) return true;
+  return !isMap(liveValue) && !isList(liveValue) && matchesLiteralParts(String(liveValue), listLiteralParts(sentValue));
 }
 
 /** The literal parts around the placeholders. */
-function fixedParts(text: string): readonly string[] {
-  if (isHelmValue(text)) return [text.slice(0, text.indexOf("{{")), text.slice(text.lastIndexOf("}}") + 2)];
+function listLiteralParts(text: string): readonly string[] {
+  if (hasHelmExpression(text)) return [text.slice(0, text.indexOf("{{")), text.slice(text.lastIndexOf("}}") + 2)];
   const parts = [""];
   let end = 0;
-  for (const { 0: found, index } of text.matchAll(variables)) {
-    const isEscaped = found.startsWith("$$");
-    parts[parts.length - 1] += text.slice(end, index) + (isEscaped ? found.slice(1) : "");
+  for (const { 0: variableText, index } of text.matchAll(escapableVariablePattern)) {
+    const isEscaped = variableText.startsWith("$$");
+    parts[parts.length - 1] += text.slice(end, index) + (isEscaped ? variableText.slice(1) : "");
     if (!isEscaped) parts.push("");
-    end = index + found.length;
+    end = index + variableText.length;
   }
   parts[parts.length - 1] += text.slice(end);
   return parts;
 }
 
-/** Whether a text begins with the first part, ends with the last, and has the others between them in this order. */
-function hasInOrder(text: string, [first = "", ...others]: readonly string[]): boolean {
-  const last = others.pop();
-  if (last === undefined) return text === first;
-  if (!text.startsWith(first) || !text.endsWith(last)) return false;
-  let at = first.length;
-  for (const part of others) {
-    const found = text.indexOf(part, at);
-    if (found < 0) return false;
-    at = found + part.length;
+/** Whether a text begins with the first literal part, ends with the last, and contains the other parts between them in order. */
+function matchesLiteralParts(text: string, [prefix = "", ...middleParts]: readonly string[]): boolean {
+  const suffix = middleParts.pop();
+  if (suffix === undefined) return text === prefix;
+  if (!text.startsWith(prefix) || !text.endsWith(suffix)) return false;
+  let searchOffset = prefix.length;
+  for (const part of middleParts) {
+    const partOffset = text.indexOf(part, searchOffset);
+    if (partOffset < 0) return false;
+    searchOffset = partOffset + part.length;
   }
-  return at <= text.length - last.length;
+  return searchOffset <= text.length - suffix.length;
 }
 
-/** A cached pre-check, since most objects have no placeholders. An alias may refer to one outside the object. */
+/**
+ * A cheap, cached check that rules out most objects, which have no placeholders. Any YAML alias counts as a possible placeholder, because
+ * its anchor may lie outside the object.
+ */
 function mayHavePlaceholder(source: ManifestObject["source"]): boolean {
-  let cached = precheckCache.get(source);
-  if (cached === undefined) {
-    cached = /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(source.root.start, source.root.end));
-    precheckCache.set(source, cached);
+  let mayContainPlaceholder = precheckCache.get(source);
+  if (mayContainPlaceholder === undefined) {
+    mayContainPlaceholder = /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(source.root.start, source.root.end));
+    precheckCache.set(source, mayContainPlaceholder);
   }
-  return cached;
+  return mayContainPlaceholder;
 }
 
 const precheckCache: WeakMap<ManifestObject["source"], boolean> = new WeakMap();

@@ -1,33 +1,36 @@
-/** A fast path of `printYaml` for the usual object, whose scalars each fit on one line. Invariant: both print the same text. */
+/** A fast path of `printYaml` for objects whose scalars each fit on one line. Invariant: it prints the same text as the general path. */
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 
 export interface ScalarPrinter {
-  /** Each is undefined where the scalar needs more than one line. */
-  key(text: string): string | undefined;
-  value(scalar: Value): string | undefined;
+  /** Both methods return undefined if the scalar cannot be printed on one line. */
+  printKey(text: string): string | undefined;
+  printValue(scalar: Value): string | undefined;
 }
 
-/** With an indentation of two spaces. Undefined unless the value is a non-empty map whose scalars can all be printed. */
-export function printSimpleYaml(root: Value, indentSeq: boolean, scalars: ScalarPrinter): string | undefined {
+/** Prints a value as YAML with two-space indentation. Undefined unless it is a non-empty map whose scalars can all be printed. */
+export function printSimpleYaml(root: Value, indentSeq: boolean, scalarPrinter: ScalarPrinter): string | undefined {
   let text = "";
 
-  /** `lead` is printed before the first entry, and `indent` before the others. */
-  function writeEntries(collection: Value, lead: string, indent: string): boolean {
-    let before = lead;
+  /**
+   * Appends a map's or list's entries to the output. `firstPrefix` precedes the first entry, and `indent` the others. Returns false if a
+   * scalar cannot be printed.
+   */
+  function writeEntries(collection: Value, firstPrefix: string, indent: string): boolean {
+    let entryPrefix = firstPrefix;
     for (const [name, value] of isMap(collection) || isList(collection) ? collection.entries() : []) {
-      const key = typeof name === "string" ? scalars.key(name) : "-";
+      const key = typeof name === "string" ? scalarPrinter.printKey(name) : "-";
       if (key === undefined) return false;
-      const head = typeof name === "string" ? `${before}${key}:` : `${before}-`;
-      before = indent;
+      const entryHead = typeof name === "string" ? `${entryPrefix}${key}:` : `${entryPrefix}-`;
+      entryPrefix = indent;
       if (!hasEntries(value)) {
-        const scalar = isMap(value) ? "{}" : isList(value) ? "[]" : scalars.value(value);
+        const scalar = isMap(value) ? "{}" : isList(value) ? "[]" : scalarPrinter.printValue(value);
         if (scalar === undefined) return false;
-        text += `${head} ${scalar}\n`;
+        text += `${entryHead} ${scalar}\n`;
         continue;
       }
       const isItem = typeof name === "number";
-      const below = isItem || indentSeq || isMap(value) ? `${indent}  ` : indent;
-      if (!writeEntries(value, isItem ? `${head} ` : `${head}\n${below}`, below)) return false;
+      const childIndent = isItem || indentSeq || isMap(value) ? `${indent}  ` : indent;
+      if (!writeEntries(value, isItem ? `${entryHead} ` : `${entryHead}\n${childIndent}`, childIndent)) return false;
     }
     return true;
   }

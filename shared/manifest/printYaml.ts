@@ -1,6 +1,6 @@
 /**
- * Prints a value as YAML that kubectl reads back as the same value. The `yaml` package writes it.
- * Invariant: each string is read back by our own parser as soon as it is written, and quoted where that would read anything else.
+ * Prints a value as YAML that kubectl reads back as the same value, using the `yaml` package.
+ * Invariant: each printed string is parsed again with this project's parser, and is quoted if it would parse as a different value.
  */
 import {
   type CreateNodeOptions,
@@ -13,7 +13,7 @@ import {
 } from "yaml";
 import { stringTag } from "yaml/util";
 import { isMap, type Value } from "../fieldpath/value.ts";
-import { evaluate } from "../yaml/evaluate.ts";
+import { evaluateYaml } from "../yaml/evaluate.ts";
 import { YamlError } from "../yaml/node.ts";
 import { parseYaml } from "../yaml/parseYaml.ts";
 import { printSimpleYaml, type ScalarPrinter } from "./printSimpleYaml.ts";
@@ -30,37 +30,48 @@ export interface YamlLayout {
 
 /** Prints block-style YAML with a final newline. */
 export function printYaml(value: Value, layout: YamlLayout): string {
-  const isUsual = layout.indent === 2 && (layout.longestBesideKey ?? maxSimpleLength) >= maxSimpleLength;
-  return (isUsual ? printSimpleYaml(value, layout.indentSeq, cachedScalars) : undefined) ?? printAnyYaml(value, layout);
+  const canUseFastPath = layout.indent === 2 && (layout.longestBesideKey ?? maxFastPathStringLength) >= maxFastPathStringLength;
+  return (
+    (canUseFastPath ? printSimpleYaml(value, layout.indentSeq, cachingScalarPrinter) : undefined) ?? printYamlWithLibrary(value, layout)
+  );
 }
 
-/** `printYaml` without its fast path. */
-export function printAnyYaml(value: Value, layout: YamlLayout): string {
+/** Prints YAML with the `yaml` package, bypassing the fast path of `printYaml`. */
+export function printYamlWithLibrary(value: Value, layout: YamlLayout): string {
   const { longestBesideKey, ...style } = layout;
   return new Document(value, createDocumentOptions(longestBesideKey)).toString({ ...printOptions, ...style });
 }
 
-const maxSimpleLength = 200;
-const maxCached = 5_000;
+const maxFastPathStringLength = 200;
+const maxCachedScalars = 5_000;
 
-/** Objects repeat their keys and most of their values, and printing one costs a whole document and a parse. */
-const cachedScalars: ScalarPrinter = {
-  key: cacheScalars((key) => printAnyYaml(new Map([[String(key), 0]]), { indent: 2, indentSeq: true }).slice(0, -": 0\n".length)),
-  value: cacheScalars((value) => printAnyYaml(new Map([["x", value]]), { indent: 2, indentSeq: true }).slice("x: ".length, -1)),
+/**
+ * Caches printed keys and values. Objects repeat most of them, and printing one scalar requires building a YAML document and parsing it
+ * again.
+ */
+const cachingScalarPrinter: ScalarPrinter = {
+  printKey: memoizeScalarPrinter((key) =>
+    printYamlWithLibrary(new Map([[String(key), 0]]), { indent: 2, indentSeq: true }).slice(0, -": 0\n".length),
+  ),
+  printValue: memoizeScalarPrinter((value) =>
+    printYamlWithLibrary(new Map([["x", value]]), { indent: 2, indentSeq: true }).slice("x: ".length, -1),
+  ),
 };
 
-/** A name, an image or the like, which no YAML version reads as a number, a boolean or null. */
-const plainWord = /^(?!(?:e-?\d+|yes|off|true|false|null)$)[a-z][\w./:-]+[a-z\d]$/i;
+/** Matches strings such as names and images that need no quotes, because no YAML version reads them as a number, boolean or null. */
+const plainScalarPattern = /^(?!(?:e-?\d+|yes|off|true|false|null)$)[a-z][\w./:-]+[a-z\d]$/i;
 
-function cacheScalars(print: (scalar: Value) => string): (scalar: Value) => string | undefined {
+function memoizeScalarPrinter(print: (scalar: Value) => string): (scalar: Value) => string | undefined {
   const cache = new Map<Value, string>();
   return (scalar) => {
-    if (typeof scalar === "string" && scalar.length <= maxSimpleLength && plainWord.test(scalar)) return scalar;
-    // Line breaks, and what only counts at the start of a line, depend on the indentation.
-    if (typeof scalar === "string" && (scalar.length > maxSimpleLength || /[^ -~]|^(?:%|---|\.\.\.)/.test(scalar))) return undefined;
-    // A Map does not tell -0 from 0.
+    if (typeof scalar === "string" && scalar.length <= maxFastPathStringLength && plainScalarPattern.test(scalar)) return scalar;
+    // Skip strings whose printed form depends on the indentation: those with line breaks, or with a marker that is special only at the
+    // start of a line.
+    if (typeof scalar === "string" && (scalar.length > maxFastPathStringLength || /[^ -~]|^(?:%|---|\.\.\.)/.test(scalar)))
+      return undefined;
+    // -0 cannot be cached, because a Map treats the keys -0 and 0 as equal.
     if (Object.is(scalar, -0)) return undefined;
-    if (cache.size >= maxCached) cache.clear();
+    if (cache.size >= maxCachedScalars) cache.clear();
     const text = cache.get(scalar) ?? print(scalar);
     cache.set(scalar, text);
     return text;
@@ -84,30 +95,34 @@ export function isJsonText(text: string): boolean {
   return /^\uFEFF?\s*[[{]/.test(text);
 }
 
-const createCheckedStringTag = (longest: number): ScalarTag => ({
+const createCheckedStringTag = (maxInlineLength: number): ScalarTag => ({
   ...stringTag,
   stringify(item, context, onComment, onChompKeep) {
     const text = String(item.value);
     const { implicitKey = false, inFlow = false, indent, indentStep } = context;
     if (inFlow && text.includes("\n")) return quoteString(text);
-    const scalar = text.length > longest ? Object.assign(new Scalar(text), { type: Scalar.BLOCK_LITERAL }) : item;
-    const written = stringTag.stringify?.(scalar, context, onComment, onChompKeep) ?? quoteString(text);
+    const scalar = text.length > maxInlineLength ? Object.assign(new Scalar(text), { type: Scalar.BLOCK_LITERAL }) : item;
+    const printedText = stringTag.stringify?.(scalar, context, onComment, onChompKeep) ?? quoteString(text);
     // Dedent the string as if it were in a top-level map.
-    const shifted = written.replaceAll(`\n${indent.slice(indentStep.length)}`, "\n");
-    const entry = implicitKey ? `${shifted}: ` : `x: ${shifted}\n`;
-    return parsesToEntry(inFlow ? `{${entry}}` : entry, implicitKey ? text : "x", implicitKey ? null : text) ? written : quoteString(text);
+    const dedentedText = printedText.replaceAll(`\n${indent.slice(indentStep.length)}`, "\n");
+    const entry = implicitKey ? `${dedentedText}: ` : `x: ${dedentedText}\n`;
+    return parsesToEntry(inFlow ? `{${entry}}` : entry, implicitKey ? text : "x", implicitKey ? null : text)
+      ? printedText
+      : quoteString(text);
   },
 });
 
-function createDocumentOptions(longest: number = Number.POSITIVE_INFINITY): DocumentOptions & SchemaOptions & CreateNodeOptions {
-  const texts = createCheckedStringTag(longest);
+function createDocumentOptions(maxInlineLength: number = Number.POSITIVE_INFINITY): DocumentOptions & SchemaOptions & CreateNodeOptions {
+  const checkedStringTag = createCheckedStringTag(maxInlineLength);
   return {
     version: "1.1",
     aliasDuplicateObjects: false,
     merge: false,
     // Otherwise every Map would print as !!omap, which kubectl does not support, and a `<<` key would not be a plain string.
     customTags: (tags) =>
-      tags.filter((tag) => typeof tag === "string" || !/:(omap|merge)$/.test(tag.tag)).map((tag) => (tag === stringTag ? texts : tag)),
+      tags
+        .filter((tag) => typeof tag === "string" || !/:(omap|merge)$/.test(tag.tag))
+        .map((tag) => (tag === stringTag ? checkedStringTag : tag)),
   };
 }
 
@@ -117,8 +132,8 @@ const printOptions: ToStringOptions = { lineWidth: 0, doubleQuotedMinMultiLineLe
 function parsesToEntry(text: string, name: string, value: Value): boolean {
   try {
     const { root, error } = parseYaml(text, 0);
-    const found = root === undefined || error !== undefined ? undefined : evaluate(root).value;
-    return isMap(found) && found.size === 1 && found.get(name) === value;
+    const parsedValue = root === undefined || error !== undefined ? undefined : evaluateYaml(root).value;
+    return isMap(parsedValue) && parsedValue.size === 1 && parsedValue.get(name) === value;
   } catch (error) {
     if (error instanceof YamlError) return false;
     throw error;
@@ -127,6 +142,6 @@ function parsesToEntry(text: string, name: string, value: Value): boolean {
 
 /** Quotes a string as JSON does, also escaping characters that YAML does not allow literally. */
 function quoteString(text: string): string {
-  const asCode = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  return JSON.stringify(text).replace(/[\x7f-\xa0\u2028\u2029\ufeff\ufffe\uffff]/g, asCode);
+  const toUnicodeEscape = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return JSON.stringify(text).replace(/[\x7f-\xa0\u2028\u2029\ufeff\ufffe\uffff]/g, toUnicodeEscape);
 }

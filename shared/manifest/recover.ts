@@ -3,10 +3,10 @@
  * Invariant: work is bounded, and the blanked ranges are returned because their content is unknown rather than absent. There is no
  * counterpart in Go: kubectl rejects the whole document.
  */
-import { evaluate } from "../yaml/evaluate.ts";
+import { evaluateYaml } from "../yaml/evaluate.ts";
 import { YamlError } from "../yaml/node.ts";
 import { Scanner } from "../yaml/scanner.ts";
-import { findSeparatorLine, readTrees } from "./documents.ts";
+import { findSeparatorLine, parseDocumentTrees } from "./documents.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { Range } from "./model.ts";
 
@@ -17,51 +17,51 @@ export interface RecoveredText {
 }
 
 /** The limit on parse attempts, each of which may read the whole text. Users rarely make more errors at once. */
-const maxReads = 8;
-const maxLength = 128 * 1024;
+const maxParseAttempts = 8;
+const maxRecoverableLength = 128 * 1024;
 
 /** Returns the recovered text, or undefined if recovery exceeds the limits. */
-export function recover(text: string): RecoveredText | undefined {
-  if (text.length > maxLength) return undefined;
-  let reached: Attempt = { text, gaps: [], error: findParseError(text) };
-  for (let reads = 0; reached.error !== undefined; ) {
-    let best: Attempt | undefined;
-    for (const gap of listSuspectRanges(reached.text, reached.error.start)) {
-      if (reads++ === maxReads) return undefined;
-      const next = parseWithout(reached, gap);
-      if (best === undefined || getParsedLength(next) > getParsedLength(best)) best = next;
-      if (next.error === undefined) break;
+export function recoverFromSyntaxErrors(text: string): RecoveredText | undefined {
+  if (text.length > maxRecoverableLength) return undefined;
+  let currentAttempt: ParseAttempt = { text, gaps: [], error: findParseError(text) };
+  for (let attemptCount = 0; currentAttempt.error !== undefined; ) {
+    let bestAttempt: ParseAttempt | undefined;
+    for (const suspectRange of listSuspectRanges(currentAttempt.text, currentAttempt.error.start)) {
+      if (attemptCount++ === maxParseAttempts) return undefined;
+      const nextAttempt = parseWithRangeBlanked(currentAttempt, suspectRange);
+      if (bestAttempt === undefined || getParsedLength(nextAttempt) > getParsedLength(bestAttempt)) bestAttempt = nextAttempt;
+      if (nextAttempt.error === undefined) break;
     }
-    if (best === undefined) return undefined;
-    reached = best;
+    if (bestAttempt === undefined) return undefined;
+    currentAttempt = bestAttempt;
   }
-  return reached;
+  return currentAttempt;
 }
 
-interface Attempt extends RecoveredText {
+interface ParseAttempt extends RecoveredText {
   readonly error: YamlError | undefined;
 }
 
-function parseWithout({ text, gaps }: Attempt, gap: Range): Attempt {
-  const blank = text.slice(gap.start, gap.end).replace(/[^\r\n]/g, " ");
-  const next = text.slice(0, gap.start) + blank + text.slice(gap.end);
-  return { text: next, gaps: [...gaps, gap], error: findParseError(next) };
+function parseWithRangeBlanked({ text, gaps }: ParseAttempt, gap: Range): ParseAttempt {
+  const blankedRangeText = text.slice(gap.start, gap.end).replace(/[^\r\n]/g, " ");
+  const blankedText = text.slice(0, gap.start) + blankedRangeText + text.slice(gap.end);
+  return { text: blankedText, gaps: [...gaps, gap], error: findParseError(blankedText) };
 }
 
-/** How far the text could be read. */
-function getParsedLength({ text, error }: Attempt): number {
+/** The offset up to which an attempt parsed without error; beyond the end of the text if it had no error. */
+function getParsedLength({ text, error }: ParseAttempt): number {
   return error?.start ?? text.length + 1;
 }
 
 function findParseError(text: string): YamlError | undefined {
-  const { roots, error } = readTrees(text);
+  const { roots, error } = parseDocumentTrees(text);
   if (error !== undefined) return error;
   try {
-    for (const root of roots) evaluate(root);
+    for (const root of roots) evaluateYaml(root);
     return undefined;
-  } catch (caught) {
-    if (caught instanceof YamlError) return caught;
-    throw caught;
+  } catch (caughtError) {
+    if (caughtError instanceof YamlError) return caughtError;
+    throw caughtError;
   }
 }
 
@@ -69,55 +69,61 @@ function findParseError(text: string): YamlError | undefined {
  * Candidate ranges for a parse error, most likely first: an unclosed quote or bracket, the rest of its line, the value on the error's line,
  * that line, and the line above.
  */
-function listSuspectRanges(text: string, error: number): readonly Range[] {
-  const start = startOfLine(text, error);
+function listSuspectRanges(text: string, errorOffset: number): readonly Range[] {
+  const start = startOfLine(text, errorOffset);
   const line = text.slice(start, endOfLine(text, start));
-  const key = /^[^"'#:]*:/.exec(line)?.[0].length ?? line.length;
-  const above = text.slice(0, start).trimEnd().length - 1;
-  const value = start + key + line.slice(key).search(/\S|$/);
-  const opened = [...findOpenDelimiters(text, start), ...(/["'[{]/.test(text.charAt(value)) ? [value] : [])];
+  const keyLength = /^[^"'#:]*:/.exec(line)?.[0].length ?? line.length;
+  const previousContentOffset = text.slice(0, start).trimEnd().length - 1;
+  const valueStart = start + keyLength + line.slice(keyLength).search(/\S|$/);
+  const openDelimiterOffsets = [...findOpenDelimiters(text, start), ...(/["'[{]/.test(text.charAt(valueStart)) ? [valueStart] : [])];
   return [
-    ...opened.flatMap((position) => [position + 1, endOfLine(text, position)].map((end) => ({ start: position, end }))),
-    ...(opened.includes(value) || value === start + line.length ? [] : [{ start: value, end: start + line.length }]),
+    ...openDelimiterOffsets.flatMap((position) => [position + 1, endOfLine(text, position)].map((end) => ({ start: position, end }))),
+    ...(openDelimiterOffsets.includes(valueStart) || valueStart === start + line.length
+      ? []
+      : [{ start: valueStart, end: start + line.length }]),
     extendToBlock(text, start),
-    ...(above < 0 ? [] : [extendToBlock(text, startOfLine(text, above))]),
+    ...(previousContentOffset < 0 ? [] : [extendToBlock(text, startOfLine(text, previousContentOffset))]),
   ];
 }
 
 /** The offsets of the last multi-line quoted string and of the innermost bracket that is open at an offset. */
 function findOpenDelimiters(text: string, offset: number): readonly number[] {
-  const open: number[] = [];
-  let quote: number | undefined;
+  const openBracketOffsets: number[] = [];
+  let multilineQuoteOffset: number | undefined;
   const scanner = new Scanner(`${text}\n`, findSeparatorLine(text).end);
   try {
     for (let token = scanner.next(); token.kind !== "end" && token.start < offset; token = scanner.next()) {
-      if (token.kind === "flowListStart" || token.kind === "flowMapStart") open.push(token.start);
-      if (token.kind === "flowListEnd" || token.kind === "flowMapEnd") open.pop();
+      if (token.kind === "flowListStart" || token.kind === "flowMapStart") openBracketOffsets.push(token.start);
+      if (token.kind === "flowListEnd" || token.kind === "flowMapEnd") openBracketOffsets.pop();
       const isQuoted = token.style === "single" || token.style === "double";
-      if (isQuoted && text.slice(token.start, token.end).includes("\n")) quote = token.start;
+      if (isQuoted && text.slice(token.start, token.end).includes("\n")) multilineQuoteOffset = token.start;
     }
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
   }
-  return [...(quote === undefined ? [] : [quote]), ...open.slice(-1)];
+  return [...(multilineQuoteOffset === undefined ? [] : [multilineQuoteOffset]), ...openBracketOffsets.slice(-1)];
 }
 
-/** The range of a line and its indented block, which would otherwise attach to another key. A surviving list item keeps its dash. */
+/**
+ * The range of a line and the block indented below it, which would attach to another key if only the line were blanked. A list item's dash
+ * is excluded if more of the item follows.
+ */
 function extendToBlock(text: string, start: number): Range {
   const line = text.slice(start, endOfLine(text, start));
   if (line.trim() === "") return { start, end: start + line.length };
   const [indentation = ""] = /^[ \t]*(?:- +)*/.exec(line) ?? [];
   const column = indentation.replaceAll("\t", "").length;
-  const isBelow = (below: string, next: number): boolean => next > column || (next === column && below[next] === "-" && /:\s*$/.test(line));
+  const belongsToBlock = (candidateLine: string, candidateIndent: number): boolean =>
+    candidateIndent > column || (candidateIndent === column && candidateLine[candidateIndent] === "-" && /:\s*$/.test(line));
   let end = start + line.length;
-  let next = 0;
-  for (let at = end + 1; at < text.length; at = endOfLine(text, at) + 1) {
-    const below = text.slice(at, endOfLine(text, at));
-    next = below.search(/\S/);
-    if (next >= 0 && !isBelow(below, next)) break;
-    if (next >= 0) end = at + below.length;
+  let lineIndent = 0;
+  for (let lineStart = end + 1; lineStart < text.length; lineStart = endOfLine(text, lineStart) + 1) {
+    const followingLine = text.slice(lineStart, endOfLine(text, lineStart));
+    lineIndent = followingLine.search(/\S/);
+    if (lineIndent >= 0 && !belongsToBlock(followingLine, lineIndent)) break;
+    if (lineIndent >= 0) end = lineStart + followingLine.length;
   }
   if (indentation.includes("\t")) return { start, end };
-  const dash = indentation.indexOf("-");
-  return { start: start + (dash >= 0 && next <= dash ? dash : indentation.length), end };
+  const dashColumn = indentation.indexOf("-");
+  return { start: start + (dashColumn >= 0 && lineIndent <= dashColumn ? dashColumn : indentation.length), end };
 }

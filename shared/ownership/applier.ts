@@ -2,47 +2,55 @@
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManifestObject } from "../manifest/model.ts";
 import { applyMethods } from "../manifest/pathRules.ts";
-import { forcesConflicts, getApplyMethod, kubectlClientSide } from "./managers.ts";
-import type { Applier, ApplyWith } from "./snapshot.ts";
+import { forcesConflicts, getApplyMethod, kubectlClientSideManager } from "./managers.ts";
+import type { Applier, ApplyMethod } from "./snapshot.ts";
 
-/** Chooses the applier that every prediction uses. This is cheap, so callers only need to cache `inferred` across edits. */
-export function chooseApplier(directives: ManifestObject["directives"], configured: ConfiguredApplier, inferred: Applier): Applier {
-  const commented = directives.manager;
-  const explicit = commented ?? configured.manager;
-  const configuredMethod = chooseApplyMethod(directives.applyWith) ?? configured.with;
-  const manager = explicit ?? getDefaultManager(configuredMethod, inferred.decided ? inferred.manager : undefined);
-  if (manager === undefined) return inferred;
+/**
+ * Chooses the applier (field manager and apply method) that every prediction uses. This is cheap, so callers only need to cache
+ * `inferredApplier` across edits.
+ */
+export function chooseApplier(
+  directives: ManifestObject["directives"],
+  configuredApplier: ConfiguredApplier,
+  inferredApplier: Applier,
+): Applier {
+  const commentManager = directives.manager;
+  const explicitManager = commentManager ?? configuredApplier.manager;
+  const configuredMethod = parseApplyMethod(directives.applyWith) ?? configuredApplier.with;
+  const manager = explicitManager ?? getDefaultManager(configuredMethod, inferredApplier.decided ? inferredApplier.manager : undefined);
+  if (manager === undefined) return inferredApplier;
 
-  const isFound = explicit === undefined && inferred.decided;
-  const isCommented = commented !== undefined || (explicit === undefined && directives.applyWith !== undefined);
-  const inferredMethod = inferred.decided && inferred.manager === manager ? inferred.with : undefined;
+  const isInferred = explicitManager === undefined && inferredApplier.decided;
+  const isSetByComment = commentManager !== undefined || (explicitManager === undefined && directives.applyWith !== undefined);
+  const inferredMethod = inferredApplier.decided && inferredApplier.manager === manager ? inferredApplier.with : undefined;
   const method = configuredMethod ?? inferredMethod ?? getApplyMethod(manager);
-  const partial = directives.partial ?? configured.partial;
+  const partial = directives.partial ?? configuredApplier.partial;
   return {
     decided: true,
     manager,
     with: method,
-    force: method === "server-side" && configured.force !== undefined ? configured.force : forcesConflicts(manager, method),
-    inferred: explicit === undefined,
+    force: method === "server-side" && configuredApplier.force !== undefined ? configuredApplier.force : forcesConflicts(manager, method),
+    inferred: explicitManager === undefined,
     ...(partial !== undefined && { partial }),
-    evidence: isFound ? inferred.evidence : isCommented ? "by the comment in this file" : configured.evidence,
+    evidence: isInferred ? inferredApplier.evidence : isSetByComment ? "by the comment in this file" : configuredApplier.evidence,
   };
 }
 
 /**
- * The field manager name for an apply method; kubectl has one per method. A patch ignores ownership, so the default name is enough if none
- * is known. A server-side apply needs the real name.
+ * The field manager name to use if none is configured; kubectl has one per apply method. Client-side patches ignore ownership, so a default
+ * name is enough for them. A server-side apply needs the real name.
  */
-function getDefaultManager(method: ApplyWith | undefined, found: string | undefined): string | undefined {
-  if (found === kubectlClientSide && method === "server-side") return kubectlManager;
-  if (method === "client-side") return found === undefined || found === kubectlManager ? kubectlClientSide : found;
-  return found ?? (method === "helm3" ? "helm" : undefined);
+function getDefaultManager(method: ApplyMethod | undefined, inferredManager: string | undefined): string | undefined {
+  if (inferredManager === kubectlClientSideManager && method === "server-side") return kubectlManager;
+  if (method === "client-side")
+    return inferredManager === undefined || inferredManager === kubectlManager ? kubectlClientSideManager : inferredManager;
+  return inferredManager ?? (method === "helm3" ? "helm" : undefined);
 }
 
 /** The applier settings for a file; a property is undefined if it is not configured. */
 export interface ConfiguredApplier {
   readonly manager: string | undefined;
-  readonly with: ApplyWith | undefined;
+  readonly with: ApplyMethod | undefined;
   readonly force: boolean | undefined;
   /** Whether the manager applies more fields than the file contains. */
   readonly partial: boolean | undefined;
@@ -50,6 +58,6 @@ export interface ConfiguredApplier {
   readonly evidence: string;
 }
 
-function chooseApplyMethod(text: string | undefined): ApplyWith | undefined {
+function parseApplyMethod(text: string | undefined): ApplyMethod | undefined {
   return applyMethods.find((method) => method === text);
 }

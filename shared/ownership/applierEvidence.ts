@@ -15,13 +15,13 @@ import {
   iteratePaths,
   leaves,
   recursiveDifference,
-  setBelow,
   size,
+  subsetAt,
   union,
 } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "./deployers.ts";
-import { isBackupTool, kubectlClientSide, mayApply, writesWholeObjects } from "./managers.ts";
+import { isBackupTool, kubectlClientSideManager, mayApply, writesWholeObjects } from "./managers.ts";
 import { listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
 import { renameStringData } from "./secrets.ts";
 import type { KindInfo, LiveObject } from "./snapshot.ts";
@@ -30,7 +30,7 @@ import type { KindInfo, LiveObject } from "./snapshot.ts";
 export interface ApplierQuery {
   /** The object as written in each YAML document of the saved file that declares it, in order. Never empty. */
   readonly objects: readonly Value[];
-  /** `schemaSource` "deduced": lists of unknown kind are compared loosely. */
+  /** The schema of the object's kind. If `schemaSource` is "deduced", list types are unknown, so fields are matched loosely. */
   readonly kind: Pick<KindInfo, "type" | "resetFields" | "schemaSource">;
   /** Neither the file nor the user named the namespace, so the live object may belong to another application. */
   readonly isNamespaceAssumed?: boolean;
@@ -40,106 +40,119 @@ export interface ApplierQuery {
  * Compares the leaf fields that the file sets with those of each managedFields entry of the main resource, and with
  * what the last client-side apply sent. Uses set operations, so that a long file with many managers stays fast.
  */
-export function gatherEvidence({ objects, kind }: ApplierQuery, live: LiveObject): Evidence {
+export function gatherEvidence({ objects, kind }: ApplierQuery, live: LiveObject): ApplierEvidence {
   const entries = live.managedFields.filter((entry) => entry.subresource === "");
-  const toServerNaming = createSecretNaming(objects, entries);
-  const file = toServerNaming(listAppliedLeaves(objects, kind));
-  const total = size(file);
-  const loose = kind.schemaSource === "deduced";
-  const overlap = (fields: FieldSet): Overlap => {
-    const inFile = findOwnedLeaves(fields, file, loose);
-    const unknown = loose ? recursiveDifference(fields, file) : difference(fields, file);
-    const [all, others] = [size(fields), size(unknown)];
-    return { inFile, ofFile: ratio(size(inFile), total), knownToFile: ratio(all - others, all - findTrackingFields(unknown).length) };
+  const normalizeSecretPaths = createSecretPathNormalizer(objects, entries);
+  const manifestLeaves = normalizeSecretPaths(listAppliedLeaves(objects, kind));
+  const manifestLeafCount = size(manifestLeaves);
+  const isSchemaDeduced = kind.schemaSource === "deduced";
+  const measureOverlap = (fields: FieldSet): ManifestOverlap => {
+    const inFile = findOwnedLeaves(fields, manifestLeaves, isSchemaDeduced);
+    const fieldsNotInManifest = isSchemaDeduced ? recursiveDifference(fields, manifestLeaves) : difference(fields, manifestLeaves);
+    const [fieldCount, notInManifestCount] = [size(fields), size(fieldsNotInManifest)];
+    return {
+      sharedFields: inFile,
+      fractionOfManifest: divideOrZero(size(inFile), manifestLeafCount),
+      fractionOfEntry: divideOrZero(fieldCount - notInManifestCount, fieldCount - findTrackingFields(fieldsNotInManifest).length),
+    };
   };
 
   const overlaps = entries.map((entry): EntryOverlap => {
     const fields = leaves(entry.fields);
-    return { entry, fields, trackingFields: findTrackingFields(fields), ...overlap(fields) };
+    return { entry, fields, trackingFields: findTrackingFields(fields), ...measureOverlap(fields) };
   });
-  const appliers = overlaps.filter(({ entry }) => mayApply(entry.manager));
-  const base = size(uniteOverlaps(appliers));
+  const possibleAppliers = overlaps.filter(({ entry }) => mayApply(entry.manager));
+  const applierOwnedCount = size(uniteOverlaps(possibleAppliers));
   const lastApplied = readLastAppliedObject(live);
-  const owner = entries.find(({ operation, fields }) => operation === "Update" && has(fields, lastAppliedPath));
-  const release = overlaps.findLast(({ trackingFields }) => trackingFields.some(isTrackingLabel));
-  const candidates = appliers
+  const lastAppliedEntry = entries.find(({ operation, fields }) => operation === "Update" && has(fields, lastAppliedPath));
+  const trackedOverlap = overlaps.findLast(({ trackingFields }) => trackingFields.some(isTrackingLabel));
+  const candidates = possibleAppliers
     .filter(({ entry }) => !isControlledBy(entry, live.object, objects))
-    .map((one): Candidate => ({ ...one, coverage: ratio(size(one.inFile), base), helm: one.trackingFields.some(isHelmTrackingLabel) }));
+    .map(
+      (applierOverlap): ApplierCandidate => ({
+        ...applierOverlap,
+        coverage: divideOrZero(size(applierOverlap.sharedFields), applierOwnedCount),
+        hasHelmLabels: applierOverlap.trackingFields.some(isHelmTrackingLabel),
+      }),
+    );
   return {
-    total,
+    manifestLeafCount,
     candidates,
-    seen: ratio(size(uniteOverlaps(overlaps)), total),
-    lastApplied: lastApplied === undefined ? undefined : overlap(toServerNaming(listAppliedLeaves([lastApplied], kind))),
-    lastAppliedOwner: owner && mayApply(owner.manager) ? owner.manager : kubectlClientSide,
-    creator: lastApplied === undefined ? findCreator(overlaps) : undefined,
-    restorer: overlaps.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
-    owners: countOwners(appliers),
-    hasClientSideEntry: owner !== undefined,
-    helmTrackingLabels: candidates.some((candidate) => candidate.helm),
-    release: release && {
-      entry: release.entry,
-      helm: release.trackingFields.some(isHelmTrackingLabel),
-      knownToFile: release.trackingFields.length === size(release.fields) ? 1 : release.knownToFile,
-      latest: owner === undefined || getEntryTime(release.entry) >= getEntryTime(owner),
+    ownedFraction: divideOrZero(size(uniteOverlaps(overlaps)), manifestLeafCount),
+    lastApplied: lastApplied === undefined ? undefined : measureOverlap(normalizeSecretPaths(listAppliedLeaves([lastApplied], kind))),
+    lastAppliedOwner: lastAppliedEntry && mayApply(lastAppliedEntry.manager) ? lastAppliedEntry.manager : kubectlClientSideManager,
+    creatorEntry: lastApplied === undefined ? findCreator(overlaps) : undefined,
+    backupToolManager: overlaps.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
+    owners: countFieldsByManager(possibleAppliers),
+    hasClientSideEntry: lastAppliedEntry !== undefined,
+    hasHelmTrackingLabels: candidates.some((candidate) => candidate.hasHelmLabels),
+    trackedEntry: trackedOverlap && {
+      entry: trackedOverlap.entry,
+      hasHelmLabels: trackedOverlap.trackingFields.some(isHelmTrackingLabel),
+      fractionOfEntry: trackedOverlap.trackingFields.length === size(trackedOverlap.fields) ? 1 : trackedOverlap.fractionOfEntry,
+      isLatestApply: lastAppliedEntry === undefined || getEntryTime(trackedOverlap.entry) >= getEntryTime(lastAppliedEntry),
     },
   };
 }
 
-/** The leaves of the file that an entry holds; `loose`: or anything below them. */
-function findOwnedLeaves(fields: FieldSet, file: FieldSet, loose: boolean): FieldSet {
-  if (!loose) return intersection(file, fields);
+/** The manifest's leaf fields that a managedFields entry owns. With `includesDescendants`, owning a field below a leaf counts too. */
+function findOwnedLeaves(fields: FieldSet, manifestLeaves: FieldSet, includesDescendants: boolean): FieldSet {
+  if (!includesDescendants) return intersection(manifestLeaves, fields);
   return {
-    members: file.members.filter((member) => hasMember(fields, member) || childAt(fields, member) !== undefined),
-    children: file.children.flatMap(({ element, set }) => {
-      const below = findOwnedLeaves(childAt(fields, element) ?? emptySet, set, loose);
-      return isEmpty(below) ? [] : [{ element, set: below }];
+    members: manifestLeaves.members.filter((member) => hasMember(fields, member) || childAt(fields, member) !== undefined),
+    children: manifestLeaves.children.flatMap(({ element, set }) => {
+      const ownedChildLeaves = findOwnedLeaves(childAt(fields, element) ?? emptySet, set, includesDescendants);
+      return isEmpty(ownedChildLeaves) ? [] : [{ element, set: ownedChildLeaves }];
     }),
   };
 }
 
 /** The file's fields that at least one of these overlaps contains. */
-export function uniteOverlaps(overlaps: readonly Overlap[]): FieldSet {
-  return overlaps.reduce((all, { inFile }) => union(all, inFile), emptySet);
+export function uniteOverlaps(overlaps: readonly ManifestOverlap[]): FieldSet {
+  return overlaps.reduce((unitedFields, { sharedFields }) => union(unitedFields, sharedFields), emptySet);
 }
 
 /** Finds the tracking labels and annotations in a field set. */
 function findTrackingFields(fields: FieldSet): readonly FieldPath[] {
   const metadata = fieldPath("metadata");
-  return [...iteratePaths(setBelow(fields, metadata) ?? emptySet, metadata)].filter(isDeployerMetadata);
+  return [...iteratePaths(subsetAt(fields, metadata) ?? emptySet, metadata)].filter(isDeployerMetadata);
 }
 
-export interface Evidence {
-  /** How many leaves the file sets. */
-  readonly total: number;
-  readonly candidates: readonly Candidate[];
+export interface ApplierEvidence {
+  /** The number of leaf fields that the manifest sets. */
+  readonly manifestLeafCount: number;
+  readonly candidates: readonly ApplierCandidate[];
   /** The fraction of the file's leaf fields that any manager owns. */
-  readonly seen: number;
-  readonly lastApplied: Overlap | undefined;
+  readonly ownedFraction: number;
+  readonly lastApplied: ManifestOverlap | undefined;
   readonly lastAppliedOwner: string;
   /** Managers that own fields of the file and could be its applier, most likely first. */
   readonly owners: readonly { readonly manager: string; readonly fields: number }[];
-  /** The entry of the kubectl command that created most of what the file says, if nobody has applied or replaced any of it since. */
-  readonly creator: EntryOverlap | undefined;
+  /**
+   * The managedFields entry of the kubectl command that created most of the manifest's fields, if none of them has been applied or replaced
+   * since.
+   */
+  readonly creatorEntry: EntryOverlap | undefined;
   /** The backup tool that restored the object, if any. A restore discards earlier managedFields entries. */
-  readonly restorer: string | undefined;
+  readonly backupToolManager: string | undefined;
   /** An Update entry owns the last-applied annotation. After a migration to server-side apply none does. */
   readonly hasClientSideEntry: boolean;
-  readonly helmTrackingLabels: boolean;
-  /** The entry that says which deployer applies the object now. */
-  readonly release: TrackedEntry | undefined;
+  readonly hasHelmTrackingLabels: boolean;
+  /** The last managedFields entry that owns a deployer's tracking labels. It shows which deployer applies the object now. */
+  readonly trackedEntry: TrackedEntry | undefined;
 }
 
 /** The fields that both an entry and the file set. */
-export interface Overlap {
+export interface ManifestOverlap {
   /** The leaf fields that the file also sets. */
-  readonly inFile: FieldSet;
-  /** `inFile` as a fraction of the file's leaf fields. */
-  readonly ofFile: number;
-  /** The share of the entry, tracking labels apart, that the file sets. */
-  readonly knownToFile: number;
+  readonly sharedFields: FieldSet;
+  /** `sharedFields` as a fraction of the manifest's leaf fields. */
+  readonly fractionOfManifest: number;
+  /** The fraction of the managedFields entry's leaf fields, excluding tracking labels, that the manifest also sets. */
+  readonly fractionOfEntry: number;
 }
 
-interface EntryOverlap extends Overlap {
+interface EntryOverlap extends ManifestOverlap {
   readonly entry: ManagedFieldsEntry;
   /** All owned leaf fields. */
   readonly fields: FieldSet;
@@ -148,74 +161,90 @@ interface EntryOverlap extends Overlap {
 }
 
 /** An entry of a manager that may have applied the file. */
-export interface Candidate extends EntryOverlap {
+export interface ApplierCandidate extends EntryOverlap {
   /** This candidate's share of the file's leaf fields that any possible applier owns. */
   readonly coverage: number;
-  readonly helm: boolean;
+  readonly hasHelmLabels: boolean;
 }
 
-/** An entry with a deployer's tracking labels. To let Helm adopt an object, people write them with kubectl. */
+/**
+ * A managedFields entry that owns a deployer's tracking labels. Its manager may be kubectl, because users add those labels by hand to let
+ * Helm adopt an object.
+ */
 interface TrackedEntry {
   readonly entry: ManagedFieldsEntry;
-  readonly helm: boolean;
-  /** The share of the entry, tracking labels apart, that the file sets; 1 where there is nothing else. */
-  readonly knownToFile: number;
-  /** True if no client-side apply came after this release. */
-  readonly latest: boolean;
+  readonly hasHelmLabels: boolean;
+  /**
+   * The fraction of the entry's leaf fields, excluding tracking labels, that the manifest also sets; 1 if the entry owns only tracking
+   * labels.
+   */
+  readonly fractionOfEntry: number;
+  /** True if no client-side apply is newer than this managedFields entry. */
+  readonly isLatestApply: boolean;
 }
 
-/** Whether a manifest and a live object select the same pods or share a good part of their values, whatever their list items are called. */
+/**
+ * Whether a manifest and a live object have the same pod selector, or the live object has at least a quarter of the manifest's scalar
+ * values. List keys and indexes are ignored.
+ */
 export function resemblesLive(manifest: Value, live: Value): boolean {
   const [selector, liveSelector] = [manifest, live].map((object) => valueAt(object, "spec", "selector"));
   if (isMap(selector) && selector.size > 0 && equalValues(selector, liveSelector ?? null)) return true;
-  const liveValues = new Set(listScalars(live, ""));
-  const values = listScalars(manifest, "").filter((text) => !/^\.(apiVersion|kind|metadata\.name)=/.test(text));
-  return ratio(values.filter((text) => liveValues.has(text)).length, values.length) >= 0.25;
+  const liveValues = new Set(listScalarAssignments(live, ""));
+  const values = listScalarAssignments(manifest, "").filter((text) => !/^\.(apiVersion|kind|metadata\.name)=/.test(text));
+  return divideOrZero(values.filter((text) => liveValues.has(text)).length, values.length) >= 0.25;
 }
 
 /** Each scalar as `path=value`, without list keys in the path. */
-function listScalars(value: Value, path: string): readonly string[] {
-  if (isList(value)) return value.flatMap((item) => listScalars(item, path));
-  return isMap(value) ? [...value].flatMap(([key, child]) => listScalars(child, `${path}.${key}`)) : [`${path}=${String(value)}`];
+function listScalarAssignments(value: Value, path: string): readonly string[] {
+  if (isList(value)) return value.flatMap((item) => listScalarAssignments(item, path));
+  return isMap(value) ? [...value].flatMap(([key, child]) => listScalarAssignments(child, `${path}.${key}`)) : [`${path}=${String(value)}`];
 }
 
 function findCreator(overlaps: readonly EntryOverlap[]): EntryOverlap | undefined {
-  const creator = overlaps.find(({ entry, ofFile }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && ofFile >= 0.5);
+  const creator = overlaps.find(
+    ({ entry, fractionOfManifest }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && fractionOfManifest >= 0.5,
+  );
   const isApplied = overlaps.some(
-    ({ entry, inFile }) => entry.manager === "kubectl-replace" || (mayApply(entry.manager) && !isEmpty(inFile)),
+    ({ entry, sharedFields }) => entry.manager === "kubectl-replace" || (mayApply(entry.manager) && !isEmpty(sharedFields)),
   );
   return isApplied ? undefined : creator;
 }
 
-function countOwners(overlaps: readonly EntryOverlap[]): { manager: string; fields: number }[] {
-  const counts = new Map<string, number>();
-  for (const { entry, inFile } of overlaps) counts.set(entry.manager, (counts.get(entry.manager) ?? 0) + size(inFile));
-  return [...counts]
+function countFieldsByManager(overlaps: readonly EntryOverlap[]): { manager: string; fields: number }[] {
+  const fieldCountsByManager = new Map<string, number>();
+  for (const { entry, sharedFields } of overlaps)
+    fieldCountsByManager.set(entry.manager, (fieldCountsByManager.get(entry.manager) ?? 0) + size(sharedFields));
+  return [...fieldCountsByManager]
     .map(([manager, fields]) => ({ manager, fields }))
     .filter(({ fields }) => fields > 0)
     .sort((a, b) => b.fields - a.fields);
 }
 
-/** The server converts a Secret's stringData to data, but a manager that applies stringData server-side still owns it as stringData. */
-function createSecretNaming(objects: readonly Value[], entries: readonly ManagedFieldsEntry[]): (set: FieldSet) => FieldSet {
+/**
+ * Returns a function that renames a Secret's stringData paths to data, as the server does. If a manager applied stringData server-side, it
+ * still owns those paths as stringData, so nothing is renamed.
+ */
+function createSecretPathNormalizer(objects: readonly Value[], entries: readonly ManagedFieldsEntry[]): (set: FieldSet) => FieldSet {
   const [stringData] = fieldPath("stringData") as [FieldPath[number]];
-  const secret = objects.some((object) => valueAt(object, "kind") === "Secret");
-  const owned = entries.some((entry) => childAt(entry.fields, stringData) !== undefined);
-  return secret && !owned ? renameStringData : (set) => set;
+  const isSecret = objects.some((object) => valueAt(object, "kind") === "Secret");
+  const isStringDataOwned = entries.some((entry) => childAt(entry.fields, stringData) !== undefined);
+  return isSecret && !isStringDataOwned ? renameStringData : (set) => set;
 }
 
 /** Whether the entry belongs to the object's controller: it owns an owner reference that the file lacks. */
 function isControlledBy(entry: ManagedFieldsEntry, live: Value, objects: readonly Value[]): boolean {
   const references = valueAt(live, "metadata", "ownerReferences");
   if (!isList(references) || !references.some((item) => valueAt(item, "controller") === true)) return false;
-  const inFile = objects.flatMap((object) => {
-    // An export copies the references; its author is not the controller.
-    const own = valueAt(object, "metadata", "uid") === undefined ? valueAt(object, "metadata", "ownerReferences") : undefined;
-    return isList(own) ? own.map((item) => valueAt(item, "uid")) : [];
+  const manifestOwnerUids = objects.flatMap((object) => {
+    // Ignore the ownerReferences of a manifest that has a uid: it was exported from a cluster, so they were merely copied.
+    const manifestReferences =
+      valueAt(object, "metadata", "uid") === undefined ? valueAt(object, "metadata", "ownerReferences") : undefined;
+    return isList(manifestReferences) ? manifestReferences.map((item) => valueAt(item, "uid")) : [];
   });
   return references.some((item) => {
     const uid = valueAt(item, "uid");
-    if (!isMap(item) || uid === undefined || inFile.includes(uid)) return false;
+    if (!isMap(item) || uid === undefined || manifestOwnerUids.includes(uid)) return false;
     return has(entry.fields, [...fieldPath("metadata", "ownerReferences"), { kind: "key", keys: [{ name: "uid", value: uid }] }]);
   });
 }
@@ -225,6 +254,6 @@ export function getEntryTime({ time }: ManagedFieldsEntry): number {
   return time === undefined ? Number.POSITIVE_INFINITY : Date.parse(time);
 }
 
-function ratio(part: number, whole: number): number {
-  return whole === 0 ? 0 : part / whole;
+function divideOrZero(numerator: number, denominator: number): number {
+  return denominator === 0 ? 0 : numerator / denominator;
 }

@@ -5,17 +5,17 @@
 
 import type { ManagerIdentity } from "../apply/model.ts";
 import type { Value } from "../fieldpath/value.ts";
-import type { Statement } from "./finding.ts";
+import type { FindingStatement } from "./finding.ts";
 
-/** An absent property means that the deployer behaves as `kubectl apply` does. */
+/** How a deployer (Flux, Argo CD, Helm) applies an object. An absent property means that it behaves as `kubectl apply` does. */
 export interface ApplyPolicy {
   /** The name shown to users: "Flux", "Argo CD", "Helm". */
   readonly tool: string;
-  /** Why nothing is applied right now. */
+  /** Why the deployer is not applying anything at present. */
   readonly paused?: "suspended" | "manual sync" | undefined;
   readonly ignore?: IgnorePolicy | undefined;
-  readonly adoption?: Adoption | undefined;
-  readonly recreation?: Recreation | undefined;
+  readonly adoption?: AdoptionPolicy | undefined;
+  readonly recreation?: RecreationPolicy | undefined;
   /** The namespace that the deployer creates if it is missing. */
   readonly createdNamespace?: string | undefined;
   /** Patches and updates are sent without strict field validation, so the API server drops unknown fields. */
@@ -24,18 +24,21 @@ export interface ApplyPolicy {
   readonly normalizesObjects?: boolean;
   /** After the apply, every field of the manifest that is not ignored is reset to the manifest's value. */
   readonly correctsDrift?: boolean;
-  /** All labels that the deployer sets on top of the manifest. Absent where the field manager's name has to tell. */
+  /** All labels that the deployer adds to the manifest. If absent, they are inferred from the field manager's name. */
   readonly trackingLabels?: ReadonlyMap<string, string> | undefined;
   /** The tracking annotations that the deployer sets on an object that does not have them yet. */
   readonly newAnnotations?: ReadonlyMap<string, string> | undefined;
-  /** The option that selects the method `replace`. */
+  /** The name of the deployer option that makes it replace the object instead of applying it. */
   readonly replaceOption?: string;
-  /** Older versions of the deployer would apply this object as Helm 3 does, and nothing shows which version runs. The text names them. */
+  /**
+   * Describes the older deployer versions that would apply this object client-side, as Helm 3 does. Set only if the running version is
+   * unknown.
+   */
   readonly clientSideVersions?: string | undefined;
   readonly release?: ReleaseIdentity | undefined;
   readonly advice?: PolicyAdvice;
   /** Consequences of the deployer's options that concern the whole object. */
-  readonly warnings?: readonly Statement[];
+  readonly warnings?: readonly FindingStatement[];
   /** One sentence for each option that affects the apply and is not modelled. Any of them makes the result uncertain. */
   readonly unmodelled?: readonly string[];
 }
@@ -55,42 +58,48 @@ export interface IgnoreRule {
   readonly selectors: readonly FieldSelector[];
   /** The fields of these field managers are ignored too. */
   readonly managers: readonly string[];
-  /** "Argo CD leaves it alone (ignoreDifferences of Application shop)", or why it does not. */
+  /**
+   * The explanation shown to the user: "Argo CD leaves it alone (ignoreDifferences of Application shop)", or why the field is applied
+   * anyway.
+   */
   readonly because: string;
 }
 
 export type FieldSelector = readonly SelectorStep[];
 
-/** A map key or list index; every child; or a filter that passes the current value if one of its fields is among `values`. */
+/**
+ * One step of a field selector: a map key or list index, a wildcard (`each`), or a filter that matches if the field at `where` has one of
+ * `values`.
+ */
 export type SelectorStep =
   | string
   | { readonly each: true }
   | { readonly where: readonly string[]; readonly values: readonly string[]; readonly isNegated: boolean };
 
 /** The managedFields entries that the deployer merges into its own before a server-side apply, which then removes what the manifest lacks. */
-export interface Adoption {
+export interface AdoptionPolicy {
   readonly entries: readonly { readonly manager: string; readonly isPrefix?: true; readonly operation?: ManagerIdentity["operation"] }[];
-  /** Also any Update entry that owns kubectl's last-applied annotation. */
+  /** If set, the deployer also adopts any Update entry that owns kubectl's last-applied annotation. */
   readonly includesLastAppliedOwners?: true;
-  /** The deployer merges the entries also when it applies without force. */
+  /** If set, the deployer adopts the entries even when it applies without force. */
   readonly isUnforced?: true;
-  /** "Flux removes what kubectl set" */
+  /** The explanation shown to the user, such as "Flux removes what kubectl set". */
   readonly because: string;
 }
 
 /** The deployer deletes the object and creates it again when an immutable field changes. */
-export interface Recreation {
-  /** "force: true in Kustomization apps tells Flux to do so" */
+export interface RecreationPolicy {
+  /** The explanation shown to the user, such as "force: true in Kustomization apps tells Flux to do so". */
   readonly because: string;
-  /** True if the deployer does so at every apply, whatever changed. */
+  /** True if the deployer recreates the object at every apply, regardless of what changed. */
   readonly isUnconditional?: boolean;
-  /** Only some versions of the controller do so; `because` names them. */
+  /** True if only some versions of the deployer recreate the object; `because` names them. */
   readonly dependsOnVersion?: boolean;
 }
 
 export interface ReleaseIdentity {
   readonly name: string;
-  /** Undefined where the kubeconfig context decides. */
+  /** The Helm release's namespace; undefined if it comes from the kubeconfig context. */
   readonly namespace: string | undefined;
   /** The namespace of the release's Secrets. */
   readonly storageNamespace: string | undefined;
@@ -98,7 +107,7 @@ export interface ReleaseIdentity {
   readonly takesOwnership: boolean;
 }
 
-/** Next steps in the deployer's own terms. */
+/** Advice texts for findings, phrased in terms of the deployer's own options. */
 export interface PolicyAdvice {
   /** How to have the object recreated for an immutable change. */
   readonly recreate?: string | undefined;
@@ -109,29 +118,32 @@ export interface PolicyAdvice {
   readonly takeOwnership?: string;
   /** The option that switches to server-side apply. */
   readonly serverSideOption?: string;
-  /** Where a merge option is set, which cannot protect atomic lists: the annotation that makes the deployer only create the object. */
+  /**
+   * The annotation that makes the deployer create the object but never update it. It is suggested in place of a configured merge option,
+   * which cannot protect atomic lists.
+   */
   readonly createOnly?: { readonly insteadOf: string; readonly label: string; readonly key: string; readonly value: string } | undefined;
 }
 
-/** What a deployer does with a live object that its unit no longer has. */
+/** Whether a deployer prunes a live object that is no longer in its manifests, and how to prevent that. */
 export interface PrunePolicy {
   readonly tool: string;
-  /** "Kustomization apps" */
+  /** The display name of the apply unit that deployed the object, such as "Kustomization apps". */
   readonly unit: string;
-  /** Why the object stays; undefined where it is deleted. */
+  /** Why the deployer does not prune the object; undefined if it does. */
   readonly keptBecause: string | undefined;
-  /** The annotation that keeps an object, as `key: value`. */
+  /** The annotation that protects an object from pruning, as `key: value`. */
   readonly keepAnnotation: string;
-  /** That annotation may be put on the live object by hand: the deployer does not remove it. */
+  /** Set if `keepAnnotation` can be added to the live object by hand, because the deployer does not remove it. */
   readonly keepsManualAnnotation?: true;
-  /** How to keep an object that no annotation keeps. */
+  /** Advice on preventing the deletion if no annotation can prevent it. */
   readonly keepAdvice?: string;
 }
 
-export interface RemovedObject extends PrunePolicy {
+export interface PrunedObject extends PrunePolicy {
   readonly live: Value;
-  /** Why it is deleted, where that is not its absence from the unit's files. */
+  /** Why the object is deleted, if the reason is not its absence from the apply unit's files. */
   readonly cause?: string;
-  /** Deleting it also deletes what it deployed. */
+  /** Whether deleting the object also deletes the objects that it deployed. */
   readonly cascades?: boolean;
 }

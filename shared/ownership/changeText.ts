@@ -3,45 +3,45 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
-import { explainNotation, type SpellingCause } from "./compareValues.ts";
+import { explainNotation, type NotationDifference } from "./compareValues.ts";
 import type { DefaultsContext } from "./defaults.ts";
 import { shortenPair } from "./differingText.ts";
-import { composeMessage, type Statement } from "./finding.ts";
+import { composeMessage, type FindingStatement } from "./finding.ts";
 import { formatList, pluralize, shortenPath, shortenValue } from "./words.ts";
 
 /** A field's live value and its value in the manifest. */
-export interface Change {
+export interface FieldValueChange {
   readonly path: FieldPath;
   readonly live?: Value | undefined;
   readonly sent?: Value | undefined;
 }
 
 /** Returns "live 5, file 3"; for a list or map, which items differ; for equivalent values, why they are equivalent. */
-export function describeChange(context: DefaultsContext, change: Change): string {
+export function describeChange(context: DefaultsContext, change: FieldValueChange): string {
   const { live, sent } = change;
-  const same = explainEquivalence(context, change);
-  if (same !== undefined) return composeMessage({ verdict: "note", ...same });
-  const changes = compareParts(live, sent);
+  const equivalence = explainEquivalence(context, change);
+  if (equivalence !== undefined) return composeMessage({ verdict: "note", ...equivalence });
+  const changes = compareCollections(live, sent);
   if (changes === undefined) return formatLiveAndFile(live, sent);
   const { lacks, adds, differs } = changes;
-  const parts = [
-    ...(lacks.length > 0 ? [`is missing ${describeParts(changes, lacks)}`] : []),
-    ...(adds.length > 0 ? [`adds ${describeParts(changes, adds)}`] : []),
-    ...(differs.length > 0 ? [`changes ${describeParts(changes, differs)}`] : []),
+  const phrases = [
+    ...(lacks.length > 0 ? [`is missing ${describeItemsOrKeys(changes, lacks)}`] : []),
+    ...(adds.length > 0 ? [`adds ${describeItemsOrKeys(changes, adds)}`] : []),
+    ...(differs.length > 0 ? [`changes ${describeItemsOrKeys(changes, differs)}`] : []),
   ];
-  return parts.length === 0 ? "the file has the same items in another order" : `the file ${formatList(parts)}`;
+  return phrases.length === 0 ? "the file has the same items in another order" : `the file ${formatList(phrases)}`;
 }
 
 /** Prints both values, shortening long strings to the part that differs: "live …:1.4.1, file …:1.5.0". */
 export function formatLiveAndFile(live: Value | undefined, sent: Value | undefined): string {
-  const [before, inFile] =
+  const [liveText, manifestText] =
     live === undefined || sent === undefined
       ? [live, sent].map((value) => (value === undefined ? "none" : shortenValue(value, 40)))
       : shortenPair(live, sent);
-  return `live ${before}, file ${inFile}`;
+  return `live ${liveText}, file ${manifestText}`;
 }
 
-const maxPart = 40;
+const maxItemNameLength = 40;
 
 /**
  * Explains why the API server treats two equivalent values (1024Mi and 1Gi) as different, and advises which to write. Returns undefined if
@@ -49,22 +49,24 @@ const maxPart = 40;
  */
 export function explainEquivalence(
   context: DefaultsContext,
-  { path, live, sent }: Change,
-): Pick<Statement, "detail" | "advice"> | undefined {
+  { path, live, sent }: FieldValueChange,
+): Pick<FindingStatement, "detail" | "advice"> | undefined {
   const causes = live === undefined || sent === undefined ? undefined : explainNotation(context, path, live, sent);
   if (causes === undefined || live === undefined || sent === undefined) return undefined;
   const name = shortenPath(path);
   if (isList(live) || isMap(live))
-    return { detail: `${name} differs only in ${formatList(causes.map((cause) => spellingsWithin[cause]))}` };
-  const [here, there] = causes.includes("numberOrText") ? [shortenValue(sent), shortenValue(live)] : [String(sent), String(live)];
+    return { detail: `${name} differs only in ${formatList(causes.map((cause) => nestedPhrasesByCause[cause]))}` };
+  const [manifestText, liveText] = causes.includes("numberOrText")
+    ? [shortenValue(sent), shortenValue(live)]
+    : [String(sent), String(live)];
   if (causes.includes("bytes")) return { detail: `${name} is the same base64 as in the cluster, with other line breaks` };
   return {
-    detail: `${name} is ${here} here and ${there} in the cluster`,
-    advice: `Same ${scalarSpellings[causes[0] ?? "defaults"]}: write ${there}`,
+    detail: `${name} is ${manifestText} here and ${liveText} in the cluster`,
+    advice: `Same ${scalarNounsByCause[causes[0] ?? "defaults"]}: write ${liveText}`,
   };
 }
 
-const scalarSpellings: Readonly<Record<SpellingCause, string>> = {
+const scalarNounsByCause: Readonly<Record<NotationDifference, string>> = {
   numberOrText: "value",
   amount: "amount",
   duration: "duration",
@@ -72,7 +74,7 @@ const scalarSpellings: Readonly<Record<SpellingCause, string>> = {
   defaults: "value",
 };
 
-const spellingsWithin: Readonly<Record<SpellingCause, string>> = {
+const nestedPhrasesByCause: Readonly<Record<NotationDifference, string>> = {
   numberOrText: "a number that is text there",
   amount: "how a quantity is written",
   duration: "how a duration is written",
@@ -81,7 +83,7 @@ const spellingsWithin: Readonly<Record<SpellingCause, string>> = {
 };
 
 /** The names of the list items or map keys that the file omits, adds or changes. */
-export interface PartChanges {
+export interface CollectionChanges {
   readonly noun: "item" | "key";
   readonly lacks: readonly string[];
   readonly adds: readonly string[];
@@ -89,107 +91,113 @@ export interface PartChanges {
 }
 
 /** Compares two lists or maps, ignoring missing server defaults. Returns undefined for other values. */
-export function compareParts(live: Value | undefined, sent: Value | undefined): PartChanges | undefined {
+export function compareCollections(live: Value | undefined, sent: Value | undefined): CollectionChanges | undefined {
   if (isList(live) && (isList(sent) || sent === null)) return compareItems(live, sent ?? []);
   if (!isMap(live) || !(isMap(sent) || sent === null)) return undefined;
-  const inFile = sent ?? new Map<string, Value>();
-  const others = [...inFile].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
-  const changed = others.filter(([key, value]) => !isWithin(value, live.get(key) ?? null));
+  const sentMap = sent ?? new Map<string, Value>();
+  const differingEntries = [...sentMap].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
+  const nonSubsetEntries = differingEntries.filter(([key, value]) => !isSubsetOfLive(value, live.get(key) ?? null));
   // If there are other changes, assume that a value with fewer fields only lacks the server's defaults.
-  const differs = changed.length === 0 && live.size === inFile.size ? others : changed;
+  const reportedEntries = nonSubsetEntries.length === 0 && live.size === sentMap.size ? differingEntries : nonSubsetEntries;
   return {
     noun: "key",
-    lacks: [...live.keys()].filter((key) => !inFile.has(key)),
-    adds: [...inFile.keys()].filter((key) => !live.has(key)),
-    differs: differs.map(([key, value]) => `${key} from ${shortenPair(live.get(key) ?? null, value).join(" to ")}`),
+    lacks: [...live.keys()].filter((key) => !sentMap.has(key)),
+    adds: [...sentMap.keys()].filter((key) => !live.has(key)),
+    differs: reportedEntries.map(([key, value]) => `${key} from ${shortenPair(live.get(key) ?? null, value).join(" to ")}`),
   };
 }
 
-function compareItems(live: ValueList, sent: ValueList): PartChanges {
-  const added = [...sent];
-  const lost: Value[] = [];
-  const withFewerKeys: string[] = [];
+function compareItems(live: ValueList, sent: ValueList): CollectionChanges {
+  const unmatchedSentItems = [...sent];
+  const unmatchedLiveItems: Value[] = [];
+  const fewerKeysDescriptions: string[] = [];
   for (const item of live) {
-    const own = takeMatching(added, item);
-    if (own === undefined) lost.push(item);
-    else if (isMap(own) && isMap(item) && own.size < item.size)
-      withFewerKeys.push(`${nameItem(item)} without ${formatList([...item.keys()].filter((key) => !own.has(key)))}`);
+    const sentItem = takeMatchingItem(unmatchedSentItems, item);
+    if (sentItem === undefined) unmatchedLiveItems.push(item);
+    else if (isMap(sentItem) && isMap(item) && sentItem.size < item.size)
+      fewerKeysDescriptions.push(`${getItemDisplayName(item)} without ${formatList([...item.keys()].filter((key) => !sentItem.has(key)))}`);
   }
-  const lacks: Value[] = [];
-  const differs: string[] = [];
-  const byName = new Map(added.map((item) => [identifyItem(item), item]));
-  const changed = new Set<Value>();
-  for (const item of lost) {
-    const own = byName.get(identifyItem(item));
-    if (own === undefined || changed.has(own)) lacks.push(item);
+  const missingItems: Value[] = [];
+  const changeDescriptions: string[] = [];
+  const sentItemsByIdentity = new Map(unmatchedSentItems.map((item) => [getItemIdentity(item), item]));
+  const changedSentItems = new Set<Value>();
+  for (const item of unmatchedLiveItems) {
+    const sentItem = sentItemsByIdentity.get(getItemIdentity(item));
+    if (sentItem === undefined || changedSentItems.has(sentItem)) missingItems.push(item);
     else {
-      changed.add(own);
-      differs.push(typeof own === "string" ? shortenPair(item, own).join(" to ") : `${nameItem(own)}${describeChangedKeys(item, own)}`);
+      changedSentItems.add(sentItem);
+      changeDescriptions.push(
+        typeof sentItem === "string"
+          ? shortenPair(item, sentItem).join(" to ")
+          : `${getItemDisplayName(sentItem)}${describeChangedKeys(item, sentItem)}`,
+      );
     }
   }
   return {
     noun: "item",
-    lacks: [...new Set(lacks.map(nameItem))],
-    adds: [...new Set(added.filter((item) => !changed.has(item)).map(nameItem))],
+    lacks: [...new Set(missingItems.map(getItemDisplayName))],
+    adds: [...new Set(unmatchedSentItems.filter((item) => !changedSentItems.has(item)).map(getItemDisplayName))],
     // If there are other changes, assume that an item with fewer fields only lacks the server's defaults.
-    differs: lost.length + added.length === 0 ? withFewerKeys : differs,
+    differs: unmatchedLiveItems.length + unmatchedSentItems.length === 0 ? fewerKeysDescriptions : changeDescriptions,
   };
 }
 
-/** Equal for two versions of one item of an atomic list, such as `--log=info` and `--log=debug`. */
-export function identifyItem(item: Value): string {
-  return (typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined) ?? nameItem(item);
+/** A key that is equal for the old and new version of an atomic list's item, such as `--log=info` and `--log=debug`. */
+export function getItemIdentity(item: Value): string {
+  return (typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined) ?? getItemDisplayName(item);
 }
 
 /** A message suffix that names the changed keys: " in schema and served". */
 function describeChangedKeys(live: Value, sent: Value): string {
   if (!isMap(live) || !isMap(sent)) return "";
-  const keys = [...sent].filter(([key, value]) => !isWithin(value, live.get(key) ?? null)).map(([key]) => key);
+  const keys = [...sent].filter(([key, value]) => !isSubsetOfLive(value, live.get(key) ?? null)).map(([key]) => key);
   return keys.length === 0 ? "" : ` in ${formatList(keys)}`;
 }
 
-/** `the item "dedicated"`, `the keys "a" and "b"`. Descriptions of several words stay unquoted. */
-export function describeParts({ noun }: Pick<PartChanges, "noun">, names: readonly string[]): string {
+/**
+ * Names list items or map keys for a message: `the item "dedicated"`, `the keys "a" and "b"`. Descriptions of several words stay unquoted.
+ */
+export function describeItemsOrKeys({ noun }: Pick<CollectionChanges, "noun">, names: readonly string[]): string {
   return `the ${pluralize(names.length, noun, `${noun}s`)} ${formatList(names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name)))}`;
 }
 
 /** A list item's display name: its name or key, a rule's subject, or else its first value. */
-export function nameItem(item: Value): string {
-  const named = isMap(item) ? namingKeys.map((key) => item.get(key)).find((value) => value !== undefined) : item;
-  const isNamed = isList(named) ? named.every((value) => typeof value === "string") : typeof named === "string";
-  const name = isNamed ? (isList(named) ? named : [named]).join(", ") : String(findFirstScalar(item) ?? "");
-  return name.length <= maxPart && /^[\w./:, -]+$/.test(name) ? name : shortenValue(item, maxPart);
+export function getItemDisplayName(item: Value): string {
+  const nameValue = isMap(item) ? itemNameKeys.map((key) => item.get(key)).find((value) => value !== undefined) : item;
+  const isNamed = isList(nameValue) ? nameValue.every((value) => typeof value === "string") : typeof nameValue === "string";
+  const name = isNamed ? (isList(nameValue) ? nameValue : [nameValue]).join(", ") : String(findFirstScalar(item) ?? "");
+  return name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name) ? name : shortenValue(item, maxItemNameLength);
 }
 
-/** The first text or number in a list or map, however deep. */
+/** Finds the first scalar in a value, searching lists and maps depth first. */
 function findFirstScalar(value: Value): Value | undefined {
   if (!isMap(value) && !isList(value)) return value;
-  for (const part of value.values()) {
-    const found = findFirstScalar(part);
-    if (found !== undefined) return found;
+  for (const child of value.values()) {
+    const scalar = findFirstScalar(child);
+    if (scalar !== undefined) return scalar;
   }
   return undefined;
 }
 
-const namingKeys: readonly string[] = ["name", "key", "host", "resources", "nonResourceURLs", "path", "type"];
+const itemNameKeys: readonly string[] = ["name", "key", "host", "resources", "nonResourceURLs", "path", "type"];
 
 /** Removes and returns the item that corresponds to the live one, if any. */
-function takeMatching(items: Value[], live: Value): Value | undefined {
-  const exact = items.findIndex((item) => equalValues(item, live));
-  const at = exact >= 0 ? exact : items.findIndex((item) => isWithin(item, live));
-  return at >= 0 ? items.splice(at, 1)[0] : undefined;
+function takeMatchingItem(items: Value[], live: Value): Value | undefined {
+  const exactIndex = items.findIndex((item) => equalValues(item, live));
+  const matchIndex = exactIndex >= 0 ? exactIndex : items.findIndex((item) => isSubsetOfLive(item, live));
+  return matchIndex >= 0 ? items.splice(matchIndex, 1)[0] : undefined;
 }
 
 /** Whether the sent value is a subset of the live value. */
-function isWithin(sent: Value, live: Value): boolean {
+function isSubsetOfLive(sent: Value, live: Value): boolean {
   if (isMap(sent) && isMap(live)) {
     return [...sent].every(([key, value]) => {
-      const other = live.get(key);
-      return other !== undefined && isWithin(value, other);
+      const liveValue = live.get(key);
+      return liveValue !== undefined && isSubsetOfLive(value, liveValue);
     });
   }
   if (isList(sent) && isList(live)) {
-    return sent.length === live.length && sent.every((item, index) => isWithin(item, live[index] as Value));
+    return sent.length === live.length && sent.every((item, index) => isSubsetOfLive(item, live[index] as Value));
   }
   return equalValues(sent, live);
 }

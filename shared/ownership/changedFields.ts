@@ -16,7 +16,7 @@ import { memoize } from "./memoize.ts";
 import { predict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** A map, list or scalar that is there before and after the apply. */
+/** A field that exists both before and after the apply, with different values. */
 export interface ChangedField {
   readonly path: FieldPath;
   readonly type: SchemaType;
@@ -34,7 +34,7 @@ export const listChangedFields: (snapshot: Snapshot) => readonly ChangedField[] 
 });
 
 /** Whether server defaulting restores the previous value. */
-export function isRefilled(snapshot: Snapshot, { path, before, after }: ChangedField): boolean {
+export function isRestoredByDefaulting(snapshot: Snapshot, { path, before, after }: ChangedField): boolean {
   return equalValues(withDefaults(snapshot, path, after, before).value, before);
 }
 
@@ -45,9 +45,9 @@ function* walkChanges(path: FieldPath, before: Value, after: Value, type: Schema
   const isKeyedList = isList(before) && isList(after) && atom?.list?.relationship === "associative";
   yield { path, type, before, after, isLeaf: !isGranularMap && !isKeyedList };
   if (isGranularMap) {
-    for (const [key, was] of before) {
-      const [is, below] = [after.get(key), fieldType(type, key)];
-      if (is !== undefined && below !== undefined) yield* walkChanges([...path, field(key)], was, is, below);
+    for (const [key, oldValue] of before) {
+      const [newValue, childType] = [after.get(key), fieldType(type, key)];
+      if (newValue !== undefined && childType !== undefined) yield* walkChanges([...path, field(key)], oldValue, newValue, childType);
     }
   } else if (isKeyedList) {
     for (const pair of pairItems(path, after, before, type)) yield* walkChanges(pair.path, pair.live, pair.sent, pair.type);
@@ -58,37 +58,41 @@ function* walkChanges(path: FieldPath, before: Value, after: Value, type: Schema
 export interface ChangeExtent {
   /** The number of changed fields, excluding those that defaulting restores. */
   readonly fields: number;
-  /** A change of the pod template: its controller replaces the pods. */
+  /** Whether the apply changes the pod template, so that the workload's controller replaces the pods. */
   readonly rollsOut: boolean;
 }
 
-/** How much an apply changes; undefined where it is not predicted to change the live object. Computed once. */
+/**
+ * Counts the fields that an apply changes and detects a rollout; undefined unless the apply is predicted to change the live object.
+ * Memoized.
+ */
 export const measureChange: (snapshot: Snapshot) => ChangeExtent | undefined = memoize((snapshot) => {
   const prediction = predict(snapshot);
   if (prediction.verdict !== "changes" || prediction.result === undefined || snapshot.live.state !== "live") return undefined;
   const { added, modified, removed } = compare(snapshot.live.live.object, prediction.result.object, snapshot.kind.type);
   const { refilled, respelled } = findHarmlessChanges(snapshot);
-  const changed = [added, modified, removed].flatMap(listLeafPaths).filter((path) => !refilled.has(printPath(path)));
-  const replaces = workloads.includes(snapshot.object.kind) && !defersRollout(prediction.result.object);
-  const rollsOut = replaces && changed.some((path) => isAtOrBelow(path, template) && !respelled.has(printPath(path)));
-  return { fields: changed.length, rollsOut };
+  const changedPaths = [added, modified, removed].flatMap(listLeafPaths).filter((path) => !refilled.has(printPath(path)));
+  const isRollingWorkload = rollingWorkloadKinds.includes(snapshot.object.kind) && !defersRollout(prediction.result.object);
+  const triggersRollout =
+    isRollingWorkload && changedPaths.some((path) => isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)));
+  return { fields: changedPaths.length, rollsOut: triggersRollout };
 });
 
 /** Finds the leaves that defaulting restores or that change only in notation. Controllers compare pod templates semantically. */
 function findHarmlessChanges(snapshot: Snapshot): Readonly<Record<"refilled" | "respelled", ReadonlySet<string>>> {
-  const found = { refilled: new Set<string>(), respelled: new Set<string>() };
+  const harmlessChanges = { refilled: new Set<string>(), respelled: new Set<string>() };
   for (const change of listChangedFields(snapshot)) {
     const { path, before, after, isLeaf } = change;
     if (!isLeaf) continue;
-    if (isRefilled(snapshot, change)) found.refilled.add(printPath(path));
-    else if (explainNotation(snapshot, path, before, after) !== undefined) found.respelled.add(printPath(path));
+    if (isRestoredByDefaulting(snapshot, change)) harmlessChanges.refilled.add(printPath(path));
+    else if (explainNotation(snapshot, path, before, after) !== undefined) harmlessChanges.respelled.add(printPath(path));
   }
-  return found;
+  return harmlessChanges;
 }
 
-const template = fieldPath("spec", "template");
+const podTemplatePath = fieldPath("spec", "template");
 const managedFieldsPath = fieldPath("metadata", "managedFields");
-const workloads: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
+const rollingWorkloadKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
 /** Whether the workload is paused or uses the OnDelete update strategy. */
 function defersRollout(object: Value): boolean {

@@ -5,7 +5,7 @@
  * Counterparts in Go: kubectl's `patcher`, Helm 3's `createPatch`.
  */
 
-import { namespaceField, setByServer } from "../apply/acceptedOutcome.ts";
+import { namespaceFieldSet, serverSetMetadata } from "../apply/acceptedOutcome.ts";
 import { normalizeAsStored, normalizeStoredMetadata } from "../apply/asStored.ts";
 import { maxAnnotationBytes } from "../apply/lastApplied.ts";
 import { restoreResetFields, withoutManagedFields } from "../apply/liveObject.ts";
@@ -14,15 +14,15 @@ import { predictUpdate } from "../apply/predictUpdate.ts";
 import { withServerFields } from "../apply/serverFields.ts";
 import { applyJsonMergePatch, createJsonMergePatch, withoutNulls } from "../clientside/jsonMerge.ts";
 import { parseLastApplied, refuseOversizedAnnotations, withLastApplied } from "../clientside/lastApplied.ts";
-import type { Patched } from "../clientside/patching.ts";
+import type { PatchResult } from "../clientside/patching.ts";
 import { applyStrategicPatch } from "../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../clientside/strategicDiff.ts";
 import { equalValues } from "../fieldpath/compare.ts";
-import { iteratePaths, leaves, setOfAll, union } from "../fieldpath/set.ts";
+import { fieldSetFromPaths, iteratePaths, leaves, union } from "../fieldpath/set.ts";
 import { isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { extractItems, removeItems } from "../typed/remove.ts";
-import { fieldSetOf } from "../typed/toFieldSet.ts";
+import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
 import { getTrackingManager, isAddedByManager } from "./deployers.ts";
 import { copyFields, listIgnoredPaths } from "./ignoredFields.ts";
@@ -31,68 +31,84 @@ import { memoize } from "./memoize.ts";
 import { findOwnEntry, readLastAppliedObject } from "./owners.ts";
 import { dropsUnknownFields, findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import { addTrackingMetadata, getSentObject } from "./sentObject.ts";
-import type { Applier, LiveObject, Names, Snapshot } from "./snapshot.ts";
+import type { Applier, LiveObject, ManagerNameSettings, Snapshot } from "./snapshot.ts";
 
 /** Predicts the result of a client-side apply. It never conflicts, and no request is sent if the client cannot build the patch. */
 export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutcome {
   const { object, kind, applier } = snapshot;
-  const before = asMap(withoutManagedFields(live.object));
+  const liveObject = asMap(withoutManagedFields(live.object));
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
-  const patched = buildWrittenObject(snapshot, live, before);
-  if ("problem" in patched) {
-    const { message, undecided, path } = patched.problem;
-    return undecided ? { verdict: "undecided", reasons: [message], conflicts: [] } : { verdict: "refused", code: 400, message, path };
+  const patchResult = buildWrittenObject(snapshot, live, liveObject);
+  if ("problem" in patchResult) {
+    const { message, isUnpredictable, path } = patchResult.problem;
+    return isUnpredictable ? { verdict: "undecided", reasons: [message], conflicts: [] } : { verdict: "refused", code: 400, message, path };
   }
-  const unknown = dropsUnknownFields(snapshot) ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared") : [];
-  const declared =
-    unknown.length === 0 ? patched.value : removeItems(patched.value, setOfAll(unknown.map(getValidationErrorPath)), kind.type);
-  const stored = (isBuiltIn ? normalizeAsStored : normalizeStoredMetadata)(declared, before, kind.type);
+  const unknownFieldErrors = dropsUnknownFields(snapshot) ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared") : [];
+  const withoutUnknownFields =
+    unknownFieldErrors.length === 0
+      ? patchResult.value
+      : removeItems(patchResult.value, fieldSetFromPaths(unknownFieldErrors.map(getValidationErrorPath)), kind.type);
+  const normalizedObject = (isBuiltIn ? normalizeAsStored : normalizeStoredMetadata)(withoutUnknownFields, liveObject, kind.type);
   // A cluster-scoped object gets no namespace, even if the file sets one.
-  const written = restoreResetFields(stored, before, union(union(setByServer, namespaceField), kind.resetFields));
-  const after = withServerFields(written, before);
+  const writtenObject = restoreResetFields(
+    normalizedObject,
+    liveObject,
+    union(union(serverSetMetadata, namespaceFieldSet), kind.resetFields),
+  );
+  const storedObject = withServerFields(writtenObject, liveObject);
   const manager = applier.decided ? applier.manager : "";
-  const managedFields = predictUpdate({ live, object: written, type: kind.type, manager, subresource: "", resetFields: kind.resetFields });
-  return { verdict: "accepted", created: false, unchanged: equalValues(after, before), object: after, managedFields };
+  const managedFields = predictUpdate({
+    live,
+    object: writtenObject,
+    type: kind.type,
+    manager,
+    subresource: "",
+    resetFields: kind.resetFields,
+  });
+  return { verdict: "accepted", created: false, unchanged: equalValues(storedObject, liveObject), object: storedObject, managedFields };
 }
 
 /** The patched live object, or the manifest itself for a replace. */
-function buildWrittenObject(snapshot: Snapshot, live: LiveObject, before: ValueMap): Patched {
+function buildWrittenObject(snapshot: Snapshot, live: LiveObject, liveObject: ValueMap): PatchResult {
   const { object, kind, applier } = snapshot;
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
   if (applier.decided && applier.with === "replace") {
-    const sent = addTrackingMetadata(
+    const sentObject = addTrackingMetadata(
       getSentObject(snapshot),
-      { manager: applier.manager, fields: fieldSetOf(before, kind.type) },
-      before,
+      { manager: applier.manager, fields: computeFieldSet(liveObject, kind.type) },
+      liveObject,
       snapshot.policy,
     );
-    return { value: asMap(isBuiltIn ? sent : withoutNulls(sent)) };
+    return { value: asMap(isBuiltIn ? sentObject : withoutNulls(sentObject)) };
   }
   const patch = computeClientPatch(snapshot, live);
   if ("problem" in patch) return patch;
-  return isBuiltIn ? applyStrategicPatch(before, patch.value, kind.type) : { value: applyJsonMergePatch(before, patch.value) };
+  return isBuiltIn ? applyStrategicPatch(liveObject, patch.value, kind.type) : { value: applyJsonMergePatch(liveObject, patch.value) };
 }
 
-/** The patch that the client sends, empty where nothing differs; or why it can't make one. */
-export function computeClientPatch(snapshot: Snapshot, live: LiveObject): Patched {
+/** Computes the patch that a client-side apply sends (empty if nothing differs), or the problem that prevents it. */
+export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchResult {
   const { object, kind, applier } = snapshot;
   const isHelm = applier.decided && applier.with === "helm3";
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
   const current = asMap(withoutManagedFields(live.object));
   const original = readLastSent(snapshot) ?? new Map<string, Value>();
   // The stored release lacks the tracking labels that Helm adds to the request.
-  const marked = isHelm ? current : original;
-  const before = { manager: applier.decided ? getTrackingManager(applier) : "", fields: fieldSetOf(marked, kind.type) };
-  const sent = addTrackingMetadata(getSentObject(snapshot), before, marked, snapshot.policy);
-  const modified = asMap(isHelm ? sent : withLastApplied(sent));
+  const trackingSource = isHelm ? current : original;
+  const previousOwnership = {
+    manager: applier.decided ? getTrackingManager(applier) : "",
+    fields: computeFieldSet(trackingSource, kind.type),
+  };
+  const sentObject = addTrackingMetadata(getSentObject(snapshot), previousOwnership, trackingSource, snapshot.policy);
+  const modified = asMap(isHelm ? sentObject : withLastApplied(sentObject));
   if (!isHelm && parseLastApplied(live.object).problem !== undefined)
     return { problem: { path: [], message: isBuiltIn ? "invalid JSON document" : "Invalid JSON Document" } };
   if (isBuiltIn) return createStrategicPatch({ original, modified, current }, kind.type);
   // For a custom resource, Helm 3 sends the diff between releases and ignores the live object.
   if (isHelm && !snapshot.policy?.correctsDrift) return createJsonMergePatch({ original, modified, current: original });
-  // Drift correction then resets the other fields, except those that it ignores.
-  const compared = isHelm ? asMap(copyFields(current, original, setOfAll(listIgnoredPaths(snapshot)), kind.type)) : current;
-  return createJsonMergePatch({ original, modified, current: compared });
+  // With drift correction, the patch is computed against the live object, except for the fields that the deployer ignores.
+  const comparisonBase = isHelm ? asMap(copyFields(current, original, fieldSetFromPaths(listIgnoredPaths(snapshot)), kind.type)) : current;
+  return createJsonMergePatch({ original, modified, current: comparisonBase });
 }
 
 /**
@@ -105,17 +121,17 @@ export const readLastSent: (snapshot: Snapshot) => ValueMap | undefined = memoiz
   if (!applier.decided || live.state !== "live") return undefined;
   if (applier.with !== "helm3") return readLastAppliedObject(live.live);
   if (released !== undefined) return asMap(getSentObject({ ...snapshot, object: { ...object, value: released } }));
-  const own = findOwnEntry(snapshot);
-  if (own === undefined) return undefined;
-  const sent = [...iteratePaths(leaves(own.fields))].filter(
+  const helmEntry = findOwnEntry(snapshot);
+  if (helmEntry === undefined) return undefined;
+  const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
     (path) =>
       isAddedByManager(getTrackingManager(applier), path) || wasSentEmpty(snapshot, path) || compareWithDefault(snapshot, path) === "other",
   );
   const liveValue = withoutManagedFields(live.live.object);
-  const found = asMap(extractItems(liveValue, setOfAll(sent), kind.type, true));
-  if (findBundledKind(object.apiVersion, object.kind) !== undefined) return found;
-  const recorded = asMap(extractItems(liveValue, leaves(own.fields), kind.type, true));
-  return estimateLastSent(asMap(getSentObject(snapshot)), { found, recorded, live: asMap(liveValue) });
+  const likelySentValues = asMap(extractItems(liveValue, fieldSetFromPaths(likelySentPaths), kind.type, true));
+  if (findBundledKind(object.apiVersion, object.kind) !== undefined) return likelySentValues;
+  const helmOwnedValues = asMap(extractItems(liveValue, leaves(helmEntry.fields), kind.type, true));
+  return estimateLastSent(asMap(getSentObject(snapshot)), { found: likelySentValues, recorded: helmOwnedValues, live: asMap(liveValue) });
 });
 
 /**
@@ -123,35 +139,39 @@ export const readLastSent: (snapshot: Snapshot) => ValueMap | undefined = memoiz
  * manager. Until the release is read, assume that the chart's value for such a field is unchanged.
  */
 function estimateLastSent(manifest: ValueMap, { found, recorded, live }: Record<"found" | "recorded" | "live", ValueMap>): ValueMap {
-  const before = new Map(found);
+  const estimatedLastSent = new Map(found);
   for (const [key, value] of manifest) {
-    const [own, liveValue] = [recorded.get(key), live.get(key)];
+    const [helmOwnedValue, liveValue] = [recorded.get(key), live.get(key)];
     if (liveValue === undefined) continue;
-    if (own !== undefined && equalValues(own, liveValue)) before.set(key, liveValue);
-    else if (!isMap(value) || !isMap(liveValue)) before.set(key, value);
-    else before.set(key, estimateLastSent(value, { found: asMap(found.get(key) ?? null), recorded: asMap(own ?? null), live: liveValue }));
+    if (helmOwnedValue !== undefined && equalValues(helmOwnedValue, liveValue)) estimatedLastSent.set(key, liveValue);
+    else if (!isMap(value) || !isMap(liveValue)) estimatedLastSent.set(key, value);
+    else
+      estimatedLastSent.set(
+        key,
+        estimateLastSent(value, { found: asMap(found.get(key) ?? null), recorded: asMap(helmOwnedValue ?? null), live: liveValue }),
+      );
   }
-  return before;
+  return estimatedLastSent;
 }
 
 /** The server's error if the last-applied annotation exceeds the size limit, otherwise undefined. */
 export const checkAnnotationSize: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { applier, object } = snapshot;
   // JSON escapes a character to at most six characters.
-  const isShort = (object.range.end - object.range.start) * 6 <= maxAnnotationBytes;
-  if (isShort || !applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
+  const isSurelyWithinLimit = (object.range.end - object.range.start) * 6 <= maxAnnotationBytes;
+  if (isSurelyWithinLimit || !applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
   return refuseOversizedAnnotations(withLastApplied(getSentObject(snapshot)));
 });
 
 /** The name of the client that computes the patch: "kubectl apply", "Argo CD", "Helm 3". */
-export function nameClient(applier: Applier, names: Pick<Names, "aliases">): string {
+export function getClientName(applier: Applier, names: Pick<ManagerNameSettings, "aliases">): string {
   if (!applier.decided || applier.with === "helm3") return "Helm 3";
   const identity = { manager: applier.manager, operation: "Update", apiVersion: "", subresource: "" } as const;
   return findKnownManager(identity)?.kind === "deployer" || applier.with === "replace" ? nameManager(identity, names) : "kubectl apply";
 }
 
 /** The option, or the replacement tool, that switches this client to server-side apply. */
-export function nameServerSideOption({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
+export function getServerSideOptionName({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
   return policy?.advice?.serverSideOption ?? (applier.decided && applier.with === "helm3" ? "Helm 4" : "--server-side");
 }
 

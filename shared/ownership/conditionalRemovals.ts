@@ -6,14 +6,17 @@ import { findLeftovers } from "./leftovers.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** The fields that the apply removes if the manifest is all that its field manager applies. Empty where that is known either way. */
+/**
+ * The fields that the apply would remove, assuming that the manifest is everything its field manager applies. Empty if the manifest is
+ * known to be complete or partial.
+ */
 export const findConditionalRemovals: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
   const { applier } = snapshot;
   if (!applier.decided || getCompleteness(snapshot) !== "unknown") return [];
-  const complete = { ...snapshot, applier: { ...applier, partial: false } };
-  const { removed } = findDroppedFields(complete);
-  const takenOver = findLeftovers(complete).filter(
-    ({ owner, path }) => isAdopted(complete, owner) && !removed.some((field) => isAtOrBelow(path, field.path)),
+  const completeSnapshot = { ...snapshot, applier: { ...applier, partial: false } };
+  const { removed } = findDroppedFields(completeSnapshot);
+  const adoptedLeftovers = findLeftovers(completeSnapshot).filter(
+    ({ owner, path }) => isAdopted(completeSnapshot, owner) && !removed.some((field) => isAtOrBelow(path, field.path)),
   );
-  return [...removed, ...takenOver.map(({ path, live }): RemovedField => ({ path, live, becomes: "none", others: [] }))];
+  return [...removed, ...adoptedLeftovers.map(({ path, live }): RemovedField => ({ path, live, becomes: "none", others: [] }))];
 });

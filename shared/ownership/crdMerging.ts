@@ -3,11 +3,11 @@
  * Invariant: runs in time linear in the CRD's size, and skips the contents of atomic lists and maps, where strategies have no effect.
  */
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
-import { isList, isMap, maxDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { formatList } from "./words.ts";
 
 /** One version of a CRD. */
-export interface DefinedVersion {
+export interface CrdVersion {
   readonly name: string;
   /** Undefined if `served` is missing, which the server rejects. */
   readonly served: boolean | undefined;
@@ -19,22 +19,22 @@ export interface DefinedVersion {
 /** A list or map of a custom resource: its path in the CRD and its display path in the resource. */
 export interface SchemaLocation {
   readonly path: FieldPath;
-  /** `.spec.servers[].ports` */
+  /** The display path in the custom resource, such as `.spec.servers[].ports`. */
   readonly name: string;
 }
 
 /** An atomic list whose items have a required name that could serve as a merge key. */
-export interface UnmergedList extends SchemaLocation {
+export interface MergeableAtomicList extends SchemaLocation {
   readonly nameField: string;
 }
 
 /** A list or map whose merge strategy differs from the live CRD's. */
-export interface MergeChange extends SchemaLocation {
-  readonly what: "list" | "map";
+export interface MergeStrategyChange extends SchemaLocation {
+  readonly collectionKind: "list" | "map";
   /** The strategy as displayed: "atomic", "a set", "merged by name and port", "granular". */
-  readonly live: string;
-  readonly sent: string;
-  /** `rekeyed`: granular before and after, but with different merge keys. */
+  readonly liveStrategy: string;
+  readonly sentStrategy: string;
+  /** The new merge behavior. `rekeyed` means granular before and after, but with different merge keys. */
   readonly becomes: "atomic" | "granular" | "rekeyed";
 }
 
@@ -44,7 +44,7 @@ export function isCrd({ apiVersion, kind }: { readonly apiVersion: string; reado
 }
 
 /** The versions that a CRD lists. */
-export function listCrdVersions(crd: Value): readonly DefinedVersion[] {
+export function listCrdVersions(crd: Value): readonly CrdVersion[] {
   const versions = valueAt(crd, "spec", "versions");
   return (isList(versions) ? versions : []).flatMap((version, index) => {
     const name = stringAt(version, "name");
@@ -55,85 +55,97 @@ export function listCrdVersions(crd: Value): readonly DefinedVersion[] {
   });
 }
 
-/** Finds atomic lists that could merge by name. Lists already in the live CRD are skipped; `mergeChanges` covers those. */
-export function findUnmergedLists(version: DefinedVersion, live: DefinedVersion | undefined): readonly UnmergedList[] {
-  const found: UnmergedList[] = [];
-  walk(version, live, (schema, other, location) => {
-    if (isAtomic(other)) return false;
-    if (getType(schema) !== "array" || schema.has(listType)) return !isAtomic(schema);
+/** Finds atomic lists that could merge by name. Lists already in the live CRD are skipped; `findMergeStrategyChanges` covers those. */
+export function findMergeableAtomicLists(version: CrdVersion, liveVersion: CrdVersion | undefined): readonly MergeableAtomicList[] {
+  const atomicLists: MergeableAtomicList[] = [];
+  walkSchemaPairs(version, liveVersion, (schema, liveSchema, location) => {
+    if (isAtomic(liveSchema)) return false;
+    if (getSchemaType(schema) !== "array" || schema.has(listTypeKeyword)) return !isAtomic(schema);
     const nameField = findKeyField(schema.get("items"));
-    if (nameField !== undefined && (!isMap(other) || getType(other) !== "array")) found.push({ ...location, nameField });
+    if (nameField !== undefined && (!isMap(liveSchema) || getSchemaType(liveSchema) !== "array"))
+      atomicLists.push({ ...location, nameField });
     return false;
   });
-  return found;
+  return atomicLists;
 }
 
 /** Finds the lists and maps of a version whose merge strategy differs from the live CRD's. */
-export function mergeChanges(version: DefinedVersion, live: DefinedVersion): readonly MergeChange[] {
-  const found: MergeChange[] = [];
-  walk(version, live, (schema, other, location) => {
-    if (!isMap(other) || getType(schema) !== getType(other)) return false;
-    const what = getType(schema) === "array" ? "list" : "map";
-    const [before, now] = [describeMerging(other), describeMerging(schema)];
-    if (before === undefined || now === undefined) return false;
-    if (before === now) return !isAtomic(schema);
-    const becomes = isAtomic(schema) ? "atomic" : isAtomic(other) ? "granular" : "rekeyed";
-    const keyword = what === "map" ? mapType : schema.get(listType) === other.get(listType) ? listKeys : listType;
-    found.push({ ...location, path: [...location.path, field(keyword)], what, live: before, sent: now, becomes });
+export function findMergeStrategyChanges(version: CrdVersion, liveVersion: CrdVersion): readonly MergeStrategyChange[] {
+  const changes: MergeStrategyChange[] = [];
+  walkSchemaPairs(version, liveVersion, (schema, liveSchema, location) => {
+    if (!isMap(liveSchema) || getSchemaType(schema) !== getSchemaType(liveSchema)) return false;
+    const collectionKind = getSchemaType(schema) === "array" ? "list" : "map";
+    const [liveStrategy, sentStrategy] = [describeMergeStrategy(liveSchema), describeMergeStrategy(schema)];
+    if (liveStrategy === undefined || sentStrategy === undefined) return false;
+    if (liveStrategy === sentStrategy) return !isAtomic(schema);
+    const becomes = isAtomic(schema) ? "atomic" : isAtomic(liveSchema) ? "granular" : "rekeyed";
+    const keyword =
+      collectionKind === "map"
+        ? mapTypeKeyword
+        : schema.get(listTypeKeyword) === liveSchema.get(listTypeKeyword)
+          ? listMapKeysKeyword
+          : listTypeKeyword;
+    changes.push({ ...location, path: [...location.path, field(keyword)], collectionKind, liveStrategy, sentStrategy, becomes });
     return false;
   });
-  return found;
+  return changes;
 }
 
-const listType = "x-kubernetes-list-type";
-const listKeys = "x-kubernetes-list-map-keys";
-const mapType = "x-kubernetes-map-type";
+const listTypeKeyword = "x-kubernetes-list-type";
+const listMapKeysKeyword = "x-kubernetes-list-map-keys";
+const mapTypeKeyword = "x-kubernetes-map-type";
 
 /** Visits each schema of a version with its live counterpart. The visitor decides whether to descend. */
-function walk(
-  version: DefinedVersion,
-  live: DefinedVersion | undefined,
-  visit: (schema: ValueMap, other: Value | undefined, location: SchemaLocation) => boolean,
+function walkSchemaPairs(
+  version: CrdVersion,
+  liveVersion: CrdVersion | undefined,
+  visit: (schema: ValueMap, liveSchema: Value | undefined, location: SchemaLocation) => boolean,
 ): void {
-  const descend = (schema: Value | undefined, other: Value | undefined, location: SchemaLocation, depth: number): void => {
-    if (!isMap(schema) || depth > maxDepth || !visit(schema, other, location)) return;
+  const descend = (schema: Value | undefined, liveSchema: Value | undefined, location: SchemaLocation, depth: number): void => {
+    if (!isMap(schema) || depth > maxNestingDepth || !visit(schema, liveSchema, location)) return;
     const properties = schema.get("properties");
     for (const [name, property] of isMap(properties) ? properties : []) {
       const path = [...location.path, ...fieldPath("properties", name)];
-      descend(property, valueAt(other, "properties", name), { path, name: `${location.name}.${name}` }, depth + 1);
+      descend(property, valueAt(liveSchema, "properties", name), { path, name: `${location.name}.${name}` }, depth + 1);
     }
-    for (const [keyword, sign] of [
+    for (const [keyword, displaySuffix] of [
       ["items", "[]"],
       ["additionalProperties", "[*]"],
     ] as const) {
       const path = [...location.path, field(keyword)];
-      descend(schema.get(keyword), valueAt(other, keyword), { path, name: `${location.name}${sign}` }, depth + 1);
+      descend(schema.get(keyword), valueAt(liveSchema, keyword), { path, name: `${location.name}${displaySuffix}` }, depth + 1);
     }
   };
-  descend(version.schema, live?.schema, { path: [...version.path, ...fieldPath("schema", "openAPIV3Schema")], name: "" }, 0);
+  descend(version.schema, liveVersion?.schema, { path: [...version.path, ...fieldPath("schema", "openAPIV3Schema")], name: "" }, 0);
 }
 
-function getType(schema: Value): string | undefined {
+function getSchemaType(schema: Value): string | undefined {
   return stringAt(schema, "type");
 }
 
 function isAtomic(schema: Value | undefined): boolean {
-  return describeMerging(schema) === "atomic";
+  return describeMergeStrategy(schema) === "atomic";
 }
 
-/** How a list or map merges; undefined for everything else. */
-function describeMerging(schema: Value | undefined): string | undefined {
+/** Describes the merge strategy of a list or map schema; undefined for other types. */
+function describeMergeStrategy(schema: Value | undefined): string | undefined {
   const type = stringAt(schema, "type");
-  if (type === "object") return stringAt(schema, mapType) ?? "granular";
+  if (type === "object") return stringAt(schema, mapTypeKeyword) ?? "granular";
   if (type !== "array") return undefined;
-  const list = stringAt(schema, listType) ?? "atomic";
-  const keys = valueAt(schema, listKeys);
-  return list === "map" ? `merged by ${formatList((isList(keys) ? keys : []).map(String))}` : list === "set" ? "a set" : list;
+  const listStrategy = stringAt(schema, listTypeKeyword) ?? "atomic";
+  const keys = valueAt(schema, listMapKeysKeyword);
+  return listStrategy === "map"
+    ? `merged by ${formatList((isList(keys) ? keys : []).map(String))}`
+    : listStrategy === "set"
+      ? "a set"
+      : listStrategy;
 }
 
-/** The required field that identifies an item. */
-function findKeyField(items: Value | undefined): string | undefined {
-  const required = valueAt(items, "required");
-  if (stringAt(items, "type") !== "object" || !isList(required)) return undefined;
-  return ["name", "key", "id"].find((name) => required.includes(name) && stringAt(items, "properties", name, "type") === "string");
+/** Finds a required string field (`name`, `key` or `id`) that could serve as a list's merge key. */
+function findKeyField(itemSchema: Value | undefined): string | undefined {
+  const requiredFields = valueAt(itemSchema, "required");
+  if (stringAt(itemSchema, "type") !== "object" || !isList(requiredFields)) return undefined;
+  return ["name", "key", "id"].find(
+    (name) => requiredFields.includes(name) && stringAt(itemSchema, "properties", name, "type") === "string",
+  );
 }

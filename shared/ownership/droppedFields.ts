@@ -13,9 +13,9 @@ import { has, hasAtOrBelow } from "../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { touchesPlaceholder } from "../manifest/placeholders.ts";
 import { resolve } from "../schema/resolve.ts";
-import { existingPart, listParts, typeAtPath, valueAtPath } from "../typed/atPath.ts";
+import { findExistingPrefix, listValueChildren, typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { findPreviouslySent, getCompleteness, listDroppedPaths } from "./completeness.ts";
-import { compareWithDefault, type Default, findDefault } from "./defaults.ts";
+import { compareWithDefault, type FieldDefault, findDefault } from "./defaults.ts";
 import { isAdopted } from "./deployers.ts";
 import { describeFieldGroup, formatPaths } from "./groupByAncestor.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
@@ -28,8 +28,8 @@ import type { Snapshot } from "./snapshot.ts";
 import { isRequired } from "./withoutField.ts";
 import { nameOwners, pluralize, shortenPath, shortenValue } from "./words.ts";
 
-/** The fields that the apply stops managing. Memoized. */
-export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(findDropped);
+/** Finds the fields that the applier sent before and the manifest no longer has, grouped by what the apply does to them. Memoized. */
+export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(computeDroppedFields);
 
 /** Fields that the manifest no longer has, grouped by outcome. */
 export interface DroppedFields {
@@ -42,8 +42,8 @@ export interface DroppedFields {
 export interface RemovedField {
   readonly path: FieldPath;
   readonly live: Value;
-  /** The default that replaces it. */
-  readonly becomes: Default;
+  /** The server default that replaces the removed value, or "none" or "unknown". */
+  readonly becomes: FieldDefault;
   /** Other managers that own descendants, which are removed too. */
   readonly others: readonly ManagedFieldsEntry[];
 }
@@ -52,64 +52,81 @@ export interface RemovedField {
 export interface KeptField {
   readonly path: FieldPath;
   readonly live: Value;
-  readonly keepers: readonly ManagedFieldsEntry[];
+  readonly remainingOwners: readonly ManagedFieldsEntry[];
 }
 
-/** A field that stays in the live object, since the server copies it back from a sibling that the manifest lacks too. */
+/**
+ * A dropped field that stays in the live object, because the server defaults it from a sibling field that the manifest does not set either.
+ */
 export interface CopiedField {
   readonly path: FieldPath;
   readonly live: Value;
-  readonly from: string;
+  readonly sourceField: string;
 }
 
-const noneDropped: DroppedFields = { removed: [], kept: [], copied: [] };
+const noDroppedFields: DroppedFields = { removed: [], kept: [], copied: [] };
 
-function findDropped(snapshot: Snapshot): DroppedFields {
+function computeDroppedFields(snapshot: Snapshot): DroppedFields {
   const { applier, kind, live, object } = snapshot;
-  if (snapshot.duplicates !== undefined) return noneDropped;
-  if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return noneDropped;
-  const own = findPreviouslySent(snapshot);
-  const dropped = [...(own === undefined ? [] : listDroppedPaths(snapshot, own)), ...findTakenOverPaths(snapshot)];
+  if (snapshot.duplicates !== undefined) return noDroppedFields;
+  if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return noDroppedFields;
+  const previouslySent = findPreviouslySent(snapshot);
+  const droppedPaths = [
+    ...(previouslySent === undefined ? [] : listDroppedPaths(snapshot, previouslySent)),
+    ...findTakenOverPaths(snapshot),
+  ];
   // A misspelled or duplicated field does not count as removed.
-  const repeated = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
-  const present = [...listMisspelledFields(snapshot), ...repeated.map(getValidationErrorPath)];
-  const paths = dropped.filter((path) => !present.some((field) => isAtOrBelow(path, field)));
-  if (paths.length === 0 || isPartial(snapshot)) return noneDropped;
-  const accepted = predictObjectAfter(snapshot);
-  if (accepted === undefined) return noneDropped;
-  const [after, ownEntry] = [withStringData(accepted), findOwnEntry(snapshot)];
+  const duplicateErrors = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
+  const invalidPaths = [...listMisspelledFields(snapshot), ...duplicateErrors.map(getValidationErrorPath)];
+  const paths = droppedPaths.filter((path) => !invalidPaths.some((field) => isAtOrBelow(path, field)));
+  if (paths.length === 0 || isPartial(snapshot)) return noDroppedFields;
+  const predictedObject = predictObjectAfter(snapshot);
+  if (predictedObject === undefined) return noDroppedFields;
+  const [objectAfterApply, ownEntry] = [withStringData(predictedObject), findOwnEntry(snapshot)];
 
-  const removed = new Map<string, RemovedField>();
-  const kept = new Map<string, KeptField>();
-  const copied: CopiedField[] = [];
+  const removedByPath = new Map<string, RemovedField>();
+  const keptByPath = new Map<string, KeptField>();
+  const copiedFields: CopiedField[] = [];
   for (const path of paths) {
-    const gone = findShortestAbsentPath(after, path, snapshot);
-    const left = findShortestAbsentPath(object.value, path, snapshot) ?? path;
-    // A list that loses all its items may still be in the file, with different items.
-    const at = gone === undefined || gone.length < left.length ? left : gone;
-    const value = valueAtPath(live.live.object, at, kind.type);
+    const absentAfterApplyPath = findShortestAbsentPath(objectAfterApply, path, snapshot);
+    const absentInManifestPath = findShortestAbsentPath(object.value, path, snapshot) ?? path;
+    // Report the deeper of the two absent paths: a list that loses all its old items may still be in the manifest, with different items.
+    const reportedPath =
+      absentAfterApplyPath === undefined || absentAfterApplyPath.length < absentInManifestPath.length
+        ? absentInManifestPath
+        : absentAfterApplyPath;
+    const value = valueAtPath(live.live.object, reportedPath, kind.type);
     // A null value leaves nothing to remove.
-    if (value === undefined || value === null || removed.has(printPath(at))) continue;
-    const othersAt = (fieldAt: FieldPath): readonly ManagedFieldsEntry[] =>
-      live.live.managedFields.filter((entry) => entry !== ownEntry && hasAtOrBelow(entry.fields, fieldAt) && !isAdopted(snapshot, entry));
-    const others = othersAt(at);
-    if (gone !== undefined) {
-      const becomes = findReplacingDefault(snapshot, after, at);
+    if (value === undefined || value === null || removedByPath.has(printPath(reportedPath))) continue;
+    const listOtherOwners = (ownedPath: FieldPath): readonly ManagedFieldsEntry[] =>
+      live.live.managedFields.filter((entry) => entry !== ownEntry && hasAtOrBelow(entry.fields, ownedPath) && !isAdopted(snapshot, entry));
+    const otherOwners = listOtherOwners(reportedPath);
+    if (absentAfterApplyPath !== undefined) {
+      const replacingDefault = findReplacingDefault(snapshot, objectAfterApply, reportedPath);
       // The default may depend on a placeholder that is substituted later.
-      if (becomes !== "none" && touchesPlaceholder(object, at.slice(0, -1), kind.type)) continue;
-      const lost = typeof becomes === "string" ? undefined : listKeysBeyondDefault(becomes.value, value);
-      if (lost !== undefined) {
-        for (const [key, was] of lost) {
-          const fieldAt = [...at, field(key)];
-          removed.set(printPath(fieldAt), { path: fieldAt, live: was, becomes: "none", others: othersAt(fieldAt) });
+      if (replacingDefault !== "none" && touchesPlaceholder(object, reportedPath.slice(0, -1), kind.type)) continue;
+      const lostEntries = typeof replacingDefault === "string" ? undefined : listKeysBeyondDefault(replacingDefault.value, value);
+      if (lostEntries !== undefined) {
+        for (const [key, lostValue] of lostEntries) {
+          const entryPath = [...reportedPath, field(key)];
+          removedByPath.set(printPath(entryPath), {
+            path: entryPath,
+            live: lostValue,
+            becomes: "none",
+            others: listOtherOwners(entryPath),
+          });
         }
-      } else if (typeof becomes === "string" || !equalValues(becomes.value, value))
-        removed.set(printPath(at), { path: at, live: value, becomes, others });
-      else if (becomes.from !== undefined && valueAtPath(object.value, [...at.slice(0, -1), field(becomes.from)], kind.type) === undefined)
-        copied.push({ path: at, live: value, from: becomes.from });
-    } else if (others.length > 0) kept.set(printPath(at), { path: at, live: value, keepers: others });
+      } else if (typeof replacingDefault === "string" || !equalValues(replacingDefault.value, value))
+        removedByPath.set(printPath(reportedPath), { path: reportedPath, live: value, becomes: replacingDefault, others: otherOwners });
+      else if (
+        replacingDefault.from !== undefined &&
+        valueAtPath(object.value, [...reportedPath.slice(0, -1), field(replacingDefault.from)], kind.type) === undefined
+      )
+        copiedFields.push({ path: reportedPath, live: value, sourceField: replacingDefault.from });
+    } else if (otherOwners.length > 0)
+      keptByPath.set(printPath(reportedPath), { path: reportedPath, live: value, remainingOwners: otherOwners });
   }
-  return { removed: [...removed.values()], kept: [...kept.values()], copied };
+  return { removed: [...removedByPath.values()], kept: [...keptByPath.values()], copied: copiedFields };
 }
 
 /** Whether the field manager sends, or may send, more than the manifest. */
@@ -118,17 +135,17 @@ export function isPartial(snapshot: Snapshot): boolean {
 }
 
 /**
- * The fields that the deployer takes over from other entries and the manifest lacks. Manual edits and earlier client-side applies are left
- * out: `edited-by-hand` and `left-behind` report their deletion.
+ * The fields that the deployer adopts from other managedFields entries and the manifest lacks. Manual edits and earlier client-side applies
+ * are excluded, because the rules `edited-by-hand` and `left-behind` report their deletion.
  */
 function findTakenOverPaths(snapshot: Snapshot): readonly FieldPath[] {
   const { live, object } = snapshot;
-  const hasOwnRule = (entry: ManagedFieldsEntry): boolean =>
+  const isReportedByOtherRule = (entry: ManagedFieldsEntry): boolean =>
     (isManualClient(entry.manager) && !writesWholeObjects(entry.manager)) ||
     (entry.operation === "Update" && has(entry.fields, lastAppliedPath)) ||
     isOwnButNotApply(snapshot, entry);
   return (live.state === "live" ? live.live.managedFields : [])
-    .filter((entry) => entry.apiVersion === object.apiVersion && isAdopted(snapshot, entry) && !hasOwnRule(entry))
+    .filter((entry) => entry.apiVersion === object.apiVersion && isAdopted(snapshot, entry) && !isReportedByOtherRule(entry))
     .flatMap((entry) => listDroppedPaths(snapshot, entry))
     .filter((path) => compareWithDefault(snapshot, path) === "other");
 }
@@ -137,10 +154,10 @@ function findTakenOverPaths(snapshot: Snapshot): readonly FieldPath[] {
  * The entries that a map has in addition to its default, such as a namespace's labels other than the name label. Undefined if the map is
  * not a superset of the default.
  */
-function listKeysBeyondDefault(usual: Value, live: Value): readonly (readonly [string, Value])[] | undefined {
-  if (!isMap(usual) || !isMap(live) || live.size <= usual.size) return undefined;
-  const isKept = [...usual].every(([key, value]) => live.has(key) && equalValues(live.get(key) ?? null, value));
-  return isKept ? [...live].filter(([key]) => !usual.has(key)) : undefined;
+function listKeysBeyondDefault(defaultValue: Value, live: Value): readonly (readonly [string, Value])[] | undefined {
+  if (!isMap(defaultValue) || !isMap(live) || live.size <= defaultValue.size) return undefined;
+  const containsDefault = [...defaultValue].every(([key, value]) => live.has(key) && equalValues(live.get(key) ?? null, value));
+  return containsDefault ? [...live].filter(([key]) => !defaultValue.has(key)) : undefined;
 }
 
 /**
@@ -155,9 +172,9 @@ export const findPossibleResets: (snapshot: Snapshot) => readonly RemovedField[]
     if (entry.subresource !== "scale") return [];
     return listDroppedPaths(snapshot, entry).flatMap((path) => {
       const value = valueAtPath(live.live.object, path, kind.type);
-      const becomes = findReplacingDefault(snapshot, live.live.object, path);
-      if (value === undefined || typeof becomes === "string" || equalValues(becomes.value, value)) return [];
-      return [{ path, live: value, becomes, others: [entry] }];
+      const replacingDefault = findReplacingDefault(snapshot, live.live.object, path);
+      if (value === undefined || typeof replacingDefault === "string" || equalValues(replacingDefault.value, value)) return [];
+      return [{ path, live: value, becomes: replacingDefault, others: [entry] }];
     });
   });
 });
@@ -166,8 +183,8 @@ export const findPossibleResets: (snapshot: Snapshot) => readonly RemovedField[]
 export function predictObjectAfter(snapshot: Snapshot): Value | undefined {
   const { verdict, forced, result } = predict(snapshot);
   if (verdict === "refused") {
-    const next = dropRefusedFields(snapshot);
-    return next === undefined || predict(next).verdict === "refused" ? undefined : predictObjectAfter(next);
+    const retrySnapshot = dropRefusedFields(snapshot);
+    return retrySnapshot === undefined || predict(retrySnapshot).verdict === "refused" ? undefined : predictObjectAfter(retrySnapshot);
   }
   if (verdict !== "conflict" || forced === undefined) return result?.object;
   const outcome = forced();
@@ -178,67 +195,74 @@ export function predictObjectAfter(snapshot: Snapshot): Value | undefined {
  * Whether the live value survives if the file omits the field. Simulates an apply without any of the fields that other managers set, after
  * the deployer's usual adoption of entries.
  */
-export function staysWithout(snapshot: Snapshot, { path, live }: Pick<FieldConflict, "path" | "live">): boolean {
+export function survivesIfOmitted(snapshot: Snapshot, { path, live }: Pick<FieldConflict, "path" | "live">): boolean {
   const { applier, kind, object } = snapshot;
   // Helm 3 finds the field in its last release, so omitting it removes it.
   if (applier.decided && applier.with === "helm3") return false;
   if (live === undefined || kind.schemaSource === "deduced" || isRequired(object, path)) return false;
-  const left = valueAtPath(withoutOthersFields(snapshot), path, kind.type);
-  return left !== undefined && equalValues(left, live);
+  const remainingValue = valueAtPath(predictWithoutOthersFields(snapshot), path, kind.type);
+  return remainingValue !== undefined && equalValues(remainingValue, live);
 }
 
 /** The live object after applying the manifest without the fields that other managers set. */
-const withoutOthersFields: (snapshot: Snapshot) => Value | undefined = memoize((snapshot) => {
+const predictWithoutOthersFields: (snapshot: Snapshot) => Value | undefined = memoize((snapshot) => {
   const { object, kind } = snapshot;
-  const others = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].map(({ path }) => path);
-  const value = withoutFields(object.value, others, kind.type);
+  const contestedPaths = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].map(({ path }) => path);
+  const value = withoutFields(object.value, contestedPaths, kind.type);
   return predictObjectAfter({ ...snapshot, object: { ...object, value } });
 });
 
-function findReplacingDefault({ object, kind }: Snapshot, after: Value, path: FieldPath): Default {
-  const siblings = path.length === 1 ? after : valueAtPath(after, path.slice(0, -1), kind.type);
+function findReplacingDefault({ object, kind }: Snapshot, objectAfterApply: Value, path: FieldPath): FieldDefault {
+  const siblings = path.length === 1 ? objectAfterApply : valueAtPath(objectAfterApply, path.slice(0, -1), kind.type);
   return isMap(siblings) ? findDefault({ object, kind }, path, siblings) : "none";
 }
 
 function findShortestAbsentPath(value: Value, path: FieldPath, { kind }: Snapshot): FieldPath | undefined {
-  const existing = existingPart(value, path, kind.type);
-  return existing.length === path.length ? undefined : path.slice(0, existing.length + 1);
+  const existingPrefix = findExistingPrefix(value, path, kind.type);
+  return existingPrefix.length === path.length ? undefined : path.slice(0, existingPrefix.length + 1);
 }
 
-/** What an apply does to the fields, in words: "cut replicas from 5 to 1, the default", "delete a and b". The worst comes first. `ending` conjugates the verbs. */
-export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedField[], ending: "" | "s" = ""): readonly string[] {
-  const reset = fields.flatMap(({ path, live, becomes }) => {
+/**
+ * Describes removed fields as phrases, most severe first: "cut replicas from 5 to 1, the default", "delete a and b". `verbSuffix` is
+ * appended to each verb ("deletes").
+ */
+export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedField[], verbSuffix: "" | "s" = ""): readonly string[] {
+  const resetPhrases = fields.flatMap(({ path, live, becomes }) => {
     if (typeof becomes === "string") return [];
     const verb = typeof live === "number" && typeof becomes.value === "number" && becomes.value < live ? "cut" : "reset";
-    return [`${verb}${ending} ${shortenPath(path)} from ${shortenValue(live, 40)} to ${shortenValue(becomes.value, 40)}, the default`];
+    return [`${verb}${verbSuffix} ${shortenPath(path)} from ${shortenValue(live, 40)} to ${shortenValue(becomes.value, 40)}, the default`];
   });
-  const emptied = fields.flatMap(({ path, live, becomes, others }) => {
+  const otherOwnerPhrases = fields.flatMap(({ path, live, becomes, others }) => {
     if (becomes !== "none" || others.length === 0) return [];
     const owners = nameOwners(snapshot, others);
     const isScalar = !isMap(live) && !isList(live);
     return [
       isScalar
-        ? `delete${ending} ${describeFieldGroup([{ path }], live)}, which ${owners} set`
-        : `delete${ending} ${shortenPath(path)}, including fields owned by ${owners}`,
+        ? `delete${verbSuffix} ${describeFieldGroup([{ path }], live)}, which ${owners} set`
+        : `delete${verbSuffix} ${shortenPath(path)}, including fields owned by ${owners}`,
     ];
   });
-  const deleted = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
-  const unknown = fields.filter(({ becomes }) => becomes === "unknown");
-  const [first] = deleted;
+  const deletedFields = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
+  const unknownDefaultFields = fields.filter(({ becomes }) => becomes === "unknown");
+  const [firstDeleted] = deletedFields;
   return [
-    ...reset,
-    ...emptied,
-    ...(first === undefined
+    ...resetPhrases,
+    ...otherOwnerPhrases,
+    ...(firstDeleted === undefined
       ? []
-      : [`delete${ending} ${deleted.length === 1 ? describeFieldGroup(deleted, first.live) : formatPaths(deleted)}`]),
-    ...(unknown.length === 0
+      : [
+          `delete${verbSuffix} ${deletedFields.length === 1 ? describeFieldGroup(deletedFields, firstDeleted.live) : formatPaths(deletedFields)}`,
+        ]),
+    ...(unknownDefaultFields.length === 0
       ? []
-      : [`delete${ending} ${formatPaths(unknown)} or reset${ending} ${pluralize(unknown.length, "it", "them")} to a default`]),
+      : [
+          `delete${verbSuffix} ${formatPaths(unknownDefaultFields)} or reset${verbSuffix} ${pluralize(unknownDefaultFields.length, "it", "them")} to a default`,
+        ]),
   ];
 }
 
-/** One item under its old and its new key. */
-interface MovedItem {
+/** A list item whose merge key the manifest changes, with its path and value before and after. */
+interface RekeyedListItem {
   readonly from: FieldPath;
   readonly to: FieldPath;
   readonly old: Value;
@@ -249,34 +273,36 @@ interface MovedItem {
   readonly losers: readonly ManagedFieldsEntry[];
 }
 
-/** The moved items of a snapshot; computed once. */
-export const findMovedItems: (snapshot: Snapshot) => readonly MovedItem[] = memoize(findMoved);
+/** Finds the list items whose merge key the manifest changes. Memoized. */
+export const findRekeyedItems: (snapshot: Snapshot) => readonly RekeyedListItem[] = memoize(computeRekeyedItems);
 
 /** The dropped fields, excluding list items that only changed their key. */
-export function findDroppedExceptMoved(snapshot: Snapshot): DroppedFields {
+export function findDroppedExceptRekeyed(snapshot: Snapshot): DroppedFields {
   const { removed, kept, copied } = findDroppedFields(snapshot);
-  const moved = findMovedItems(snapshot);
-  const stays = ({ path }: { readonly path: FieldPath }): boolean => !moved.some(({ from }) => equalPaths(from, path));
-  return moved.length === 0 ? { removed, kept, copied } : { removed: removed.filter(stays), kept: kept.filter(stays), copied };
+  const rekeyedItems = findRekeyedItems(snapshot);
+  const isNotRekeyed = ({ path }: { readonly path: FieldPath }): boolean => !rekeyedItems.some(({ from }) => equalPaths(from, path));
+  return rekeyedItems.length === 0
+    ? { removed, kept, copied }
+    : { removed: removed.filter(isNotRekeyed), kept: kept.filter(isNotRekeyed), copied };
 }
 
-function findMoved(snapshot: Snapshot): readonly MovedItem[] {
+function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
   const { removed, kept } = findDroppedFields(snapshot);
-  const old = [
+  const droppedItems = [
     ...removed.map(({ path, live, others }) => ({ from: path, old: live, keepers: [], losers: others })),
-    ...kept.map(({ path, live, keepers }) => ({ from: path, old: live, keepers, losers: [] })),
+    ...kept.map(({ path, live, remainingOwners }) => ({ from: path, old: live, keepers: remainingOwners, losers: [] })),
   ].filter(({ from }) => from.at(-1)?.kind === "key");
-  const byList = new Map<string, typeof old>();
-  for (const item of old) {
-    const list = printPath(item.from.slice(0, -1));
-    byList.set(list, [...(byList.get(list) ?? []), item]);
+  const itemsByListPath = new Map<string, typeof droppedItems>();
+  for (const item of droppedItems) {
+    const listPath = printPath(item.from.slice(0, -1));
+    itemsByListPath.set(listPath, [...(itemsByListPath.get(listPath) ?? []), item]);
   }
-  return [...byList.values()].flatMap((items) => {
-    const [first] = items;
-    if (first === undefined) return [];
-    return listNewItems(snapshot, first.from.slice(0, -1)).flatMap(({ path, value, keys }) => {
-      const alike = items.filter(({ old: candidate }) => isAlike(candidate, value, keys));
-      return alike.length === 1 ? alike.map((item) => ({ ...item, to: path, now: value })) : [];
+  return [...itemsByListPath.values()].flatMap((items) => {
+    const [firstItem] = items;
+    if (firstItem === undefined) return [];
+    return listNewItems(snapshot, firstItem.from.slice(0, -1)).flatMap(({ path, value, keys }) => {
+      const similarItems = items.filter(({ old: candidate }) => sharesNonKeyField(candidate, value, keys));
+      return similarItems.length === 1 ? similarItems.map((item) => ({ ...item, to: path, now: value })) : [];
     });
   });
 }
@@ -284,22 +310,22 @@ function findMoved(snapshot: Snapshot): readonly MovedItem[] {
 /** The items that the manifest's list has and the live one lacks. */
 function listNewItems(
   { object, kind, live }: Snapshot,
-  at: FieldPath,
+  listPath: FieldPath,
 ): readonly { path: FieldPath; value: Value; keys: readonly string[] }[] {
-  const type = typeAtPath(kind.type, at);
-  const before = live.state === "live" ? live.live.object : undefined;
+  const type = typeAtPath(kind.type, listPath);
+  const liveObject = live.state === "live" ? live.live.object : undefined;
   const keys = (type && resolve(type)?.list?.keys) ?? [];
-  return listParts(valueAtPath(object.value, at, kind.type), type).flatMap(({ element, value }) => {
-    const path = [...at, element];
-    return element.kind === "index" || valueAtPath(before, path, kind.type) !== undefined ? [] : [{ path, value, keys }];
+  return listValueChildren(valueAtPath(object.value, listPath, kind.type), type).flatMap(({ element, value }) => {
+    const path = [...listPath, element];
+    return element.kind === "index" || valueAtPath(liveObject, path, kind.type) !== undefined ? [] : [{ path, value, keys }];
   });
 }
 
 /** Whether two items have a non-key field in common. */
-function isAlike(old: Value, now: Value, keys: readonly string[]): boolean {
-  if (!isMap(old) || !isMap(now)) return false;
-  return [...now].some(([name, value]) => {
-    const other = old.get(name);
-    return other !== undefined && !keys.includes(name) && equalValues(other, value);
+function sharesNonKeyField(oldItem: Value, newItem: Value, keys: readonly string[]): boolean {
+  if (!isMap(oldItem) || !isMap(newItem)) return false;
+  return [...newItem].some(([name, value]) => {
+    const oldValue = oldItem.get(name);
+    return oldValue !== undefined && !keys.includes(name) && equalValues(oldValue, value);
   });
 }

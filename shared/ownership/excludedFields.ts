@@ -18,49 +18,51 @@ import { type ExclusionRule, exclusionRules } from "./validation/exclusions.ts";
 import { getStructName, isUnset } from "./validation/model.ts";
 
 /** The mutually exclusive field pairs that the apply would produce, in manifest order. Memoized. */
-export const findExclusions: (snapshot: Snapshot) => readonly Exclusion[] = memoize(findExcluded);
+export const findExclusiveFieldPairs: (snapshot: Snapshot) => readonly ExclusiveFieldPair[] = memoize(computeExclusiveFieldPairs);
 
 /** A manifest field and an incompatible live field that the apply does not remove. */
-interface Exclusion {
+interface ExclusiveFieldPair {
   readonly path: FieldPath;
   readonly stays: FieldPath;
   /** The managers that own the remaining field or its descendants; empty if it is unowned. */
   readonly keepers: readonly ManagedFieldsEntry[];
 }
 
-function findExcluded(snapshot: Snapshot): readonly Exclusion[] {
+function computeExclusiveFieldPairs(snapshot: Snapshot): readonly ExclusiveFieldPair[] {
   const { object, kind, live } = snapshot;
   if (live.state !== "live") return [];
-  const { live: current } = live;
+  const { live: liveObject } = live;
   return listChangedFields(snapshot).flatMap(({ path, type, after }) => {
     const rule = exclusionRules.get(getStructName(type));
-    const sent = rule === undefined ? undefined : valueAtPath(object.value, path, kind.type);
-    if (rule === undefined || !isMap(sent) || !isMap(after)) return [];
-    return findViolatedPairs(path, sent, after, rule).map((pair) => ({
+    const sentValue = rule === undefined ? undefined : valueAtPath(object.value, path, kind.type);
+    if (rule === undefined || !isMap(sentValue) || !isMap(after)) return [];
+    return findViolatedPairs(path, sentValue, after, rule).map((pair) => ({
       ...pair,
-      keepers: listRemainingOwners(current, pair.stays, kind.type),
+      keepers: listRemainingOwners(liveObject, pair.stays, kind.type),
     }));
   });
 }
 
 function listRemainingOwners(live: LiveObject, path: FieldPath, type: SchemaType): readonly ManagedFieldsEntry[] {
-  const { owners, below } = findOwners(live, path, type);
-  return [...new Set([...owners, ...below.map(({ owner }) => owner)].map(({ entry }) => entry))];
+  const { owners, descendantOwners } = findOwners(live, path, type);
+  return [...new Set([...owners, ...descendantOwners.map(({ owner }) => owner)].map(({ entry }) => entry))];
 }
 
 function findViolatedPairs(
   path: FieldPath,
-  sent: ValueMap,
-  after: ValueMap,
+  sentMap: ValueMap,
+  mergedMap: ValueMap,
   rule: ExclusionRule,
-): readonly Pick<Exclusion, "path" | "stays">[] {
-  const isSent = (name: string): boolean => !isUnset(sent.get(name));
-  const staying = (name: string): boolean => !isSent(name) && !isUnset(after.get(name));
-  const at = (name: string): FieldPath => [...path, field(name)];
+): readonly Pick<ExclusiveFieldPair, "path" | "stays">[] {
+  const isSent = (name: string): boolean => !isUnset(sentMap.get(name));
+  const remainsFromLive = (name: string): boolean => !isSent(name) && !isUnset(mergedMap.get(name));
+  const toChildPath = (name: string): FieldPath => [...path, field(name)];
   if ("oneOf" in rule) {
-    const [own, stays] = [rule.oneOf.find(isSent), rule.oneOf.find(staying)];
-    return own === undefined || stays === undefined ? [] : [{ path: at(own), stays: at(stays) }];
+    const [sentField, remainingField] = [rule.oneOf.find(isSent), rule.oneOf.find(remainsFromLive)];
+    return sentField === undefined || remainingField === undefined
+      ? []
+      : [{ path: toChildPath(sentField), stays: toChildPath(remainingField) }];
   }
-  const excluded = sent.get(rule.field) === rule.is && staying(rule.excludes);
-  return excluded ? [{ path: at(rule.field), stays: at(rule.excludes) }] : [];
+  const isViolated = sentMap.get(rule.field) === rule.is && remainsFromLive(rule.excludes);
+  return isViolated ? [{ path: toChildPath(rule.field), stays: toChildPath(rule.excludes) }] : [];
 }

@@ -10,21 +10,29 @@ import type { Snapshot } from "./snapshot.ts";
 
 /** Finds all server-set fields, including harmless ones, because they are cleaned up together. */
 export function findServerSetFields({ object, kind }: Pick<Snapshot, "object" | "kind">): readonly FieldPath[] {
-  const status = has(kind.resetFields, fieldPath("status")) || isEmptyMap(valueAt(object.value, "status")) ? [["status"]] : [];
-  const names = [...metadataFields.map((name) => ["metadata", name]), ...annotations, ...templateTimes, ...status];
-  return names.filter((path) => valueAt(object.value, ...path) !== undefined).map((path) => fieldPath(...path));
+  const statusPaths = has(kind.resetFields, fieldPath("status")) || isEmptyMap(valueAt(object.value, "status")) ? [["status"]] : [];
+  const candidatePaths = [
+    ...serverSetMetadataFields.map((name) => ["metadata", name]),
+    ...exportedAnnotationPaths,
+    ...templateTimestampPaths,
+    ...statusPaths,
+  ];
+  return candidatePaths.filter((path) => valueAt(object.value, ...path) !== undefined).map((path) => fieldPath(...path));
 }
 
 /** Finds `creationTimestamp: null` in templates. Generators emit it, and the applier then owns the field. */
 export function findNullTemplateTimestamps({ object }: Pick<Snapshot, "object">): readonly FieldPath[] {
-  return templateTimes.filter((path) => valueAt(object.value, ...path) === null).map((path) => fieldPath(...path));
+  return templateTimestampPaths.filter((path) => valueAt(object.value, ...path) === null).map((path) => fieldPath(...path));
 }
 
-const metadataFields = ["managedFields", "uid", "resourceVersion", "creationTimestamp", "generation", "selfLink"];
-const annotations = [lastAppliedAnnotation, "deployment.kubernetes.io/revision"].map((key) => ["metadata", "annotations", key]);
-const templateTimes = [["template"], ["spec", "template"], ["spec", "jobTemplate"], ["spec", "jobTemplate", "spec", "template"]].map(
-  (template) => [...template, "metadata", "creationTimestamp"],
-);
+const serverSetMetadataFields = ["managedFields", "uid", "resourceVersion", "creationTimestamp", "generation", "selfLink"];
+const exportedAnnotationPaths = [lastAppliedAnnotation, "deployment.kubernetes.io/revision"].map((key) => ["metadata", "annotations", key]);
+const templateTimestampPaths = [
+  ["template"],
+  ["spec", "template"],
+  ["spec", "jobTemplate"],
+  ["spec", "jobTemplate", "spec", "template"],
+].map((templatePath) => [...templatePath, "metadata", "creationTimestamp"]);
 
 function isEmptyMap(value: Value | undefined): boolean {
   return isMap(value) && value.size === 0;

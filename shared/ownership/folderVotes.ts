@@ -1,27 +1,33 @@
 /** The majority applier of a folder: the fallback for objects whose managedFields name none. */
-import type { Applier, ApplyWith } from "./snapshot.ts";
+import type { Applier, ApplyMethod } from "./snapshot.ts";
 
 /** Counts the appliers of a folder's objects, as a fallback for objects whose applier cannot be inferred. */
 export function createFolderVotes(): FolderVotes {
-  const tallies = new Map<string, Pick<Vote, "manager" | "with" | "agreeing">>();
-  let decided = 0;
+  const talliesByApplier = new Map<string, Pick<MajorityApplier, "manager" | "with" | "agreeing">>();
+  let totalVoteCount = 0;
 
-  function count(applier: Applier, delta: number): void {
+  function adjustTally(applier: Applier, delta: number): void {
     if (!applier.decided || applier.isMethodAssumed) return;
     const { manager, with: method } = applier;
-    const id = `${manager} ${method}`;
-    const agreeing = (tallies.get(id)?.agreeing ?? 0) + delta;
-    if (agreeing === 0) tallies.delete(id);
-    else tallies.set(id, { manager, with: method, agreeing });
-    decided += delta;
+    const applierKey = `${manager} ${method}`;
+    const agreeing = (talliesByApplier.get(applierKey)?.agreeing ?? 0) + delta;
+    if (agreeing === 0) talliesByApplier.delete(applierKey);
+    else talliesByApplier.set(applierKey, { manager, with: method, agreeing });
+    totalVoteCount += delta;
   }
 
   return {
-    add: (applier) => count(applier, 1),
-    remove: (applier) => count(applier, -1),
-    result() {
-      const winner = [...tallies.values()].find(({ agreeing }) => agreeing / decided > 0.5);
-      return winner && { ...winner, total: decided, isClear: decided >= 3 && winner.agreeing / decided >= 0.8 };
+    add: (applier) => adjustTally(applier, 1),
+    remove: (applier) => adjustTally(applier, -1),
+    getMajority() {
+      const majorityApplier = [...talliesByApplier.values()].find(({ agreeing }) => agreeing / totalVoteCount > 0.5);
+      return (
+        majorityApplier && {
+          ...majorityApplier,
+          total: totalVoteCount,
+          isClear: totalVoteCount >= 3 && majorityApplier.agreeing / totalVoteCount >= 0.8,
+        }
+      );
     },
   };
 }
@@ -30,14 +36,14 @@ export function createFolderVotes(): FolderVotes {
 export interface FolderVotes {
   add(applier: Applier): void;
   remove(applier: Applier): void;
-  /** The most common applier. */
-  result(): Vote | undefined;
+  /** The applier of more than half of the counted objects, if there is one. */
+  getMajority(): MajorityApplier | undefined;
 }
 
 /** The applier that most objects of a folder have. */
-export interface Vote {
+export interface MajorityApplier {
   readonly manager: string;
-  readonly with: ApplyWith;
+  readonly with: ApplyMethod;
   readonly agreeing: number;
   readonly total: number;
   /** True with at least three votes and 80% agreement. The vote is then used if an object's managedFields are inconclusive. */

@@ -19,7 +19,7 @@ import { fieldType, resolve } from "../schema/resolve.ts";
 import { typeBelow, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { indexItems } from "../typed/listItem.ts";
-import { type Difference, findFirstDifference, isEmpty, pairItems } from "./compareValues.ts";
+import { findFirstDifference, isZeroValue, pairItems, type ValueDifference } from "./compareValues.ts";
 import { type DefaultsContext, withDefaults } from "./defaults.ts";
 import { findDroppedFields, isPartial, predictObjectAfter } from "./droppedFields.ts";
 import { restoreIgnoredValues } from "./ignoredFields.ts";
@@ -34,58 +34,70 @@ import type { Snapshot } from "./snapshot.ts";
 export const findImmutableChanges: (snapshot: Snapshot) => readonly ImmutableChange[] = memoize((snapshot) => {
   if (snapshot.live.state !== "live") return [];
   const { object, policy } = snapshot;
-  // A dry run of the unchanged manifest fails on ignored fields too.
-  const validated = policy?.ignore?.preservedBy === "json-patch" ? object.value : restoreIgnoredValues(snapshot);
-  const written = { ...snapshot, object: { ...object, value: convertMaskedStringData(validated) }, live: snapshot.live.live.object };
-  const removed = findDroppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
-    const constraint = becomes === "unknown" ? undefined : (findTableConstraint(written, path) ?? findRuleConstraint(written, path));
+  // If the deployer preserves ignored fields with a JSON patch, its dry run of the unpatched manifest still fails on them, so they are
+  // checked too.
+  const validatedManifest = policy?.ignore?.preservedBy === "json-patch" ? object.value : restoreIgnoredValues(snapshot);
+  const comparison = {
+    ...snapshot,
+    object: { ...object, value: convertMaskedStringData(validatedManifest) },
+    live: snapshot.live.live.object,
+  };
+  const immutableRemovals = findDroppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
+    const constraint = becomes === "unknown" ? undefined : (findTableConstraint(comparison, path) ?? findRuleConstraint(comparison, path));
     return constraint === undefined ? [] : [{ ...constraint, path, live, sent: undefined }];
   });
-  const changed = keepEffectiveChanges(written, [...findTableViolations(written), ...findRuleViolations(written)]);
-  const found = [...changed.map((change) => mapToStringData(change, object.value)), ...removed];
-  for (const lost of findLostImmutables(snapshot, written))
-    if (!found.some(({ immutablePath }) => immutablePath === lost.immutablePath)) found.push(lost);
-  return found;
+  const effectiveChanges = keepEffectiveChanges(comparison, [...findTableViolations(comparison), ...findRuleViolations(comparison)]);
+  const immutableChanges = [...effectiveChanges.map((change) => mapToStringData(change, object.value)), ...immutableRemovals];
+  for (const lostImmutable of findLostImmutables(snapshot, comparison))
+    if (!immutableChanges.some(({ immutablePath }) => immutablePath === lostImmutable.immutablePath)) immutableChanges.push(lostImmutable);
+  return immutableChanges;
 });
 
 /** Immutable values that the manifest empties, or leaves out of an atomic field. */
-function findLostImmutables(snapshot: Snapshot, written: WriteComparison): readonly ImmutableChange[] {
+function findLostImmutables(snapshot: Snapshot, comparison: WriteComparison): readonly ImmutableChange[] {
   const { object, kind, applier, duplicates } = snapshot;
-  // Admission fills in much of a Pod again, and `droppedFields` covers what a replacement loses.
+  // Pods are skipped because admission fills many of their fields in again. `findDroppedFields` already reports what a replace removes.
   if (object.kind === "Pod" || !applier.decided || applier.with === "replace" || duplicates !== undefined) return [];
-  const after = predict(snapshot).verdict === "refused" ? undefined : predictObjectAfter(snapshot);
-  if (after === undefined || !mayChangeImmutables(written, after)) return [];
-  return findLostValues(snapshot, convertMaskedStringData(after), written.live).flatMap((lost) => {
-    const constraint = findTableConstraint(written, lost.path) ?? findRuleConstraint(written, lost.path);
-    if (constraint === undefined || touchesPlaceholder(object, lost.path.slice(0, -1), kind.type)) return [];
-    // The rest of a partial manifest may send what this one leaves out.
-    const isSent = valueAtPath(object.value, findAtomicAncestor(kind.type, lost.path) ?? lost.path, kind.type) !== undefined;
-    return isSent || !isPartial(snapshot) ? [{ ...constraint, ...lost }] : [];
+  const objectAfter = predict(snapshot).verdict === "refused" ? undefined : predictObjectAfter(snapshot);
+  if (objectAfter === undefined || !mayChangeImmutables(comparison, objectAfter)) return [];
+  return findLostValues(snapshot, convertMaskedStringData(objectAfter), comparison.live).flatMap((lostValue) => {
+    const constraint = findTableConstraint(comparison, lostValue.path) ?? findRuleConstraint(comparison, lostValue.path);
+    if (constraint === undefined || touchesPlaceholder(object, lostValue.path.slice(0, -1), kind.type)) return [];
+    // If the manifest is partial, another part of it may send the omitted value, so only fields that it does send count.
+    const isSent = valueAtPath(object.value, findAtomicAncestor(kind.type, lostValue.path) ?? lostValue.path, kind.type) !== undefined;
+    return isSent || !isPartial(snapshot) ? [{ ...constraint, ...lostValue }] : [];
   });
 }
 
 /**
- * Avoids comparing whole objects if the parts that hold immutable fields are unchanged. A CRD's rules may be
- * anywhere.
+ * A quick check that avoids comparing whole objects: false if no field that holds an immutable value has changed. Always true for custom
+ * kinds, because a CRD's rules can be on any field.
  */
-function mayChangeImmutables({ object, live }: WriteComparison, after: Value): boolean {
+function mayChangeImmutables({ object, live }: WriteComparison, objectAfter: Value): boolean {
   if (findBundledKind(object.apiVersion, object.kind) === undefined) return true;
   return listTableEntries(object, live).some(({ steps }) => {
-    const names = steps.slice(0, steps.includes("[]") ? steps.indexOf("[]") : undefined).map((step) => step.slice(1));
-    return !equalValues(valueAt(after, ...names) ?? null, valueAt(live, ...names) ?? null);
+    const fieldNames = steps.slice(0, steps.includes("[]") ? steps.indexOf("[]") : undefined).map((step) => step.slice(1));
+    return !equalValues(valueAt(objectAfter, ...fieldNames) ?? null, valueAt(live, ...fieldNames) ?? null);
   });
 }
 
 /** Filters out changes that the server drops or overwrites before storing the object. */
-function keepEffectiveChanges(written: WriteComparison & DefaultsContext, changes: readonly ImmutableChange[]): readonly ImmutableChange[] {
-  const { object, kind } = written;
+function keepEffectiveChanges(
+  comparison: WriteComparison & DefaultsContext,
+  changes: readonly ImmutableChange[],
+): readonly ImmutableChange[] {
+  const { object, kind } = comparison;
   if (changes.length === 0) return [];
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
-  const stored = isBuiltIn ? normalizeAsStored(object.value, null, kind.type) : object.value;
-  const defaulted = withDefaults(written, [], stored).value;
+  const storedObject = isBuiltIn ? normalizeAsStored(object.value, null, kind.type) : object.value;
+  const defaultedObject = withDefaults(comparison, [], storedObject).value;
   return changes.filter(({ path, live }) => {
-    const after = valueAtPath(stored, path, kind.type);
-    return after !== undefined && !equalValues(after, live) && !equalValues(valueAtPath(defaulted, path, kind.type) ?? after, live);
+    const valueAfter = valueAtPath(storedObject, path, kind.type);
+    return (
+      valueAfter !== undefined &&
+      !equalValues(valueAfter, live) &&
+      !equalValues(valueAtPath(defaultedObject, path, kind.type) ?? valueAfter, live)
+    );
   });
 }
 
@@ -93,9 +105,9 @@ function keepEffectiveChanges(written: WriteComparison & DefaultsContext, change
 export interface ImmutableChange extends Immutability {
   /** The first path at which the manifest and the live object differ. */
   readonly path: FieldPath;
-  /** Null where the live object lacks it. */
+  /** The live value at `path`; null if the live object lacks the field. */
   readonly live: Value;
-  /** Undefined where the manifest leaves it out, which removes it. */
+  /** The manifest's value at `path`; undefined if the manifest omits the field, so that the apply removes it. */
   readonly sent: Value | undefined;
 }
 
@@ -117,29 +129,29 @@ export interface WriteComparison {
 }
 
 /** The first immutable field that a full-object write changes. */
-export function findImmutableInAtomic(written: WriteComparison): ImmutableChange | undefined {
-  const [changed] = [...findTableViolations(written), ...findRuleViolations(written)];
-  if (changed !== undefined) return changed;
-  for (const path of iteratePaths(compare(written.live, written.object.value, written.kind.type).removed)) {
-    const constraint = findTableConstraint(written, path) ?? findRuleConstraint(written, path);
+export function findImmutableInAtomic(comparison: WriteComparison): ImmutableChange | undefined {
+  const [firstViolation] = [...findTableViolations(comparison), ...findRuleViolations(comparison)];
+  if (firstViolation !== undefined) return firstViolation;
+  for (const path of iteratePaths(compare(comparison.live, comparison.object.value, comparison.kind.type).removed)) {
+    const constraint = findTableConstraint(comparison, path) ?? findRuleConstraint(comparison, path);
     if (constraint !== undefined)
-      return { ...constraint, path, live: valueAtPath(written.live, path, written.kind.type) ?? null, sent: undefined };
+      return { ...constraint, path, live: valueAtPath(comparison.live, path, comparison.kind.type) ?? null, sent: undefined };
   }
   return undefined;
 }
 
 /** Maps a change in a Secret's data back to the manifest's stringData. */
 function mapToStringData(change: ImmutableChange, manifest: Value): ImmutableChange {
-  const [data, key, ...more] = change.path;
-  const isData = data?.kind === "field" && data.name === "data" && key?.kind === "field";
-  if (!isData || valueAt(manifest, "stringData", key.name) === undefined) return change;
-  return { ...change, path: [field("stringData"), key, ...more] };
+  const [rootElement, keyElement, ...remainingPath] = change.path;
+  const isData = rootElement?.kind === "field" && rootElement.name === "data" && keyElement?.kind === "field";
+  if (!isData || valueAt(manifest, "stringData", keyElement.name) === undefined) return change;
+  return { ...change, path: [field("stringData"), keyElement, ...remainingPath] };
 }
 
 /** Finds changes to the fields in the immutability table. */
 function findTableViolations({ object, live, kind }: WriteComparison): readonly ImmutableChange[] {
   return listTableEntries(object, live).flatMap((entry) =>
-    changesAt(entry, entry.steps, [], object.value, live, kind.type).map((change) => ({ ...change, ...entry })),
+    findChangesAlongSteps(entry, entry.steps, [], object.value, live, kind.type).map((change) => ({ ...change, ...entry })),
   );
 }
 
@@ -154,20 +166,20 @@ function findTableConstraint({ object, live }: WriteComparison, path: FieldPath)
   });
 }
 
-interface Entry extends Immutability {
+interface ImmutableTableEntry extends Immutability {
   readonly steps: readonly string[];
 }
 
-const table = data.kinds as Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
+const immutablePathsByKind = data.kinds as Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
-/** The table's entries for a kind: those for all its objects, and those for objects in the state of the live one. */
-function listTableEntries({ apiVersion, kind }: WriteComparison["object"], live: Value): readonly Entry[] {
-  const name = `${apiVersion} ${kind}`;
-  const states = Object.keys(table).filter((key) => key === name || key.startsWith(`${name} `));
-  const own = states
-    .filter((state) => isInState(live, state.slice(name.length + 1)))
-    .flatMap((state) => Object.entries(table[state] ?? {}));
-  return own.flatMap(([reason, paths]) =>
+/** The immutability table's entries for a kind: the unconditional ones, and those whose condition the live object meets. */
+function listTableEntries({ apiVersion, kind }: WriteComparison["object"], live: Value): readonly ImmutableTableEntry[] {
+  const kindKey = `${apiVersion} ${kind}`;
+  const tableKeys = Object.keys(immutablePathsByKind).filter((key) => key === kindKey || key.startsWith(`${kindKey} `));
+  const reasonsWithPaths = tableKeys
+    .filter((tableKey) => meetsCondition(live, tableKey.slice(kindKey.length + 1)))
+    .flatMap((tableKey) => Object.entries(immutablePathsByKind[tableKey] ?? {}));
+  return reasonsWithPaths.flatMap(([reason, paths]) =>
     paths.map((path) => ({
       immutablePath: path.replace(/\[\]$/, ""),
       reason,
@@ -178,59 +190,65 @@ function listTableEntries({ apiVersion, kind }: WriteComparison["object"], live:
 }
 
 /** Evaluates a table condition: `.immutable` requires that field to be true, `!` negates, and an empty condition always holds. */
-function isInState(live: Value, state: string): boolean {
-  if (state === "") return true;
-  const steps = state.replace(/^!?\./, "").split(".");
-  return (valueAt(live, ...steps) === true) !== state.startsWith("!");
+function meetsCondition(live: Value, condition: string): boolean {
+  if (condition === "") return true;
+  const steps = condition.replace(/^!?\./, "").split(".");
+  return (valueAt(live, ...steps) === true) !== condition.startsWith("!");
 }
 
-/** The differences at a path of the table, one for each item that it leads through. */
-function changesAt(
-  entry: Entry,
+/**
+ * Follows the steps of an immutable path through the sent and live values, and returns the differences at its end. A `[]` step visits each
+ * list item.
+ */
+function findChangesAlongSteps(
+  entry: ImmutableTableEntry,
   steps: readonly string[],
-  at: FieldPath,
-  sent: Value,
-  live: Value,
+  currentPath: FieldPath,
+  sentValue: Value,
+  liveValue: Value,
   type: SchemaType,
-): readonly Difference[] {
-  const [step, ...rest] = steps;
+): readonly ValueDifference[] {
+  const [step, ...remainingSteps] = steps;
   if (step === undefined) {
-    const difference = findFirstDifference(at, sent, live, type);
+    const difference = findFirstDifference(currentPath, sentValue, liveValue, type);
     return difference === undefined ? [] : [difference];
   }
-  if (step === "[]" && rest.length === 0) return findAddedItems(at, sent, live, type);
+  if (step === "[]" && remainingSteps.length === 0) return findAddedItems(currentPath, sentValue, liveValue, type);
   if (step === "[]")
-    return pairItems(at, sent, live, type).flatMap((pair) => changesAt(entry, rest, pair.path, pair.sent, pair.live, pair.type));
+    return pairItems(currentPath, sentValue, liveValue, type).flatMap((pair) =>
+      findChangesAlongSteps(entry, remainingSteps, pair.path, pair.sent, pair.live, pair.type),
+    );
   const name = step.slice(1);
-  const [own, other, below] = [valueAt(sent, name), valueAt(live, name), fieldType(type, name)];
-  if (own === undefined || own === null || below === undefined) return [];
-  const path = [...at, field(name)];
-  if (other !== undefined) return changesAt(entry, rest, path, own, other, below);
+  const [sentChild, liveChild, childType] = [valueAt(sentValue, name), valueAt(liveValue, name), fieldType(type, name)];
+  if (sentChild === undefined || sentChild === null || childType === undefined) return [];
+  const path = [...currentPath, field(name)];
+  if (liveChild !== undefined) return findChangesAlongSteps(entry, remainingSteps, path, sentChild, liveChild, childType);
   // Most immutable fields can be set once if absent. A Pod allows only the changes that the server lists.
-  const isFixedWhenAbsent = entry.reason.startsWith("pod updates") || fixedWhenAbsent.includes(entry.immutablePath);
-  return rest.length === 0 && isFixedWhenAbsent && !isEmpty(own) ? [{ path, sent: own, live: null }] : [];
+  const isFixedWhenAbsent = entry.reason.startsWith("pod updates") || pathsFixedWhenAbsent.includes(entry.immutablePath);
+  return remainingSteps.length === 0 && isFixedWhenAbsent && !isZeroValue(sentChild) ? [{ path, sent: sentChild, live: null }] : [];
 }
 
-/** Optional fields of the table that cannot be added later either. */
-const fixedWhenAbsent = [
+/** Optional immutable fields that cannot be set later if the object was created without them. */
+const pathsFixedWhenAbsent = [
   ...[".spec.serviceName", ".spec.volumeClaimTemplates", ".spec.scopes", ".parameters", ".data", ".binaryData"],
   ...[".spec.backoffLimitPerIndex", ".spec.podFailurePolicy", ".spec.managedBy"],
 ];
 
 /** Finds items added to a list whose membership is immutable. */
-function findAddedItems(at: FieldPath, sent: Value, live: Value, type: SchemaType): readonly Difference[] {
-  const list = resolve(type)?.list;
-  if (!isList(sent) || !isList(live) || list === undefined) return [];
-  if (list.relationship !== "associative") return sent.length === live.length ? [] : [{ path: at, sent, live }];
-  const liveItems = indexItems(live, list, type.schema);
-  return [...indexItems(sent, list, type.schema)].flatMap(
+function findAddedItems(listPath: FieldPath, sentList: Value, liveList: Value, type: SchemaType): readonly ValueDifference[] {
+  const listType = resolve(type)?.list;
+  if (!isList(sentList) || !isList(liveList) || listType === undefined) return [];
+  if (listType.relationship !== "associative")
+    return sentList.length === liveList.length ? [] : [{ path: listPath, sent: sentList, live: liveList }];
+  const liveItems = indexItems(liveList, listType, type.schema);
+  return [...indexItems(sentList, listType, type.schema)].flatMap(
     ([
-      text,
+      itemKey,
       {
         element,
         items: [item],
       },
-    ]) => (liveItems.has(text) || item === undefined ? [] : [{ path: [...at, element], sent: item, live: null }]),
+    ]) => (liveItems.has(itemKey) || item === undefined ? [] : [{ path: [...listPath, element], sent: item, live: null }]),
   );
 }
 
@@ -239,39 +257,41 @@ function findAddedItems(at: FieldPath, sent: Value, live: Value, type: SchemaTyp
  * lists, and not when the whole value is added or removed.
  */
 function findRuleViolations({ object, kind, live }: WriteComparison): readonly ImmutableChange[] {
-  const found: ImmutableChange[] = [];
-  if (findBundledKind(object.apiVersion, object.kind) !== undefined) return found;
-  const visit = (path: FieldPath, sent: Value | undefined, old: Value | undefined, type: SchemaType | undefined): void => {
-    if (sent === undefined || sent === null || old === undefined || type === undefined || has(kind.resetFields, path)) return;
+  const violations: ImmutableChange[] = [];
+  if (findBundledKind(object.apiVersion, object.kind) !== undefined) return violations;
+  const visit = (path: FieldPath, sentValue: Value | undefined, liveValue: Value | undefined, type: SchemaType | undefined): void => {
+    if (sentValue === undefined || sentValue === null || liveValue === undefined || type === undefined || has(kind.resetFields, path))
+      return;
     for (const rule of type.type.frozen ?? []) {
-      const difference = differenceAt(path, rule.at, sent, old, type);
-      if (difference !== undefined) found.push({ ...difference, ...toImmutability(path, rule) });
+      const difference = findRuleDifference(path, rule.at, sentValue, liveValue, type);
+      if (difference !== undefined) violations.push({ ...difference, ...toImmutability(path, rule) });
     }
-    if (isMap(sent) && isMap(old)) for (const [key, below] of sent) visit([...path, field(key)], below, old.get(key), fieldType(type, key));
-    else if (isList(sent) && isList(old) && isKeyed(type))
-      for (const pair of pairItems(path, sent, old, type)) visit(pair.path, pair.sent, pair.live, pair.type);
+    if (isMap(sentValue) && isMap(liveValue))
+      for (const [key, sentChild] of sentValue) visit([...path, field(key)], sentChild, liveValue.get(key), fieldType(type, key));
+    else if (isList(sentValue) && isList(liveValue) && isKeyedList(type))
+      for (const pair of pairItems(path, sentValue, liveValue, type)) visit(pair.path, pair.sent, pair.live, pair.type);
   };
   visit([], object.value, live, kind.type);
-  return found;
+  return violations;
 }
 
 /** The CRD rule that forbids removing a field, if any. */
 function findRuleConstraint({ kind }: WriteComparison, path: FieldPath): Immutability | undefined {
   let type: SchemaType | undefined = kind.type;
   for (let length = 0; type !== undefined && length < path.length; length++) {
-    const below = path.slice(length);
-    const rule = type.type.frozen?.find(({ at }) => at.every((name, i) => isField(below[i], name)));
+    const remainingPath = path.slice(length);
+    const rule = type.type.frozen?.find(({ at }) => at.every((name, i) => isField(remainingPath[i], name)));
     if (rule !== undefined) return toImmutability(path.slice(0, length), rule);
     type = typeBelow(type, path[length] as FieldPath[number]);
   }
   return undefined;
 }
 
-function differenceAt(path: FieldPath, at: readonly string[], sent: Value, live: Value, type: SchemaType) {
-  const [own, old] = [valueAt(sent, ...at), valueAt(live, ...at)];
-  const below = at.reduce<SchemaType | undefined>((outer, name) => outer && fieldType(outer, name), type);
-  if (own === undefined || own === null || old === undefined || below === undefined) return undefined;
-  return findFirstDifference([...path, ...fieldPath(...at)], own, old, below);
+function findRuleDifference(path: FieldPath, ruleFieldNames: readonly string[], sentParent: Value, liveParent: Value, type: SchemaType) {
+  const [sentValue, liveValue] = [valueAt(sentParent, ...ruleFieldNames), valueAt(liveParent, ...ruleFieldNames)];
+  const valueType = ruleFieldNames.reduce<SchemaType | undefined>((parentType, name) => parentType && fieldType(parentType, name), type);
+  if (sentValue === undefined || sentValue === null || liveValue === undefined || valueType === undefined) return undefined;
+  return findFirstDifference([...path, ...fieldPath(...ruleFieldNames)], sentValue, liveValue, valueType);
 }
 
 function toImmutability(path: FieldPath, { at, message }: ImmutableRule): Immutability {
@@ -279,7 +299,7 @@ function toImmutability(path: FieldPath, { at, message }: ImmutableRule): Immuta
 }
 
 /** Whether the type is a list with merge keys. */
-function isKeyed(type: SchemaType): boolean {
+function isKeyedList(type: SchemaType): boolean {
   const list = resolve(type)?.list;
   return list?.relationship === "associative" && list.keys.length > 0;
 }

@@ -6,178 +6,225 @@
 import { kubectlManager } from "../apply/lastApplied.ts";
 import { difference, type FieldSet, isEmpty, size } from "../fieldpath/set.ts";
 import {
+  type ApplierCandidate,
+  type ApplierEvidence,
   type ApplierQuery,
-  type Candidate,
-  type Evidence,
   gatherEvidence,
   getEntryTime,
-  type Overlap,
+  type ManifestOverlap,
   resemblesLive,
   uniteOverlaps,
 } from "./applierEvidence.ts";
 import { isTrackingLabel } from "./deployers.ts";
-import type { Vote } from "./folderVotes.ts";
-import { forcesConflicts, kubectlClientSide, mayApply, nameManager } from "./managers.ts";
-import type { Applier, ApplyWith, DecidedApplier, LiveObject } from "./snapshot.ts";
+import type { MajorityApplier } from "./folderVotes.ts";
+import { forcesConflicts, kubectlClientSideManager, mayApply, nameManager } from "./managers.ts";
+import type { Applier, ApplyMethod, DecidedApplier, LiveObject } from "./snapshot.ts";
 import { formatCount } from "./words.ts";
 
 /** Infers the applier, as far as the live object's managedFields prove it. */
-export function inferApplier(query: ApplierQuery & { readonly live: LiveObject | undefined; readonly vote: Vote | undefined }): Applier {
-  if (query.objects.length === 0) return createUndecided("nothing to compare");
-  if (query.live === undefined) return findVotedApplier(query.vote) ?? createUndecided("there is no live object that could tell");
-  const facts = gatherEvidence(query, query.live);
+export function inferApplier(
+  query: ApplierQuery & { readonly live: LiveObject | undefined; readonly vote: MajorityApplier | undefined },
+): Applier {
+  if (query.objects.length === 0) return createUndecidedApplier("nothing to compare");
+  if (query.live === undefined) return findVotedApplier(query.vote) ?? createUndecidedApplier("there is no live object that could tell");
+  const evidence = gatherEvidence(query, query.live);
   const { object } = query.live;
-  const isDoubtful = query.isNamespaceAssumed === true && query.live.managedFields.length > 0 && hasLittleOverlap(facts);
-  if (isDoubtful && !query.objects.some((one) => resemblesLive(one, object))) {
-    return createUndecided(
+  const isDoubtful = query.isNamespaceAssumed === true && query.live.managedFields.length > 0 && hasLittleOverlap(evidence);
+  if (isDoubtful && !query.objects.some((manifest) => resemblesLive(manifest, object))) {
+    return createUndecidedApplier(
       "the file names no namespace, and the live object of this name has almost nothing in common with it: set the namespace",
-      facts,
+      evidence,
     );
   }
-  return inferFromOverlap(facts) ?? inferFromTools(facts, query.vote);
+  return inferFromOverlap(evidence) ?? inferFromTools(evidence, query.vote);
 }
 
-function hasLittleOverlap({ total, seen, candidates, creator, lastApplied }: Evidence): boolean {
-  return total > 0 && seen < 0.5 && [...candidates, creator, lastApplied].every((one) => (one?.knownToFile ?? 0) < 0.5);
+function hasLittleOverlap({ manifestLeafCount, ownedFraction, candidates, creatorEntry, lastApplied }: ApplierEvidence): boolean {
+  return (
+    manifestLeafCount > 0 &&
+    ownedFraction < 0.5 &&
+    [...candidates, creatorEntry, lastApplied].every((overlap) => (overlap?.fractionOfEntry ?? 0) < 0.5)
+  );
 }
 
-/** The applier whose last apply looks like a version of this file. */
-function inferFromOverlap(facts: Evidence): Applier | undefined {
-  const { candidates, lastApplied, total } = facts;
-  if (total === 0) return undefined;
-  const ofFile = (set: FieldSet): string => `${size(set)} of this file's ${formatCount(total, "field")}`;
-  const applier = chooseApply(candidates.filter((candidate) => candidate.entry.operation === "Apply" && matchesFile(candidate)));
-  if (applier !== undefined) {
-    const method = switchedToHelm3(applier, facts) ? "helm3" : "server-side";
-    return createDecided(applier.entry.manager, method, `it set ${ofFile(applier.inFile)} in the cluster`);
+/** Infers the applier from the managedFields entry or last-applied annotation whose fields look like a version of this file. */
+function inferFromOverlap(evidence: ApplierEvidence): Applier | undefined {
+  const { candidates, lastApplied, manifestLeafCount } = evidence;
+  if (manifestLeafCount === 0) return undefined;
+  const describeFieldShare = (set: FieldSet): string => `${size(set)} of this file's ${formatCount(manifestLeafCount, "field")}`;
+  const applyCandidate = chooseApplyCandidate(
+    candidates.filter((candidate) => candidate.entry.operation === "Apply" && matchesFile(candidate)),
+  );
+  if (applyCandidate !== undefined) {
+    const method = hasSwitchedToHelm3(applyCandidate, evidence) ? "helm3" : "server-side";
+    return createDecidedApplier(
+      applyCandidate.entry.manager,
+      method,
+      `it set ${describeFieldShare(applyCandidate.sharedFields)} in the cluster`,
+    );
   }
-  const released = inferFromRelease(facts);
-  if (released !== undefined) return released;
-  if (lastApplied !== undefined && lastApplied.ofFile >= 0.5 && isRecognized(lastApplied)) {
-    return createDecided(facts.lastAppliedOwner, "client-side", `kubectl's last-applied annotation has ${ofFile(lastApplied.inFile)}`);
+  const releaseApplier = inferFromRelease(evidence);
+  if (releaseApplier !== undefined) return releaseApplier;
+  if (lastApplied !== undefined && lastApplied.fractionOfManifest >= 0.5 && resemblesEarlierVersion(lastApplied)) {
+    return createDecidedApplier(
+      evidence.lastAppliedOwner,
+      "client-side",
+      `kubectl's last-applied annotation has ${describeFieldShare(lastApplied.sharedFields)}`,
+    );
   }
-  // An export has more than was sent: the server's defaults, which the Update entry owns too.
-  const updates = candidates.filter(({ entry }) => entry.operation === "Update");
-  const exported = updates.find(({ entry, coverage }) => entry.manager === facts.lastAppliedOwner && coverage >= 0.8);
-  if (lastApplied !== undefined && lastApplied.knownToFile >= 0.8 && exported !== undefined) {
-    return createDecided(facts.lastAppliedOwner, "client-side", `it set ${ofFile(exported.inFile)} in the cluster`);
+  // A file exported from the cluster includes server defaults. The last-applied annotation lacks them, but the Update entry owns them.
+  const updateCandidates = candidates.filter(({ entry }) => entry.operation === "Update");
+  const clientSideCandidate = updateCandidates.find(
+    ({ entry, coverage }) => entry.manager === evidence.lastAppliedOwner && coverage >= 0.8,
+  );
+  if (lastApplied !== undefined && lastApplied.fractionOfEntry >= 0.8 && clientSideCandidate !== undefined) {
+    return createDecidedApplier(
+      evidence.lastAppliedOwner,
+      "client-side",
+      `it set ${describeFieldShare(clientSideCandidate.sharedFields)} in the cluster`,
+    );
   }
-  const helm = pickCandidate(updates.filter((candidate) => candidate.helm && candidate.coverage >= 0.5));
-  return helm && createDecided(helm.entry.manager, "helm3", `it set ${ofFile(helm.inFile)} in the cluster, with Helm's labels`);
+  const helmCandidate = pickHighestCoverage(updateCandidates.filter((candidate) => candidate.hasHelmLabels && candidate.coverage >= 0.5));
+  return (
+    helmCandidate &&
+    createDecidedApplier(
+      helmCandidate.entry.manager,
+      "helm3",
+      `it set ${describeFieldShare(helmCandidate.sharedFields)} in the cluster, with Helm's labels`,
+    )
+  );
 }
 
-/** For a file that resembles no earlier apply: the only tool that ever applied the object, else the folder's applier. */
-function inferFromTools(facts: Evidence, vote: Vote | undefined): Applier {
-  const { creator, restorer, total } = facts;
-  const tools = creator === undefined ? listTools(facts) : [];
-  const [only, second] = tools;
-  if (only !== undefined && second === undefined) return only;
+/**
+ * The fallback for a file that resembles no earlier apply: picks the only tool that ever applied the object, or else the applier of most
+ * objects in the folder.
+ */
+function inferFromTools(evidence: ApplierEvidence, vote: MajorityApplier | undefined): Applier {
+  const { creatorEntry, backupToolManager, manifestLeafCount } = evidence;
+  const tools = creatorEntry === undefined ? listTools(evidence) : [];
+  const [firstTool, secondTool] = tools;
+  if (firstTool !== undefined && secondTool === undefined) return firstTool;
   if (vote?.isClear) return inferFromVote(vote);
-  if (total === 0) return createUndecided("the file says no more than the object's name", facts);
-  const reason = restorer === undefined ? "no manager set enough of its fields" : `"${restorer}" restored the object, which hides who does`;
-  const kubectl = [createDecided(kubectlManager, "server-side", reason), createDecided(kubectlClientSide, "client-side", reason)];
+  if (manifestLeafCount === 0) return createUndecidedApplier("the file says no more than the object's name", evidence);
+  const reason =
+    backupToolManager === undefined
+      ? "no manager set enough of its fields"
+      : `"${backupToolManager}" restored the object, which hides who does`;
+  const kubectlAppliers = [
+    createDecidedApplier(kubectlManager, "server-side", reason),
+    createDecidedApplier(kubectlClientSideManager, "client-side", reason),
+  ];
   return {
-    ...createUndecided(reason, facts, true),
-    ...(tools.length <= maxPossible && { possible: tools.length > 0 ? tools : kubectl }),
-    ...(creator && { createdBy: nameManager(creator.entry, { aliases: {} }) }),
+    ...createUndecidedApplier(reason, evidence, true),
+    ...(tools.length <= maxPossibleAppliers && { possible: tools.length > 0 ? tools : kubectlAppliers }),
+    ...(creatorEntry && { createdBy: nameManager(creatorEntry.entry, { aliases: {} }) }),
   };
 }
 
-/** Each possible applier costs one prediction per keystroke. */
-const maxPossible = 5;
+/** Limits the possible appliers of an undecided object, because each one costs a prediction per keystroke. */
+const maxPossibleAppliers = 5;
 
-/** Every tool that applied or released the object, with the method that it used last. */
-function listTools(facts: Evidence): readonly DecidedApplier[] {
-  const methods = new Map<string, ApplyWith>();
-  for (const candidate of facts.candidates) {
+/** Lists every tool that has applied the object or installed it in a Helm release, with the apply method that the tool used last. */
+function listTools(evidence: ApplierEvidence): readonly DecidedApplier[] {
+  const methodsByManager = new Map<string, ApplyMethod>();
+  for (const candidate of evidence.candidates) {
     const { manager, operation } = candidate.entry;
-    if (operation === "Apply") methods.set(manager, switchedToHelm3(candidate, facts) ? "helm3" : "server-side");
-    else if ((candidate.helm || manager === "helm") && !methods.has(manager)) methods.set(manager, "helm3");
+    if (operation === "Apply") methodsByManager.set(manager, hasSwitchedToHelm3(candidate, evidence) ? "helm3" : "server-side");
+    else if ((candidate.hasHelmLabels || manager === "helm") && !methodsByManager.has(manager)) methodsByManager.set(manager, "helm3");
   }
-  const isMigrated = methods.has(facts.lastAppliedOwner) || methods.has(kubectlManager) || (methods.size > 0 && !facts.hasClientSideEntry);
-  if (facts.lastApplied !== undefined && !isMigrated) methods.set(facts.lastAppliedOwner, "client-side");
-  return [...methods].map(([manager, method]) => createDecided(manager, method, "no other tool has applied the object"));
+  const isMigrated =
+    methodsByManager.has(evidence.lastAppliedOwner) ||
+    methodsByManager.has(kubectlManager) ||
+    (methodsByManager.size > 0 && !evidence.hasClientSideEntry);
+  if (evidence.lastApplied !== undefined && !isMigrated) methodsByManager.set(evidence.lastAppliedOwner, "client-side");
+  return [...methodsByManager].map(([manager, method]) => createDecidedApplier(manager, method, "no other tool has applied the object"));
 }
 
 /** Whether an Apply entry could come from this file: it has most of the file's owned fields, or few fields outside the file. */
-function matchesFile(candidate: Candidate): boolean {
-  const { coverage, knownToFile } = candidate;
-  return isRecognized(candidate) && (coverage >= 0.8 || (coverage >= 0.5 && knownToFile >= 0.8));
+function matchesFile(candidate: ApplierCandidate): boolean {
+  const { coverage, fractionOfEntry } = candidate;
+  return resemblesEarlierVersion(candidate) && (coverage >= 0.8 || (coverage >= 0.5 && fractionOfEntry >= 0.8));
 }
 
 /**
  * Whether the fields look like an earlier version of the file. A 50% overlap in both directions is enough, because one added, removed or
  * renamed field is a large share of a small file.
  */
-function isRecognized({ inFile, ofFile, knownToFile }: Overlap): boolean {
-  return size(inFile) >= 3 || knownToFile >= 0.8 || (ofFile >= 0.5 && knownToFile >= 0.5);
+function resemblesEarlierVersion({ sharedFields, fractionOfManifest, fractionOfEntry }: ManifestOverlap): boolean {
+  return size(sharedFields) >= 3 || fractionOfEntry >= 0.8 || (fractionOfManifest >= 0.5 && fractionOfEntry >= 0.5);
 }
 
 /** Breaks a tie: prefers the candidate with exclusive fields, then the only one with tracking labels, then the newest. */
-function chooseApply(fitting: readonly Candidate[]): Candidate | undefined {
-  const first = pickCandidate(fitting);
-  if (first === undefined) return undefined;
-  const others = fitting.filter((candidate) => candidate !== first);
-  if (!isEmpty(difference(first.inFile, uniteOverlaps(others)))) return first;
-  const equal = fitting.filter((candidate) => candidate.coverage === first.coverage);
-  const marked = equal.filter((candidate) => candidate.trackingFields.some(isTrackingLabel));
-  if (marked.length === 1) return marked[0];
-  return equal.reduce((newest, candidate) => (getEntryTime(candidate.entry) > getEntryTime(newest.entry) ? candidate : newest));
+function chooseApplyCandidate(matchingCandidates: readonly ApplierCandidate[]): ApplierCandidate | undefined {
+  const bestCandidate = pickHighestCoverage(matchingCandidates);
+  if (bestCandidate === undefined) return undefined;
+  const otherCandidates = matchingCandidates.filter((candidate) => candidate !== bestCandidate);
+  if (!isEmpty(difference(bestCandidate.sharedFields, uniteOverlaps(otherCandidates)))) return bestCandidate;
+  const tiedCandidates = matchingCandidates.filter((candidate) => candidate.coverage === bestCandidate.coverage);
+  const labelledCandidates = tiedCandidates.filter((candidate) => candidate.trackingFields.some(isTrackingLabel));
+  if (labelledCandidates.length === 1) return labelledCandidates[0];
+  return tiedCandidates.reduce((newest, candidate) => (getEntryTime(candidate.entry) > getEntryTime(newest.entry) ? candidate : newest));
 }
 
 /** Infers the applier from Helm's tracking labels, which remain even if other managers took all of the file's fields. */
-function inferFromRelease({ release }: Evidence): Applier | undefined {
-  if (release === undefined || !release.latest || release.knownToFile < 0.8) return undefined;
-  const { entry, helm } = release;
+function inferFromRelease({ trackedEntry }: ApplierEvidence): Applier | undefined {
+  if (trackedEntry === undefined || !trackedEntry.isLatestApply || trackedEntry.fractionOfEntry < 0.8) return undefined;
+  const { entry, hasHelmLabels } = trackedEntry;
   const { manager, operation } = entry;
-  const releasedBy = (name: string, method: ApplyWith): DecidedApplier =>
-    createDecided(name, method, `the object is marked as part of a release of ${name}`);
-  if (operation === "Apply" && mayApply(manager)) return releasedBy(manager, "server-side");
-  if (!helm) return undefined;
-  return mayApply(manager) ? releasedBy(manager, "helm3") : { ...releasedBy("helm", "server-side"), isMethodAssumed: true };
+  const createReleaseApplier = (name: string, method: ApplyMethod): DecidedApplier =>
+    createDecidedApplier(name, method, `the object is marked as part of a release of ${name}`);
+  if (operation === "Apply" && mayApply(manager)) return createReleaseApplier(manager, "server-side");
+  if (!hasHelmLabels) return undefined;
+  return mayApply(manager)
+    ? createReleaseApplier(manager, "helm3")
+    : { ...createReleaseApplier("helm", "server-side"), isMethodAssumed: true };
 }
 
 /** Whether Helm 3 upgraded a Helm 4 release, leaving an Update entry next to an older Apply entry of the same name. */
-function switchedToHelm3(applier: Candidate, facts: Evidence): boolean {
+function hasSwitchedToHelm3(applier: ApplierCandidate, evidence: ApplierEvidence): boolean {
   return (
-    facts.helmTrackingLabels &&
-    facts.candidates.some(
-      ({ entry, inFile }) =>
+    evidence.hasHelmTrackingLabels &&
+    evidence.candidates.some(
+      ({ entry, sharedFields }) =>
         entry.operation === "Update" &&
         entry.manager === applier.entry.manager &&
-        !isEmpty(inFile) &&
+        !isEmpty(sharedFields) &&
         getEntryTime(entry) > getEntryTime(applier.entry),
     )
   );
 }
 
-function pickCandidate(candidates: readonly Candidate[]): Candidate | undefined {
+function pickHighestCoverage(candidates: readonly ApplierCandidate[]): ApplierCandidate | undefined {
   return [...candidates].sort((a, b) => b.coverage - a.coverage)[0];
 }
 
-function createDecided(manager: string, method: ApplyWith, evidence: string): DecidedApplier {
+function createDecidedApplier(manager: string, method: ApplyMethod, evidence: string): DecidedApplier {
   return { decided: true, manager, with: method, force: forcesConflicts(manager, method), inferred: true, evidence: `because ${evidence}` };
 }
 
-function findVotedApplier(vote: Vote | undefined): Applier | undefined {
+function findVotedApplier(vote: MajorityApplier | undefined): Applier | undefined {
   return vote?.isClear ? inferFromVote(vote) : undefined;
 }
 
-function inferFromVote(vote: Vote): Applier {
-  return createDecided(vote.manager, vote.with, `it applies ${vote.agreeing} of the ${formatCount(vote.total, "object")} in this folder`);
+function inferFromVote(vote: MajorityApplier): Applier {
+  return createDecidedApplier(
+    vote.manager,
+    vote.with,
+    `it applies ${vote.agreeing} of the ${formatCount(vote.total, "object")} in this folder`,
+  );
 }
 
 /**
  * The applier for a first apply: the folder's most common tool, or else kubectl. A new object has no other owners to conflict with.
  * `createdBy`: the command that created the object, which users typically follow with a plain `kubectl apply`.
  */
-export function inferFirstApplier(vote: Vote | undefined, createdBy?: string): Applier {
+export function inferFirstApplier(vote: MajorityApplier | undefined, createdBy?: string): Applier {
   if (vote !== undefined) return inferFromVote(vote);
   if (createdBy !== undefined)
-    return createDecided(kubectlClientSide, "client-side", `it was made with ${createdBy}, and nothing has applied it yet`);
-  return { ...createDecided("kubectl", "server-side", ""), evidence: "because the object is new, and nothing says otherwise" };
+    return createDecidedApplier(kubectlClientSideManager, "client-side", `it was made with ${createdBy}, and nothing has applied it yet`);
+  return { ...createDecidedApplier("kubectl", "server-side", ""), evidence: "because the object is new, and nothing says otherwise" };
 }
 
-function createUndecided(evidence: string, facts?: Evidence, ask = false): Applier {
-  return { decided: false, ask, candidates: facts?.owners ?? [], evidence };
+function createUndecidedApplier(evidence: string, facts?: ApplierEvidence, shouldAskUser = false): Applier {
+  return { decided: false, ask: shouldAskUser, candidates: facts?.owners ?? [], evidence };
 }

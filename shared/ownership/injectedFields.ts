@@ -7,12 +7,12 @@ import type { ManagerIdentity } from "../apply/model.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isMap, type Value, valueAt } from "../fieldpath/value.ts";
-import { listParts, typeAtPath } from "../typed/atPath.ts";
+import { listValueChildren, typeAtPath } from "../typed/atPath.ts";
 import { findKnownManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** A field, and what fills it in. */
+/** A manifest field whose value the cluster supplies. `filledBy` names the component that supplies it. */
 export interface InjectedField {
   readonly path: FieldPath;
   readonly filledBy: string;
@@ -21,16 +21,16 @@ export interface InjectedField {
 /** A field of the manifest that the server, a controller or an injector fills in once the object is there, on every cluster. */
 interface FilledField extends InjectedField {
   /** The value is equivalent to omitting the field. */
-  readonly empty: boolean;
+  readonly isEmptyValue: boolean;
   /** The manifest requests the injection. */
   readonly isRequested: boolean;
   /** The value is a placeholder. Unless injection is requested, only an obvious dummy value counts as one. */
-  readonly placeholder: boolean;
+  readonly isPlaceholder: boolean;
 }
 
-/** The placeholders of built-in kinds. */
+/** Finds the fields of a built-in kind that hold only a placeholder for a value that the cluster injects. */
 export function findInjectedPlaceholders(snapshot: Snapshot): readonly InjectedField[] {
-  return [...filledFields(snapshot).values()].filter(({ placeholder }) => placeholder);
+  return [...getFilledFieldsByPath(snapshot).values()].filter(({ isPlaceholder }) => isPlaceholder);
 }
 
 /**
@@ -38,21 +38,24 @@ export function findInjectedPlaceholders(snapshot: Snapshot): readonly InjectedF
  * injector that the manifest does not request.
  */
 export function isFilledAnyway(snapshot: Snapshot, path: FieldPath, owners: readonly ManagerIdentity[]): boolean {
-  const found = filledFields(snapshot).get(printPath(path));
-  return found !== undefined && (found.empty || found.isRequested || owners.some((owner) => findKnownManager(owner)?.kind === "injector"));
+  const filledField = getFilledFieldsByPath(snapshot).get(printPath(path));
+  return (
+    filledField !== undefined &&
+    (filledField.isEmptyValue || filledField.isRequested || owners.some((owner) => findKnownManager(owner)?.kind === "injector"))
+  );
 }
 
 /** The injected fields, keyed by printed path. */
-const filledFields: (snapshot: Snapshot) => ReadonlyMap<string, FilledField> = memoize(
-  (snapshot) => new Map(findFilled(snapshot).map((found) => [printPath(found.path), found])),
+const getFilledFieldsByPath: (snapshot: Snapshot) => ReadonlyMap<string, FilledField> = memoize(
+  (snapshot) => new Map(findFilledFields(snapshot).map((filledField) => [printPath(filledField.path), filledField])),
 );
 
-function findFilled(snapshot: Snapshot): readonly FilledField[] {
+function findFilledFields(snapshot: Snapshot): readonly FilledField[] {
   const { value, kind } = snapshot.object;
   switch (kind) {
     case "ClusterRole":
       if (!isMap(valueAt(value, "aggregationRule")) || valueAt(value, "rules") === undefined) return [];
-      return [{ path: fieldPath("rules"), filledBy: aggregation, empty: false, isRequested: true, placeholder: true }];
+      return [{ path: fieldPath("rules"), filledBy: roleAggregationName, isEmptyValue: false, isRequested: true, isPlaceholder: true }];
     case "Service":
       return [
         ...(valueAt(value, "spec", "clusterIP") === "" ? [createAllocatedField(fieldPath("spec", "clusterIP"))] : []),
@@ -70,10 +73,10 @@ function findFilled(snapshot: Snapshot): readonly FilledField[] {
   }
 }
 
-const aggregation = "Kubernetes' role aggregation";
+const roleAggregationName = "Kubernetes' role aggregation";
 
 function createAllocatedField(path: FieldPath): FilledField {
-  return { path, filledBy: "the API server", empty: true, isRequested: false, placeholder: true };
+  return { path, filledBy: "the API server", isEmptyValue: true, isRequested: false, isPlaceholder: true };
 }
 
 function findEmptyNodePorts(snapshot: Pick<Snapshot, "object" | "kind">): FilledField[] {
@@ -82,35 +85,35 @@ function findEmptyNodePorts(snapshot: Pick<Snapshot, "object" | "kind">): Filled
   );
 }
 
-function findCaBundle(object: Value, holder: Value, at: FieldPath, below: readonly string[]): FilledField[] {
-  const bundle = valueAt(holder, ...below, "caBundle");
+function findCaBundle(object: Value, parentValue: Value, parentPath: FieldPath, fieldNames: readonly string[]): FilledField[] {
+  const bundle = valueAt(parentValue, ...fieldNames, "caBundle");
   if (typeof bundle !== "string") return [];
   const annotations = valueAt(object, "metadata", "annotations");
-  const annotation = isMap(annotations) ? [...annotations.keys()].find((key) => injectors.test(key)) : undefined;
-  const isAsked = annotation !== undefined;
+  const annotation = isMap(annotations) ? [...annotations.keys()].find((key) => caInjectionAnnotation.test(key)) : undefined;
+  const isInjectionRequested = annotation !== undefined;
   return [
     {
-      path: [...at, ...fieldPath(...below, "caBundle")],
-      filledBy: !isAsked ? "an injector" : annotation.startsWith("cert-manager") ? "cert-manager" : "OpenShift",
-      empty: bundle === "",
-      isRequested: isAsked,
-      placeholder: isAsked || bundle.length <= longestDummy,
+      path: [...parentPath, ...fieldPath(...fieldNames, "caBundle")],
+      filledBy: !isInjectionRequested ? "an injector" : annotation.startsWith("cert-manager") ? "cert-manager" : "OpenShift",
+      isEmptyValue: bundle === "",
+      isRequested: isInjectionRequested,
+      isPlaceholder: isInjectionRequested || bundle.length <= maxDummyCaBundleLength,
     },
   ];
 }
 
 /** Annotations that ask for a certificate authority: cert-manager's and OpenShift's. */
-const injectors = /^cert-manager\.io\/inject-|^service\.(?:beta|alpha)\.openshift\.io\/inject-cabundle$/;
-/** Every real base64 certificate is longer than this. */
-const longestDummy = 40;
+const caInjectionAnnotation = /^cert-manager\.io\/inject-|^service\.(?:beta|alpha)\.openshift\.io\/inject-cabundle$/;
+/** A caBundle of up to this length is a dummy value, because every real base64 certificate is longer. */
+const maxDummyCaBundleLength = 40;
 
-/** The items of a keyed list that have a path of their own. */
+/** Lists the items of the list at `names`, each with its field path. Items that can only be addressed by index are skipped. */
 function listKeyedItems(
   { object, kind }: Pick<Snapshot, "object" | "kind">,
   ...names: readonly string[]
 ): { path: FieldPath; item: Value }[] {
-  const list = fieldPath(...names);
-  return listParts(valueAt(object.value, ...names), typeAtPath(kind.type, list)).flatMap(({ element, value }) =>
-    element.kind === "index" ? [] : [{ path: [...list, element], item: value }],
+  const listPath = fieldPath(...names);
+  return listValueChildren(valueAt(object.value, ...names), typeAtPath(kind.type, listPath)).flatMap(({ element, value }) =>
+    element.kind === "index" ? [] : [{ path: [...listPath, element], item: value }],
   );
 }

@@ -33,10 +33,10 @@ export function toFileTarget(objects: readonly Pick<Snapshot, "live">[]): Comman
     (live.state === "live" || live.state === "absent") && live.source.from === "cluster" ? live.source : undefined,
   );
   const [source] = sources;
-  if (source === undefined || !sources.every((other) => other?.context === source.context)) return undefined;
-  const namespaces = new Set(sources.flatMap((other) => other?.namespace ?? []));
-  // One flag cannot name several namespaces. No flag is needed if every object sets its own.
-  if (namespaces.size > 1 && sources.some((other) => other?.namespaceAssumed)) return undefined;
+  if (source === undefined || !sources.every((objectSource) => objectSource?.context === source.context)) return undefined;
+  const namespaces = new Set(sources.flatMap((objectSource) => objectSource?.namespace ?? []));
+  // `--namespace` takes only one namespace. Objects in several namespaces can share a command only if each sets its own.
+  if (namespaces.size > 1 && sources.some((objectSource) => objectSource?.namespaceAssumed)) return undefined;
   const [namespace] = namespaces.size === 1 ? namespaces : [];
   return { source, namespace };
 }
@@ -53,21 +53,21 @@ export function composeKubectl({ source, namespace }: CommandTarget, args: reado
 }
 
 /** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
-export function applyCommand(
+export function composeApplyCommand(
   target: CommandTarget,
   { manager, force, source }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", string] },
 ): string | undefined {
-  const name = manager === kubectlManager ? [] : [`--field-manager=${manager}`];
-  return composeKubectl(target, ["apply", "--server-side", ...(force ? ["--force-conflicts"] : []), ...name, ...source]);
+  const managerFlags = manager === kubectlManager ? [] : [`--field-manager=${manager}`];
+  return composeKubectl(target, ["apply", "--server-side", ...(force ? ["--force-conflicts"] : []), ...managerFlags, ...source]);
 }
 
-/** Any program's command line. */
+/** Quotes and joins the words of a shell command. Returns undefined if the line contains unsafe characters. */
 export function composeCommandLine(words: readonly string[]): string | undefined {
   const line = words.map(quoteWord).join(" ");
-  return unsafe.test(line) ? undefined : `${line}\n`;
+  return unsafeCharacterPattern.test(line) ? undefined : `${line}\n`;
 }
 
-/** The command that patches the live object, where each operation of the JSON patch succeeds. */
+/** Builds a `kubectl patch` command from JSON patch operations. For an object saved to a file, the patch first tests the uid. */
 export function composePatchCommand(target: LiveTarget, operations: readonly Value[]): string | undefined {
   const uid = target.source.from === "file" ? getUid(target.live) : undefined;
   const patch = uid === undefined ? operations : [createPatchOperation("test", ["metadata", "uid"], uid), ...operations];
@@ -98,4 +98,4 @@ function quoteWord(word: string): string {
 }
 
 /** Control characters that could end a paste early, formatting characters that disguise a line, and quotes that fish reads as escaped. */
-const unsafe = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\\'/u;
+const unsafeCharacterPattern = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\\'/u;

@@ -19,7 +19,7 @@ import { isAddedByManager, isAdopted } from "./deployers.ts";
 import { isPartial } from "./droppedFields.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { findOwnEntry, isApplyOf, isOwnButNotApply, listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
+import { findOwnEntry, isApplyEntryOf, isOwnButNotApply, listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
 import { withStringData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -29,57 +29,68 @@ export interface Leftover {
   readonly live: Value;
   readonly owner: ManagedFieldsEntry;
   /** True if a client-side apply left the field. kubectl migrates that entry, which removes the field. */
-  readonly clientSide: boolean;
+  readonly isFromClientSide: boolean;
 }
 
-/** The leftovers of a live object; none where they are not known. */
-export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoize(find);
+/**
+ * Finds the live fields that earlier applies left behind and the current applier will never remove. Empty if that cannot be determined.
+ * Memoized.
+ */
+export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoize(computeLeftovers);
 
-function find(snapshot: Snapshot): readonly Leftover[] {
+function computeLeftovers(snapshot: Snapshot): readonly Leftover[] {
   const { applier, kind, live, object } = snapshot;
   if (!applier.decided || applier.with === "replace" || live.state !== "live" || live.stale !== undefined) return [];
   if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
   const entries = live.live.managedFields;
-  const clientSide = (entry: ManagedFieldsEntry): boolean =>
+  const isClientSideEntry = (entry: ManagedFieldsEntry): boolean =>
     entry.operation === "Update" && entry.subresource === "" && has(entry.fields, lastAppliedPath);
-  // Adopted manual edits are reported as such.
+  // Manual edits that the deployer adopts are excluded here, because they are reported as manual edits.
   const isMigrated = (entry: ManagedFieldsEntry): boolean =>
     isAdopted(snapshot, entry) && (!isManualClient(entry.manager) || writesWholeObjects(entry.manager));
-  const isFormer = (entry: ManagedFieldsEntry): boolean =>
+  const isFormerEntry = (entry: ManagedFieldsEntry): boolean =>
     applier.with === "server-side"
-      ? clientSide(entry) || isOwnButNotApply(snapshot, entry) || isMigrated(entry)
-      : writesWholeObjects(entry.manager) || (applier.with === "client-side" && isApplyOf(applier.manager, entry));
-  const former = entries.filter((entry) => entry.apiVersion === object.apiVersion && isFormer(entry));
-  if (former.length === 0) return [];
+      ? isClientSideEntry(entry) || isOwnButNotApply(snapshot, entry) || isMigrated(entry)
+      : writesWholeObjects(entry.manager) || (applier.with === "client-side" && isApplyEntryOf(applier.manager, entry));
+  const formerEntries = entries.filter((entry) => entry.apiVersion === object.apiVersion && isFormerEntry(entry));
+  if (formerEntries.length === 0) return [];
   // The server converts stringData to data.
   const manifest = withStringData(object.value);
-  const sent = [manifest, ...(applier.with === "server-side" ? [] : [readLastSent(snapshot) ?? null])];
-  const sentLeaves = listAppliedLeaves(sent, kind);
-  const sentBefore = readLastAppliedObject(live.live);
-  const own = findOwnEntry(snapshot);
-  const found = new Map<string, Leftover>();
-  for (const owner of former) {
+  const sentObjects = [manifest, ...(applier.with === "server-side" ? [] : [readLastSent(snapshot) ?? null])];
+  const sentLeaves = listAppliedLeaves(sentObjects, kind);
+  const lastAppliedObject = readLastAppliedObject(live.live);
+  const applierEntry = findOwnEntry(snapshot);
+  const leftoversByPath = new Map<string, Leftover>();
+  for (const owner of formerEntries) {
     for (const leaf of iteratePaths(leaves(recursiveDifference(owner.fields, kind.resetFields)))) {
       if (isAddedByManager(owner.manager, leaf, snapshot.policy) || hasAtOrBelow(sentLeaves, leaf) || wasSentEmpty(snapshot, leaf))
         continue;
-      const isClientSide = clientSide(owner);
-      if (isClientSide && (sentBefore === undefined || valueAtPath(sentBefore, leaf, kind.type) === undefined)) continue;
-      const others = entries.filter((entry) => !former.includes(entry) && entry !== own && !isApplyOf(applier.manager, entry));
+      const isClientSide = isClientSideEntry(owner);
+      if (isClientSide && (lastAppliedObject === undefined || valueAtPath(lastAppliedObject, leaf, kind.type) === undefined)) continue;
+      const otherManagerEntries = entries.filter(
+        (entry) => !formerEntries.includes(entry) && entry !== applierEntry && !isApplyEntryOf(applier.manager, entry),
+      );
       // A possible server default is not a leftover.
-      if (others.some((entry) => has(entry.fields, leaf)) || compareWithDefault(snapshot, leaf) !== "other") continue;
-      const path = findOmittedAncestor(manifest, leaf, kind.type, others);
+      if (otherManagerEntries.some((entry) => has(entry.fields, leaf)) || compareWithDefault(snapshot, leaf) !== "other") continue;
+      const path = findOmittedAncestor(manifest, leaf, kind.type, otherManagerEntries);
       const value = valueAtPath(live.live.object, path, kind.type);
-      if (value !== undefined) found.set(printPath(path), { path, live: value, owner, clientSide: isClientSide });
+      if (value !== undefined) leftoversByPath.set(printPath(path), { path, live: value, owner, isFromClientSide: isClientSide });
     }
   }
-  return found.size === 0 || isPartial(snapshot) ? [] : [...found.values()];
+  return leftoversByPath.size === 0 || isPartial(snapshot) ? [] : [...leftoversByPath.values()];
 }
 
 /** The enclosing item or map that the manifest omits entirely and in which no other manager owns a field. */
-function findOmittedAncestor(manifest: Value, leaf: FieldPath, type: SchemaType, others: readonly ManagedFieldsEntry[]): FieldPath {
+function findOmittedAncestor(
+  manifest: Value,
+  leaf: FieldPath,
+  type: SchemaType,
+  otherManagerEntries: readonly ManagedFieldsEntry[],
+): FieldPath {
   for (let length = 1; length < leaf.length; length++) {
     const path = leaf.slice(0, length);
-    if (valueAtPath(manifest, path, type) === undefined && !others.some((entry) => hasAtOrBelow(entry.fields, path))) return path;
+    if (valueAtPath(manifest, path, type) === undefined && !otherManagerEntries.some((entry) => hasAtOrBelow(entry.fields, path)))
+      return path;
   }
   return leaf;
 }

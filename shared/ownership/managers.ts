@@ -5,7 +5,7 @@
  * identify such tools, and that controllers and backup tools apply no manifests.
  */
 import type { ManagerIdentity } from "../apply/model.ts";
-import type { ApplyWith, Names } from "./snapshot.ts";
+import type { ApplyMethod, ManagerNameSettings } from "./snapshot.ts";
 
 /** The behaviour of a known field manager. */
 export interface KnownManager {
@@ -17,26 +17,26 @@ export interface KnownManager {
 /** Looks up a field manager; returns undefined if it is unknown. */
 export function findKnownManager(owner: ManagerIdentity): KnownManager | undefined {
   const row = findRow(owner);
-  return row?.is === undefined ? undefined : { reverts: kinds[row.kind].reverts, kind: row.kind };
+  return row?.displayName === undefined ? undefined : { reverts: traitsByManagerKind[row.kind].reverts, kind: row.kind };
 }
 
 /** A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are quoted. */
-export function nameManager(owner: ManagerIdentity, { aliases }: Pick<Names, "aliases">): string {
+export function nameManager(owner: ManagerIdentity, { aliases }: Pick<ManagerNameSettings, "aliases">): string {
   const alias = Object.keys(aliases).find((name) => createMatcher(name)(owner.manager));
   const row = findRow(owner);
-  const displayName = alias === undefined ? row?.is : aliases[alias];
+  const displayName = alias === undefined ? row?.displayName : aliases[alias];
   return displayName?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
 }
 
 /** Whether the user configured this manager name as one of their own. */
-export function isUs(manager: string, us: Names["us"]): boolean {
-  return us.some((name) => createMatcher(name)(manager));
+export function isUsersOwnManager(manager: string, ownManagerPatterns: ManagerNameSettings["us"]): boolean {
+  return ownManagerPatterns.some((name) => createMatcher(name)(manager));
 }
 
 /** Whether this manager could be a tool that applies manifests. */
 export function mayApply(manager: string): boolean {
   const row = findApplierRow(manager);
-  return row === undefined || (row.applies ?? kinds[row.kind].applies);
+  return row === undefined || (row.applies ?? traitsByManagerKind[row.kind].applies);
 }
 
 /** Whether the manager is a command, dashboard or script that edits live objects and applies no manifests. */
@@ -47,22 +47,22 @@ export function isManualClient(manager: string): boolean {
 
 /** Whether the manager writes whole objects instead of editing fields. */
 export function writesWholeObjects(manager: string): boolean {
-  return findApplierRow(manager)?.writesWhole === true;
+  return findApplierRow(manager)?.writesWholeObjects === true;
 }
 
 /** Whether the manager recreates objects from a backup. */
 export function isBackupTool(manager: string): boolean {
-  return findApplierRow(manager)?.restores === true;
+  return findApplierRow(manager)?.restoresBackups === true;
 }
 
 /** The apply method that a manager's name implies. */
-export function getApplyMethod(manager: string): Exclude<ApplyWith, "replace"> {
-  return findApplierRow(manager)?.with ?? "server-side";
+export function getApplyMethod(manager: string): Exclude<ApplyMethod, "replace"> {
+  return findApplierRow(manager)?.applyMethod ?? "server-side";
 }
 
 /** Whether the manager forces conflicts. Null for apply methods that have no conflicts. */
-export function forcesConflicts(manager: string, method: ApplyWith): boolean | null {
-  return method === "server-side" ? findApplierRow(manager)?.forces === true : null;
+export function forcesConflicts(manager: string, method: ApplyMethod): boolean | null {
+  return method === "server-side" ? findApplierRow(manager)?.alwaysForces === true : null;
 }
 
 /**
@@ -74,25 +74,25 @@ export type ForceMethod = { readonly tool: "kubectl" } | { readonly tool: "helm"
 /** How to force conflicts with this manager. Undefined if it always forces (Flux, Argo CD) or the option is unknown. */
 export function getForceMethod(manager: string): ForceMethod | undefined {
   const row = findApplierRow(manager);
-  return row?.is === undefined ? { tool: "kubectl" } : row.forceMethod;
+  return row?.displayName === undefined ? { tool: "kubectl" } : row.forceMethod;
 }
 
 /** The field manager of Flux Kustomizations. */
-export const flux = "kustomize-controller";
+export const fluxManager = "kustomize-controller";
 
-/** Argo CD's manager, client-side and server-side. */
-export const argo = "argocd-controller";
+/** The field manager of Argo CD, for both client-side and server-side apply. */
+export const argoManager = "argocd-controller";
 
-/** `kubectl apply` without `--server-side`. */
-export const kubectlClientSide = "kubectl-client-side-apply";
+/** The field manager of `kubectl apply` without `--server-side`. */
+export const kubectlClientSideManager = "kubectl-client-side-apply";
 
 /**
  * The category of a field manager. `library`: an HTTP library's default name, never an apply, which requires an explicit name. `release`:
  * applies on demand. `deployer`: reconciles continuously. `nobody`: a backup tool, or the API server's name for others' writes.
  */
-export type ManagerKind = keyof typeof kinds;
+export type ManagerKind = keyof typeof traitsByManagerKind;
 
-const kinds = {
+const traitsByManagerKind = {
   hand: { applies: false, reverts: "no" },
   library: { applies: false, reverts: "maybe" },
   program: { applies: true, reverts: "maybe" },
@@ -106,129 +106,133 @@ const kinds = {
 } as const;
 
 interface ManagerRow {
-  /** The name, or a part of it: `pulumi-*`, `*injector*`. */
+  /** The field manager's name, or a wildcard pattern such as `pulumi-*` or `*injector*`. */
   readonly name: string;
   readonly operation?: ManagerIdentity["operation"];
   readonly subresource?: string;
   readonly kind: ManagerKind;
   /** The display name; `*` expands to the manager name. Omitted if the name reveals only the category. */
-  readonly is?: string;
-  /** Whether it applies manifests, where that is unusual for its kind. */
+  readonly displayName?: string;
+  /** Whether the manager applies manifests. Overrides the default of its `kind`. */
   readonly applies?: boolean;
-  /** How it applies, where that is not server-side. */
-  readonly with?: "client-side";
-  /** Overrides conflicts by itself. */
-  readonly forces?: true;
-  /** The option that makes it force conflicts. */
+  /** The manager's apply method. Defaults to server-side. */
+  readonly applyMethod?: "client-side";
+  /** The manager always forces conflicts, without being configured to. */
+  readonly alwaysForces?: true;
+  /** The flag or setting that makes the manager force conflicts. */
   readonly forceMethod?: ForceMethod;
-  /** Writes whole objects, so it edits no field. */
-  readonly writesWhole?: true;
+  /** The manager creates or replaces whole objects, so its writes do not count as edits of single fields. */
+  readonly writesWholeObjects?: true;
   /** Recreates objects from a backup. */
-  readonly restores?: true;
+  readonly restoresBackups?: true;
 }
 
-const terraform: ForceMethod = { tool: "terraform", text: "field_manager {\n  force_conflicts = true\n}" };
+const terraformForceMethod: ForceMethod = { tool: "terraform", text: "field_manager {\n  force_conflicts = true\n}" };
 /** If the release was last applied client-side, Helm accepts --force-conflicts only with --server-side=true. */
-const helm: ForceMethod = { tool: "helm", text: "--server-side=true --force-conflicts" };
+const helmForceMethod: ForceMethod = { tool: "helm", text: "--server-side=true --force-conflicts" };
 
-const autoscaler = "the autoscaler";
-const script = 'some "*" script or UI';
-const restore = 'a restore by "*"';
-const recorded = '"*"';
+const autoscalerDisplayName = "the autoscaler";
+const scriptDisplayName = 'some "*" script or UI';
+const restoreDisplayName = 'a restore by "*"';
+const quotedManagerName = '"*"';
 
-/** The first matching row wins. */
-const table: readonly ManagerRow[] = [
-  { name: "kubectl", subresource: "scale", kind: "hand", is: "kubectl scale" },
-  { name: "kubectl", operation: "Apply", kind: "release", is: "kubectl apply", forceMethod: { tool: "kubectl" } },
-  { name: "kubectl", kind: "hand", is: "kubectl" },
-  // Old versions applied client-side under the program's name.
-  { name: "kubectl.exe", kind: "hand", is: "kubectl", applies: true },
-  { name: kubectlClientSide, kind: "clientSide", is: "kubectl apply", with: "client-side" },
-  { name: "kubectl-last-applied", kind: "clientSide", is: "kubectl apply", applies: false },
-  { name: "kubectl-create", kind: "hand", is: "kubectl create", writesWhole: true },
-  { name: "kubectl-edit", kind: "hand", is: "kubectl edit" },
-  { name: "kubectl-patch", kind: "hand", is: "kubectl patch" },
-  { name: "kubectl-replace", kind: "hand", is: "kubectl replace", writesWhole: true },
-  { name: "kubectl-set", kind: "hand", is: "kubectl set" },
-  { name: "kubectl-scale", kind: "hand", is: "kubectl scale" },
-  { name: "kubectl-label", kind: "hand", is: "kubectl label" },
-  { name: "kubectl-annotate", kind: "hand", is: "kubectl annotate" },
-  { name: "kubectl-taint", kind: "hand", is: "kubectl taint" },
-  { name: "kubectl-rollout", kind: "hand", is: "kubectl rollout" },
-  { name: "kubectl-run", kind: "hand", is: "kubectl run", writesWhole: true },
-  { name: "kubectl-expose", kind: "hand", is: "kubectl expose", writesWhole: true },
-  { name: "kubectl-autoscale", kind: "hand", is: "kubectl autoscale", writesWhole: true },
-  { name: "k9s", kind: "hand", is: "k9s" },
-  { name: "Mozilla", kind: "hand", is: "a dashboard" },
+/** The known field managers. The first matching row wins. */
+const knownManagerRows: readonly ManagerRow[] = [
+  { name: "kubectl", subresource: "scale", kind: "hand", displayName: "kubectl scale" },
+  { name: "kubectl", operation: "Apply", kind: "release", displayName: "kubectl apply", forceMethod: { tool: "kubectl" } },
+  { name: "kubectl", kind: "hand", displayName: "kubectl" },
+  // Old versions of kubectl used the executable's name as the field manager of a client-side apply.
+  { name: "kubectl.exe", kind: "hand", displayName: "kubectl", applies: true },
+  { name: kubectlClientSideManager, kind: "clientSide", displayName: "kubectl apply", applyMethod: "client-side" },
+  { name: "kubectl-last-applied", kind: "clientSide", displayName: "kubectl apply", applies: false },
+  { name: "kubectl-create", kind: "hand", displayName: "kubectl create", writesWholeObjects: true },
+  { name: "kubectl-edit", kind: "hand", displayName: "kubectl edit" },
+  { name: "kubectl-patch", kind: "hand", displayName: "kubectl patch" },
+  { name: "kubectl-replace", kind: "hand", displayName: "kubectl replace", writesWholeObjects: true },
+  { name: "kubectl-set", kind: "hand", displayName: "kubectl set" },
+  { name: "kubectl-scale", kind: "hand", displayName: "kubectl scale" },
+  { name: "kubectl-label", kind: "hand", displayName: "kubectl label" },
+  { name: "kubectl-annotate", kind: "hand", displayName: "kubectl annotate" },
+  { name: "kubectl-taint", kind: "hand", displayName: "kubectl taint" },
+  { name: "kubectl-rollout", kind: "hand", displayName: "kubectl rollout" },
+  { name: "kubectl-run", kind: "hand", displayName: "kubectl run", writesWholeObjects: true },
+  { name: "kubectl-expose", kind: "hand", displayName: "kubectl expose", writesWholeObjects: true },
+  { name: "kubectl-autoscale", kind: "hand", displayName: "kubectl autoscale", writesWholeObjects: true },
+  { name: "k9s", kind: "hand", displayName: "k9s" },
+  { name: "Mozilla", kind: "hand", displayName: "a dashboard" },
 
-  { name: flux, kind: "deployer", is: "Flux", forces: true },
-  { name: "helm-controller", kind: "release", is: "Flux", forces: true },
-  { name: argo, kind: "deployer", is: "Argo CD", forces: true },
+  { name: fluxManager, kind: "deployer", displayName: "Flux", alwaysForces: true },
+  { name: "helm-controller", kind: "release", displayName: "Flux", alwaysForces: true },
+  { name: argoManager, kind: "deployer", displayName: "Argo CD", alwaysForces: true },
   // Argo CD's default manager name, used for replaces and, in old versions, for every apply.
-  { name: "argocd-application-controller", kind: "deployer", is: "Argo CD", with: "client-side" },
-  { name: "configsync", kind: "deployer", is: "Config Sync", forces: true },
-  { name: "flux", kind: "release", is: "the flux command" },
-  { name: "kapp-server-side-fieldmanager", kind: "release", is: "kapp" },
-  { name: "helm", kind: "release", is: "Helm", forceMethod: helm },
-  { name: "Terraform", kind: "release", is: "Terraform", forceMethod: terraform },
-  { name: "terraform-*", kind: "release", is: "Terraform", forceMethod: terraform },
-  { name: "HashiCorp", kind: "release", is: "Terraform", forceMethod: terraform },
-  { name: "pulumi-*", kind: "release", is: "Pulumi", forceMethod: { tool: "pulumi", text: 'pulumi.com/patchForce: "true"' } },
+  { name: "argocd-application-controller", kind: "deployer", displayName: "Argo CD", applyMethod: "client-side" },
+  { name: "configsync", kind: "deployer", displayName: "Config Sync", alwaysForces: true },
+  { name: "flux", kind: "release", displayName: "the flux command" },
+  { name: "kapp-server-side-fieldmanager", kind: "release", displayName: "kapp" },
+  { name: "helm", kind: "release", displayName: "Helm", forceMethod: helmForceMethod },
+  { name: "Terraform", kind: "release", displayName: "Terraform", forceMethod: terraformForceMethod },
+  { name: "terraform-*", kind: "release", displayName: "Terraform", forceMethod: terraformForceMethod },
+  { name: "HashiCorp", kind: "release", displayName: "Terraform", forceMethod: terraformForceMethod },
+  { name: "pulumi-*", kind: "release", displayName: "Pulumi", forceMethod: { tool: "pulumi", text: 'pulumi.com/patchForce: "true"' } },
 
-  { name: "kube-controller-manager", subresource: "scale", kind: "autoscaler", is: autoscaler },
-  { name: "kube-controller-manager", kind: "controller", is: "a Kubernetes controller" },
-  { name: "k3s", subresource: "scale", kind: "autoscaler", is: autoscaler },
-  { name: "k3s", kind: "controller", is: "a Kubernetes controller" },
-  { name: "clusterrole-aggregation-controller", kind: "controller", is: "Kubernetes' role aggregation" },
-  { name: "kube-scheduler", kind: "controller", is: "the scheduler" },
-  { name: "kube-apiserver", kind: "controller", is: "the API server" },
-  { name: "kubelet", kind: "controller", is: "the kubelet" },
-  { name: "cloud-controller-manager", kind: "controller", is: "the cloud provider" },
-  { name: "kube-webhook-certgen", kind: "program", is: "a chart's certificate job", applies: false },
-  { name: "kube-*", kind: "controller", is: recorded },
-  { name: "vpa-*", kind: "autoscaler", is: autoscaler },
-  { name: "recommender-amd64", kind: "autoscaler", is: autoscaler },
-  { name: "*autoscaler*", kind: "autoscaler", is: autoscaler },
-  { name: "keda", kind: "autoscaler", is: "KEDA" },
-  { name: "keda-*", kind: "autoscaler", is: "KEDA" },
-  { name: "capi-*", kind: "controller", is: "Cluster API" },
-  { name: "cert-manager-cainjector", kind: "injector", is: "cert-manager" },
-  { name: "pilot-discovery", kind: "injector", is: "Istio" },
-  { name: "*injector*", kind: "injector", is: recorded },
+  { name: "kube-controller-manager", subresource: "scale", kind: "autoscaler", displayName: autoscalerDisplayName },
+  { name: "kube-controller-manager", kind: "controller", displayName: "a Kubernetes controller" },
+  { name: "k3s", subresource: "scale", kind: "autoscaler", displayName: autoscalerDisplayName },
+  { name: "k3s", kind: "controller", displayName: "a Kubernetes controller" },
+  { name: "clusterrole-aggregation-controller", kind: "controller", displayName: "Kubernetes' role aggregation" },
+  { name: "kube-scheduler", kind: "controller", displayName: "the scheduler" },
+  { name: "kube-apiserver", kind: "controller", displayName: "the API server" },
+  { name: "kubelet", kind: "controller", displayName: "the kubelet" },
+  { name: "cloud-controller-manager", kind: "controller", displayName: "the cloud provider" },
+  { name: "kube-webhook-certgen", kind: "program", displayName: "a chart's certificate job", applies: false },
+  { name: "kube-*", kind: "controller", displayName: quotedManagerName },
+  { name: "vpa-*", kind: "autoscaler", displayName: autoscalerDisplayName },
+  { name: "recommender-amd64", kind: "autoscaler", displayName: autoscalerDisplayName },
+  { name: "*autoscaler*", kind: "autoscaler", displayName: autoscalerDisplayName },
+  { name: "keda", kind: "autoscaler", displayName: "KEDA" },
+  { name: "keda-*", kind: "autoscaler", displayName: "KEDA" },
+  { name: "capi-*", kind: "controller", displayName: "Cluster API" },
+  { name: "cert-manager-cainjector", kind: "injector", displayName: "cert-manager" },
+  { name: "pilot-discovery", kind: "injector", displayName: "Istio" },
+  { name: "*injector*", kind: "injector", displayName: quotedManagerName },
 
-  { name: "node-fetch", kind: "library", is: script },
-  { name: "okhttp", kind: "library", is: script },
-  { name: "Go-http-client", kind: "library", is: script },
-  { name: "python-requests", kind: "library", is: script },
-  { name: "curl", kind: "library", is: script },
-  { name: "unknown", kind: "library", is: "an unnamed program" },
-  // Ansible applies client-side under it.
-  { name: "OpenAPI-Generator", kind: "program", is: script },
-  { name: "rancher", kind: "program", is: "Rancher" },
-  { name: "manager", kind: "program", is: 'the operator "*"' },
+  { name: "node-fetch", kind: "library", displayName: scriptDisplayName },
+  { name: "okhttp", kind: "library", displayName: scriptDisplayName },
+  { name: "Go-http-client", kind: "library", displayName: scriptDisplayName },
+  { name: "python-requests", kind: "library", displayName: scriptDisplayName },
+  { name: "curl", kind: "library", displayName: scriptDisplayName },
+  { name: "unknown", kind: "library", displayName: "an unnamed program" },
+  // Ansible uses this field manager name for its client-side applies.
+  { name: "OpenAPI-Generator", kind: "program", displayName: scriptDisplayName },
+  { name: "rancher", kind: "program", displayName: "Rancher" },
+  { name: "manager", kind: "program", displayName: 'the operator "*"' },
 
-  { name: "gkebackup", kind: "nobody", is: restore, restores: true },
-  { name: "velero*", kind: "nobody", is: restore, restores: true },
-  { name: "before-first-apply", kind: "nobody", is: "somebody unrecorded" },
-  { name: "ancient-changes", kind: "nobody", is: "an old update" },
+  { name: "gkebackup", kind: "nobody", displayName: restoreDisplayName, restoresBackups: true },
+  { name: "velero*", kind: "nobody", displayName: restoreDisplayName, restoresBackups: true },
+  { name: "before-first-apply", kind: "nobody", displayName: "somebody unrecorded" },
+  { name: "ancient-changes", kind: "nobody", displayName: "an old update" },
 
-  { name: "*backup*", kind: "nobody", restores: true },
-  { name: "*restore*", kind: "nobody", restores: true },
-  { name: "rollouts-controller", kind: "controller", is: "Argo Rollouts" },
-  { name: "openshift.io/*", kind: "controller", is: "OpenShift" },
+  { name: "*backup*", kind: "nobody", restoresBackups: true },
+  { name: "*restore*", kind: "nobody", restoresBackups: true },
+  { name: "rollouts-controller", kind: "controller", displayName: "Argo Rollouts" },
+  { name: "openshift.io/*", kind: "controller", displayName: "OpenShift" },
   { name: "*controller", kind: "controller" },
 ];
 
-/** Indexed by name because the same few are looked up repeatedly. Exact names take precedence over patterns. */
-const exactRows = new Map<string, readonly ManagerRow[]>();
-for (const row of table) if (!row.name.includes("*")) exactRows.set(row.name, [...(exactRows.get(row.name) ?? []), row]);
-const patternRows = table.filter(({ name }) => name.includes("*")).map((row) => ({ row, fits: createMatcher(row.name) }));
+/**
+ * The rows without wildcards, indexed because the same few manager names are looked up repeatedly. They take precedence over the patterns.
+ */
+const rowsByExactName = new Map<string, readonly ManagerRow[]>();
+for (const row of knownManagerRows)
+  if (!row.name.includes("*")) rowsByExactName.set(row.name, [...(rowsByExactName.get(row.name) ?? []), row]);
+const patternRows = knownManagerRows.filter(({ name }) => name.includes("*")).map((row) => ({ row, fits: createMatcher(row.name) }));
 
 function findRow({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): ManagerRow | undefined {
   const isApplicable = (row: ManagerRow): boolean =>
     (row.subresource === undefined || row.subresource === subresource) && (row.operation === undefined || row.operation === operation);
   return (
-    exactRows.get(manager)?.find(isApplicable) ?? patternRows.find(({ row, fits: matches }) => matches(manager) && isApplicable(row))?.row
+    rowsByExactName.get(manager)?.find(isApplicable) ??
+    patternRows.find(({ row, fits: matches }) => matches(manager) && isApplicable(row))?.row
   );
 }
 
@@ -240,7 +244,7 @@ function findApplierRow(manager: string): ManagerRow | undefined {
 /** Builds a matcher for a manager name pattern, which may begin or end with `*`. */
 function createMatcher(pattern: string): (name: string) => boolean {
   if (!pattern.includes("*")) return (name) => name === pattern;
-  const part = pattern.replaceAll("*", "");
-  if (!pattern.startsWith("*")) return (name) => name.startsWith(part);
-  return pattern.endsWith("*") ? (name) => name.includes(part) : (name) => name.endsWith(part);
+  const literalText = pattern.replaceAll("*", "");
+  if (!pattern.startsWith("*")) return (name) => name.startsWith(literalText);
+  return pattern.endsWith("*") ? (name) => name.includes(literalText) : (name) => name.endsWith(literalText);
 }

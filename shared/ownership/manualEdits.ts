@@ -10,7 +10,7 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { has, hasAtOrBelow, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
-import { mayBecomeLive } from "../manifest/placeholders.ts";
+import { mayResolveToLiveValue } from "../manifest/placeholders.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { explainNotation } from "./compareValues.ts";
 import { compareWithDefault } from "./defaults.ts";
@@ -25,63 +25,68 @@ export interface ManualEdit {
   readonly path: FieldPath;
   readonly owner: ManagedFieldsEntry;
   readonly live: Value;
-  /** Undefined where the manifest lacks the field. */
+  /** The manifest's value; undefined if the manifest lacks the field. */
   readonly sent: Value | undefined;
   /** True if the manifest lacks the field and Flux adopts it, so the next apply deletes it. */
   readonly isDeleted: boolean;
 }
 
 /** All manual edits; empty if the live object or the applier is unknown. */
-export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = memoize(find);
+export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = memoize(computeManualEdits);
 
-function find(snapshot: Snapshot): readonly ManualEdit[] {
+function computeManualEdits(snapshot: Snapshot): readonly ManualEdit[] {
   const { applier, live } = snapshot;
   if (!applier.decided || live.state !== "live" || live.stale !== undefined) return [];
-  const others = live.live.managedFields.filter((entry) => !isManualClient(entry.manager));
-  const found = new Map<string, ManualEdit>();
+  const nonManualEntries = live.live.managedFields.filter((entry) => !isManualClient(entry.manager));
+  const editsByPath = new Map<string, ManualEdit>();
   for (const owner of live.live.managedFields) {
-    if (!editsFields(owner) || owner.apiVersion !== snapshot.object.apiVersion) continue;
+    if (!isManualEditEntry(owner) || owner.apiVersion !== snapshot.object.apiVersion) continue;
     for (const leaf of iteratePaths(leaves(owner.fields))) {
-      const edit = findEditAt(snapshot, others, owner, leaf);
-      if (edit !== undefined) found.set(printPath(edit.path), edit);
+      const edit = findEditAt(snapshot, nonManualEntries, owner, leaf);
+      if (edit !== undefined) editsByPath.set(printPath(edit.path), edit);
     }
   }
-  return [...found.values()];
+  return [...editsByPath.values()];
 }
 
 /** The manager `kubectl` normally means an apply, but on the scale subresource it means `kubectl scale`. */
-function editsFields({ manager, subresource }: ManagedFieldsEntry): boolean {
+function isManualEditEntry({ manager, subresource }: ManagedFieldsEntry): boolean {
   if (subresource === "scale") return manager === "kubectl" || isManualClient(manager);
   return subresource === "" && isManualClient(manager) && !writesWholeObjects(manager);
 }
 
-/** `others`: the entries that are not manual edits. */
+/**
+ * The manual edit that `owner` made at a leaf field, if it counts as one. `nonManualEntries`: the managedFields entries of all managers
+ * that are not manual clients.
+ */
 function findEditAt(
   snapshot: Snapshot,
-  others: readonly ManagedFieldsEntry[],
+  nonManualEntries: readonly ManagedFieldsEntry[],
   owner: ManagedFieldsEntry,
   leaf: FieldPath,
 ): ManualEdit | undefined {
   const { object, kind, live } = snapshot;
-  if (live.state !== "live" || isDeployerMetadata(leaf) || isRoutine(leaf)) return undefined;
-  const current = valueAtPath(live.live.object, leaf, kind.type);
-  if (current === undefined || mayBecomeLive(object, leaf, kind.type, current)) return undefined;
-  const sent = findSentValue(snapshot, leaf);
-  if (sent !== undefined) {
-    const same = equalValues(current, sent) || explainNotation(snapshot, leaf, current, sent) !== undefined;
-    return same || isMap(sent) !== isMap(current) ? undefined : { path: leaf, owner, live: current, sent, isDeleted: false };
+  if (live.state !== "live" || isDeployerMetadata(leaf) || isRoutineAnnotation(leaf)) return undefined;
+  const liveValue = valueAtPath(live.live.object, leaf, kind.type);
+  if (liveValue === undefined || mayResolveToLiveValue(object, leaf, kind.type, liveValue)) return undefined;
+  const sentValue = findSentValue(snapshot, leaf);
+  if (sentValue !== undefined) {
+    const isEquivalent = equalValues(liveValue, sentValue) || explainNotation(snapshot, leaf, liveValue, sentValue) !== undefined;
+    return isEquivalent || isMap(sentValue) !== isMap(liveValue)
+      ? undefined
+      : { path: leaf, owner, live: liveValue, sent: sentValue, isDeleted: false };
   }
   // A replace removes every field that the file lacks, regardless of its owner.
   if (snapshot.applier.decided && snapshot.applier.with === "replace") return undefined;
-  // Replicas that the file leaves out are meant to be scaled by others.
+  // If the manifest omits replicas, scaling is intended and is not a manual edit.
   if (owner.subresource === "scale") return undefined;
-  if (others.some((entry) => has(entry.fields, leaf)) || mayBeServerDefault(snapshot, leaf)) return undefined;
+  if (nonManualEntries.some((entry) => has(entry.fields, leaf)) || mayBeServerDefault(snapshot, leaf)) return undefined;
   for (let length = 1; length <= leaf.length; length++) {
     const path = leaf.slice(0, length);
-    const written = findSentValue(snapshot, path);
+    const manifestValue = findSentValue(snapshot, path);
     // The manifest has a placeholder or a value of a different type here, so the sent value is unknown.
-    if (written !== undefined && !isMap(written) && !isList(written)) return undefined;
-    if (written !== undefined || others.some((entry) => hasAtOrBelow(entry.fields, path))) continue;
+    if (manifestValue !== undefined && !isMap(manifestValue) && !isList(manifestValue)) return undefined;
+    if (manifestValue !== undefined || nonManualEntries.some((entry) => hasAtOrBelow(entry.fields, path))) continue;
     const value = valueAtPath(live.live.object, path, kind.type);
     return value === undefined ? undefined : { path, owner, live: value, sent: undefined, isDeleted: isAdopted(snapshot, owner) };
   }
@@ -93,25 +98,25 @@ function findSentValue(snapshot: Snapshot, path: FieldPath): Value | undefined {
   const { object, kind } = snapshot;
   const manifest = restoreIgnoredValues(snapshot);
   const value = valueAtPath(manifest, path, kind.type);
-  const [data, key] = path;
-  if (value !== undefined || object.kind !== "Secret" || data?.kind !== "field" || data.name !== "data") return value;
-  return key?.kind === "field" ? valueAt(manifest, "stringData", key.name) : valueAt(manifest, "stringData");
+  const [rootElement, keyElement] = path;
+  if (value !== undefined || object.kind !== "Secret" || rootElement?.kind !== "field" || rootElement.name !== "data") return value;
+  return keyElement?.kind === "field" ? valueAt(manifest, "stringData", keyElement.name) : valueAt(manifest, "stringData");
 }
 
 /** Whether the server may have written the value itself. */
 function mayBeServerDefault(snapshot: Snapshot, path: FieldPath): boolean {
-  const compared = compareWithDefault(snapshot, path);
+  const defaultComparison = compareWithDefault(snapshot, path);
   // An object's creator owns everything the server fills in: an address, a node, a Namespace's name label.
-  return compared === "default" || (compared === "unknown" && snapshot.kind.schemaSource !== "deduced");
+  return defaultComparison === "default" || (defaultComparison === "unknown" && snapshot.kind.schemaSource !== "deduced");
 }
 
 /** Whether the field comes from routine operations: a restart timestamp, or a control plane or kubectl annotation. */
-function isRoutine(path: FieldPath): boolean {
+function isRoutineAnnotation(path: FieldPath): boolean {
   const key = path.at(-1);
-  return key?.kind === "field" && routineKeys.includes(key.name);
+  return key?.kind === "field" && routineAnnotationKeys.includes(key.name);
 }
 
-const routineKeys: readonly string[] = [
+const routineAnnotationKeys: readonly string[] = [
   "kubectl.kubernetes.io/restartedAt",
   "deployment.kubernetes.io/revision",
   "kubernetes.io/change-cause",

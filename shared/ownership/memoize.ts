@@ -1,11 +1,11 @@
 /** Caches a function's result per argument. The argument must be immutable; the result is garbage-collected with it. */
 export function memoize<Key extends object, Answer>(compute: (key: Key) => Answer): (key: Key) => Answer {
-  const answers = new WeakMap<Key, { readonly answer: Answer }>();
+  const resultsByKey = new WeakMap<Key, { readonly result: Answer }>();
   return (key) => {
-    const cached = answers.get(key);
-    if (cached !== undefined) return cached.answer;
-    const answer = compute(key);
-    answers.set(key, { answer });
-    return answer;
+    const cached = resultsByKey.get(key);
+    if (cached !== undefined) return cached.result;
+    const result = compute(key);
+    resultsByKey.set(key, { result });
+    return result;
   };
 }

@@ -12,19 +12,19 @@ import { decodeManagedFields, encodeManagedFields } from "../apply/managedFields
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { compareNames } from "../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
-import { has, iteratePaths, leaves, setOf, setOfAll, union } from "../fieldpath/set.ts";
+import { createFieldSet, fieldSetFromPaths, has, iteratePaths, leaves, union } from "../fieldpath/set.ts";
 import { stringAt, type Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { mergeValid } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
-import { fieldSetOf } from "../typed/toFieldSet.ts";
+import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { withDefaults } from "./defaults.ts";
 import { getLiveAfterAdoption } from "./deployers.ts";
 import { findDroppedFields, type RemovedField } from "./droppedFields.ts";
 import { formatPaths } from "./groupByAncestor.ts";
-import { argo, flux, forcesConflicts, getForceMethod, kubectlClientSide } from "./managers.ts";
+import { argoManager, fluxManager, forcesConflicts, getForceMethod, kubectlClientSideManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { getOutcome, listRefusedFields } from "./outcome.ts";
 import { listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
@@ -42,36 +42,40 @@ export interface Migration {
   /** The conflicts of an unforced apply. The other properties assume that it is forced. */
   readonly conflicts: readonly FieldConflict[];
   /** The managedFields entries that the applier takes over. */
-  readonly taken: readonly ManagedFieldsEntry[];
+  readonly migratedEntries: readonly ManagedFieldsEntry[];
   /** Fields that are removed or reset to their default. */
-  readonly removed: readonly RemovedField[];
+  readonly removedFields: readonly RemovedField[];
   /** Fields whose manifest value differs from the live value. */
-  readonly changed: readonly FieldPath[];
+  readonly changedPaths: readonly FieldPath[];
   readonly after: Pick<LiveObject, "object" | "managedFields">;
 }
 
 /** Whether all conflicts are with entries being migrated, so that forcing takes nothing from other managers. */
-export function conflictsWithItselfOnly({ conflicts, taken }: Migration): boolean {
-  const own = new Set(taken.map(serializeIdentity));
-  return conflicts.length > 0 && conflicts.every(({ managers }) => managers.every((manager) => own.has(serializeIdentity(manager))));
+export function conflictsWithItselfOnly({ conflicts, migratedEntries }: Migration): boolean {
+  const migratedEntryIds = new Set(migratedEntries.map(serializeIdentity));
+  return (
+    conflicts.length > 0 && conflicts.every(({ managers }) => managers.every((manager) => migratedEntryIds.has(serializeIdentity(manager))))
+  );
 }
 
 /** Why the migration cannot be predicted, or why the API server rejects it. A rejection is certain and takes precedence. */
-export interface NoMigration {
+export interface MigrationProblem {
   readonly problem: string;
   readonly isRefused?: true;
 }
 
 /** Predicts the migration; undefined if nothing is left to migrate. Memoized. */
-export const predictMigration: (snapshot: Snapshot) => Migration | NoMigration | undefined = memoize((snapshot) => {
+export const predictMigration: (snapshot: Snapshot) => Migration | MigrationProblem | undefined = memoize((snapshot) => {
   const { applier, duplicates, kind, live, object } = snapshot;
   if (live.state !== "live" || !isAppliedClientSide(live.live)) return undefined;
-  const stale = describeStaleness(live, snapshot.now);
-  if (stale !== undefined) return { problem: stale };
+  const stalenessReason = describeStaleness(live, snapshot.now);
+  if (stalenessReason !== undefined) return { problem: stalenessReason };
   if (duplicates !== undefined) return { problem: "the manifests name it more than once" };
   if (kind.schemaSource === "deduced") return { problem: `no schema is known for ${object.apiVersion} ${object.kind}` };
-  const next = chooseServerSideApplier(snapshot, live.live);
-  return next === undefined ? { problem: describeUnknownApplier(applier) } : simulateMigration(snapshot, live, next);
+  const serverSideApplier = chooseServerSideApplier(snapshot, live.live);
+  return serverSideApplier === undefined
+    ? { problem: describeUnknownApplier(applier) }
+    : simulateMigration(snapshot, live, serverSideApplier);
 });
 
 /**
@@ -79,106 +83,113 @@ export const predictMigration: (snapshot: Snapshot) => Migration | NoMigration |
  * managedFields have only the annotation.
  */
 export function isAppliedClientSide({ object, managedFields }: LiveObject): boolean {
-  if (managedFields.length === 0) return getLastApplied(object) !== undefined;
-  return managedFields.some((entry) => ownsLastApplied(entry) || (entry.operation === "Update" && helm.includes(entry.manager)));
+  if (managedFields.length === 0) return getLastAppliedAnnotation(object) !== undefined;
+  return managedFields.some((entry) => ownsLastApplied(entry) || (entry.operation === "Update" && helmManagers.includes(entry.manager)));
 }
 
 /** The field managers of Helm and of Flux's HelmReleases. */
-const helm: readonly string[] = ["helm", "helm-controller"];
+const helmManagers: readonly string[] = ["helm", "helm-controller"];
 
 /** The server-side equivalent of the current applier. An object that kubectl applied is assumed to stay with kubectl. */
 function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveObject): DecidedApplier | undefined {
   if (!applier.decided) {
     const { evidence, ask } = applier;
-    const isKubectls = ask && (managedFields.length === 0 || managedFields.some(ownsLastApplied));
-    return isKubectls ? { decided: true, manager: kubectlManager, with: "server-side", force: false, inferred: true, evidence } : undefined;
+    const isAppliedByKubectl = ask && (managedFields.length === 0 || managedFields.some(ownsLastApplied));
+    return isAppliedByKubectl
+      ? { decided: true, manager: kubectlManager, with: "server-side", force: false, inferred: true, evidence }
+      : undefined;
   }
   if (applier.with === "server-side") return applier;
-  const manager = serverSideNames[applier.manager] ?? applier.manager;
+  const manager = serverSideByClientManager[applier.manager] ?? applier.manager;
   return { ...applier, manager, with: "server-side", force: forcesConflicts(manager, "server-side") };
 }
 
-const serverSideNames: Readonly<Record<string, string>> = {
-  [kubectlClientSide]: kubectlManager,
-  "argocd-application-controller": argo,
+const serverSideByClientManager: Readonly<Record<string, string>> = {
+  [kubectlClientSideManager]: kubectlManager,
+  "argocd-application-controller": argoManager,
 };
 
 function simulateMigration(
   snapshot: Snapshot,
-  answer: Extract<LiveAnswer, { readonly state: "live" }>,
+  liveAnswer: Extract<LiveAnswer, { readonly state: "live" }>,
   applier: DecidedApplier,
 ): ReturnType<typeof predictMigration> {
-  const steps = listSteps(applier);
+  const steps = listMigrationSteps(applier);
   if (steps === undefined) return { problem: `how ${applier.manager} treats older managedFields entries is not known` };
-  const applies: Snapshot[] = [];
-  const taken: ManagedFieldsEntry[] = [];
-  let live = answer.live;
+  const applySnapshots: Snapshot[] = [];
+  const migratedEntries: ManagedFieldsEntry[] = [];
+  let live = liveAnswer.live;
   for (const step of steps) {
     // Predict without force to find the conflicts.
-    const at: Snapshot = { ...snapshot, applier: { ...applier, force: false, partial: false }, live: { ...answer, live } };
-    const next = step === "apply" ? simulateApply(at, live, applies.length > 0) : step(live, { ...at, applier });
-    if ("problem" in next) return next;
-    if (step === "apply") applies.push(at);
+    const stepSnapshot: Snapshot = { ...snapshot, applier: { ...applier, force: false, partial: false }, live: { ...liveAnswer, live } };
+    const stepResult =
+      step === "apply" ? simulateApply(stepSnapshot, live, applySnapshots.length > 0) : step(live, { ...stepSnapshot, applier });
+    if ("problem" in stepResult) return stepResult;
+    if (step === "apply") applySnapshots.push(stepSnapshot);
     else
-      taken.push(
-        ...live.managedFields.filter((entry) => !next.managedFields.some((other) => serializeIdentity(other) === serializeIdentity(entry))),
+      migratedEntries.push(
+        ...live.managedFields.filter(
+          (entry) => !stepResult.managedFields.some((keptEntry) => serializeIdentity(keptEntry) === serializeIdentity(entry)),
+        ),
       );
-    live = next;
+    live = stepResult;
   }
   const { kind, object } = snapshot;
-  const removed = applies.flatMap((at) => findDroppedFields(at).removed);
-  const refilled = removed.filter((field) => isDefaultedAgain(answer.live, field, kind.type));
-  const after = restoreLiveValues(live.object, answer.live.object, refilled, kind.type);
-  const sent = listAppliedLeaves([withStringData(object.value)], kind);
-  const { modified, added } = compare(withoutManagedFields(answer.live.object), after, kind.type);
+  const removedFields = applySnapshots.flatMap((applySnapshot) => findDroppedFields(applySnapshot).removed);
+  const redefaultedFields = removedFields.filter((field) => isDefaultedAgain(liveAnswer.live, field, kind.type));
+  const objectAfter = restoreLiveValues(live.object, liveAnswer.live.object, redefaultedFields, kind.type);
+  const sentLeaves = listAppliedLeaves([withStringData(object.value)], kind);
+  const { modified, added } = compare(withoutManagedFields(liveAnswer.live.object), objectAfter, kind.type);
   return {
     applier,
-    conflicts: applies.slice(0, 1).flatMap((at) => predict(at).conflicts),
-    taken,
-    removed: removed.filter((field) => !refilled.includes(field)),
-    changed: [...iteratePaths(leaves(union(modified, added)))].filter((path) => has(sent, path)),
-    after: { object: after, managedFields: live.managedFields },
+    conflicts: applySnapshots.slice(0, 1).flatMap((applySnapshot) => predict(applySnapshot).conflicts),
+    migratedEntries,
+    removedFields: removedFields.filter((field) => !redefaultedFields.includes(field)),
+    changedPaths: [...iteratePaths(leaves(union(modified, added)))].filter((path) => has(sentLeaves, path)),
+    after: { object: objectAfter, managedFields: live.managedFields },
   };
 }
 
 /** Whether the field looks like a server default of unknown value: no known apply sent it, so the server will set it again. */
 function isDefaultedAgain(live: LiveObject, { path, becomes }: RemovedField, type: SchemaType): boolean {
-  const sentBefore = becomes === "unknown" ? readLastAppliedObject(live) : null;
-  return becomes === "unknown" && (sentBefore === undefined || valueAtPath(sentBefore, path, type) === undefined);
+  const lastAppliedObject = becomes === "unknown" ? readLastAppliedObject(live) : null;
+  return becomes === "unknown" && (lastAppliedObject === undefined || valueAtPath(lastAppliedObject, path, type) === undefined);
 }
 
 /** Restores these fields to their live values. */
 function restoreLiveValues(object: Value, live: Value, fields: readonly RemovedField[], type: SchemaType): Value {
   if (fields.length === 0) return object;
-  const kept = [...iteratePaths(fieldSetOf(live, type))].filter((path) => fields.some((field) => isAtOrBelow(path, field.path)));
-  return mergeValid(extractItems(live, setOfAll(kept), type, true), object, type);
+  const pathsToRestore = [...iteratePaths(computeFieldSet(live, type))].filter((path) =>
+    fields.some((field) => isAtOrBelow(path, field.path)),
+  );
+  return mergeValid(extractItems(live, fieldSetFromPaths(pathsToRestore), type, true), object, type);
 }
 
-/** An apply, or a change to managedFields between two applies. */
-type Step = "apply" | ((live: LiveObject, at: Snapshot) => LiveObject);
+/** One step of a migration: an apply, or a function that rewrites the live object's managedFields. */
+type MigrationStep = "apply" | ((live: LiveObject, snapshot: Snapshot) => LiveObject);
 
 /** A tool's migration steps in order; undefined if it is not known to migrate entries. */
-function listSteps({ manager }: DecidedApplier): readonly Step[] | undefined {
-  const takeOver =
-    (namesIn: (live: LiveObject) => readonly string[]): Step =>
+function listMigrationSteps({ manager }: DecidedApplier): readonly MigrationStep[] | undefined {
+  const createTakeoverStep =
+    (listManagersToMerge: (live: LiveObject) => readonly string[]): MigrationStep =>
     (live) =>
-      mergeUpdateEntries(live, namesIn(live), manager);
-  const byKubectl: readonly Step[] = [
+      mergeUpdateEntries(live, listManagersToMerge(live), manager);
+  const kubectlSteps: readonly MigrationStep[] = [
     "apply",
-    ...(manager === kubectlManager ? [keepAnnotation] : []),
-    takeOver(listAnnotationOwners),
+    ...(manager === kubectlManager ? [addLastAppliedEntry] : []),
+    createTakeoverStep(listAnnotationOwners),
     "apply",
   ];
-  if (manager === flux) return [(live, at) => getLiveAfterAdoption(at, live), "apply"];
-  if (helm.includes(manager)) return [takeOver(() => [manager]), "apply"];
-  if (manager === argo) return [takeOver(() => [kubectlClientSide]), ...byKubectl];
-  return getForceMethod(manager)?.tool === "kubectl" ? byKubectl : undefined;
+  if (manager === fluxManager) return [(live, snapshot) => getLiveAfterAdoption(snapshot, live), "apply"];
+  if (helmManagers.includes(manager)) return [createTakeoverStep(() => [manager]), "apply"];
+  if (manager === argoManager) return [createTakeoverStep(() => [kubectlClientSideManager]), ...kubectlSteps];
+  return getForceMethod(manager)?.tool === "kubectl" ? kubectlSteps : undefined;
 }
 
 /** Merges the client-side managers' Update entries into the server-side manager's Apply entry. */
 function mergeUpdateEntries(live: LiveObject, clientSideManagers: readonly string[], serverSideManager: string): LiveObject {
-  const recorded = encodeManagedFields(live.managedFields);
-  const { entries = [] } = upgradeManagedFields(recorded, { clientSideManagers, serverSideManager, subresource: "" });
+  const encodedEntries = encodeManagedFields(live.managedFields);
+  const { entries = [] } = upgradeManagedFields(encodedEntries, { clientSideManagers, serverSideManager, subresource: "" });
   return { ...live, managedFields: decodeManagedFields(new Map([["metadata", new Map([["managedFields", entries]])]])).entries };
 }
 
@@ -192,36 +203,42 @@ function ownsLastApplied({ operation, fields }: ManagedFieldsEntry): boolean {
 }
 
 /** With its default manager name, kubectl preserves the last-applied annotation through a separate managedFields entry. */
-function keepAnnotation(live: LiveObject): LiveObject {
-  const isKept = live.managedFields.some(({ operation, fields }) => operation === "Apply" && has(fields, lastAppliedPath));
+function addLastAppliedEntry(live: LiveObject): LiveObject {
+  const isOwnedByApplyEntry = live.managedFields.some(({ operation, fields }) => operation === "Apply" && has(fields, lastAppliedPath));
   const apiVersion = stringAt(live.object, "apiVersion");
-  if (isKept || apiVersion === undefined || getLastApplied(live.object) === undefined) return live;
+  if (isOwnedByApplyEntry || apiVersion === undefined || getLastAppliedAnnotation(live.object) === undefined) return live;
   const entry: ManagedFieldsEntry = {
     manager: "kubectl-last-applied",
     operation: "Apply",
     apiVersion,
     subresource: "",
     time: undefined,
-    fields: setOf(lastAppliedPath),
+    fields: createFieldSet(lastAppliedPath),
   };
   return { ...live, managedFields: [...live.managedFields, entry] };
 }
 
-function getLastApplied(object: Value): string | undefined {
+function getLastAppliedAnnotation(object: Value): string | undefined {
   return stringAt(object, "metadata", "annotations", lastAppliedAnnotation);
 }
 
-/** The object after an apply, forced if necessary, or why it fails. `isAgain`: kubectl only warns if its second apply is rejected. */
-function simulateApply(at: Snapshot, live: LiveObject, isAgain: boolean): LiveObject | NoMigration {
-  const { verdict, serverMessage, uncertain } = getOutcome(at);
+/**
+ * The live object after an apply, forced if necessary, or why the apply fails. `isSecondApply` changes the message, because kubectl only
+ * warns if its second apply is rejected.
+ */
+function simulateApply(snapshot: Snapshot, live: LiveObject, isSecondApply: boolean): LiveObject | MigrationProblem {
+  const { verdict, serverMessage, uncertain } = getOutcome(snapshot);
   if (verdict === "refused") {
-    const fields = listRefusedFields(at).map((path) => ({ path }));
-    const why = serverMessage ?? (fields.length === 0 ? "the API server refuses it" : `${formatPaths(fields)} can't change`);
-    return { problem: isAgain ? `every later apply will fail: ${why}` : `the apply will fail: ${why}`, isRefused: true };
+    const fields = listRefusedFields(snapshot).map((path) => ({ path }));
+    const refusalReason = serverMessage ?? (fields.length === 0 ? "the API server refuses it" : `${formatPaths(fields)} can't change`);
+    return {
+      problem: isSecondApply ? `every later apply will fail: ${refusalReason}` : `the apply will fail: ${refusalReason}`,
+      isRefused: true,
+    };
   }
-  const { forced, result } = predict(at);
-  const written = forced?.() ?? (result && { verdict: "accepted", ...result });
-  if (verdict === "undecided" || written?.verdict !== "accepted") return { problem: uncertain[0] ?? "only the API server can tell" };
-  const { managedFields } = written;
-  return { object: withDefaults(at, [], written.object, withoutManagedFields(live.object)).value, managedFields, problems: [] };
+  const { forced, result } = predict(snapshot);
+  const applyOutcome = forced?.() ?? (result && { verdict: "accepted", ...result });
+  if (verdict === "undecided" || applyOutcome?.verdict !== "accepted") return { problem: uncertain[0] ?? "only the API server can tell" };
+  const { managedFields } = applyOutcome;
+  return { object: withDefaults(snapshot, [], applyOutcome.object, withoutManagedFields(live.object)).value, managedFields, problems: [] };
 }

@@ -24,22 +24,25 @@ export interface MissingIgnoredField {
 export const findMissingIgnoredFields: (snapshot: Snapshot) => readonly MissingIgnoredField[] = memoize((snapshot) => {
   const { policy, live, kind, object } = snapshot;
   if (policy?.ignore?.preservedBy !== "json-patch" || live.state !== "live" || kind.schemaSource === "deduced") return [];
-  const before = withoutManagedFields(live.live.object);
-  const missing = listIgnoredPaths(snapshot).flatMap((path): MissingIgnoredField[] => {
-    const value = valueAtPath(before, path, kind.type);
+  const liveObject = withoutManagedFields(live.live.object);
+  const missingFields = listIgnoredPaths(snapshot).flatMap((path): MissingIgnoredField[] => {
+    const value = valueAtPath(liveObject, path, kind.type);
     return value === undefined || valueAtPath(object.value, path, kind.type) !== undefined
       ? []
       : [{ path, live: value, atomicAncestor: findAtomicAncestor(kind.type, path) }];
   });
-  if (missing.length === 0) return [];
-  const plain = { ...snapshot, policy: { ...policy, ignore: undefined } };
-  const { result } = predict(plain);
+  if (missingFields.length === 0) return [];
+  const snapshotWithoutIgnores = { ...snapshot, policy: { ...policy, ignore: undefined } };
+  const { result } = predict(snapshotWithoutIgnores);
   if (result === undefined) return [];
-  const after = withDefaults(plain, [], result.object, before).value;
-  return missing.filter(({ path, live: value }) => !equalValues(valueAtPath(after, path, kind.type) ?? null, value));
+  const objectAfter = withDefaults(snapshotWithoutIgnores, [], result.object, liveObject).value;
+  return missingFields.filter(({ path, live: value }) => !equalValues(valueAtPath(objectAfter, path, kind.type) ?? null, value));
 });
 
-/** Whether these fields break the next apply. Flux skips the apply if nothing else changes. */
+/**
+ * Whether the next Flux apply fails because the manifest lacks an ignored field. False if nothing else changes, because Flux then skips the
+ * apply.
+ */
 export function failsOnMissingIgnoredFields(snapshot: Snapshot): boolean {
   return findMissingIgnoredFields(snapshot).length > 0 && predict(snapshot).verdict === "changes";
 }

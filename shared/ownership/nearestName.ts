@@ -1,21 +1,22 @@
 /** Suggests the name that a misspelled one was meant to be. */
 
-const maxLength = 60;
+const maxNameLength = 60;
 
 /** The most similar name, if any is close. Ignores case, dashes and underscores. */
-export function findNearestName(written: string, names: Iterable<string>): string | undefined {
-  if (written.length > maxLength) return undefined;
-  const max = Math.max(1, Math.floor(written.length / 3));
-  let best: string | undefined;
-  let min = max + 1;
+export function findNearestName(misspelledName: string, names: Iterable<string>): string | undefined {
+  if (misspelledName.length > maxNameLength) return undefined;
+  const maxDistance = Math.max(1, Math.floor(misspelledName.length / 3));
+  let nearestName: string | undefined;
+  let nearestDistance = maxDistance + 1;
   for (const name of names) {
-    if (Math.abs(name.length - written.length) > max + 2) continue;
-    const distance = normalizeName(name) === normalizeName(written) ? 0 : computeEditDistance(normalizeName(written), normalizeName(name));
-    if (distance >= min) continue;
-    best = name;
-    min = distance;
+    if (Math.abs(name.length - misspelledName.length) > maxDistance + 2) continue;
+    const distance =
+      normalizeName(name) === normalizeName(misspelledName) ? 0 : computeEditDistance(normalizeName(misspelledName), normalizeName(name));
+    if (distance >= nearestDistance) continue;
+    nearestName = name;
+    nearestDistance = distance;
   }
-  return best;
+  return nearestName;
 }
 
 function normalizeName(name: string): string {
@@ -24,19 +25,23 @@ function normalizeName(name: string): string {
 
 /** The edit distance, counting insertions, deletions, substitutions and adjacent transpositions. */
 function computeEditDistance(a: string, b: string): number {
-  let before: number[] = [];
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
+  let rowBeforePrevious: number[] = [];
+  let previousRow = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {
-    const next = [i];
+    const currentRow = [i];
     for (let j = 1; j <= b.length; j++) {
-      const same = a[i - 1] === b[j - 1] ? 0 : 1;
-      let min = Math.min((row[j] as number) + 1, (next[j - 1] as number) + 1, (row[j - 1] as number) + same);
-      const swapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
-      if (swapped) min = Math.min(min, (before[j - 2] as number) + 1);
-      next.push(min);
+      const substitutionCost = a[i - 1] === b[j - 1] ? 0 : 1;
+      let minCost = Math.min(
+        (previousRow[j] as number) + 1,
+        (currentRow[j - 1] as number) + 1,
+        (previousRow[j - 1] as number) + substitutionCost,
+      );
+      const isTransposition = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      if (isTransposition) minCost = Math.min(minCost, (rowBeforePrevious[j - 2] as number) + 1);
+      currentRow.push(minCost);
     }
-    before = row;
-    row = next;
+    rowBeforePrevious = previousRow;
+    previousRow = currentRow;
   }
-  return row[b.length] as number;
+  return previousRow[b.length] as number;
 }

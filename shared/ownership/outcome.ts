@@ -4,8 +4,8 @@ import { refuseStaleObject } from "../apply/refusals.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
 import { checkMetadata } from "../manifest/kubectlValues.ts";
-import { mayBecomeLive, touchesPlaceholder } from "../manifest/placeholders.ts";
-import { findExclusions } from "./excludedFields.ts";
+import { mayResolveToLiveValue, touchesPlaceholder } from "../manifest/placeholders.ts";
+import { findExclusiveFieldPairs } from "./excludedFields.ts";
 import { findImmutableChanges } from "./immutable.ts";
 import { findInvalidFields, formatValidationError } from "./invalidFields.ts";
 import { memoize } from "./memoize.ts";
@@ -17,7 +17,7 @@ import { findFatalValidationErrors, getSchemaCertainty, isServerSide } from "./s
 import type { Snapshot } from "./snapshot.ts";
 import { clearsResourceVersion, findLateFinalizers, findRemovedStoredVersions } from "./stateRefusals.ts";
 import { qualifyOutcome } from "./unknownInputs.ts";
-import { findUnpatchedFields, needsLastRelease } from "./unpatchedFields.ts";
+import { findUnpatchedFields, unknownLastReleaseCaveat } from "./unpatchedFields.ts";
 
 /** The verdict shared by hovers, the status bar, diagnostics and the CLI, so that they agree. */
 export type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
@@ -32,48 +32,55 @@ export const getOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) =>
 export const findVersionCaveat: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { applier, policy } = snapshot;
   if (!applier.decided || policy?.clientSideVersions === undefined || computeOutcome(snapshot).verdict !== "refused") return undefined;
-  const older = computeOutcome({ ...snapshot, applier: { ...applier, with: "helm3", force: null } });
-  return older.verdict === "refused" ? undefined : `only ${policy.clientSideVersions} accept it`;
+  const clientSideOutcome = computeOutcome({ ...snapshot, applier: { ...applier, with: "helm3", force: null } });
+  return clientSideOutcome.verdict === "refused" ? undefined : `only ${policy.clientSideVersions} accept it`;
 });
 
 const computeOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
   if (findOwnershipErrors(snapshot).length > 0) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
-  const possible = listSnapshotsPerApplier(snapshot).map(getOutcome);
-  if (possible[0] !== undefined && possible.every(({ verdict }) => verdict === "conflict" || verdict === "refused")) {
-    return { verdict: possible[0].verdict, serverMessage: undefined, uncertain: [] };
+  const outcomesPerApplier = listSnapshotsPerApplier(snapshot).map(getOutcome);
+  if (outcomesPerApplier[0] !== undefined && outcomesPerApplier.every(({ verdict }) => verdict === "conflict" || verdict === "refused")) {
+    return { verdict: outcomesPerApplier[0].verdict, serverMessage: undefined, uncertain: [] };
   }
-  const refused = listRefusedFields(snapshot);
-  if (refused.length === 0)
-    return isRefusedAnyway(snapshot)
+  const refusedFields = listRefusedFields(snapshot);
+  if (refusedFields.length === 0)
+    return isRefusedForEveryApplier(snapshot)
       ? { verdict: "refused", serverMessage: undefined, uncertain: [] }
       : qualifyByPolicy(snapshot, prediction);
-  const invalid = findInvalidFields(snapshot);
+  const invalidFields = findInvalidFields(snapshot);
   return {
     verdict: "refused",
-    serverMessage: invalid.length === refused.length ? formatValidationError(snapshot, invalid) : undefined,
+    serverMessage: invalidFields.length === refusedFields.length ? formatValidationError(snapshot, invalidFields) : undefined,
     uncertain: [],
   };
 });
 
-/** A successful apply is not promised where the deployer has an option that is not modelled, or may fail for its options. */
+/**
+ * Downgrades a predicted success to "undecided" if the deployer has an option that is not modelled or that may make the apply fail, or if
+ * the result depends on an unknown previous Helm release.
+ */
 function qualifyByPolicy(snapshot: Snapshot, prediction: Prediction): Outcome {
   const { policy, released } = snapshot;
-  const failures = (policy?.warnings ?? []).filter(({ verdict }) => verdict === "mayFail").map(({ detail }) => detail);
-  const reasons = [...(policy?.unmodelled ?? []), ...failures];
+  const possibleFailures = (policy?.warnings ?? []).filter(({ verdict }) => verdict === "mayFail").map(({ detail }) => detail);
+  const reasons = [...(policy?.unmodelled ?? []), ...possibleFailures];
   if (released === undefined && findUnpatchedFields(snapshot).length > 0) {
-    // If the last release had only the object's identity, Helm 3 sends every field.
-    const identity = new Map(["apiVersion", "kind", "metadata"].map((key) => [key, valueAt(snapshot.object.value, key) ?? null]));
-    if (prediction.verdict === "unchanged" || computeOutcome({ ...snapshot, released: identity }).verdict === "refused")
-      reasons.push(needsLastRelease);
+    // The previous release is unknown. Try the extreme case: it held only apiVersion, kind and metadata, so Helm 3's patch sends every
+    // other field.
+    const identityOnlyObject = new Map(["apiVersion", "kind", "metadata"].map((key) => [key, valueAt(snapshot.object.value, key) ?? null]));
+    if (prediction.verdict === "unchanged" || computeOutcome({ ...snapshot, released: identityOnlyObject }).verdict === "refused")
+      reasons.push(unknownLastReleaseCaveat);
   }
   return reasons.length === 0
     ? prediction
     : { verdict: "undecided", serverMessage: undefined, uncertain: [...prediction.uncertain, ...reasons] };
 }
 
-/** An option that is not modelled may ignore a field or recreate the object, so an immutable change need not fail. */
+/**
+ * Whether the deployer has options that are not modelled. Such an option may ignore a field or recreate the object, so changing an
+ * immutable field need not fail.
+ */
 export function isPartlyModelled({ policy }: Snapshot): boolean {
   return (policy?.unmodelled?.length ?? 0) > 0;
 }
@@ -88,7 +95,7 @@ export function isRecreated(snapshot: Snapshot): boolean {
  * Whether the apply fails for every applier: kubectl or the cluster's schema rejects it, or the manifest does not match the live object's
  * identity.
  */
-function isRefusedAnyway(snapshot: Snapshot): boolean {
+function isRefusedForEveryApplier(snapshot: Snapshot): boolean {
   const { live, object, kind } = snapshot;
   if (live.state === "live" && live.stale === undefined) {
     if (refuseStaleObject({ live: live.live, config: object.value, resetFields: kind.resetFields }) !== undefined) return true;
@@ -97,14 +104,14 @@ function isRefusedAnyway(snapshot: Snapshot): boolean {
   if (isServerSide(snapshot) && isList(valueAt(object.value, "metadata", "managedFields"))) return true;
   if (clearsResourceVersion(snapshot)) return true;
   if (findRemovedStoredVersions(snapshot).length > 0 || findLateFinalizers(snapshot).length > 0) return true;
-  if (isOfOtherNamespace(snapshot) || isKindUnknown(snapshot) || checkMetadata(snapshot.object.value) !== undefined) return true;
+  if (hasNamespaceMismatch(snapshot) || isKindUnknown(snapshot) || checkMetadata(snapshot.object.value) !== undefined) return true;
   return findFatalValidationErrors(snapshot).some(
     (validationError) => getSchemaCertainty(snapshot, validationError.kind).severity === "error",
   );
 }
 
 /** Whether the object's namespace differs from the apply's namespace flag. */
-export function isOfOtherNamespace({ object, kind, namespaceFlag }: Snapshot): boolean {
+export function hasNamespaceMismatch({ object, kind, namespaceFlag }: Snapshot): boolean {
   if (namespaceFlag === undefined || object.namespace === undefined || object.namespace === namespaceFlag) return false;
   const path = fieldPath("metadata", "namespace");
   return kind.namespaced && kind.schemaSource !== "deduced" && !touchesPlaceholder(object, path, kind.type);
@@ -119,11 +126,13 @@ export function isKindUnknown({ live, definesKind = false }: Snapshot): boolean 
 export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
   const { object, kind, live, applier, policy } = snapshot;
   if (!applier.decided || (live.state === "live" && live.stale !== undefined)) return [];
-  const immutable =
+  const immutableChanges =
     live.state !== "live" || policy?.recreation !== undefined || isPartlyModelled(snapshot) ? [] : findImmutableChanges(snapshot);
   return [
     ...(failsOnMissingIgnoredFields(snapshot) ? findMissingIgnoredFields(snapshot) : []),
-    ...immutable.filter((change) => !mayBecomeLive(object, change.path, kind.type, change.live)),
-    ...[...findExclusions(snapshot), ...findInvalidFields(snapshot)].filter(({ path }) => !touchesPlaceholder(object, path, kind.type)),
+    ...immutableChanges.filter((change) => !mayResolveToLiveValue(object, change.path, kind.type, change.live)),
+    ...[...findExclusiveFieldPairs(snapshot), ...findInvalidFields(snapshot)].filter(
+      ({ path }) => !touchesPlaceholder(object, path, kind.type),
+    ),
   ].map(({ path }) => path);
 });

@@ -8,33 +8,33 @@ import type { ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
 import { parseLastApplied } from "../clientside/lastApplied.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { emptySet, type FieldSet, has, leaves, recursiveDifference, setBelow, size, union } from "../fieldpath/set.ts";
+import { emptySet, type FieldSet, has, leaves, recursiveDifference, size, subsetAt, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { resolve } from "../schema/resolve.ts";
 import { typeBelow } from "../typed/atPath.ts";
-import { fieldSetOf } from "../typed/toFieldSet.ts";
-import { isUs, kubectlClientSide } from "./managers.ts";
+import { computeFieldSet } from "../typed/toFieldSet.ts";
+import { isUsersOwnManager, kubectlClientSideManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import type { KindInfo, LiveObject, Snapshot } from "./snapshot.ts";
 
 /** The owners of a path of the live object, according to managedFields. */
 export function findOwners(live: LiveObject, path: FieldPath, type: SchemaType): Owners {
   const version = stringAt(live.object, "apiVersion");
-  const asOwner = (entry: ManagedFieldsEntry): Owner => ({ entry, isSameVersion: entry.apiVersion === version });
-  const findOwnersAt = (at: FieldPath) => live.managedFields.filter((entry) => has(entry.fields, at)).map(asOwner);
+  const toOwner = (entry: ManagedFieldsEntry): Owner => ({ entry, isSameVersion: entry.apiVersion === version });
+  const findOwnersAt = (ownedPath: FieldPath) => live.managedFields.filter((entry) => has(entry.fields, ownedPath)).map(toOwner);
 
-  const below = live.managedFields
-    .map((entry) => ({ owner: asOwner(entry), fields: countBelow(entry.fields, path) }))
+  const descendantOwners = live.managedFields
+    .map((entry) => ({ owner: toOwner(entry), fields: countLeavesBelow(entry.fields, path) }))
     .filter(({ fields }) => fields > 0)
     .sort((a, b) => b.fields - a.fields);
-  const atomic = findAtomicAncestor(type, path);
-  if (atomic !== undefined) {
-    const owners = findOwnersAt(atomic);
-    return { kind: owners.length === 0 ? "none" : "inherited", at: atomic, owners, below };
+  const atomicAncestor = findAtomicAncestor(type, path);
+  if (atomicAncestor !== undefined) {
+    const owners = findOwnersAt(atomicAncestor);
+    return { kind: owners.length === 0 ? "none" : "inherited", ownedPath: atomicAncestor, owners, descendantOwners };
   }
   const owners = findOwnersAt(path);
-  return { kind: owners.length === 0 ? "none" : "field", at: path, owners, below };
+  return { kind: owners.length === 0 ? "none" : "field", ownedPath: path, owners, descendantOwners };
 }
 
 /** The owners of one path. */
@@ -42,24 +42,24 @@ export interface Owners {
   /** `field`: owned at this exact path. `inherited`: owned through an atomic ancestor. `none`: unowned. */
   readonly kind: "field" | "inherited" | "none";
   /** The path listed in managedFields: the path itself, or the atomic ancestor. */
-  readonly at: FieldPath;
+  readonly ownedPath: FieldPath;
   readonly owners: readonly Owner[];
   /** The owners of descendant fields, by descending field count. */
-  readonly below: readonly { readonly owner: Owner; readonly fields: number }[];
+  readonly descendantOwners: readonly { readonly owner: Owner; readonly fields: number }[];
 }
 
 /**
- * An owner. `isSameVersion`: its entry has the object's apiVersion; in other versions the same path may mean a
- * different field.
+ * A managedFields entry that owns a field. `isSameVersion`: the entry has the object's apiVersion; in another version, the same path may
+ * mean a different field.
  */
 export interface Owner {
   readonly entry: ManagedFieldsEntry;
   readonly isSameVersion: boolean;
 }
 
-function countBelow(fields: FieldSet, path: FieldPath): number {
-  const below = setBelow(fields, path);
-  return below === undefined ? 0 : size(leaves(below));
+function countLeavesBelow(fields: FieldSet, path: FieldPath): number {
+  const descendantFields = subsetAt(fields, path);
+  return descendantFields === undefined ? 0 : size(leaves(descendantFields));
 }
 
 /** The outermost atomic ancestor of a path, if any. */
@@ -90,7 +90,7 @@ function isAtomic(type: SchemaType, shape: "map" | "list"): boolean {
 }
 
 /** Whether this is the manager's Apply entry for the main resource. Its Update and scale entries are separate owners. */
-export function isApplyOf(manager: string, entry: ManagerIdentity): boolean {
+export function isApplyEntryOf(manager: string, entry: ManagerIdentity): boolean {
   return entry.manager === manager && entry.operation === "Apply" && entry.subresource === "";
 }
 
@@ -107,17 +107,20 @@ export function findOwnEntry({ applier, live, object }: Pick<Snapshot, "applier"
   );
 }
 
-/** Whether the entry belongs to the applier but is not the one that its apply writes. */
+/**
+ * Whether a managedFields entry belongs to the applier but is not its Apply entry: for example its Update entry, or one under another of
+ * the user's manager names.
+ */
 export function isOwnButNotApply({ applier, names }: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
-  if (!applier.decided || owner.subresource !== "" || isApplyOf(applier.manager, owner)) return false;
-  if (owner.manager === applier.manager || isUs(owner.manager, names.us)) return true;
-  return applier.manager === kubectlManager && owner.manager === kubectlClientSide;
+  if (!applier.decided || owner.subresource !== "" || isApplyEntryOf(applier.manager, owner)) return false;
+  if (owner.manager === applier.manager || isUsersOwnManager(owner.manager, names.us)) return true;
+  return applier.manager === kubectlManager && owner.manager === kubectlClientSideManager;
 }
 
 /** Whether the entry belongs to the file's applier, under any of its names or operations. */
 export function isOwnEntry(snapshot: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
   const { applier } = snapshot;
-  return isOwnButNotApply(snapshot, owner) || (applier.decided && isApplyOf(applier.manager, owner));
+  return isOwnButNotApply(snapshot, owner) || (applier.decided && isApplyEntryOf(applier.manager, owner));
 }
 
 /** Whether every owner is the applier itself under a different operation or name. */
@@ -127,9 +130,12 @@ export function isSelfConflict(snapshot: Pick<Snapshot, "applier" | "names">, ma
 
 /** The leaf fields that applying these objects would own, excluding identity fields and those that the endpoint resets. */
 export function listAppliedLeaves(objects: readonly Value[], kind: Pick<KindInfo, "type" | "resetFields">): FieldSet {
-  const all = objects.map((object) => fieldSetOf(object, kind.type)).reduce(union, emptySet);
-  return leaves(stripMeta(recursiveDifference(all, kind.resetFields)));
+  const appliedFields = objects.map((object) => computeFieldSet(object, kind.type)).reduce(union, emptySet);
+  return leaves(stripMeta(recursiveDifference(appliedFields, kind.resetFields)));
 }
 
-/** The object as the last client-side apply sent it, by the annotation that such an apply leaves; undefined where none did. */
+/**
+ * Parses the last-applied annotation into the object that the last client-side apply sent. Undefined if there is no such annotation.
+ * Memoized.
+ */
 export const readLastAppliedObject: (live: LiveObject) => ValueMap | undefined = memoize(({ object }) => parseLastApplied(object).value);

@@ -12,52 +12,70 @@ import type { LiveObject, OwnershipChange } from "./snapshot.ts";
 /** Updates the ownership history with a newer version of the object. */
 export function updateOwnershipHistory(
   history: readonly OwnershipChange[],
-  before: LiveObject,
-  after: LiveObject,
+  previousObject: LiveObject,
+  currentObject: LiveObject,
 ): readonly OwnershipChange[] {
-  const changes = diffOwnership(before.managedFields, after.managedFields);
-  const lost = changes.filter((change) => !isEmpty(change.lost));
-  const gained = changes.filter((change) => !isEmpty(change.gained));
-  if (lost.length === 0 || gained.length === 0) return history;
-  const found = new Map(history.map((one) => [printPath(one.path), one]));
-  for (const from of lost) {
-    for (const to of gained) {
-      if (from === to) continue;
-      for (const path of iteratePaths(leaves(intersection(from.lost, to.gained)))) {
-        const text = printPath(path);
-        const earlier = found.get(text);
-        const between = [...(earlier?.between ?? []).filter((one) => !isSame(one, from.who) && !isSame(one, to.who)), from.who, to.who];
+  const ownerDiffs = diffOwnership(previousObject.managedFields, currentObject.managedFields);
+  const losingOwners = ownerDiffs.filter((change) => !isEmpty(change.lost));
+  const gainingOwners = ownerDiffs.filter((change) => !isEmpty(change.gained));
+  if (losingOwners.length === 0 || gainingOwners.length === 0) return history;
+  const changesByPath = new Map(history.map((pastChange) => [printPath(pastChange.path), pastChange]));
+  for (const oldOwner of losingOwners) {
+    for (const newOwner of gainingOwners) {
+      if (oldOwner === newOwner) continue;
+      for (const path of iteratePaths(leaves(intersection(oldOwner.lost, newOwner.gained)))) {
+        const pathKey = printPath(path);
+        const earlierChange = changesByPath.get(pathKey);
+        const involvedManagers = [
+          ...(earlierChange?.between ?? []).filter(
+            (manager) => !isSameManager(manager, oldOwner.who) && !isSameManager(manager, newOwner.who),
+          ),
+          oldOwner.who,
+          newOwner.who,
+        ];
         // Reinsert to keep the most recent change last.
-        found.delete(text);
-        found.set(text, { path, times: (earlier?.times ?? 0) + 1, between: between.slice(-maxManagers) });
+        changesByPath.delete(pathKey);
+        changesByPath.set(pathKey, {
+          path,
+          changeCount: (earlierChange?.changeCount ?? 0) + 1,
+          between: involvedManagers.slice(-maxManagersPerField),
+        });
       }
     }
   }
-  return [...found.values()].slice(-maxFields);
+  return [...changesByPath.values()].slice(-maxTrackedFields);
 }
 
-const maxFields = 32;
-const maxManagers = 4;
+const maxTrackedFields = 32;
+const maxManagersPerField = 4;
 
-interface Gain {
+interface OwnerFieldDiff {
   readonly who: OwnershipChange["between"][number];
   readonly lost: FieldSet;
   readonly gained: FieldSet;
 }
 
 /** The fields that each owner lost and gained. */
-function diffOwnership(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): readonly Gain[] {
-  const owners = new Map<string, { who: ManagedFieldsEntry; was: FieldSet; is: FieldSet }>();
-  for (const who of before) owners.set(serializeIdentity(who), { who, was: who.fields, is: emptySet });
-  for (const who of after)
-    owners.set(serializeIdentity(who), { who, was: owners.get(serializeIdentity(who))?.was ?? emptySet, is: who.fields });
-  return [...owners.values()].map(({ who: { fields: _, ...who }, was, is }) => ({
+function diffOwnership(
+  entriesBefore: readonly ManagedFieldsEntry[],
+  entriesAfter: readonly ManagedFieldsEntry[],
+): readonly OwnerFieldDiff[] {
+  const fieldsByOwnerId = new Map<string, { who: ManagedFieldsEntry; fieldsBefore: FieldSet; fieldsAfter: FieldSet }>();
+  for (const entry of entriesBefore)
+    fieldsByOwnerId.set(serializeIdentity(entry), { who: entry, fieldsBefore: entry.fields, fieldsAfter: emptySet });
+  for (const entry of entriesAfter)
+    fieldsByOwnerId.set(serializeIdentity(entry), {
+      who: entry,
+      fieldsBefore: fieldsByOwnerId.get(serializeIdentity(entry))?.fieldsBefore ?? emptySet,
+      fieldsAfter: entry.fields,
+    });
+  return [...fieldsByOwnerId.values()].map(({ who: { fields: _, ...who }, fieldsBefore, fieldsAfter }) => ({
     who,
-    lost: difference(was, is),
-    gained: difference(is, was),
+    lost: difference(fieldsBefore, fieldsAfter),
+    gained: difference(fieldsAfter, fieldsBefore),
   }));
 }
 
-function isSame(a: OwnershipChange["between"][number], b: OwnershipChange["between"][number]): boolean {
+function isSameManager(a: OwnershipChange["between"][number], b: OwnershipChange["between"][number]): boolean {
   return serializeIdentity(a) === serializeIdentity(b);
 }

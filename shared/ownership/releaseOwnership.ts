@@ -4,7 +4,7 @@ import { isHelmManager, managedByLabel, releaseNameAnnotation, releaseNamespaceA
 import { getCurrentObject, type Snapshot } from "./snapshot.ts";
 
 export interface MetadataEntry {
-  readonly map: "labels" | "annotations";
+  readonly section: "labels" | "annotations";
   readonly key: string;
   readonly value: string;
 }
@@ -13,22 +13,31 @@ export interface MetadataEntry {
 export function listReleaseMetadata({ policy, live }: Snapshot): readonly MetadataEntry[] {
   const [release, object] = [policy?.release, getCurrentObject(live)];
   if (release === undefined || object === undefined) return [];
-  const assumed = stringAt(object, "metadata", "annotations", releaseNamespaceAnnotation) ?? stringAt(object, "metadata", "namespace");
+  const assumedNamespace =
+    stringAt(object, "metadata", "annotations", releaseNamespaceAnnotation) ?? stringAt(object, "metadata", "namespace");
   return [
-    { map: "labels", key: managedByLabel, value: "Helm" },
-    { map: "annotations", key: releaseNameAnnotation, value: release.name },
-    { map: "annotations", key: releaseNamespaceAnnotation, value: release.namespace ?? assumed ?? "default" },
+    { section: "labels", key: managedByLabel, value: "Helm" },
+    { section: "annotations", key: releaseNameAnnotation, value: release.name },
+    { section: "annotations", key: releaseNamespaceAnnotation, value: release.namespace ?? assumedNamespace ?? "default" },
   ];
 }
 
-/** The entries for which Helm refuses the object; empty where the check passes or does not run. */
+/**
+ * The missing or wrong release labels and annotations for which Helm refuses to adopt the live object. Empty if Helm's ownership check
+ * passes or does not run.
+ */
 export function findOwnershipErrors(snapshot: Snapshot): readonly MetadataEntry[] {
   const { applier, policy, live, isInLastRelease } = snapshot;
   if (!applier.decided || policy?.release?.takesOwnership !== false || !("live" in live)) return [];
   const { object, managedFields } = live.live;
-  const wrong = listReleaseMetadata(snapshot).filter(({ map, key, value }) => stringAt(object, "metadata", map, key) !== value);
-  const namesOther = wrong.some(({ map, key }) => map === "annotations" && stringAt(object, "metadata", map, key) !== undefined);
-  // Only objects that are new to the release are checked. Without the release, an earlier write by Helm shows that this one is not.
-  const isMember = isInLastRelease ?? (!namesOther && managedFields.some(({ manager }) => isHelmManager(manager)));
-  return isMember ? [] : wrong;
+  const mismatchedMetadata = listReleaseMetadata(snapshot).filter(
+    ({ section, key, value }) => stringAt(object, "metadata", section, key) !== value,
+  );
+  const belongsToOtherRelease = mismatchedMetadata.some(
+    ({ section, key }) => section === "annotations" && stringAt(object, "metadata", section, key) !== undefined,
+  );
+  // Helm checks only objects that are new to the release. If the last release is unknown, a managedFields entry from Helm shows that the
+  // object is not new.
+  const isAlreadyInRelease = isInLastRelease ?? (!belongsToOtherRelease && managedFields.some(({ manager }) => isHelmManager(manager)));
+  return isAlreadyInRelease ? [] : mismatchedMetadata;
 }

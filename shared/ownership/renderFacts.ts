@@ -1,32 +1,32 @@
 /** What rules need to know about how an object was rendered. */
 export interface RenderFacts {
   readonly unknownInputs?: readonly UnknownInput[];
-  /** Present, even if empty, where the deployer substitutes variables in the object. */
+  /** The variables that have no value. Defined, though possibly empty, whenever the deployer substitutes variables in the object. */
   readonly unsetVariables?: readonly UnsetVariables[];
-  /** Why the tool rejects the whole unit. Only one of its objects has them. */
+  /** Why the deployer rejects the whole apply unit. Set on only one of the unit's objects. */
   readonly rejections?: readonly Rejection[];
-  /** Where the object's CRD is in its chart's `crds/` folder, what an upgrade does with that. */
+  /** What a Helm upgrade does with the object's CRD, if the CRD is in the chart's `crds/` folder. */
   readonly crdOnUpgrade?: "skip" | "create" | "replace";
-  /** Set if a first install creates that CRD where it is missing. */
+  /** Set if the chart's first install creates the object's CRD when the cluster lacks it. */
   readonly isCrdInstalled?: true;
 }
 
 /** An input of a template that is only available at apply time. */
 export interface UnknownInput {
-  /** Completes "depends on …". */
+  /** The input's name, worded to follow "depends on" in a message. */
   readonly name: string;
-  /** The JSON pointers of the fields that depend on it, with everything below them. */
+  /** The JSON pointers of the fields whose values, including all descendants, depend on this input. */
   readonly fields: readonly string[];
-  /** The JSON pointers of the maps and lists to which it may add keys or items. */
+  /** The JSON pointers of the maps and lists to which this input may add keys or items. */
   readonly incomplete: readonly string[];
-  /** The real apply may leave the object out. */
+  /** Set if this input decides whether the object is rendered at all, so the real apply may omit the object. */
   readonly decidesExistence?: true;
-  /** The keys of a Secret that the chart may demand to find in the cluster. `isGenerated`: no value provides the key instead. */
+  /** The keys that the chart may require the live Secret to have. `isGenerated`: no chart value supplies the key instead. */
   readonly demandedKeys?: readonly { readonly key: string; readonly isGenerated: boolean }[];
 }
 
 export interface Rejection {
-  /** The keys of the rejected chart value. */
+  /** The path of the rejected Helm value, as a list of keys. */
   readonly keys: readonly string[];
   readonly message: string;
 }

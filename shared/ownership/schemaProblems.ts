@@ -3,7 +3,7 @@
  * Invariant: nothing is reported for a deduced schema, at or above a placeholder, or for strategic merge directives (`$patch`) and test
  * assertion keys (`(replicas > 1)`).
  */
-import { findUnreadableValues } from "../apply/goValues.ts";
+import { findUnparsableValues } from "../apply/goValues.ts";
 import { withoutNulls } from "../clientside/jsonMerge.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isMap } from "../fieldpath/value.ts";
@@ -12,7 +12,7 @@ import { bundledVersion, findBundledKind } from "../schema/bundled.ts";
 import { resolve } from "../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import type { Problem } from "../typed/problem.ts";
-import { type ValidationError, validationErrors } from "../typed/validate.ts";
+import { listValidationErrors, type ValidationError } from "../typed/validate.ts";
 import type { Finding } from "./finding.ts";
 import { memoize } from "./memoize.ts";
 import { findNearestName } from "./nearestName.ts";
@@ -40,22 +40,22 @@ function isAtPlaceholder({ object, kind }: Snapshot, validationError: SchemaProb
 const validateAsWritten = memoize((snapshot: Snapshot): readonly SchemaProblem[] => {
   const { object, kind } = snapshot;
   if (kind.schemaSource === "deduced") return [];
-  // In a patch null only removes.
-  const sent = isServerSide(snapshot) ? object.value : withoutNulls(object.value);
+  // In a client-side patch, null only deletes a field, so nulls are not validated.
+  const sentObject = isServerSide(snapshot) ? object.value : withoutNulls(object.value);
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
-  const unreadable = isBuiltIn ? findUnreadableValues(sent, kind.type) : [];
-  const all = [
-    ...validationErrors(sent, kind.type),
-    ...unreadable.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
+  const unparsableValues = isBuiltIn ? findUnparsableValues(sentObject, kind.type) : [];
+  const problems = [
+    ...listValidationErrors(sentObject, kind.type),
+    ...unparsableValues.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
   ];
-  return all.slice(0, maxValidationErrors).filter((validationError) => !isDirectiveKey(validationError.path));
+  return problems.slice(0, maxValidationErrors).filter((validationError) => !isDirectiveKey(validationError.path));
 });
 
 /** The violations that make the apply fail. A patch may contain duplicate items, and unknown fields from Helm 3 are dropped. */
 export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaProblem[] {
-  const all = findValidationErrors(snapshot);
-  if (isServerSide(snapshot)) return all;
-  return all.filter(
+  const problems = findValidationErrors(snapshot);
+  if (isServerSide(snapshot)) return problems;
+  return problems.filter(
     ({ kind }) => kind === "wrongType" || kind === "unreadable" || (kind === "undeclared" && !dropsUnknownFields(snapshot)),
   );
 }
@@ -68,7 +68,7 @@ export function dropsUnknownFields({ applier, policy }: Pick<Snapshot, "applier"
   return applier.decided && (applier.with === "helm3" || (applier.with !== "server-side" && policy?.dropsUnknownFields === true));
 }
 
-/** Limited because locating each error takes time linear in the size of its map or list. */
+/** The number of errors is limited because locating each one takes time linear in the size of its map or list. */
 const maxValidationErrors = 100;
 
 function isDirectiveKey(path: FieldPath): boolean {
@@ -86,20 +86,20 @@ export function getValidationErrorPath({ path, item }: SchemaProblem): FieldPath
  */
 export function getSchemaCertainty(
   { kind }: Snapshot,
-  validationError: SchemaProblem["kind"] = "undeclared",
+  errorKind: SchemaProblem["kind"] = "undeclared",
 ): Pick<Finding, "severity" | "certainty"> {
   const source = nameSchemaSource(kind.schemaSource);
-  if (source === undefined || (validationError !== "undeclared" && kind.schemaSource === "bundled"))
+  if (source === undefined || (errorKind !== "undeclared" && kind.schemaSource === "bundled"))
     return { severity: "error", certainty: { kind: "certain" } };
   return {
-    severity: validationError === "undeclared" ? "warning" : "error",
+    severity: errorKind === "undeclared" ? "warning" : "error",
     certainty: { kind: "serverDecides", reason: `judged by ${source}` },
   };
 }
 
 /** A message suffix that names the schema's source if it may differ from the server's. */
-export function describeSchemaSource(snapshot: Snapshot, validationError?: SchemaProblem["kind"]): string {
-  return getSchemaCertainty(snapshot, validationError).certainty.kind === "certain"
+export function describeSchemaSource(snapshot: Snapshot, errorKind?: SchemaProblem["kind"]): string {
+  return getSchemaCertainty(snapshot, errorKind).certainty.kind === "certain"
     ? ""
     : ` (by ${nameSchemaSource(snapshot.kind.schemaSource)})`;
 }
@@ -109,27 +109,30 @@ function nameSchemaSource(source: Snapshot["kind"]["schemaSource"]): string | un
   return source === "workspace" ? "the CRD in this workspace" : `Kubernetes ${bundledVersion}`;
 }
 
-/** Whether the server checks the whole object as it is sent: kubectl apply and Helm 3 send patches, in which it accepts duplicate items. */
+/**
+ * Whether the applier is server-side or unknown, so that the server validates the whole object as sent. Client-side kubectl and Helm 3 send
+ * patches instead, in which the server accepts duplicate items.
+ */
 export function isServerSide({ applier }: Snapshot): boolean {
   return !applier.decided || applier.with === "server-side";
 }
 
 /** Suggests a similar field name that the map does not have yet, if any. */
 export function suggestFieldName({ object, kind }: Snapshot, path: FieldPath): string | undefined {
-  const last = path.at(-1);
-  const parent = path.slice(0, -1);
-  const type = typeAtPath(kind.type, parent);
+  const lastElement = path.at(-1);
+  const parentPath = path.slice(0, -1);
+  const type = typeAtPath(kind.type, parentPath);
   const fields = type === undefined ? undefined : resolve(type)?.map?.fields;
-  if (last?.kind !== "field" || fields === undefined) return undefined;
-  const beside = valueAtPath(object.value, parent, kind.type);
-  const free = [...fields.keys()].filter((name) => !isMap(beside) || !beside.has(name));
-  return findNearestName(last.name, free);
+  if (lastElement?.kind !== "field" || fields === undefined) return undefined;
+  const parentValue = valueAtPath(object.value, parentPath, kind.type);
+  const unusedFieldNames = [...fields.keys()].filter((name) => !isMap(parentValue) || !parentValue.has(name));
+  return findNearestName(lastElement.name, unusedFieldNames);
 }
 
 /** The intended paths of misspelled fields, so that they are not reported as removed. */
 export function listMisspelledFields(snapshot: Snapshot): readonly FieldPath[] {
   return findValidationErrors(snapshot).flatMap(({ kind, path }) => {
-    const meant = kind === "undeclared" ? suggestFieldName(snapshot, path) : undefined;
-    return meant === undefined ? [] : [[...path.slice(0, -1), field(meant)]];
+    const intendedName = kind === "undeclared" ? suggestFieldName(snapshot, path) : undefined;
+    return intendedName === undefined ? [] : [[...path.slice(0, -1), field(intendedName)]];
   });
 }

@@ -8,12 +8,12 @@
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import { parseJson, printJson } from "../fieldpath/json.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
-import { childAt, type FieldSet, iteratePaths, recursiveDifference, setOf, setOfAll, union } from "../fieldpath/set.ts";
+import { childAt, createFieldSet, type FieldSet, fieldSetFromPaths, iteratePaths, recursiveDifference, union } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { type MapNode, resolveAlias } from "../yaml/node.ts";
-import { bytesOfBase64 } from "../yaml/resolveScalar.ts";
+import { decodeBase64Bytes } from "../yaml/resolveScalar.ts";
 
-/** A keyed digest of bytes, printable. Its key must not outlive the process. */
+/** Hashes bytes with a secret key and returns printable text. The key must not outlive the process. */
 export type Digest = (bytes: Uint8Array) => string;
 
 /**
@@ -21,14 +21,16 @@ export type Digest = (bytes: Uint8Array) => string;
  * apiVersion. Returns the same value if it has none. `isSecret`: the source text declares a Secret, even if the parsed value does not.
  */
 export function maskSecret(value: Value, digest: Digest, isSecret = false): Value {
-  return isMap(value) && (isSecret || isSecretKind(value.get("kind"))) ? maskObject(value, digest) : maskWithin(value, digest, false);
+  return isMap(value) && (isSecret || isSecretKind(value.get("kind")))
+    ? maskSecretObject(value, digest)
+    : maskNestedSecrets(value, digest, false);
 }
 
 /** Whether any `kind` key, in any spelling, has the value Secret. kubectl uses only the last one, but masking must consider all. */
 export function mentionsSecretKind({ entries }: MapNode): boolean {
   return entries.some(({ key, value }) => {
-    const [name, kind] = [key && resolveAlias(key), resolveAlias(value)];
-    return name?.kind === "scalar" && kind.kind === "scalar" && /^kind$/i.test(name.text) && isSecretKind(kind.text);
+    const [keyNode, valueNode] = [key && resolveAlias(key), resolveAlias(value)];
+    return keyNode?.kind === "scalar" && valueNode.kind === "scalar" && /^kind$/i.test(keyNode.text) && isSecretKind(valueNode.text);
   });
 }
 
@@ -42,11 +44,11 @@ function generatesSecrets(kind: Value | undefined): boolean {
 }
 
 /** A Secret's public fields, each with the depth to which it stays readable. `engineVersion` and `mergePolicy` occur in templates. */
-const publicFields: ReadonlyMap<string, number> = new Map(
+const readableDepthByField: ReadonlyMap<string, number> = new Map(
   ["apiVersion", "kind", "type", "immutable", "engineVersion", "mergePolicy"].map((name) => [name, 0]),
 );
 
-const publicMetadata: ReadonlyMap<string, number> = new Map([
+const readableDepthByMetadataKey: ReadonlyMap<string, number> = new Map([
   ...["name", "namespace", "generateName", "uid", "resourceVersion", "generation", "selfLink"].map((name) => [name, 0] as const),
   ...["creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"].map((name) => [name, 0] as const),
   ["labels", 1],
@@ -56,45 +58,45 @@ const publicMetadata: ReadonlyMap<string, number> = new Map([
 ]);
 
 /** Annotations in these domains are plain metadata. Others may hold a JSON or encoded copy of the secret values. */
-const knownTools = /(?:^|\.)(?:kubernetes\.io|k8s\.io|helm\.sh|fluxcd\.io|argoproj\.io|cert-manager\.io)\//;
+const publicAnnotationDomains = /(?:^|\.)(?:kubernetes\.io|k8s\.io|helm\.sh|fluxcd\.io|argoproj\.io|cert-manager\.io)\//;
 
 const plainAnnotationValue = /^[\w./:,=@ -]{0,100}$/;
 
 /** A valid Secret key. Anything else may be a misplaced secret value. */
-const secretKey = /^[\w.-]{1,253}$/;
+const secretKeyPattern = /^[\w.-]{1,253}$/;
 
-/** The length of the value that a token stands for, undefined for every other text. */
+/** The byte length of the Secret value that a mask token replaces; undefined if the text is not a mask token. */
 export function readMaskedLength(text: string): number | undefined {
-  return text.startsWith(prefix) ? Number.parseInt(text.slice(prefix.length), 10) : undefined;
+  return text.startsWith(maskTokenPrefix) ? Number.parseInt(text.slice(maskTokenPrefix.length), 10) : undefined;
 }
 
 /** Whether a string, masked or not, is invalid base64. Placeholders that a tool may substitute are exempt. */
-export function isPlainText(text: string): boolean {
-  if (readMaskedLength(text) !== undefined) return text.endsWith(plain);
-  return bytesOfBase64(text) === undefined && !/[<>{}[\]()$%@#:_]/.test(text);
+export function isInvalidBase64(text: string): boolean {
+  if (readMaskedLength(text) !== undefined) return text.endsWith(invalidBase64Suffix);
+  return decodeBase64Bytes(text) === undefined && !/[<>{}[\]()$%@#:_]/.test(text);
 }
 
-/** Changes nothing, and copies nothing, where there is no Secret. */
-function maskWithin(value: Value, digest: Digest, inSecretGenerator: boolean): Value {
+/** Masks the Secrets nested anywhere in a value. Returns the same instance if there are none. */
+function maskNestedSecrets(value: Value, digest: Digest, inSecretGenerator: boolean): Value {
   if (isList(value)) {
-    const items = value.map((item) => maskWithin(item, digest, inSecretGenerator));
+    const items = value.map((item) => maskNestedSecrets(item, digest, inSecretGenerator));
     return items.some((item, index) => item !== value[index]) ? items : value;
   }
   if (!isMap(value)) return value;
   const kind = value.get("kind");
-  if (isSecretKind(kind)) return isReference(value) ? value : maskObject(value, digest);
+  if (isSecretKind(kind)) return isSecretReference(value) ? value : maskSecretObject(value, digest);
   const isGenerator = inSecretGenerator || generatesSecrets(kind);
-  let masked: Map<string, Value> | undefined;
+  let maskedCopy: Map<string, Value> | undefined;
   for (const [key, item] of value) {
-    const shown = maskChild(key, item, digest, isGenerator);
-    if (shown !== item) masked = (masked ?? new Map(value)).set(key, shown);
+    const maskedItem = maskChild(key, item, digest, isGenerator);
+    if (maskedItem !== item) maskedCopy = (maskedCopy ?? new Map(value)).set(key, maskedItem);
   }
-  return masked ?? value;
+  return maskedCopy ?? value;
 }
 
 /** Whether the map is only a reference to a Secret. References can have a `kind` too, though some leave it to a default. */
-function isReference(value: ValueMap): boolean {
-  return [...value].every(([key, part]) => referenceFields.has(key) && !isMap(part) && !isList(part));
+function isSecretReference(value: ValueMap): boolean {
+  return [...value].every(([key, fieldValue]) => referenceFields.has(key) && !isMap(fieldValue) && !isList(fieldValue));
 }
 
 const referenceFields: ReadonlySet<string> = new Set([
@@ -106,19 +108,22 @@ const referenceFields: ReadonlySet<string> = new Set([
 
 function maskChild(key: string, value: Value, digest: Digest, inSecretGenerator: boolean): Value {
   if (key === lastAppliedAnnotation && typeof value === "string") return maskLastApplied(value, digest);
-  if (isMap(value) && inSecretGenerator && key === "template") return maskObject(value, digest, maskText);
-  // Nothing but a Secret has this field, however its kind is written.
+  if (isMap(value) && inSecretGenerator && key === "template") return maskSecretObject(value, digest, maskText);
+  // Only Secrets have a stringData field, so mask it even if the object's kind is misspelled.
   if (isMap(value) && /^stringdata$/i.test(key)) return maskValues(value, (text) => maskText(text, digest));
-  return maskWithin(value, digest, inSecretGenerator);
+  return maskNestedSecrets(value, digest, inSecretGenerator);
 }
 
-/** `hideData` masks the values of `data`, which are base64 in a Secret and plain text in a template. */
-function maskObject(secret: ValueMap, digest: Digest, hideData: typeof maskText = maskBase64): Value {
+/**
+ * Masks every field of a Secret that is not known to be public. `maskData` masks the values of `data`, which are base64 in a Secret and
+ * plain text in a template.
+ */
+function maskSecretObject(secret: ValueMap, digest: Digest, maskData: typeof maskText = maskBase64): Value {
   return new Map(
     [...secret].map(([key, value]) => {
       if (key === "metadata" && isMap(value)) return [key, maskMetadata(value, digest)];
-      const hide = key === "data" ? hideData : maskText;
-      return [key, maskField(value, publicFields.get(key), (text) => hide(text, digest))];
+      const maskString = key === "data" ? maskData : maskText;
+      return [key, maskField(value, readableDepthByField.get(key), (text) => maskString(text, digest))];
     }),
   );
 }
@@ -128,30 +133,30 @@ function maskMetadata(metadata: ValueMap, digest: Digest): Value {
     [...metadata].map(([key, value]) => {
       if (key === "annotations" && isMap(value))
         return [key, new Map([...value].map(([name, text]) => [name, maskAnnotation(name, text, digest)]))];
-      return [key, maskField(value, publicMetadata.get(key), (text) => maskText(text, digest))];
+      return [key, maskField(value, readableDepthByMetadataKey.get(key), (text) => maskText(text, digest))];
     }),
   );
 }
 
-function maskField(value: Value, levels: number | undefined, hide: (text: string) => string): Value {
-  return levels !== undefined && nestsWithin(value, levels) ? value : maskValues(value, hide);
+function maskField(value: Value, readableDepth: number | undefined, maskString: (text: string) => string): Value {
+  return readableDepth !== undefined && isWithinDepth(value, readableDepth) ? value : maskValues(value, maskString);
 }
 
-function nestsWithin(value: Value, levels: number): boolean {
-  if (levels === Number.POSITIVE_INFINITY || (!isMap(value) && !isList(value))) return true;
-  return levels > 0 && [...value.values()].every((item) => nestsWithin(item, levels - 1));
+function isWithinDepth(value: Value, maxLevels: number): boolean {
+  if (maxLevels === Number.POSITIVE_INFINITY || (!isMap(value) && !isList(value))) return true;
+  return maxLevels > 0 && [...value.values()].every((item) => isWithinDepth(item, maxLevels - 1));
 }
 
 /** Masks a map of strings. Invalid values lose their content but keep their type, so that they cause the same schema error. */
-function maskValues(values: Value, hide: (text: string) => string): Value {
-  if (!isMap(values)) return maskValue(values, hide);
-  return new Map([...values].map(([key, value]) => [secretKey.test(key) ? key : "…", maskValue(value, hide)]));
+function maskValues(values: Value, maskString: (text: string) => string): Value {
+  if (!isMap(values)) return maskValue(values, maskString);
+  return new Map([...values].map(([key, value]) => [secretKeyPattern.test(key) ? key : "…", maskValue(value, maskString)]));
 }
 
-function maskValue(value: Value, hide: (text: string) => string): Value {
-  // There is nothing to hide, and the server stores null as the empty text.
+function maskValue(value: Value, maskString: (text: string) => string): Value {
+  // Null and the empty string reveal nothing, and the server stores null as an empty string.
   if (value === null || value === "") return value;
-  if (typeof value === "string") return hide(value);
+  if (typeof value === "string") return maskString(value);
   if (typeof value === "boolean") return false;
   if (isMap(value)) return new Map();
   return isList(value) ? [] : 0;
@@ -162,35 +167,35 @@ function maskLastApplied(text: string, digest: Digest): string {
   if (!/"kind":\s*"[^"]*secret/i.test(text)) return text;
   const { value, problem } = parseJson(text);
   if (problem !== undefined) return maskText(text, digest);
-  const masked = maskSecret(value, digest);
-  return masked === value ? text : printJson(masked);
+  const maskedObject = maskSecret(value, digest);
+  return maskedObject === value ? text : printJson(maskedObject);
 }
 
 function maskAnnotation(name: string, text: Value, digest: Digest): Value {
   if (name === lastAppliedAnnotation && typeof text === "string") {
-    const masked = maskLastApplied(text, digest);
-    return masked === text ? maskText(text, digest) : masked;
+    const maskedAnnotation = maskLastApplied(text, digest);
+    return maskedAnnotation === text ? maskText(text, digest) : maskedAnnotation;
   }
-  const isPublic = typeof text === "string" && plainAnnotationValue.test(text) && knownTools.test(name);
-  return isPublic ? text : maskValue(text, (hidden) => maskText(hidden, digest));
+  const isPublic = typeof text === "string" && plainAnnotationValue.test(text) && publicAnnotationDomains.test(name);
+  return isPublic ? text : maskValue(text, (secretText) => maskText(secretText, digest));
 }
 
 function maskText(text: string, digest: Digest): string {
-  return token(encodeUtf8(text), digest);
+  return createMaskToken(encodeUtf8(text), digest);
 }
 
 /** Invalid base64 is masked as plain text, with a suffix that flags it. */
 function maskBase64(text: string, digest: Digest): string {
-  const bytes = bytesOfBase64(text);
-  if (bytes === undefined) return `${maskText(text, digest)}${isPlainText(text) ? plain : ""}`;
-  return `${token(Uint8Array.from(bytes), digest)}${/[\r\n]/.test(text) ? "\n" : ""}`;
+  const bytes = decodeBase64Bytes(text);
+  if (bytes === undefined) return `${maskText(text, digest)}${isInvalidBase64(text) ? invalidBase64Suffix : ""}`;
+  return `${createMaskToken(Uint8Array.from(bytes), digest)}${/[\r\n]/.test(text) ? "\n" : ""}`;
 }
 
-function token(bytes: Uint8Array, digest: Digest): string {
-  return `${prefix}${bytes.length}:${digest(bytes)}`;
+function createMaskToken(bytes: Uint8Array, digest: Digest): string {
+  return `${maskTokenPrefix}${bytes.length}:${digest(bytes)}`;
 }
 
-/** UTF-8, as the server turns stringData into data. */
+/** Encodes text as UTF-8, as the API server does when it converts stringData to data. */
 function encodeUtf8(text: string): Uint8Array {
   const bytes: number[] = [];
   for (const character of text) {
@@ -203,46 +208,51 @@ function encodeUtf8(text: string): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-const prefix = "\u0001hidden:";
+const maskTokenPrefix = "\u0001hidden:";
 
-const plain = "!";
+const invalidBase64Suffix = "!";
 
 /** Replaces each mask token in a string with a description. A last-applied annotation has tokens inside its JSON. */
-export function describeTokens(text: string, wordsFor: (bytes: number) => string): string {
-  return text.includes("hidden:") ? text.replace(tokens, (_, bytes: string) => wordsFor(Number(bytes))) : text;
+export function describeTokens(text: string, describeByteCount: (bytes: number) => string): string {
+  return text.includes("hidden:") ? text.replace(maskTokenPattern, (_, byteCount: string) => describeByteCount(Number(byteCount))) : text;
 }
 
-const tokens = new RegExp(`(?:${prefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${plain}|\\\\n|\\n)?`, "g");
+const maskTokenPattern = new RegExp(`(?:${maskTokenPrefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${invalidBase64Suffix}|\\\\n|\\n)?`, "g");
 
 /** Renames `stringData` to `data` in a field set. */
 export function renameStringData(set: FieldSet): FieldSet {
-  const strings = childAt(set, stringData);
-  if (strings === undefined) return set;
-  const moved = [...iteratePaths(strings)].map((path): FieldPath => [...fieldPath("data"), ...path]);
-  return union(recursiveDifference(set, setOf(fieldPath("stringData"))), setOfAll(moved));
+  const stringDataFields = childAt(set, stringDataElement);
+  if (stringDataFields === undefined) return set;
+  const dataPaths = [...iteratePaths(stringDataFields)].map((path): FieldPath => [...fieldPath("data"), ...path]);
+  return union(recursiveDifference(set, createFieldSet(fieldPath("stringData"))), fieldSetFromPaths(dataPaths));
 }
 
 /** Merges a Secret's stringData into data, as the server does. Equal values have equal tokens in both. */
 export function withStringData(object: Value): Value {
   if (!isMap(object) || object.get("kind") !== "Secret") return object;
-  const [data, strings] = [object.get("data"), object.get("stringData")];
-  if (!isMap(strings)) return object;
-  return new Map(object).set("data", new Map([...(isMap(data) ? data : []), ...strings]));
+  const [data, stringDataMap] = [object.get("data"), object.get("stringData")];
+  if (!isMap(stringDataMap)) return object;
+  return new Map(object).set("data", new Map([...(isMap(data) ? data : []), ...stringDataMap]));
 }
 
 /** Converts `stringData` to `data` only if its values are masked, because tokens need no base64 encoding. */
 export function convertMaskedStringData(object: Value): Value {
-  const strings = valueAt(object, "stringData");
-  const hidden =
-    isMap(strings) &&
-    [...strings.values()].every((value) => !value || (typeof value === "string" && readMaskedLength(value) !== undefined));
-  const stored = hidden ? withStringData(object) : object;
-  return stored === object || !isMap(stored) ? object : new Map([...stored].filter(([key]) => key !== "stringData"));
+  const stringDataMap = valueAt(object, "stringData");
+  const isFullyMasked =
+    isMap(stringDataMap) &&
+    [...stringDataMap.values()].every((value) => !value || (typeof value === "string" && readMaskedLength(value) !== undefined));
+  const convertedObject = isFullyMasked ? withStringData(object) : object;
+  return convertedObject === object || !isMap(convertedObject)
+    ? object
+    : new Map([...convertedObject].filter(([key]) => key !== "stringData"));
 }
 
-const [stringData] = fieldPath("stringData") as [FieldPath[number]];
+const [stringDataElement] = fieldPath("stringData") as [FieldPath[number]];
 
-/** By the exact kind. `maskSecret` is more cautious, since it also sees half-typed objects. */
+/**
+ * Whether the object's kind is exactly "Secret". `maskSecret` matches more loosely, because it also sees objects that are still being
+ * typed.
+ */
 export function hasSecretKind(object: Value): boolean {
   return valueAt(object, "kind") === "Secret";
 }

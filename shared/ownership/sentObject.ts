@@ -9,14 +9,14 @@ import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
-import { childAt, difference, hasAtOrBelow, isEmpty, iteratePaths, leaves, setOfAll } from "../fieldpath/set.ts";
+import { childAt, difference, fieldSetFromPaths, hasAtOrBelow, isEmpty, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { mergeValid } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
-import { fieldSetOf } from "../typed/toFieldSet.ts";
+import { computeFieldSet } from "../typed/toFieldSet.ts";
 import type { ApplyPolicy } from "./applyPolicy.ts";
 import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
 import { isAddedByManager, isAdopted } from "./deployers.ts";
@@ -28,40 +28,46 @@ import { convertMaskedStringData } from "./secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
 /** The manifest object plus the fields that the deployer adds. Memoized. */
-export const getSentObject: (snapshot: Snapshot) => Value = memoize(compute);
+export const getSentObject: (snapshot: Snapshot) => Value = memoize(buildSentObject);
 
 /**
  * `getSentObject` after the deployer's normalization: Flux converts stringData to data and omits what its Go types
  * omit.
  */
 export const getDeployedObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
-  const sent = getSentObject(snapshot);
-  return isRewritten(snapshot) ? normalizeAsStored(convertMaskedStringData(sent), null, snapshot.kind.type) : sent;
+  const sentObject = getSentObject(snapshot);
+  return isNormalizedByDeployer(snapshot) ? normalizeAsStored(convertMaskedStringData(sentObject), null, snapshot.kind.type) : sentObject;
 });
 
-/** Whether its deployer turns the object into its Go type and back before it sends it, which writes defaults and empty maps: Flux does. */
-export function isRewritten({ policy, object }: Snapshot): boolean {
+/**
+ * Whether the deployer converts the object to its Go type and back before sending it, as Flux does for built-in kinds. The conversion adds
+ * defaults and empty maps.
+ */
+export function isNormalizedByDeployer({ policy, object }: Snapshot): boolean {
   return policy?.normalizesObjects === true && findBundledKind(object.apiVersion, object.kind) !== undefined;
 }
 
-function compute(snapshot: Snapshot): Value {
+function buildSentObject(snapshot: Snapshot): Value {
   const { applier, live, policy } = snapshot;
-  let sent = setNamespace(snapshot);
-  for (const [key, value] of policy?.trackingLabels ?? []) sent = setNested(sent, ["metadata", "labels", key], value);
-  for (const [key, value] of policy?.newAnnotations ?? []) sent = setNested(sent, ["metadata", "annotations", key], value);
-  for (const { map, key, value } of listReleaseMetadata(snapshot)) sent = setNested(sent, ["metadata", map, key], value);
-  if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return sent;
-  const migrated = live.live.managedFields.find((entry) => entry.manager === applier.manager && isAdopted(snapshot, entry));
-  if (migrated !== undefined) sent = addTrackingMetadata(sent, migrated, live.live.object, policy);
-  const own = findOwnEntry(snapshot);
+  let sentObject = setNamespace(snapshot);
+  for (const [key, value] of policy?.trackingLabels ?? []) sentObject = setNested(sentObject, ["metadata", "labels", key], value);
+  for (const [key, value] of policy?.newAnnotations ?? []) sentObject = setNested(sentObject, ["metadata", "annotations", key], value);
+  for (const { section, key, value } of listReleaseMetadata(snapshot))
+    sentObject = setNested(sentObject, ["metadata", section, key], value);
+  if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return sentObject;
+  const adoptedEntry = live.live.managedFields.find((entry) => entry.manager === applier.manager && isAdopted(snapshot, entry));
+  if (adoptedEntry !== undefined) sentObject = addTrackingMetadata(sentObject, adoptedEntry, live.live.object, policy);
+  const applierEntry = findOwnEntry(snapshot);
   // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
-  const tracked = live.live.managedFields
+  const objectWithTracking = live.live.managedFields
     .filter(({ manager }) => manager === applier.manager)
-    .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), sent);
-  return own !== undefined && isRewritten(snapshot) ? addOwnedDefaults(snapshot, tracked, own, live.live) : tracked;
+    .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), sentObject);
+  return applierEntry !== undefined && isNormalizedByDeployer(snapshot)
+    ? addOwnedDefaults(snapshot, objectWithTracking, applierEntry, live.live)
+    : objectWithTracking;
 }
 
-/** The namespace of the context that an object is, or would be, in; undefined where that is not known. */
+/** The namespace in which the live object was looked up in the cluster; undefined if it is unknown or the object was read from a file. */
 export function resolveNamespace(source: LiveSource): string | undefined {
   return source.from === "cluster" ? source.namespace : undefined;
 }
@@ -83,67 +89,72 @@ function setNamespace(snapshot: Snapshot): Value {
 /** Adds the tracking labels and annotations that the deployer set before, with their previous values. */
 export function addTrackingMetadata(
   object: Value,
-  own: Pick<ManagedFieldsEntry, "manager" | "fields">,
-  before: Value,
+  applierEntry: Pick<ManagedFieldsEntry, "manager" | "fields">,
+  liveObject: Value,
   policy?: ApplyPolicy,
 ): Value {
-  let tracked = object;
-  for (const map of ["labels", "annotations"]) {
-    const ownedMetadata = childAt(own.fields, field("metadata"));
-    const names = ownedMetadata && childAt(ownedMetadata, field(map))?.members;
-    for (const name of names ?? []) {
+  let objectWithTracking = object;
+  for (const section of ["labels", "annotations"]) {
+    const ownedMetadata = childAt(applierEntry.fields, field("metadata"));
+    const ownedKeys = ownedMetadata && childAt(ownedMetadata, field(section))?.members;
+    for (const ownedKey of ownedKeys ?? []) {
       if (
-        name.kind !== "field" ||
-        name.name === lastAppliedAnnotation ||
-        !isAddedByManager(own.manager, fieldPath("metadata", map, name.name), policy)
+        ownedKey.kind !== "field" ||
+        ownedKey.name === lastAppliedAnnotation ||
+        !isAddedByManager(applierEntry.manager, fieldPath("metadata", section, ownedKey.name), policy)
       )
         continue;
-      const value = valueAt(before, "metadata", map, name.name);
-      if (value === undefined || valueAt(tracked, "metadata", map, name.name) !== undefined) continue;
-      tracked = setNested(tracked, ["metadata", map, name.name], value);
+      const value = valueAt(liveObject, "metadata", section, ownedKey.name);
+      if (value === undefined || valueAt(objectWithTracking, "metadata", section, ownedKey.name) !== undefined) continue;
+      objectWithTracking = setNested(objectWithTracking, ["metadata", section, ownedKey.name], value);
     }
   }
-  return tracked;
+  return objectWithTracking;
 }
 
 /** Sets a value at a path of map keys. Returns the object unchanged if an ancestor is not a map. */
-function setNested(object: Value, [key, ...rest]: readonly string[], value: Value): Value {
+function setNested(object: Value, [key, ...remainingKeys]: readonly string[], value: Value): Value {
   if (key === undefined) return value;
   if (!isMap(object) && object !== null) return object;
   const map = new Map(object);
-  return map.set(key, setNested(map.get(key) ?? null, rest, value));
+  return map.set(key, setNested(map.get(key) ?? null, remainingKeys, value));
 }
 
 /** Adds the defaults and empty maps that the applier owns below the manifest's fields. */
-function addOwnedDefaults(snapshot: Snapshot, object: Value, own: ManagedFieldsEntry, { object: live }: LiveObject): Value {
+function addOwnedDefaults(snapshot: Snapshot, object: Value, applierEntry: ManagedFieldsEntry, { object: live }: LiveObject): Value {
   const { type } = snapshot.kind;
-  const now = stripMeta(fieldSetOf(object, type));
-  const added = [...iteratePaths(leaves(difference(own.fields, now)))].filter(
-    (path) => !hasAtOrBelow(now, path) && (path.length === 1 || hasAtOrBelow(now, path.slice(0, -1))),
+  const sentFields = stripMeta(computeFieldSet(object, type));
+  const ownedUnsentPaths = [...iteratePaths(leaves(difference(applierEntry.fields, sentFields)))].filter(
+    (path) => !hasAtOrBelow(sentFields, path) && (path.length === 1 || hasAtOrBelow(sentFields, path.slice(0, -1))),
   );
-  const empty = added.filter((path) => wasSentEmpty(snapshot, path));
-  const defaults = setOfAll(added.filter((path) => !wasSentEmpty(snapshot, path) && compareWithDefault(snapshot, path) === "default"));
-  const parts = empty.map((path) => buildMinimalObject(path, isList(valueAtPath(live, path, type)) ? [] : new Map()));
-  const [all] = mergePairwise(isEmpty(defaults) ? parts : [extractItems(live, defaults, type, true), ...parts], type);
-  return all === undefined ? object : mergeValid(all, object, type);
+  const emptyValuePaths = ownedUnsentPaths.filter((path) => wasSentEmpty(snapshot, path));
+  const defaultedFields = fieldSetFromPaths(
+    ownedUnsentPaths.filter((path) => !wasSentEmpty(snapshot, path) && compareWithDefault(snapshot, path) === "default"),
+  );
+  const emptyValueObjects = emptyValuePaths.map((path) => buildMinimalObject(path, isList(valueAtPath(live, path, type)) ? [] : new Map()));
+  const [mergedAdditions] = mergePairwise(
+    isEmpty(defaultedFields) ? emptyValueObjects : [extractItems(live, defaultedFields, type, true), ...emptyValueObjects],
+    type,
+  );
+  return mergedAdditions === undefined ? object : mergeValid(mergedAdditions, object, type);
 }
 
-/** Merges pairwise, because merging sequentially would take quadratic time. */
-function mergePairwise(parts: readonly Value[], type: SchemaType): readonly Value[] {
-  if (parts.length < 2) return parts;
-  const half = parts.flatMap((part, i) =>
-    i % 2 === 1 ? [] : [i + 1 < parts.length ? mergeValid(part, parts[i + 1] ?? null, type) : part],
+/** Merges objects into a list of at most one. They are merged in pairs, because merging them one by one would take quadratic time. */
+function mergePairwise(objects: readonly Value[], type: SchemaType): readonly Value[] {
+  if (objects.length < 2) return objects;
+  const mergedPairs = objects.flatMap((object, i) =>
+    i % 2 === 1 ? [] : [i + 1 < objects.length ? mergeValid(object, objects[i + 1] ?? null, type) : object],
   );
-  return mergePairwise(half, type);
+  return mergePairwise(mergedPairs, type);
 }
 
 /** Builds a minimal object with the value at the path, including the merge keys of enclosing items. */
 function buildMinimalObject(path: FieldPath, value: Value): Value {
-  return path.reduceRight<Value>((below, element) => {
-    if (element.kind === "field") return new Map([[element.name, below]]);
-    if (element.kind !== "key") return isList(below) ? below : [below];
+  return path.reduceRight<Value>((childValue, element) => {
+    if (element.kind === "field") return new Map([[element.name, childValue]]);
+    if (element.kind !== "key") return isList(childValue) ? childValue : [childValue];
     const item = new Map(element.keys.map(({ name, value: key }): [string, Value] => [name, key]));
-    if (isMap(below)) for (const [name, entry] of below) item.set(name, entry);
+    if (isMap(childValue)) for (const [name, entry] of childValue) item.set(name, entry);
     return [item];
   }, value);
 }

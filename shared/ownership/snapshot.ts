@@ -5,7 +5,7 @@ import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
-import type { ApplyPolicy, RemovedObject } from "./applyPolicy.ts";
+import type { ApplyPolicy, PrunedObject } from "./applyPolicy.ts";
 import type { Severity } from "./finding.ts";
 import type { RenderFacts } from "./renderFacts.ts";
 
@@ -16,20 +16,23 @@ export interface Snapshot {
   readonly live: LiveAnswer;
   readonly kind: KindInfo;
   readonly applier: Applier;
-  /** How the applier's tool applies this object; absent for kubectl and unknown tools. */
+  /** How the deployer applies this object; absent for kubectl and unknown tools. */
   readonly policy?: ApplyPolicy | undefined;
-  /** The policy of each of `applier.possible`, where the applier is undecided. */
+  /** If the applier is undecided, the apply policy of each possible applier, in the order of `applier.possible`. */
   readonly possiblePolicies?: readonly (ApplyPolicy | undefined)[];
-  /** The live objects of its kind that its unit applied and no longer has, where this object is new. */
-  readonly replaces?: readonly RemovedObject[];
-  /** Set for the output of a kustomization or chart: with the additions of Flux or Argo CD, or from its own files alone. */
+  /** For a new object: the live objects of the same kind that its apply unit applied earlier and no longer contains. */
+  readonly replaces?: readonly PrunedObject[];
+  /**
+   * Set if the object was rendered from a kustomization or chart. `as deployed`: including what Flux or Argo CD adds. `alone`: from the
+   * kustomization's or chart's own files only.
+   */
   readonly rendered?: "as deployed" | "alone";
   readonly renderFacts?: RenderFacts;
   /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
   readonly earlier?: () => readonly Value[];
-  /** The object as Helm released it last, where that is known. */
+  /** The object as it appears in the last Helm release, if known. */
   readonly released?: Value;
-  /** Whether the last release has the object; undefined where that release is not known. */
+  /** Whether the last Helm release contains the object; undefined if that release is unknown. */
   readonly isInLastRelease?: boolean | undefined;
   /** Another unit that applies the same object: "Application shop". */
   readonly sharedWith?: string | undefined;
@@ -37,7 +40,7 @@ export interface Snapshot {
   readonly namespaceProblem?: "missing" | "terminating";
   /** The namespace from a flag such as `kubectl apply -n`. An object in a different namespace is rejected. */
   readonly namespaceFlag?: string;
-  /** Whether this file, or one checked with it, has the CRD for the kind. */
+  /** Whether this file, or another file in the same check, contains the CRD for the object's kind. */
   readonly definesKind?: boolean;
   /**
    * Set if the checked files declare the object more than once. `before`: the previous declaration, if any. `after`: the number of later
@@ -47,26 +50,26 @@ export interface Snapshot {
   /** The current time in milliseconds since the epoch, for computing ages. */
   readonly now: number;
   /** The severities that the user chose, by the rule's code. */
-  readonly levels: Levels;
+  readonly levels: SeverityByRuleCode;
   /** The findings to suppress in this file. */
-  readonly ignores: readonly Ignore[];
-  readonly names: Names;
+  readonly ignores: readonly Suppression[];
+  readonly names: ManagerNameSettings;
 }
 
 /** User settings for field manager names. A trailing `*` matches any suffix. */
-export interface Names {
+export interface ManagerNameSettings {
   /** Display names by manager name. */
   readonly aliases: Readonly<Record<string, string>>;
-  /** Other names under which the user applies too, or did so before. */
+  /** Other field manager names that the user applies under, now or in the past. */
   readonly us: readonly string[];
 }
 
-export type Levels = Readonly<Record<string, Level>>;
+export type SeverityByRuleCode = Readonly<Record<string, SeverityOrOff>>;
 
-export type Level = Severity | "off";
+export type SeverityOrOff = Severity | "off";
 
 /** Suppresses a rule for one field or for all fields. */
-export interface Ignore {
+export interface Suppression {
   readonly code: string;
   /** The field path in kubectl's notation. */
   readonly field: string | undefined;
@@ -103,7 +106,10 @@ export type LiveSource =
       readonly namespace: string | undefined;
       /** True if the manifest has no namespace. */
       readonly namespaceAssumed: boolean;
-      /** Where an assumed namespace is from; `path`: `.field-ownership.yaml`; `default`: neither settings nor context name one. */
+      /**
+       * Where an assumed namespace comes from. `path`: the `.field-ownership.yaml` file. `default`: neither the settings nor the context
+       * name a namespace.
+       */
       readonly namespaceFrom?: "path" | "setting" | "context" | "default" | "pod";
     }
   | { readonly from: "file"; readonly file: string };
@@ -111,7 +117,7 @@ export type LiveSource =
 /** A live object with its ownership decoded. */
 export type LiveObject = DecodedObject;
 
-/** The live object, or why there is none to compare with. Each state carries what a user needs to know. */
+/** The result of looking up the live object: the object, or the reason why it is unavailable, with the details to show to the user. */
 export type LiveAnswer =
   | {
       readonly state: "live";
@@ -120,8 +126,8 @@ export type LiveAnswer =
       /** Milliseconds since the epoch. */
       readonly readAt: number;
       /** Why refreshing failed, so that the object may be out of date. Absent if it is current. */
-      readonly stale?: Stale;
-      /** Fields that went from one manager to another since we first read the object, the latest last. */
+      readonly stale?: RefreshFailure;
+      /** Fields whose ownership moved between managers since the object was first read, with the most recent change last. */
       readonly ownershipChanges?: readonly OwnershipChange[];
     }
   /** A saved file without managedFields: nothing is known about owners. */
@@ -136,56 +142,65 @@ export type LiveAnswer =
   /** The request is in flight. */
   | { readonly state: "pending" }
   | { readonly state: "untrusted"; readonly message: string }
-  /** No kubeconfig, no context, not connected, or switched off; the message says which and what to do. */
-  | { readonly state: "off"; readonly message: string /** Connecting to it would help. */; readonly connect?: Connectable };
+  /**
+   * No cluster is queried: there is no kubeconfig or context, the user has not connected, or cluster access is switched off. The message
+   * says which, and what to do.
+   */
+  | { readonly state: "off"; readonly message: string /** Connecting to it would help. */; readonly connect?: ConnectableContext };
 
 /** A field that one manager took from another by writing a different value. */
 export interface OwnershipChange {
   readonly path: FieldPath;
-  readonly times: number;
+  readonly changeCount: number;
   /** The managers that have owned the field, the current one last. */
   readonly between: readonly Omit<ManagedFieldsEntry, "fields">[];
 }
 
-/** Why the newest state could not be read. */
-export interface Stale {
+/** Why the live object could not be refreshed, so that the cached copy may be out of date. */
+export interface RefreshFailure {
   readonly state: "signedOut" | "unreachable" | "slow";
   readonly message: string;
 }
 
 /** A context that must not be queried until the user connects to it. */
-export interface Connectable {
+export interface ConnectableContext {
   readonly context: string;
-  /** Address of its server. */
+  /** The address of the context's API server. */
   readonly server: string;
   /** The exec credential plugin, if any. */
   readonly executes: string | undefined;
-  /** The key under which consent is stored. It covers everything that determines what is run, read and contacted, and who chose it. */
+  /**
+   * The key under which the user's consent is stored. It covers everything that determines which programs are run, which files are read and
+   * which hosts are contacted, and who chose the context.
+   */
   readonly identity: string;
 }
 
 /** `replace`: the manifest overwrites the whole object, as Argo CD does with `Replace=true`. */
-export type ApplyWith = "server-side" | "client-side" | "helm3" | "replace";
+export type ApplyMethod = "server-side" | "client-side" | "helm3" | "replace";
 
 /** The field manager that applies the manifest, with the evidence. If undecided, no conflicts may be reported. */
 export type Applier =
   | {
       readonly decided: true;
       readonly manager: string;
-      readonly with: ApplyWith;
+      readonly with: ApplyMethod;
       /** Null unless the apply is server-side, the only method that checks ownership. */
       readonly force: boolean | null;
       readonly inferred: boolean;
-      /** The object was annotated for Helm by hand, so it does not show how Helm applies. */
+      /**
+       * Set if the apply method is a guess: Helm's annotations were added to the object by hand, so its managedFields do not show how Helm
+       * applies.
+       */
       readonly isMethodAssumed?: true;
       /** Whether the manager applies more fields than this file contains, if configured. */
       readonly partial?: boolean;
-      /** "because it set 12 of this file's 13 fields in the cluster" */
+      /** Why this applier was chosen, as a clause for messages: "because it set 12 of this file's 13 fields in the cluster". */
       readonly evidence: string;
     }
   | {
       readonly decided: false;
-      /** Whether to ask the user. False if the live object may be an unrelated one with the same name. */
+      /** Whether to ask the user which tool applies the file. False if the live object may be an unrelated object with the same name. */
       readonly ask: boolean;
       /** Possible appliers that own fields of the file, by descending field count. */
       readonly candidates: readonly { readonly manager: string; readonly fields: number }[];
@@ -193,7 +208,7 @@ export type Applier =
       readonly isExempt?: true;
       /** The kubectl command that created the object, if nobody has applied it since: "kubectl create". */
       readonly createdBy?: string;
-      /** The possible appliers. What holds for all of them is reported. */
+      /** The tools that may be the applier. A finding is reported only if it holds for all of them. */
       readonly possible?: readonly Applier[];
       readonly evidence: string;
     };
@@ -205,21 +220,21 @@ export type DryRunOutcome =
   /** The object as it would be stored. */
   | { readonly kind: "accepted"; readonly object: Value }
   /** `causes`: for a conflict, the fields and their managers as the server reports them. */
-  | { readonly kind: "refused"; readonly code: number; readonly message: string; readonly causes: readonly Cause[] };
+  | { readonly kind: "refused"; readonly code: number; readonly message: string; readonly causes: readonly StatusCause[] };
 
 /** One entry of `details.causes` in the server's error response. */
-export interface Cause {
+export interface StatusCause {
   readonly message: string;
   readonly field: string;
 }
 
-/** The live object where it is known to be the newest, whether or not its owners are known. */
+/** The live object, with or without managedFields; undefined if it is unavailable or may be out of date. */
 export function getCurrentObject(live: LiveAnswer): Value | undefined {
   return live.state === "ownersUnknown" || (live.state === "live" && live.stale === undefined) ? live.live.object : undefined;
 }
 
 /** Decodes a live object's managedFields, collecting errors in `problems`. Callers should cache it by uid and resourceVersion. */
-export function decodeLive(object: Value): LiveObject {
+export function decodeLiveObject(object: Value): LiveObject {
   const { entries, problems } = decodeManagedFields(object);
   return { object, managedFields: entries, problems };
 }

@@ -1,17 +1,20 @@
-/** Nothing is certain about a field that the real apply may render differently, because it depends on an input that we do not have. */
+/**
+ * Makes findings and outcomes less certain if they involve a field whose rendered value depends on an input that is only available at apply
+ * time.
+ */
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import { comparePathElements, equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { iteratePaths, leaves } from "../fieldpath/set.ts";
 import { valueAt } from "../fieldpath/value.ts";
-import { mayBecomeLive } from "../manifest/placeholders.ts";
+import { mayResolveToLiveValue } from "../manifest/placeholders.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { listParts, valueAtPath } from "../typed/atPath.ts";
+import { listValueChildren, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { withDefaults } from "./defaults.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
-import { differsInPlaceholders, type Prediction, predict } from "./predict.ts";
+import { type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
-import type { Level, Snapshot } from "./snapshot.ts";
+import type { SeverityOrOff, Snapshot } from "./snapshot.ts";
 import { shortenPath } from "./words.ts";
 
 type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
@@ -22,42 +25,46 @@ export function findUnknownInput(snapshot: Snapshot, path: FieldPath): string | 
   if (crdOnUpgrade === "replace" && findValidationErrors(snapshot).some((error) => equalPaths(getValidationErrorPath(error), path)))
     return "the CRD that the upgrade installs first";
   if (inputs === undefined) return undefined;
-  const { at, exists } = findPointer(snapshot, path);
-  const isAtOrBelow = (inner: string, outer: string): boolean => inner === outer || inner.startsWith(`${outer}/`);
-  // A key that is computed may become the missing one.
-  const mayAdd = (field: string): boolean => /^\/\d+\/name$/.test(field.slice(at.length)) && isAtOrBelow(field, at);
+  const { pointer, exists } = findPointer(snapshot, path);
+  const isAtOrBelow = (innerPointer: string, outerPointer: string): boolean =>
+    innerPointer === outerPointer || innerPointer.startsWith(`${outerPointer}/`);
+  // If a list item's name depends on an unknown input, that item may turn out to be the missing one.
+  const mayAddMissingItem = (field: string): boolean => /^\/\d+\/name$/.test(field.slice(pointer.length)) && isAtOrBelow(field, pointer);
   return inputs.find(
     ({ fields, incomplete }) =>
-      fields.some((field) => isAtOrBelow(at, field) || (exists ? isAtOrBelow(field, at) : mayAdd(field))) ||
-      incomplete.some((field) => (exists ? isAtOrBelow(field, at) : field === at)),
+      fields.some((field) => isAtOrBelow(pointer, field) || (exists ? isAtOrBelow(field, pointer) : mayAddMissingItem(field))) ||
+      incomplete.some((field) => (exists ? isAtOrBelow(field, pointer) : field === pointer)),
   )?.name;
 }
 
-/** A key that the chart may demand of the live Secret, which lacks it. A provided value is enough for a new Secret. */
+/**
+ * Finds a key that the chart may require the live Secret to have, but that it lacks. For a Secret that does not exist yet, only keys that
+ * no chart value supplies count.
+ */
 export function findMissingDemandedKey({ renderFacts, live }: Snapshot): string | undefined {
-  const demanded = renderFacts?.unknownInputs?.flatMap(({ demandedKeys = [] }) => demandedKeys) ?? [];
-  if (live.state === "absent") return demanded.find(({ isGenerated }) => isGenerated)?.key;
-  return live.state === "live" ? demanded.find(({ key }) => valueAt(live.live.object, "data", key) === undefined)?.key : undefined;
+  const requiredKeys = renderFacts?.unknownInputs?.flatMap(({ demandedKeys = [] }) => demandedKeys) ?? [];
+  if (live.state === "absent") return requiredKeys.find(({ isGenerated }) => isGenerated)?.key;
+  return live.state === "live" ? requiredKeys.find(({ key }) => valueAt(live.live.object, "data", key) === undefined)?.key : undefined;
 }
 
 /** The JSON pointer of a field, or of its nearest ancestor that the object has. */
-function findPointer({ object, kind }: Snapshot, livePath: FieldPath): { readonly at: string; readonly exists: boolean } {
+function findPointer({ object, kind }: Snapshot, livePath: FieldPath): { readonly pointer: string; readonly exists: boolean } {
   // The server moves a Secret's stringData into data.
-  const written = [...fieldPath("stringData"), ...livePath.slice(1)];
-  const isMoved = object.kind === "Secret" && livePath.length === 2 && equalPaths(livePath.slice(0, 1), fieldPath("data"));
-  const path = isMoved && valueAtPath(object.value, written, kind.type) !== undefined ? written : livePath;
-  let at = "";
+  const stringDataPath = [...fieldPath("stringData"), ...livePath.slice(1)];
+  const isSecretDataKey = object.kind === "Secret" && livePath.length === 2 && equalPaths(livePath.slice(0, 1), fieldPath("data"));
+  const path = isSecretDataKey && valueAtPath(object.value, stringDataPath, kind.type) !== undefined ? stringDataPath : livePath;
+  let pointer = "";
   let value = object.value;
   let type: SchemaType | undefined = kind.type;
   for (const element of path) {
-    const parts = listParts(value, type);
-    const index = parts.findIndex((one) => comparePathElements(one.element, element) === 0);
-    const part = parts[index];
-    if (part === undefined) return { at, exists: false };
-    at += `/${element.kind === "field" ? element.name.replaceAll("~", "~0").replaceAll("/", "~1") : index}`;
-    [value, type] = [part.value, part.type];
+    const children = listValueChildren(value, type);
+    const index = children.findIndex((sibling) => comparePathElements(sibling.element, element) === 0);
+    const child = children[index];
+    if (child === undefined) return { pointer, exists: false };
+    pointer += `/${element.kind === "field" ? element.name.replaceAll("~", "~0").replaceAll("/", "~1") : index}`;
+    [value, type] = [child.value, child.type];
   }
-  return { at, exists: true };
+  return { pointer, exists: true };
 }
 
 const uncertainVerdicts: Partial<Record<FindingVerdict, FindingVerdict>> = {
@@ -66,11 +73,14 @@ const uncertainVerdicts: Partial<Record<FindingVerdict, FindingVerdict>> = {
   changes: "possiblyChanges",
 };
 
-/** A finding about an unknown field is at most a warning. One about a field that the unknown input may add is dropped. */
+/**
+ * Lowers a finding to at most a warning if its field depends on an unknown input. Drops the finding if the field is absent and the input
+ * may add it.
+ */
 export function qualifyFinding<F extends Pick<Finding, "path" | "verdict" | "detail"> & Partial<Finding>>(
   snapshot: Snapshot,
   finding: F,
-  defaultSeverity: Level,
+  defaultSeverity: SeverityOrOff,
 ): F | undefined {
   const input = findUnknownInput(snapshot, finding.path);
   if (input === undefined || snapshot.renderFacts?.rejections?.some(({ message }) => message === finding.detail)) return finding;
@@ -88,52 +98,60 @@ function isWhollyUnknown({ renderFacts }: Snapshot): boolean {
   return renderFacts?.unknownInputs?.some(({ fields }) => fields.includes("")) === true;
 }
 
-/** A verdict that rests on unknown fields alone is undecided. `findRefused` lists the fields that the server refuses. */
-export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefused: () => readonly FieldPath[]): Outcome {
+/**
+ * Changes the verdict to "undecided" if it rests only on fields that depend on unknown inputs. `findRefusedPaths` lists the fields that the
+ * server rejects.
+ */
+export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefusedPaths: () => readonly FieldPath[]): Outcome {
   if (snapshot.renderFacts === undefined) return outcome;
   const { unknownInputs = [], rejections } = snapshot.renderFacts;
   if (rejections !== undefined) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
-  const undecided = (reason: string): Outcome => ({
+  const createUndecidedOutcome = (reason: string): Outcome => ({
     verdict: "undecided",
     serverMessage: undefined,
     uncertain: [reason, ...outcome.uncertain],
   });
-  const deciding = unknownInputs.find(({ decidesExistence }) => decidesExistence);
-  if (outcome.verdict === "unchanged") return deciding ? undecided(`whether it is kept depends on ${deciding.name}`) : outcome;
+  const inputDecidingExistence = unknownInputs.find(({ decidesExistence }) => decidesExistence);
+  if (outcome.verdict === "unchanged")
+    return inputDecidingExistence ? createUndecidedOutcome(`whether it is kept depends on ${inputDecidingExistence.name}`) : outcome;
   if (outcome.verdict === "undecided") {
-    const [input] = outcome.uncertain[0] === differsInPlaceholders ? unknownInputs : [];
+    const [input] = outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs : [];
     return input ? { ...outcome, uncertain: [`whether it changes depends on ${input.name}`, ...outcome.uncertain.slice(1)] } : outcome;
   }
   const paths =
-    outcome.verdict === "changes" ? listChanges(snapshot) : [...predict(snapshot).conflicts.map(({ path }) => path), ...findRefused()];
-  const inputs = paths.map((path) => findUnknownInput(snapshot, path));
-  const [first] = paths;
-  if (first === undefined) {
-    const whole = unknownInputs.find(({ fields }) => fields.includes(""));
-    return whole === undefined ? outcome : undecided(`the object depends on ${whole.name}`);
+    outcome.verdict === "changes"
+      ? listChangedPaths(snapshot)
+      : [...predict(snapshot).conflicts.map(({ path }) => path), ...findRefusedPaths()];
+  const inputNames = paths.map((path) => findUnknownInput(snapshot, path));
+  const [firstPath] = paths;
+  if (firstPath === undefined) {
+    const wholeObjectInput = unknownInputs.find(({ fields }) => fields.includes(""));
+    return wholeObjectInput === undefined ? outcome : createUndecidedOutcome(`the object depends on ${wholeObjectInput.name}`);
   }
-  if (inputs.includes(undefined)) return inputs.some((input) => input !== undefined) ? { ...outcome, serverMessage: undefined } : outcome;
+  if (inputNames.includes(undefined))
+    return inputNames.some((input) => input !== undefined) ? { ...outcome, serverMessage: undefined } : outcome;
   if (outcome.verdict === "changes" && paths.every((path) => lacksBuildMetadata(snapshot, path)))
     return { ...outcome, verdict: "unchanged" };
-  return undecided(`${shortenPath(first)} depends on ${inputs[0]}`);
+  return createUndecidedOutcome(`${shortenPath(firstPath)} depends on ${inputNames[0]}`);
 }
 
-/** Lists the changed fields, except placeholders, which need not change anything. */
-function listChanges(snapshot: Snapshot): readonly FieldPath[] {
+/** Lists the fields that the apply changes, except placeholders that may resolve to the live value. */
+function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
   const { live, kind, object } = snapshot;
   const { result } = predict(snapshot);
   if (live.state !== "live" || result === undefined) return [];
-  const before = withoutManagedFields(live.live.object);
-  const { added, modified, removed } = compare(before, withDefaults(snapshot, [], result.object, before).value, kind.type);
+  const liveObject = withoutManagedFields(live.live.object);
+  const { added, modified, removed } = compare(liveObject, withDefaults(snapshot, [], result.object, liveObject).value, kind.type);
   return [added, modified, removed]
     .flatMap((set) => [...iteratePaths(leaves(set))])
-    .filter((path) => !mayBecomeLive(object, path, kind.type, valueAtPath(before, path, kind.type)));
+    .filter((path) => !mayResolveToLiveValue(object, path, kind.type, valueAtPath(liveObject, path, kind.type)));
 }
 
 /** Whether the live value is the rendered chart version plus the digest or generation that Flux appends. Labels have `_` for the `+`. */
 function lacksBuildMetadata({ live, object, kind }: Snapshot, path: FieldPath): boolean {
-  const current = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
+  const liveValue = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
   return (
-    typeof current === "string" && current.replace(/[+_](?:[0-9a-f]{12}(?:\.\d+)?|\d+)$/, "") === valueAtPath(object.value, path, kind.type)
+    typeof liveValue === "string" &&
+    liveValue.replace(/[+_](?:[0-9a-f]{12}(?:\.\d+)?|\d+)$/, "") === valueAtPath(object.value, path, kind.type)
   );
 }

@@ -12,7 +12,7 @@ import { predict } from "./predict.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-export const needsLastRelease = "Helm 3 patches a custom resource only where the chart changed, and the last release was not read";
+export const unknownLastReleaseCaveat = "Helm 3 patches a custom resource only where the chart changed, and the last release was not read";
 
 interface UnpatchedField {
   readonly path: FieldPath;
@@ -30,20 +30,26 @@ export const findUnpatchedFields: (snapshot: Snapshot) => readonly UnpatchedFiel
     findBundledKind(object.apiVersion, object.kind) !== undefined
   )
     return [];
-  const after = predict(snapshot).result?.object;
-  if (after === undefined) return [];
-  const invalid = findValidationErrors(snapshot).map(getValidationErrorPath);
+  const objectAfter = predict(snapshot).result?.object;
+  if (objectAfter === undefined) return [];
+  const invalidPaths = findValidationErrors(snapshot).map(getValidationErrorPath);
   return [...iteratePaths(listAppliedLeaves([object.value], kind))].flatMap((path) => {
-    const [sent = null, live] = [object.value, after].map((value) => valueAtPath(value, path, kind.type));
-    if (isContained(sent, live) || touchesPlaceholder(object, path, kind.type)) return [];
-    return invalid.some((at) => isAtOrBelow(path, at) || isAtOrBelow(at, path)) ? [] : { path, live, sent };
+    const [sentValue = null, live] = [object.value, objectAfter].map((value) => valueAtPath(value, path, kind.type));
+    if (isSatisfiedByLive(sentValue, live) || touchesPlaceholder(object, path, kind.type)) return [];
+    return invalidPaths.some((invalidPath) => isAtOrBelow(path, invalidPath) || isAtOrBelow(invalidPath, path))
+      ? []
+      : { path, live, sent: sentValue };
   });
 });
 
-/** The live value may have defaults in addition, and may lack zero values, which operators drop when they write the object back. */
-function isContained(sent: Value, live: Value | undefined): boolean {
-  if (isMap(sent)) return [...sent].every(([key, value]) => isContained(value, isMap(live) ? live.get(key) : undefined));
-  if (!isList(sent)) return live === undefined ? !sent : sent === null || equalValues(sent, live);
-  const items = isList(live) ? live : [];
-  return sent.length === items.length && sent.every((item, index) => isContained(item, items[index]));
+/**
+ * Whether the live value already matches the sent value. It may have extra defaults, and may lack zero values, which operators drop when
+ * they write the object back.
+ */
+function isSatisfiedByLive(sentValue: Value, liveValue: Value | undefined): boolean {
+  if (isMap(sentValue))
+    return [...sentValue].every(([key, value]) => isSatisfiedByLive(value, isMap(liveValue) ? liveValue.get(key) : undefined));
+  if (!isList(sentValue)) return liveValue === undefined ? !sentValue : sentValue === null || equalValues(sentValue, liveValue);
+  const liveItems = isList(liveValue) ? liveValue : [];
+  return sentValue.length === liveItems.length && sentValue.every((item, index) => isSatisfiedByLive(item, liveItems[index]));
 }

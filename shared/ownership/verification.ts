@@ -8,7 +8,7 @@ import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { difference, emptySet, highest, iteratePaths, union } from "../fieldpath/set.ts";
+import { difference, emptySet, iteratePaths, listTopmostPaths, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
@@ -16,11 +16,11 @@ import { compare } from "../typed/compare.ts";
 import { explainScalarNotation } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
 import { type Prediction, predictRequest } from "./predict.ts";
-import { type Cause, type DryRunOutcome, decodeLive, type Snapshot } from "./snapshot.ts";
+import { type DryRunOutcome, decodeLiveObject, type Snapshot, type StatusCause } from "./snapshot.ts";
 import { formatList, shortenValue } from "./words.ts";
 
 /** One difference between the server's response and the prediction. */
-export type Difference =
+export type DryRunDifference =
   /**
    * Added by the server: `defaulted`, `admitted` (by admission), `filledIn` (by either). `canonical`: an equivalent notation. `reset`: this
    * endpoint does not write the field. `changed`: modified by admission or conversion.
@@ -28,33 +28,39 @@ export type Difference =
   | {
       readonly cause: "defaulted" | "admitted" | "filledIn" | "canonical" | "reset" | "changed";
       readonly path: FieldPath;
-      readonly predicted: Value | undefined;
-      readonly server: Value | undefined;
+      readonly predictedValue: Value | undefined;
+      readonly serverValue: Value | undefined;
     }
-  | { readonly cause: "conflictMissed" | "conflictNotThere"; readonly conflict: Cause }
+  | { readonly cause: "conflictMissed" | "conflictNotThere"; readonly conflict: StatusCause }
   /** A manager's fields differ from the prediction. */
   | { readonly cause: "owners"; readonly manager: ManagedFieldsEntry; readonly paths: readonly FieldPath[] };
 
 export interface Verification {
-  /** `decided`: the prediction was undecided. Expected differences still count as `agrees`. */
+  /**
+   * `decided`: the prediction was undecided, so only the dry run gives an answer. The outcome is `agrees` even if there are expected
+   * differences, such as server defaults.
+   */
   readonly outcome: "agrees" | "differs" | "decided";
   readonly answer: DryRunOutcome;
-  readonly differences: readonly Difference[];
+  readonly differences: readonly DryRunDifference[];
 }
 
 /** Compares a dry run's answer with the prediction of the snapshot whose object was sent. */
-export function verify(snapshot: Snapshot, answer: DryRunOutcome): Verification {
+export function verifyPrediction(snapshot: Snapshot, dryRunOutcome: DryRunOutcome): Verification {
   const prediction = predictRequest(snapshot);
   const differences =
-    answer.kind === "accepted" ? compareAcceptance(snapshot, prediction, answer.object) : compareRefusal(prediction, answer);
-  if (prediction.verdict === "undecided") return { outcome: "decided", answer, differences };
-  const expected = answer.kind === "accepted" ? prediction.result !== undefined : isPredictedRefusal(prediction, answer.code);
-  const agrees = expected && differences.every(isExpected);
-  return { outcome: agrees ? "agrees" : "differs", answer, differences };
+    dryRunOutcome.kind === "accepted"
+      ? compareAcceptance(snapshot, prediction, dryRunOutcome.object)
+      : compareRefusal(prediction, dryRunOutcome);
+  if (prediction.verdict === "undecided") return { outcome: "decided", answer: dryRunOutcome, differences };
+  const isVerdictPredicted =
+    dryRunOutcome.kind === "accepted" ? prediction.result !== undefined : isPredictedRefusal(prediction, dryRunOutcome.code);
+  const matchesPrediction = isVerdictPredicted && differences.every(isExpectedDifference);
+  return { outcome: matchesPrediction ? "agrees" : "differs", answer: dryRunOutcome, differences };
 }
 
 /** Whether the difference is outside the prediction's scope: a server-added value or a canonicalized one. */
-export function isExpected({ cause }: Difference): boolean {
+export function isExpectedDifference({ cause }: DryRunDifference): boolean {
   return cause === "defaulted" || cause === "admitted" || cause === "filledIn" || cause === "canonical";
 }
 
@@ -63,47 +69,52 @@ function isPredictedRefusal({ verdict }: Prediction, code: number): boolean {
   return code === 409 ? verdict === "conflict" || verdict === "refused" : verdict === "refused";
 }
 
-function compareRefusal({ conflicts }: Prediction, { code, causes }: Extract<DryRunOutcome, { kind: "refused" }>): readonly Difference[] {
+function compareRefusal(
+  { conflicts }: Prediction,
+  { code, causes }: Extract<DryRunOutcome, { kind: "refused" }>,
+): readonly DryRunDifference[] {
   if (code !== 409) return [];
-  const ours = conflicts.flatMap(({ path, managers }) => managers.map((manager) => formatConflictCause({ manager, path })));
+  const predictedCauses = conflicts.flatMap(({ path, managers }) => managers.map((manager) => formatConflictCause({ manager, path })));
   return [
-    ...subtractCauses(causes, ours).map((conflict) => ({ cause: "conflictMissed" as const, conflict })),
-    ...subtractCauses(ours, causes).map((conflict) => ({ cause: "conflictNotThere" as const, conflict })),
+    ...subtractCauses(causes, predictedCauses).map((conflict) => ({ cause: "conflictMissed" as const, conflict })),
+    ...subtractCauses(predictedCauses, causes).map((conflict) => ({ cause: "conflictNotThere" as const, conflict })),
   ];
 }
 
-function subtractCauses(causes: readonly Cause[], others: readonly Cause[]): readonly Cause[] {
-  const otherKeys = new Set(others.map(({ field, message }) => `${field}\n${message}`));
+function subtractCauses(causes: readonly StatusCause[], excludedCauses: readonly StatusCause[]): readonly StatusCause[] {
+  const otherKeys = new Set(excludedCauses.map(({ field, message }) => `${field}\n${message}`));
   return causes.filter(({ field, message }) => !otherKeys.has(`${field}\n${message}`));
 }
 
-function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction, object: Value): readonly Difference[] {
-  const notThere = conflicts.flatMap(({ path, managers }) =>
+function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction, object: Value): readonly DryRunDifference[] {
+  const falseConflicts = conflicts.flatMap(({ path, managers }) =>
     managers.map((manager) => ({ cause: "conflictNotThere" as const, conflict: formatConflictCause({ manager, path }) })),
   );
-  if (result === undefined) return notThere;
+  if (result === undefined) return falseConflicts;
   const { type, resetFields } = snapshot.kind;
   // The server drops the namespace of a cluster-scoped object.
-  const ignored = snapshot.kind.namespaced ? writeMetadata : [...writeMetadata, fieldPath("metadata", "namespace")];
+  const ignoredPaths = snapshot.kind.namespaced ? serverSetMetadataPaths : [...serverSetMetadataPaths, fieldPath("metadata", "namespace")];
   const { removed, modified, added } = compare(result.object, object, type);
-  const values = highest(union(union(removed, modified), added)).filter((path) => !ignored.some((own) => isAtOrBelow(path, own)));
-  const filled = withDefaults(snapshot, [], result.object);
+  const differingPaths = listTopmostPaths(union(union(removed, modified), added)).filter(
+    (path) => !ignoredPaths.some((ignoredPath) => isAtOrBelow(path, ignoredPath)),
+  );
+  const defaultingResult = withDefaults(snapshot, [], result.object);
   return [
-    ...values.map((path): Difference => {
-      const predicted = valueAtPath(result.object, path, type);
-      const server = valueAtPath(object, path, type);
-      const reset = server === undefined && [...iteratePaths(resetFields)].some((root) => isAtOrBelow(path, root));
-      const same = explainScalarNotation(predicted, server, typeAtPath(type, path)) !== undefined;
-      const cause = reset
+    ...differingPaths.map((path): DryRunDifference => {
+      const predictedValue = valueAtPath(result.object, path, type);
+      const serverValue = valueAtPath(object, path, type);
+      const isResetField = serverValue === undefined && [...iteratePaths(resetFields)].some((root) => isAtOrBelow(path, root));
+      const isEquivalent = explainScalarNotation(predictedValue, serverValue, typeAtPath(type, path)) !== undefined;
+      const cause = isResetField
         ? "reset"
-        : (predicted ?? null) === null || (!same && isDefaulted(filled.value, path, server, type))
-          ? classifyAddition(filled, path, server, type)
-          : same
+        : (predictedValue ?? null) === null || (!isEquivalent && isDefaulted(defaultingResult.value, path, serverValue, type))
+          ? classifyAddition(defaultingResult, path, serverValue, type)
+          : isEquivalent
             ? "canonical"
             : "changed";
-      return { cause, path, predicted, server };
+      return { cause, path, predictedValue, serverValue };
     }),
-    ...compareOwners(result.managedFields, decodeLive(object).managedFields),
+    ...compareOwners(result.managedFields, decodeLiveObject(object).managedFields),
   ];
 }
 
@@ -111,21 +122,24 @@ function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction
 function classifyAddition(
   { value, isCertain }: ReturnType<typeof withDefaults>,
   path: FieldPath,
-  server: Value | undefined,
+  serverValue: Value | undefined,
   type: SchemaType,
 ): "defaulted" | "admitted" | "filledIn" {
-  if (isDefaulted(value, path, server, type)) return "defaulted";
+  if (isDefaulted(value, path, serverValue, type)) return "defaulted";
   return isCertain ? "admitted" : "filledIn";
 }
 
-/** An atomic list or map differs as a whole where a default was added inside it. */
-function isDefaulted(defaulted: Value, path: FieldPath, server: Value | undefined, type: SchemaType): boolean {
-  const expected = valueAtPath(defaulted, path, type);
-  return expected !== undefined && server !== undefined && equalValues(expected, server);
+/**
+ * Whether the server's value equals the predicted value after defaulting. This also covers an atomic list or map, which differs as a whole
+ * if a default was added inside it.
+ */
+function isDefaulted(defaultedObject: Value, path: FieldPath, serverValue: Value | undefined, type: SchemaType): boolean {
+  const defaultedValue = valueAtPath(defaultedObject, path, type);
+  return defaultedValue !== undefined && serverValue !== undefined && equalValues(defaultedValue, serverValue);
 }
 
 /** Metadata that every write sets, even in a dry run. */
-export const writeMetadata: readonly FieldPath[] = [
+export const serverSetMetadataPaths: readonly FieldPath[] = [
   "resourceVersion",
   "uid",
   "generation",
@@ -135,37 +149,43 @@ export const writeMetadata: readonly FieldPath[] = [
 ].map((name) => fieldPath("metadata", name));
 
 /** Finds, per manager, the paths that it owns in only one of the prediction and the response. */
-function compareOwners(predicted: readonly ManagedFieldsEntry[], server: readonly ManagedFieldsEntry[]): readonly Difference[] {
-  const ours = new Map(predicted.map((entry) => [serializeIdentity(entry), entry]));
-  const theirs = new Map(server.map((entry) => [serializeIdentity(entry), entry]));
-  return [...new Map([...ours, ...theirs])].flatMap(([id, manager]): readonly Difference[] => {
-    const [a, b] = [ours.get(id)?.fields ?? emptySet, theirs.get(id)?.fields ?? emptySet];
-    const paths = [...iteratePaths(union(difference(a, b), difference(b, a)))];
+function compareOwners(
+  predictedEntries: readonly ManagedFieldsEntry[],
+  serverEntries: readonly ManagedFieldsEntry[],
+): readonly DryRunDifference[] {
+  const predictedEntriesById = new Map(predictedEntries.map((entry) => [serializeIdentity(entry), entry]));
+  const serverEntriesById = new Map(serverEntries.map((entry) => [serializeIdentity(entry), entry]));
+  return [...new Map([...predictedEntriesById, ...serverEntriesById])].flatMap(([id, manager]): readonly DryRunDifference[] => {
+    const [predictedFields, serverFields] = [
+      predictedEntriesById.get(id)?.fields ?? emptySet,
+      serverEntriesById.get(id)?.fields ?? emptySet,
+    ];
+    const paths = [...iteratePaths(union(difference(predictedFields, serverFields), difference(serverFields, predictedFields)))];
     return paths.length === 0 ? [] : [{ cause: "owners", manager, paths }];
   });
 }
 
-/** One finished sentence for a difference; secret values print as their length. */
-export function describeDifference(found: Difference): string {
-  switch (found.cause) {
+/** Describes a difference between the dry run and the prediction in one sentence. Secret values are shown only as their length. */
+export function describeDifference(mismatch: DryRunDifference): string {
+  switch (mismatch.cause) {
     case "conflictMissed":
-      return `${found.conflict.field}: ${found.conflict.message}, which was not predicted`;
+      return `${mismatch.conflict.field}: ${mismatch.conflict.message}, which was not predicted`;
     case "conflictNotThere":
-      return `${found.conflict.field}: no ${found.conflict.message}, although one was predicted`;
+      return `${mismatch.conflict.field}: no ${mismatch.conflict.message}, although one was predicted`;
     case "owners":
-      return `${found.manager.manager} (${found.manager.operation}) would own other fields than predicted: ${formatList(found.paths.map(printPath))}`;
+      return `${mismatch.manager.manager} (${mismatch.manager.operation}) would own other fields than predicted: ${formatList(mismatch.paths.map(printPath))}`;
     case "reset":
-      return `${printPath(found.path)}: not written by this endpoint`;
+      return `${printPath(mismatch.path)}: not written by this endpoint`;
     case "changed":
-      return `${printPath(found.path)}: ${formatValue(found.server)} instead of ${formatValue(found.predicted)}, changed by admission or a conversion`;
+      return `${printPath(mismatch.path)}: ${formatValue(mismatch.serverValue)} instead of ${formatValue(mismatch.predictedValue)}, changed by admission or a conversion`;
     case "defaulted":
-      return `${printPath(found.path)}: ${formatValue(found.server)} by default`;
+      return `${printPath(mismatch.path)}: ${formatValue(mismatch.serverValue)} by default`;
     case "admitted":
-      return `${printPath(found.path)}: ${formatValue(found.server)}, put in by admission`;
+      return `${printPath(mismatch.path)}: ${formatValue(mismatch.serverValue)}, put in by admission`;
     case "filledIn":
-      return `${printPath(found.path)}: ${formatValue(found.server)}, filled in by a default or by admission`;
+      return `${printPath(mismatch.path)}: ${formatValue(mismatch.serverValue)}, filled in by a default or by admission`;
     case "canonical":
-      return `${printPath(found.path)}: stored as ${formatValue(found.server)}, the same in canonical form`;
+      return `${printPath(mismatch.path)}: stored as ${formatValue(mismatch.serverValue)}, the same in canonical form`;
   }
 }
 

@@ -15,7 +15,7 @@ import { findBundledKind } from "../schema/bundled.ts";
 import { typeAtPath } from "../typed/atPath.ts";
 import { getLiveAfterAdoption } from "./deployers.ts";
 import { memoize } from "./memoize.ts";
-import { isApplyOf } from "./owners.ts";
+import { isApplyEntryOf } from "./owners.ts";
 import type { FieldConflict } from "./predict.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { listRequiredFields } from "./validation/builtIn.ts";
@@ -24,22 +24,27 @@ import { listRequiredFields } from "./validation/builtIn.ts";
 export function findRemainingOwners(snapshot: Snapshot, { path, managers }: Pick<FieldConflict, "path" | "managers">): RemainingOwners {
   const { live, applier } = snapshot;
   const entries = listEntriesForApply(snapshot);
-  const annotated = live.state === "live" && stringAt(live.live.object, "metadata", "annotations", lastAppliedAnnotation) !== undefined;
-  const others = entries.filter((entry) => has(entry.fields, path) && !(applier.decided && isApplyOf(applier.manager, entry)));
-  const recorded = new Set(live.state === "live" ? live.live.managedFields : []);
-  const unrecorded = managers.filter((manager) => !recorded.has(manager));
+  const hasLastApplied =
+    live.state === "live" && stringAt(live.live.object, "metadata", "annotations", lastAppliedAnnotation) !== undefined;
+  const otherOwners = entries.filter((entry) => has(entry.fields, path) && !(applier.decided && isApplyEntryOf(applier.manager, entry)));
+  const liveEntries = new Set(live.state === "live" ? live.live.managedFields : []);
+  const unrecordedOwners = managers.filter((manager) => !liveEntries.has(manager));
   const isMigrated = (entry: ManagedFieldsEntry): boolean =>
     entry.operation === "Update" &&
     entry.subresource === "" &&
-    (entries.some((other) => sameName(other, entry) && has(other.fields, lastAppliedPath)) || (annotated && unrecorded.includes(entry)));
-  const all = [...others, ...unrecorded];
-  return { keepers: all.filter((entry) => !isMigrated(entry)), migrated: all.filter(isMigrated) };
+    (entries.some((other) => isUpdateBySameManager(other, entry) && has(other.fields, lastAppliedPath)) ||
+      (hasLastApplied && unrecordedOwners.includes(entry)));
+  const allOtherOwners = [...otherOwners, ...unrecordedOwners];
+  return { keepingEntries: allOtherOwners.filter((entry) => !isMigrated(entry)), migratedEntries: allOtherOwners.filter(isMigrated) };
 }
 
-/** Who keeps the field, and who holds it only until kubectl migrates its entry. */
+/**
+ * The other owners of a field: the managedFields entries that keep it after the apply, and those that own it only until kubectl migrates
+ * them.
+ */
 interface RemainingOwners {
-  readonly keepers: readonly ManagedFieldsEntry[];
-  readonly migrated: readonly ManagedFieldsEntry[];
+  readonly keepingEntries: readonly ManagedFieldsEntry[];
+  readonly migratedEntries: readonly ManagedFieldsEntry[];
 }
 
 const listEntriesForApply: (snapshot: Snapshot) => readonly ManagedFieldsEntry[] = memoize((snapshot) => {
@@ -47,26 +52,26 @@ const listEntriesForApply: (snapshot: Snapshot) => readonly ManagedFieldsEntry[]
   return live.state === "live" ? getLiveAfterAdoption(snapshot, live.live).managedFields : [];
 });
 
-function sameName(a: ManagedFieldsEntry, b: ManagedFieldsEntry): boolean {
+function isUpdateBySameManager(a: ManagedFieldsEntry, b: ManagedFieldsEntry): boolean {
   return a.manager === b.manager && a.operation === "Update" && a.subresource === "";
 }
 
 /** Whether the object needs this field to be valid on its own. */
 export function isRequired({ apiVersion, kind }: ManifestObject, path: FieldPath): boolean {
-  const last = path.at(-1);
-  const root = findBundledKind(apiVersion, kind)?.type;
-  const parent = root && typeAtPath(root, path.slice(0, -1));
+  const lastElement = path.at(-1);
+  const rootType = findBundledKind(apiVersion, kind)?.type;
+  const parentType = rootType && typeAtPath(rootType, path.slice(0, -1));
   if (isMergeKey(path)) return true;
-  if (last?.kind !== "field" || parent === undefined) return false;
+  if (lastElement?.kind !== "field" || parentType === undefined) return false;
   const pattern = path.map((element) => (element.kind === "field" ? `.${element.name}` : "*")).join("");
   return (
-    [...listRequiredFields(parent)].some(([name]) => name === last.name) ||
-    alsoRequired.some(({ kinds, paths }) => kinds.test(kind) && paths.includes(pattern))
+    [...listRequiredFields(parentType)].some(([name]) => name === lastElement.name) ||
+    extraRequiredPaths.some(({ kinds, paths }) => kinds.test(kind) && paths.includes(pattern))
   );
 }
 
 /** Paths, by kind, that are conditionally required or that the server reports under a different name. */
-const alsoRequired: readonly { readonly kinds: RegExp; readonly paths: readonly string[] }[] = [
+const extraRequiredPaths: readonly { readonly kinds: RegExp; readonly paths: readonly string[] }[] = [
   { kinds: /^CustomResourceDefinition$/, paths: [".spec.group", ".spec.names", ".spec.scope", ".spec.versions"] },
   { kinds: /^DaemonSet$/, paths: [".spec.selector"] },
   { kinds: /^Service$/, paths: [".spec.ports"] },

@@ -8,7 +8,7 @@ import type { ManagerIdentity } from "../apply/model.ts";
 import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { printElement } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import type { FindingVerdict, Statement } from "./finding.ts";
+import type { FindingStatement, FindingVerdict } from "./finding.ts";
 import { nameManager } from "./managers.ts";
 import { isOwnEntry } from "./owners.ts";
 import { readMaskedLength } from "./secrets.ts";
@@ -32,7 +32,7 @@ export function nameInNamespace({ object, live, kind }: Pick<Snapshot, "object" 
   return formatObjectKey({ kind: object.kind, namespace: kind.namespaced ? object.namespace : undefined, name });
 }
 
-/** "Deployment shop/web" */
+/** Formats an object's kind, namespace and name, such as "Deployment shop/web". */
 export function formatObjectKey(key: { readonly kind: string; readonly namespace: string | undefined; readonly name: string }): string {
   return `${key.kind} ${key.namespace === undefined ? "" : `${key.namespace}/`}${key.name}`;
 }
@@ -53,12 +53,12 @@ export function nameOwners(snapshot: Pick<Snapshot, "applier" | "names">, owners
 }
 
 /**
- * The verdict for an error that only server-side apply raises. It is qualified if the applier is unknown or the user chooses the method per
- * command.
+ * The verdict for an error that only server-side apply raises: `failsServerSide` instead of `fails` if the applier is unknown or is
+ * inferred to be kubectl, whose user chooses the apply method per command.
  */
 export function getServerSideVerdict({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
-  const isOpen = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
-  return isOpen ? "failsServerSide" : "fails";
+  const mayBeClientSide = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
+  return mayBeClientSide ? "failsServerSide" : "fails";
 }
 
 /** Describes the evidence for a candidate when the applier is unknown. */
@@ -70,7 +70,7 @@ export function describeUnknownApplier({ isExempt, evidence }: { readonly isExem
   return isExempt ? `It is not applied: ${evidence}` : `Who applies this file is not known: ${evidence}`;
 }
 
-/** "context prod, namespace shop" or "the live object saved in live/web.yaml" */
+/** Describes where a live object was read, such as "context prod, namespace shop" or "the live object saved in live/web.yaml". */
 export function nameLiveSource(source: LiveSource): string {
   if (source.from === "file") return `the live object saved in ${source.file}`;
   if (source.namespace === undefined) return `context ${source.context}`;
@@ -79,18 +79,18 @@ export function nameLiveSource(source: LiveSource): string {
     : `context ${source.context}, namespace ${source.namespace}`;
 }
 
-/** "from context prod"; where an assumed namespace comes from. */
+/** Describes where an assumed namespace comes from, such as "from context prod". */
 export function describeNamespaceOrigin({
   context,
   contextAssumed,
   namespaceFrom,
 }: Extract<LiveSource, { readonly from: "cluster" }>): string {
-  const assumed = contextAssumed ? context : undefined;
+  const assumedContext = contextAssumed ? context : undefined;
   switch (namespaceFrom) {
     case "path":
-      return assumed === undefined ? "from .field-ownership.yaml" : `from .field-ownership.yaml, in context ${assumed}`;
+      return assumedContext === undefined ? "from .field-ownership.yaml" : `from .field-ownership.yaml, in context ${assumedContext}`;
     case "setting":
-      return assumed === undefined ? "as configured" : `as configured, in context ${assumed}`;
+      return assumedContext === undefined ? "as configured" : `as configured, in context ${assumedContext}`;
     case "default":
       return `since context ${context} names none`;
     case "pod":
@@ -100,23 +100,27 @@ export function describeNamespaceOrigin({
   }
 }
 
-/** "stale, read 5 minutes ago: 10.0.0.1:6443 cannot be reached"; undefined where a live object is known to be the newest. */
+/**
+ * Describes why a live object may be out of date, such as "stale, read 5 minutes ago: 10.0.0.1:6443 cannot be reached". Undefined if it is
+ * not stale.
+ */
 export function describeStaleness(live: LiveAnswer, now: number): string | undefined {
   if (live.state !== "live" || live.stale === undefined) return undefined;
   return `stale, read ${formatAge(live.readAt, now)}: ${live.stale.message}`;
 }
 
-/** "read 5 minutes ago", or for a saved object the time that its file was written. */
+/** Describes when the live object was read ("read 5 minutes ago") or, for a saved object, when its file was written. */
 export function describeReadTime({ source, readAt }: Extract<LiveAnswer, { readonly state: "live" }>, now: number): string {
   return source.from === "file" ? `written ${formatAge(readAt, now)}` : `read ${formatAge(readAt, now)}`;
 }
 
-export const ignoredStatus: Statement = { verdict: "ignores", detail: "status: only controllers write it" };
+export const ignoredStatusStatement: FindingStatement = { verdict: "ignores", detail: "status: only controllers write it" };
 
 /** A short field name for use next to its line: `replicas`, `data.level`, or from the innermost list item, `containers[web].image`. */
 export function shortenPath(path: FieldPath): string {
-  const item = path.findLastIndex(({ kind }) => kind !== "field");
-  const start = item < 1 ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1 : item - 1;
+  const lastItemIndex = path.findLastIndex(({ kind }) => kind !== "field");
+  const start =
+    lastItemIndex < 1 ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1 : lastItemIndex - 1;
   const steps = path.slice(Math.min(start, path.length - 1));
   return steps.map(shortenStep).join("").replace(/^\./, "");
 }
@@ -125,43 +129,44 @@ function shortenStep(step: PathElement): string {
   if (step.kind === "field" || step.kind === "index") return printElement(step);
   const values = step.kind === "value" ? [step.value] : step.keys.map(({ value }) => value);
   const name = values.map((value) => (typeof value === "string" ? value : shortenValue(value))).join("/");
-  return `[${name.length > maxName ? `${name.slice(0, maxName - 1)}…` : name}]`;
+  return `[${name.length > maxItemNameLength ? `${name.slice(0, maxItemNameLength - 1)}…` : name}]`;
 }
 
 /** Item names can be truncated because the diagnostic's range identifies the item. */
-const maxName = 30;
+const maxItemNameLength = 30;
 
 /** A value in one short line, as compact JSON. Secret values print as their length. */
-export function shortenValue(value: Value, max = 60): string {
-  const text = printCompact(value, max);
-  if (text.length <= max) return text;
-  return typeof value === "string" ? `${text.slice(0, max - 2)}…"` : `${text.slice(0, max - 1)}…`;
+export function shortenValue(value: Value, maxLength = 60): string {
+  const text = printCompact(value, maxLength);
+  if (text.length <= maxLength) return text;
+  return typeof value === "string" ? `${text.slice(0, maxLength - 2)}…"` : `${text.slice(0, maxLength - 1)}…`;
 }
 
 /** Prints a value, and stops traversing it once the length budget is used up. */
-function printCompact(value: Value, budget: number): string {
+function printCompact(value: Value, lengthBudget: number): string {
   if (typeof value === "string") {
-    const bytes = readMaskedLength(value);
-    return bytes === undefined ? JSON.stringify(value.slice(0, budget + 1)) : `(hidden, ${formatCount(bytes, "byte")})`;
+    const byteCount = readMaskedLength(value);
+    return byteCount === undefined ? JSON.stringify(value.slice(0, lengthBudget + 1)) : `(hidden, ${formatCount(byteCount, "byte")})`;
   }
-  if (isList(value)) return printEnclosed("[", value, "]", budget, (item, rest) => printCompact(item, rest));
-  if (isMap(value)) return printEnclosed("{", value, "}", budget, ([key, item], rest) => `${key}: ${printCompact(item, rest)}`);
+  if (isList(value)) return printEnclosed("[", value, "]", lengthBudget, (item, remainingLength) => printCompact(item, remainingLength));
+  if (isMap(value))
+    return printEnclosed("{", value, "}", lengthBudget, ([key, item], remainingLength) => `${key}: ${printCompact(item, remainingLength)}`);
   return String(value);
 }
 
 function printEnclosed<T>(
-  open: string,
+  openingBracket: string,
   items: Iterable<T>,
-  close: string,
-  budget: number,
-  print: (item: T, rest: number) => string,
+  closingBracket: string,
+  lengthBudget: number,
+  printItem: (item: T, remainingLength: number) => string,
 ): string {
-  let text = open;
+  let text = openingBracket;
   for (const item of items) {
-    if (text.length > budget) break;
-    text += `${text === open ? "" : ", "}${print(item, budget - text.length)}`;
+    if (text.length > lengthBudget) break;
+    text += `${text === openingBracket ? "" : ", "}${printItem(item, lengthBudget - text.length)}`;
   }
-  return text + close;
+  return text + closingBracket;
 }
 
 /**
@@ -179,9 +184,9 @@ export function toOneLine(text: string): string {
 
 /** How long ago: "just now", "5 minutes ago", "3 hours ago", "12 days ago". An invalid timestamp is returned unchanged. */
 export function formatAge(time: string | number, now: number): string {
-  const then = typeof time === "number" ? time : Date.parse(time);
-  if (Number.isNaN(then)) return String(time);
-  const minutes = Math.floor((now - then) / 60_000);
+  const timestampMs = typeof time === "number" ? time : Date.parse(time);
+  if (Number.isNaN(timestampMs)) return String(time);
+  const minutes = Math.floor((now - timestampMs) / 60_000);
   if (minutes < 1) return "just now";
   if (minutes < 60) return `${formatCount(minutes, "minute")} ago`;
   const hours = Math.floor(minutes / 60);
@@ -190,29 +195,29 @@ export function formatAge(time: string | number, now: number): string {
   return days < 730 ? `${days} days ago` : `${Math.floor(days / 365)} years ago`;
 }
 
-/** "a", "a and b", "a, b and c"; beyond `max`, "a, b and 3 more". */
-export function formatList(items: readonly string[], max = 3): string {
-  const shown = items.length <= max ? items : [...items.slice(0, max - 1), `${items.length - max + 1} more`];
-  return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1) ?? ""}`;
+/** Joins items for a sentence: "a", "a and b", "a, b and c". A list longer than `maxItems` is shortened to "a, b and 3 more". */
+export function formatList(items: readonly string[], maxItems = 3): string {
+  const shownItems = items.length <= maxItems ? items : [...items.slice(0, maxItems - 1), `${items.length - maxItems + 1} more`];
+  return shownItems.length < 2 ? shownItems.join("") : `${shownItems.slice(0, -1).join(", ")} and ${shownItems.at(-1) ?? ""}`;
 }
 
-/** "1 item", "3 items" */
+/** Formats a count with its noun, such as "1 item" or "3 items". */
 export function formatCount(count: number, noun: string): string {
   return `${count} ${pluralize(count, noun, `${noun}s`)}`;
 }
 
 /** Chooses the singular or plural form. */
-export function pluralize(count: number, one: string, other: string): string {
-  return count === 1 ? one : other;
+export function pluralize(count: number, singular: string, plural: string): string {
+  return count === 1 ? singular : plural;
 }
 
 /** The most frequent string and its count; the first wins a tie. */
 export function findMostCommon(texts: readonly string[]): { readonly text: string; readonly count: number } {
-  const counts = new Map<string, number>();
-  for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
-  let most = { text: "", count: 0 };
-  for (const [text, count] of counts) if (count > most.count) most = { text, count };
-  return most;
+  const countsByText = new Map<string, number>();
+  for (const text of texts) countsByText.set(text, (countsByText.get(text) ?? 0) + 1);
+  let mostCommon = { text: "", count: 0 };
+  for (const [text, count] of countsByText) if (count > mostCommon.count) mostCommon = { text, count };
+  return mostCommon;
 }
 
 export function capitalize(text: string): string {

@@ -1,9 +1,9 @@
 /** Messages for the commands that need no manifest: Explain Apply Error, and Open Live Object by name. */
-import type { LiveObjectAnswer } from "../messages.ts";
+import type { LiveObjectResponse } from "../messages.ts";
 import type { FileLocation } from "./preview.ts";
 import type { RequestType } from "./request.ts";
 
-/** `uris`: the files in which to look for the source lines. */
+/** Asks the server to explain the text of an apply error. `uris`: the files in which to look for the manifest lines that caused it. */
 export const explainErrorRequest: RequestType<
   { readonly text: string; readonly uris: readonly string[] },
   { readonly errors: readonly ExplainedError[] } | { readonly problem: string }
@@ -19,12 +19,12 @@ export interface ExplainedError {
 
 export interface ErrorSource extends FileLocation {
   readonly object: string;
-  /** False if the error names no object, and this one matches only because it has the field. */
+  /** False if the error text names no object, and this object matches only because it has the field in question. */
   readonly isCertain: boolean;
 }
 
 /** Reads a live object by type and name. Afterwards `uri` identifies it in other requests, as a manifest's URI would. */
-export const namedObjectRequest: RequestType<NamedObjectParams, LiveObjectAnswer> = { method: "fieldOwnership/namedObject" };
+export const namedObjectRequest: RequestType<NamedObjectParams, LiveObjectResponse> = { method: "fieldOwnership/namedObject" };
 
 export interface NamedObjectParams {
   readonly uri: string;

@@ -1,22 +1,24 @@
-/** "Remove Fields I Don't Own" between the language server and our client. */
-import type { PreviewParams, TextPosition } from "../messages.ts";
+/** Messages between the language server and the client for the "Remove Fields I Don't Own" command. */
+import type { PreviewFixesParams, TextPosition } from "../messages.ts";
 import type { RequestType } from "./request.ts";
 
-/** Opens the diff. Its argument is an UnownedScope; without one it covers the active file. */
+/**
+ * The command that opens a diff of the fields to remove. Its optional argument is an `UnownedFieldsScope`; the default is the active file.
+ */
 export const removeUnownedCommand = "fieldOwnership.removeUnownedFields";
 
-export interface UnownedScope {
+export interface UnownedFieldsScope {
   readonly uri: string;
   /** A position in the object to fix; absent for all objects of the file. */
   readonly position?: TextPosition;
 }
 
-export interface UnownedParams extends UnownedScope {
-  /** The ids of the fields to remove. Absent: those that are safe. */
+export interface UnownedFieldsParams extends UnownedFieldsScope {
+  /** The ids of the fields to remove. Defaults to the fields that are safe to remove. */
   readonly ticked?: readonly string[];
 }
 
-export interface UnownedRow {
+export interface UnownedFieldRow {
   readonly id: string;
   /** The object's display name, such as "Deployment shop/web". */
   readonly object: string;
@@ -26,12 +28,12 @@ export interface UnownedRow {
   readonly reason: string;
 }
 
-export interface UnownedPreview extends PreviewParams {
-  /** What a new cluster would lack without the ticked fields. */
+export interface UnownedFieldsPreview extends PreviewFixesParams {
+  /** Describes what the objects would lack on a new cluster if the selected fields were removed. */
   readonly summary: string;
-  readonly fields: readonly UnownedRow[];
+  readonly fields: readonly UnownedFieldRow[];
 }
 
-export const unownedFieldsRequest: RequestType<UnownedParams, UnownedPreview | { readonly problem: string }> = {
+export const unownedFieldsRequest: RequestType<UnownedFieldsParams, UnownedFieldsPreview | { readonly problem: string }> = {
   method: "fieldOwnership/unownedFields",
 };

@@ -1,8 +1,8 @@
-/** Messages for Preview Apply: live objects beside what the apply makes of them. */
+/** Messages for the Preview Apply command, which shows diffs between live objects and their predicted state after the apply. */
 import type { NoLiveObject, TextPosition } from "../messages.ts";
 import type { RequestType } from "./request.ts";
 
-/** Its argument is a `PreviewTarget`; without one it previews the unit of the active editor. */
+/** The Preview Apply command. Its optional argument is a `PreviewTarget`; the default is the apply unit of the active editor. */
 export const previewApplyCommand = "fieldOwnership.previewApply";
 
 export interface PreviewTarget {
@@ -10,7 +10,7 @@ export interface PreviewTarget {
   readonly uri: string;
   /** The id of one unit; absent for all units of the file. */
   readonly unit?: string;
-  /** The id of one object; absent for all that change. */
+  /** The id of the object to preview; absent to preview all objects that change. */
   readonly object?: string;
 }
 
@@ -42,11 +42,13 @@ export interface ObjectDiff {
 /** A conflict, or another error or warning. */
 export interface PreviewProblem {
   readonly id: string;
-  /** The zero-based line of its comment in `after`. The field is below it. */
+  /** The zero-based line of the problem's comment in the diff's `after` text. The affected field follows the comment. */
   readonly line: number;
   readonly message: string;
   readonly source: FileLocation;
-  /** `title` identifies a choice; `label` is its short form, absent for those that only a menu lists. */
+  /**
+   * The ways to resolve the problem. `title` identifies a choice; `label` is its short form, absent for choices that appear only in a menu.
+   */
   readonly choices: readonly { readonly title: string; readonly label?: string }[];
 }
 
@@ -55,17 +57,19 @@ export interface FileLocation {
   readonly range: Readonly<Record<"start" | "end", TextPosition>>;
 }
 
-/** Carries out a choice if it is still offered: edits the source, or returns the command to copy. */
-export const chooseRequest: RequestType<ChooseParams, ChooseResult> = { method: "fieldOwnership/choose" };
+/**
+ * Carries out the user's choice for a problem in the preview, if it is still offered: edits the source file, or returns a command to copy.
+ */
+export const chooseResolutionRequest: RequestType<ChooseResolutionParams, ChooseResolutionResult> = { method: "fieldOwnership/choose" };
 
-export interface ChooseParams {
+export interface ChooseResolutionParams {
   readonly target: PreviewTarget;
   readonly diff: string;
   readonly problem: string;
   readonly title: string;
 }
 
-export type ChooseResult =
+export type ChooseResolutionResult =
   | { readonly edited: readonly string[]; readonly warning?: string }
   | { readonly copies: string }
   | { readonly problem: string };

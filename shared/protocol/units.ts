@@ -1,5 +1,5 @@
 /** Messages for the Field Ownership view, Check Workspace, and findings in closed files. */
-import type { LiveObjectAnswer } from "../messages.ts";
+import type { LiveObjectResponse } from "../messages.ts";
 import type { FileLocation, PreviewTarget } from "./preview.ts";
 import type { RequestType } from "./request.ts";
 
@@ -26,16 +26,19 @@ export interface TreeNode {
   readonly outcome?: "fail" | "create" | "update" | "replace" | "delete" | "unchanged" | "notChecked";
   readonly source?: FileLocation;
   readonly target?: PreviewTarget;
-  /** For an object: whether it exists, and so has field managers to list. */
+  /** For an object node: whether the object exists in the cluster, and so has field managers to list. */
   readonly isLive?: boolean;
   /** For a manager: whether it applies this unit. */
   readonly isOwn?: boolean;
-  /** For a field that is only in the live object: its path there. */
+  /** For a field node that exists only in the live object: the field's path in that object. */
   readonly livePath?: readonly string[];
   readonly children?: readonly TreeNode[];
 }
 
-/** The findings of the same units, except those that the editor pulls. */
+/**
+ * Requests the findings for the units of the open files and of the last workspace check, except the diagnostics that the editor pulls
+ * itself.
+ */
 export const unitProblemsRequest: RequestType<OpenFilesParams, readonly UnitProblem[]> = { method: "fieldOwnership/unitProblems" };
 
 export interface UnitProblem extends FileLocation {
@@ -56,8 +59,8 @@ export interface CheckProgress {
   readonly total: number;
 }
 
-/** The live object of a tree node as a document, opened at a field. */
-export const plannedLiveObjectRequest: RequestType<PlannedLiveObjectParams, LiveObjectAnswer> = {
+/** Requests the live object of a tree node as a document, with the position of a field to reveal. */
+export const plannedLiveObjectRequest: RequestType<PlannedLiveObjectParams, LiveObjectResponse> = {
   method: "fieldOwnership/plannedLiveObject",
 };
 

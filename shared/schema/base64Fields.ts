@@ -3,13 +3,13 @@
  * Counterpart in Go: fields of type `[]byte`, which the OpenAPI documents call `format: byte`.
  */
 
-/** Whether a field of a named type holds bytes, or is a map of such. */
-export function isBase64(named: string | undefined, field: string): boolean {
-  if (named === undefined || !names.has(field)) return false;
-  return fields.has(`${named.replace(/^io\.k8s\./, "").replace(/\.v\d+(?:(?:alpha|beta)\d+)?\./, ".")} ${field}`);
+/** Whether a field of a named type holds base64 bytes, or a map of base64 values. */
+export function isBase64(typeName: string | undefined, field: string): boolean {
+  if (typeName === undefined || !base64FieldNames.has(field)) return false;
+  return base64FieldsWithType.has(`${typeName.replace(/^io\.k8s\./, "").replace(/\.v\d+(?:(?:alpha|beta)\d+)?\./, ".")} ${field}`);
 }
 
-const fields: ReadonlySet<string> = new Set([
+const base64FieldsWithType: ReadonlySet<string> = new Set([
   "api.core.ConfigMap binaryData",
   "api.core.Secret data",
   "api.admissionregistration.WebhookClientConfig caBundle",
@@ -21,4 +21,4 @@ const fields: ReadonlySet<string> = new Set([
 ]);
 
 /** Field names alone, to rule out most fields quickly. */
-const names: ReadonlySet<string> = new Set([...fields].map((field) => field.slice(field.indexOf(" ") + 1)));
+const base64FieldNames: ReadonlySet<string> = new Set([...base64FieldsWithType].map((field) => field.slice(field.indexOf(" ") + 1)));

@@ -6,15 +6,15 @@
 import { compareValues, equalValues } from "../fieldpath/compare.ts";
 import { printJson } from "../fieldpath/json.ts";
 import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
-import { matches } from "./pattern.ts";
+import { matchesPattern } from "./pattern.ts";
 
-export const boundingKeywords: ReadonlySet<string> = new Set([
+export const constraintKeywords: ReadonlySet<string> = new Set([
   ...["enum", "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum"],
   ...["minLength", "maxLength", "minItems", "maxItems", "minProperties", "maxProperties", "pattern"],
 ]);
 
 /** A violated constraint. */
-export interface BrokenBound {
+export interface ConstraintViolation {
   readonly value: Value;
   readonly keyword: string;
   readonly bound: Value;
@@ -22,57 +22,58 @@ export interface BrokenBound {
   readonly serverError: string;
 }
 
-/** The first bound that a value breaks; `name`: the server's name for the field. */
-export function findViolatedBound(value: Value, bounds: ValueMap, name: string): BrokenBound | undefined {
+/** The first schema constraint that a value violates. `name`: the field's path as the server prints it in errors. */
+export function findViolatedBound(value: Value, bounds: ValueMap, name: string): ConstraintViolation | undefined {
   if (value === null) return undefined;
   for (const [keyword, bound] of bounds) {
-    const serverError = breaks(value, keyword, bound, bounds, name);
+    const serverError = checkConstraint(value, keyword, bound, bounds, name);
     if (serverError !== undefined) return { value, keyword, bound, serverError };
   }
   return undefined;
 }
 
-function breaks(value: Value, keyword: string, bound: Value, bounds: ValueMap, name: string): string | undefined {
-  const invalid = (found: Value, should: string): string => `Invalid value: ${printJson(found)}: ${name} in body should ${should}`;
-  const isNumber = (one: Value): boolean => typeof one === "number" || typeof one === "bigint";
+function checkConstraint(value: Value, keyword: string, bound: Value, bounds: ValueMap, name: string): string | undefined {
+  const formatInvalidValue = (invalidValue: Value, requirement: string): string =>
+    `Invalid value: ${printJson(invalidValue)}: ${name} in body should ${requirement}`;
+  const isNumber = (candidate: Value): boolean => typeof candidate === "number" || typeof candidate === "bigint";
   const size = isList(value) ? value.length : isMap(value) ? value.size : typeof value === "string" ? [...value].length : 0;
-  const max = Number(bound);
+  const sizeLimit = Number(bound);
   switch (keyword) {
     case "enum": {
-      if (!isList(bound) || bound.some((one) => equalValues(one, value))) return undefined;
-      return `Unsupported value: ${printJson(value)}: supported values: ${bound.map((one) => printJson(one)).join(", ")}`;
+      if (!isList(bound) || bound.some((allowedValue) => equalValues(allowedValue, value))) return undefined;
+      return `Unsupported value: ${printJson(value)}: supported values: ${bound.map((allowedValue) => printJson(allowedValue)).join(", ")}`;
     }
     case "minimum": {
       if (!isNumber(value) || !isNumber(bound)) return undefined;
-      const strict = bounds.get("exclusiveMinimum") === true;
+      const isExclusive = bounds.get("exclusiveMinimum") === true;
       const order = compareValues(value, bound);
-      return order > 0 || (order === 0 && !strict)
+      return order > 0 || (order === 0 && !isExclusive)
         ? undefined
-        : invalid(value, `be greater than ${strict ? "" : "or equal to "}${printJson(bound)}`);
+        : formatInvalidValue(value, `be greater than ${isExclusive ? "" : "or equal to "}${printJson(bound)}`);
     }
     case "maximum": {
       if (!isNumber(value) || !isNumber(bound)) return undefined;
-      const strict = bounds.get("exclusiveMaximum") === true;
+      const isExclusive = bounds.get("exclusiveMaximum") === true;
       const order = compareValues(value, bound);
-      return order < 0 || (order === 0 && !strict)
+      return order < 0 || (order === 0 && !isExclusive)
         ? undefined
-        : invalid(value, `be less than ${strict ? "" : "or equal to "}${printJson(bound)}`);
+        : formatInvalidValue(value, `be less than ${isExclusive ? "" : "or equal to "}${printJson(bound)}`);
     }
     case "minLength":
-      return typeof value === "string" && size < max ? invalid(value, `be at least ${max} chars long`) : undefined;
+      return typeof value === "string" && size < sizeLimit ? formatInvalidValue(value, `be at least ${sizeLimit} chars long`) : undefined;
     case "maxLength":
-      return typeof value === "string" && size > max ? `Too long: may not be more than ${max} bytes` : undefined;
+      return typeof value === "string" && size > sizeLimit ? `Too long: may not be more than ${sizeLimit} bytes` : undefined;
     case "minItems":
-      return isList(value) && size < max ? invalid(size, `have at least ${max} items`) : undefined;
+      return isList(value) && size < sizeLimit ? formatInvalidValue(size, `have at least ${sizeLimit} items`) : undefined;
     case "maxItems":
-      return isList(value) && size > max ? `Too many: ${size}: must have at most ${max} items` : undefined;
+      return isList(value) && size > sizeLimit ? `Too many: ${size}: must have at most ${sizeLimit} items` : undefined;
     case "minProperties":
-      return isMap(value) && size < max ? invalid(size, `have at least ${max} properties`) : undefined;
+      return isMap(value) && size < sizeLimit ? formatInvalidValue(size, `have at least ${sizeLimit} properties`) : undefined;
     case "maxProperties":
-      return isMap(value) && size > max ? `Too many: ${size}: must have at most ${max} items` : undefined;
+      return isMap(value) && size > sizeLimit ? `Too many: ${size}: must have at most ${sizeLimit} items` : undefined;
     case "pattern":
-      if (typeof value !== "string" || typeof bound !== "string" || matches(bound, value) !== false) return undefined;
-      return invalid(value, `match '${bound}'`);
+      if (typeof value !== "string" || typeof bound !== "string" || matchesPattern(bound, value) !== false) return undefined;
+      return formatInvalidValue(value, `match '${bound}'`);
     default:
       return undefined;
   }

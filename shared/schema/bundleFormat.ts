@@ -8,18 +8,21 @@ import type { Value, ValueMap } from "../fieldpath/value.ts";
 import { deducedRef, untypedRef } from "./deduced.ts";
 import type { Atom, MapType, PatchMeta, StructField, TypeRef } from "./model.ts";
 
-export interface Bundle {
+export interface SchemaBundle {
   /** Kubernetes' minor version that the schemas were taken from. */
   readonly version: string;
-  /** By apiVersion and kind: index of its type, name of its resource, 1 where namespaced, subresources. */
+  /**
+   * The built-in kinds by apiVersion and kind. Each tuple holds the type's index, the resource name, 1 if the kind is namespaced, and the
+   * subresources.
+   */
   readonly kinds: Readonly<Record<string, Readonly<Record<string, readonly [number, string, 0 | 1, readonly string[]]>>>>;
   readonly names: readonly string[];
   readonly types: readonly EncodedAtom[];
 }
 
 /**
- * A number: the type of that index. A letter: a scalar, or one of the common types. Else an inline type, a type with its relationship changed,
- * or one whose values are bounded, as JSON text.
+ * An encoded type reference. A number is an index into the bundle's types, and a letter is a scalar or one of the common types. An object
+ * is an inline type, a reference with an overridden relationship (`as`), or a reference with value constraints as JSON text (`in`).
  */
 export type EncodedRef =
   | number
@@ -40,109 +43,113 @@ export interface EncodedAtom {
   readonly l?: readonly [EncodedRef] | readonly [EncodedRef, readonly string[]];
   readonly m?: Readonly<Record<string, EncodedField>>;
   readonly e?: EncodedRef;
-  /** Set where the map is atomic. */
+  /** 1 if the map is atomic. */
   readonly a?: 1;
 }
 
-/** Decodes one type; `names` are those of the bundle. */
-export function decodeAtom(encoded: EncodedAtom, names: readonly string[]): Atom {
+/** Decodes one type. `typeNames`: the bundle's type names, by index. */
+export function decodeAtom(encoded: EncodedAtom, typeNames: readonly string[]): Atom {
   const { s, l, m } = encoded;
   return {
-    ...(s !== undefined && { scalar: scalars[s] as NonNullable<Atom["scalar"]> }),
+    ...(s !== undefined && { scalar: scalarsByLetter[s] as NonNullable<Atom["scalar"]> }),
     ...(l !== undefined && {
-      list: { element: decodeRef(l[0], names), relationship: l[1] === undefined ? "atomic" : "associative", keys: l[1] ?? [] },
+      list: { element: decodeRef(l[0], typeNames), relationship: l[1] === undefined ? "atomic" : "associative", keys: l[1] ?? [] },
     }),
-    ...(m !== undefined && { map: decodeMap(encoded, m, names) }),
+    ...(m !== undefined && { map: decodeMap(encoded, m, typeNames) }),
   };
 }
 
-/** Encodes one type; `indexOf` gives the number of a named type. */
-export function encodeAtom(atom: Atom, indexOf: (name: string) => number): EncodedAtom {
+/** Encodes one type. `getTypeIndex` returns a named type's index in the bundle. */
+export function encodeAtom(atom: Atom, getTypeIndex: (name: string) => number): EncodedAtom {
   const { scalar, list, map } = atom;
-  const element = list && encodeRef(list.element, indexOf);
+  const element = list && encodeRef(list.element, getTypeIndex);
   return {
     ...(scalar !== undefined && { s: scalar.charAt(0) }),
     ...(list !== undefined && element !== undefined && { l: list.relationship === "atomic" ? [element] : [element, list.keys] }),
     ...(map !== undefined && {
-      m: Object.fromEntries([...map.fields].map(([name, field]) => [name, encodeField(field, indexOf)])),
-      ...(map.element !== undefined && { e: encodeRef(map.element, indexOf) }),
+      m: Object.fromEntries([...map.fields].map(([name, field]) => [name, encodeField(field, getTypeIndex)])),
+      ...(map.element !== undefined && { e: encodeRef(map.element, getTypeIndex) }),
       ...(map.relationship === "atomic" && { a: 1 as const }),
     }),
   };
 }
 
-const scalars: Readonly<Record<string, NonNullable<Atom["scalar"]>>> = { n: "numeric", s: "string", b: "boolean", u: "untyped" };
-const letters: ReadonlyMap<string, TypeRef> = new Map<string, TypeRef>([
-  ...Object.entries(scalars).map(([letter, scalar]) => [letter, { inlined: { scalar } }] as [string, TypeRef]),
+const scalarsByLetter: Readonly<Record<string, NonNullable<Atom["scalar"]>>> = { n: "numeric", s: "string", b: "boolean", u: "untyped" };
+const typeRefsByLetter: ReadonlyMap<string, TypeRef> = new Map<string, TypeRef>([
+  ...Object.entries(scalarsByLetter).map(([letter, scalar]) => [letter, { inlined: { scalar } }] as [string, TypeRef]),
   ["d", deducedRef],
   ["a", untypedRef],
 ]);
 
-function decodeMap(encoded: EncodedAtom, m: NonNullable<EncodedAtom["m"]>, names: readonly string[]): MapType {
+function decodeMap(encoded: EncodedAtom, encodedFields: NonNullable<EncodedAtom["m"]>, typeNames: readonly string[]): MapType {
   const fields = new Map<string, StructField>();
-  for (const [name, entry] of Object.entries(m)) {
-    const [ref, text, required, patchText] = Array.isArray(entry) ? entry : [entry, ""];
-    const type = decodeRef(ref, names);
-    const patch = patchText === undefined ? usualPatch(type) : patchFromText(patchText);
+  for (const [name, entry] of Object.entries(encodedFields)) {
+    const [ref, defaultJson, required, patchText] = Array.isArray(entry) ? entry : [entry, ""];
+    const type = decodeRef(ref, typeNames);
+    const patch = patchText === undefined ? getImpliedPatchMeta(type) : decodePatchMeta(patchText);
     fields.set(name, {
       name,
       type,
-      ...(text !== "" && { default: parseDefault(text) }),
+      ...(defaultJson !== "" && { default: parseDefault(defaultJson) }),
       ...(required === 1 && { required: true }),
       ...(patch !== undefined && { patch }),
     });
   }
   return {
     fields,
-    ...(encoded.e !== undefined && { element: decodeRef(encoded.e, names) }),
+    ...(encoded.e !== undefined && { element: decodeRef(encoded.e, typeNames) }),
     relationship: encoded.a === 1 ? "atomic" : "separable",
   };
 }
 
-function decodeRef(ref: EncodedRef, names: readonly string[]): TypeRef {
-  if (typeof ref === "number") return { named: names[ref] as string };
-  if (typeof ref === "string") return letters.get(ref) as TypeRef;
-  if (!("of" in ref)) return { inlined: decodeAtom(ref, names) };
-  const of = decodeRef(ref.of, names);
-  return "as" in ref ? { ...of, relationship: ref.as } : { ...of, bounds: parseJson(ref.in).value as ValueMap };
+function decodeRef(ref: EncodedRef, typeNames: readonly string[]): TypeRef {
+  if (typeof ref === "number") return { named: typeNames[ref] as string };
+  if (typeof ref === "string") return typeRefsByLetter.get(ref) as TypeRef;
+  if (!("of" in ref)) return { inlined: decodeAtom(ref, typeNames) };
+  const baseRef = decodeRef(ref.of, typeNames);
+  return "as" in ref ? { ...baseRef, relationship: ref.as } : { ...baseRef, bounds: parseJson(ref.in).value as ValueMap };
 }
 
-function encodeRef(ref: TypeRef, indexOf: (name: string) => number): EncodedRef {
+function encodeRef(ref: TypeRef, getTypeIndex: (name: string) => number): EncodedRef {
   if (ref.bounds !== undefined) {
-    const { bounds, ...free } = ref;
-    return { of: encodeRef(free, indexOf), in: printJson(bounds) };
+    const { bounds, ...refWithoutBounds } = ref;
+    return { of: encodeRef(refWithoutBounds, getTypeIndex), in: printJson(bounds) };
   }
   if (ref.relationship !== undefined) {
-    const { relationship, ...plain } = ref;
-    return { of: encodeRef(plain, indexOf), as: relationship };
+    const { relationship, ...refWithoutRelationship } = ref;
+    return { of: encodeRef(refWithoutRelationship, getTypeIndex), as: relationship };
   }
   if (ref.named === deducedRef.named) return "d";
   if (ref.named === untypedRef.named) return "a";
-  if (ref.named !== undefined) return indexOf(ref.named);
-  const encoded = encodeAtom(ref.inlined ?? {}, indexOf);
-  return encoded.s !== undefined && encoded.l === undefined && encoded.m === undefined ? encoded.s : encoded;
+  if (ref.named !== undefined) return getTypeIndex(ref.named);
+  const encodedAtom = encodeAtom(ref.inlined ?? {}, getTypeIndex);
+  return encodedAtom.s !== undefined && encodedAtom.l === undefined && encodedAtom.m === undefined ? encodedAtom.s : encodedAtom;
 }
 
-function encodeField(field: StructField, indexOf: (name: string) => number): EncodedField {
-  const type = encodeRef(field.type, indexOf);
-  const text = field.default === undefined ? "" : printJson(field.default);
-  const patch = patchToText(field.patch);
-  if (patch !== patchToText(usualPatch(field.type))) return [type, text, field.required === true ? 1 : 0, patch];
-  if (field.required === true) return [type, text, 1];
-  return text === "" ? type : [type, text];
+function encodeField(field: StructField, getTypeIndex: (name: string) => number): EncodedField {
+  const type = encodeRef(field.type, getTypeIndex);
+  const defaultJson = field.default === undefined ? "" : printJson(field.default);
+  const patchText = encodePatchMeta(field.patch);
+  if (patchText !== encodePatchMeta(getImpliedPatchMeta(field.type)))
+    return [type, defaultJson, field.required === true ? 1 : 0, patchText];
+  if (field.required === true) return [type, defaultJson, 1];
+  return defaultJson === "" ? type : [type, defaultJson];
 }
 
-/** Most lists that server-side apply merges are merged by strategic patches too, and by the first of their keys. */
-function usualPatch({ inlined }: TypeRef): PatchMeta | undefined {
+/**
+ * The strategic merge patch metadata that a type implies: most associative lists are also merged by strategic merge patches, with their
+ * first key as the merge key.
+ */
+function getImpliedPatchMeta({ inlined }: TypeRef): PatchMeta | undefined {
   const list = inlined?.list;
   return list?.relationship === "associative" ? { strategy: "merge", mergeKey: list.keys[0] ?? "" } : undefined;
 }
 
-function patchToText(patch: PatchMeta | undefined): string {
+function encodePatchMeta(patch: PatchMeta | undefined): string {
   return patch === undefined ? "" : `${patch.strategy} ${patch.mergeKey}`;
 }
 
-function patchFromText(text: string): PatchMeta | undefined {
+function decodePatchMeta(text: string): PatchMeta | undefined {
   const [strategy = "", mergeKey = ""] = text.split(" ");
   return text === "" ? undefined : { strategy, mergeKey };
 }

@@ -1,42 +1,42 @@
 /**
  * The schemas of Kubernetes' built-in kinds, for use without a cluster.
- * Invariant: loading costs nothing but the JSON; a kind and what it refers to is decoded when it is first asked for.
+ * Invariant: loading this module only parses the JSON. A kind and the types that it references are decoded on first use.
  * No counterpart in Go: the API server has its types compiled in.
  */
 import data from "./bundled.json" with { type: "json" };
-import { type Bundle, decodeAtom, type EncodedAtom } from "./bundleFormat.ts";
+import { decodeAtom, type EncodedAtom, type SchemaBundle } from "./bundleFormat.ts";
 import { commonTypes } from "./deduced.ts";
 import type { Atom, SchemaType, TypeRef } from "./model.ts";
 
 export interface BundledKind {
   readonly type: SchemaType;
   readonly namespaced: boolean;
-  /** Path of the resource, for example "deployments". */
+  /** The plural resource name used in API paths, such as "deployments". */
   readonly resource: string;
   readonly subresources: readonly string[];
 }
 
-const bundle = data as unknown as Bundle;
+const bundle = data as unknown as SchemaBundle;
 
-/** The version of Kubernetes that the schemas are of, for example "1.37". */
+/** The Kubernetes version that the bundled schemas were taken from, such as "1.37". */
 export const bundledVersion: string = bundle.version;
 
 /** A built-in kind; undefined for all others and for versions that are no longer served. */
 export function findBundledKind(apiVersion: string, kind: string): BundledKind | undefined {
   const cached = decodedKinds.get(apiVersion)?.get(kind);
   if (cached !== undefined) return cached;
-  const entry = ownEntry(ownEntry(bundle.kinds, apiVersion) ?? {}, kind);
+  const entry = getOwnProperty(getOwnProperty(bundle.kinds, apiVersion) ?? {}, kind);
   if (entry === undefined) return undefined;
   const [index, resource, namespaced, subresources] = entry;
   const type = { schema: { types: decodedTypes }, type: decodeWithReferences(index) };
-  const decoded = { type, namespaced: namespaced === 1, resource, subresources };
-  decodedKinds.set(apiVersion, (decodedKinds.get(apiVersion) ?? new Map<string, BundledKind>()).set(kind, decoded));
-  return decoded;
+  const bundledKind = { type, namespaced: namespaced === 1, resource, subresources };
+  decodedKinds.set(apiVersion, (decodedKinds.get(apiVersion) ?? new Map<string, BundledKind>()).set(kind, bundledKind));
+  return bundledKind;
 }
 
 /** A type that the bundled schemas define by this name. */
 export function findBundledType(name: string): SchemaType | undefined {
-  const index = indexByName().get(name);
+  const index = getTypeIndexesByName().get(name);
   return index === undefined ? undefined : { schema: { types: decodedTypes }, type: decodeWithReferences(index) };
 }
 
@@ -51,26 +51,27 @@ const decodedTypes = new Map<string, Atom>(commonTypes);
 
 /** Decodes a type and everything that it refers to, each once. */
 function decodeWithReferences(index: number): TypeRef {
-  const indexes = indexByName();
-  const pending = [index];
-  for (let at = pending.pop(); at !== undefined; at = pending.pop()) {
-    const name = bundle.names[at] as string;
+  const indexesByName = getTypeIndexesByName();
+  const pendingIndexes = [index];
+  for (let typeIndex = pendingIndexes.pop(); typeIndex !== undefined; typeIndex = pendingIndexes.pop()) {
+    const name = bundle.names[typeIndex] as string;
     if (decodedTypes.has(name)) continue;
-    const atom = decodeAtom(bundle.types[at] as EncodedAtom, bundle.names);
+    const atom = decodeAtom(bundle.types[typeIndex] as EncodedAtom, bundle.names);
     decodedTypes.set(name, atom);
-    for (const referred of namesIn(atom)) if (!decodedTypes.has(referred)) pending.push(indexes.get(referred) as number);
+    for (const referencedName of listNamesInAtom(atom))
+      if (!decodedTypes.has(referencedName)) pendingIndexes.push(indexesByName.get(referencedName) as number);
   }
   return { named: bundle.names[index] as string };
 }
 
-let memo: ReadonlyMap<string, number> | undefined;
+let cachedIndexesByName: ReadonlyMap<string, number> | undefined;
 
-function indexByName(): ReadonlyMap<string, number> {
-  memo ??= new Map(bundle.names.map((name, index) => [name, index]));
-  return memo;
+function getTypeIndexesByName(): ReadonlyMap<string, number> {
+  cachedIndexesByName ??= new Map(bundle.names.map((name, index) => [name, index]));
+  return cachedIndexesByName;
 }
 
-function* namesIn({ list, map }: Atom): Generator<string, void, undefined> {
+function* listNamesInAtom({ list, map }: Atom): Generator<string, void, undefined> {
   if (list !== undefined) yield* listReferencedNames(list.element);
   if (map?.element !== undefined) yield* listReferencedNames(map.element);
   for (const { type } of map?.fields.values() ?? []) yield* listReferencedNames(type);
@@ -78,10 +79,10 @@ function* namesIn({ list, map }: Atom): Generator<string, void, undefined> {
 
 function* listReferencedNames(ref: TypeRef): Generator<string, void, undefined> {
   if (ref.named !== undefined) yield ref.named;
-  else if (ref.inlined !== undefined) yield* namesIn(ref.inlined);
+  else if (ref.inlined !== undefined) yield* listNamesInAtom(ref.inlined);
 }
 
 /** Looks up an own property, ignoring inherited ones. */
-function ownEntry<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
+function getOwnProperty<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * The types of values that no schema describes.
- * Invariant: a deduced map is granular with deduced keys, none of them declared; a deduced list is one leaf with all its content.
+ * Types for values that no schema describes.
+ * Invariant: a deduced map is granular, declares no fields and has deduced values; a deduced list is atomic.
  * Counterpart in Go: typed `DeducedParseableType`, schemaconv's common types.
  */
 import type { Atom, Schema, SchemaType, TypeRef } from "./model.ts";

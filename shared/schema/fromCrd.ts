@@ -4,8 +4,8 @@
  * keywords that CRDs do not support are dropped, as on the server.
  * Counterpart in Go: apiextensions-apiserver's OpenAPI builder and custom resource handler.
  */
-import { isList, isMap, maxDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { boundingKeywords } from "./bounds.ts";
+import { isList, isMap, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { constraintKeywords } from "./bounds.ts";
 import { findBundledType } from "./bundled.ts";
 import { deducedType } from "./deduced.ts";
 import { schemaFromDefinitions } from "./fromOpenApi.ts";
@@ -23,11 +23,11 @@ export interface CustomKind {
 
 /** One kind per version of the CRD; empty if the object is not a CRD. */
 export function readCrdKinds(crd: Value): readonly CustomKind[] {
-  const preserveUnknown = valueAt(crd, "spec", "preserveUnknownFields") === true;
+  const preservesUnknownFields = valueAt(crd, "spec", "preserveUnknownFields") === true;
   return readCrdKindNames(crd).map(({ apiVersion, kind, version }) => ({
     apiVersion,
     kind,
-    type: typeOfVersion(valueAt(version, "schema", "openAPIV3Schema"), preserveUnknown),
+    type: convertVersionSchema(valueAt(version, "schema", "openAPIV3Schema"), preservesUnknownFields),
     namespaced: stringAt(crd, "spec", "scope") !== "Cluster",
     resource: stringAt(crd, "spec", "names", "plural") ?? "",
     subresources: listSubresources(version),
@@ -43,23 +43,26 @@ export function readCrdKindNames(crd: Value): readonly { readonly apiVersion: st
   return versions.map((version) => ({ apiVersion: `${group}/${stringAt(version, "name") ?? ""}`, kind, version }));
 }
 
-const objectMeta = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
-const root = "root";
+const objectMetaTypeName = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
+const rootTypeName = "root";
 
-function typeOfVersion(schema: Value | undefined, preserveUnknown: boolean): SchemaType {
+function convertVersionSchema(schema: Value | undefined, preservesUnknownFields: boolean): SchemaType {
   if (!isMap(schema)) return deducedType;
-  const { schema: converted, problems } = schemaFromDefinitions(new Map([[root, asServed(schema, 0)]]), preserveUnknown);
+  const { schema: converted, problems } = schemaFromDefinitions(
+    new Map([[rootTypeName, toServedSchema(schema, 0)]]),
+    preservesUnknownFields,
+  );
   if (problems.length > 0) return deducedType;
-  const metadata = findBundledType(objectMeta)?.schema.types ?? new Map<string, Atom>();
+  const bundledTypes = findBundledType(objectMetaTypeName)?.schema.types ?? new Map<string, Atom>();
   return {
-    schema: { types: new Map([...metadata, ...converted.types]) },
-    type: { named: root, ...readImmutabilityRules(schema), ...hasCelRules(schema) },
+    schema: { types: new Map([...bundledTypes, ...converted.types]) },
+    type: { named: rootTypeName, ...readImmutabilityRules(schema), ...hasCelRules(schema) },
   };
 }
 
 /** The schema keywords that the server keeps. CRDs have no references or patch strategies. */
-const kept: ReadonlySet<string> = new Set([
-  ...boundingKeywords,
+const supportedKeywords: ReadonlySet<string> = new Set([
+  ...constraintKeywords,
   "type",
   "format",
   "nullable",
@@ -72,29 +75,30 @@ const kept: ReadonlySet<string> = new Set([
   "x-kubernetes-validations",
 ]);
 
-const objectProperties: ValueMap = new Map<string, Value>([
+const standardObjectProperties: ValueMap = new Map<string, Value>([
   ["apiVersion", new Map([["type", "string"]])],
   ["kind", new Map([["type", "string"]])],
-  ["metadata", new Map([["$ref", `#/components/schemas/${objectMeta}`]])],
+  ["metadata", new Map([["$ref", `#/components/schemas/${objectMetaTypeName}`]])],
 ]);
 
 /** The schema as the server publishes it, with apiVersion, kind and metadata added to the root and to embedded resources. */
-function asServed(schema: Value, depth: number): Value {
+function toServedSchema(schema: Value, depth: number): Value {
   // Excessive nesting is reported later, during conversion.
-  if (!isMap(schema) || depth > maxDepth) return schema;
-  const below = (value: Value): Value => asServed(value, depth + 1);
-  const served = new Map<string, Value>();
+  if (!isMap(schema) || depth > maxNestingDepth) return schema;
+  const convertChild = (value: Value): Value => toServedSchema(value, depth + 1);
+  const servedSchema = new Map<string, Value>();
   for (const [key, value] of schema) {
-    if (kept.has(key)) served.set(key, value);
-    else if (key === "items" || key === "additionalProperties") served.set(key, below(value));
-    else if (key === "properties" && isMap(value)) served.set(key, new Map([...value].map(([name, property]) => [name, below(property)])));
+    if (supportedKeywords.has(key)) servedSchema.set(key, value);
+    else if (key === "items" || key === "additionalProperties") servedSchema.set(key, convertChild(value));
+    else if (key === "properties" && isMap(value))
+      servedSchema.set(key, new Map([...value].map(([name, property]) => [name, convertChild(property)])));
   }
-  if (depth > 0 && schema.get("x-kubernetes-embedded-resource") !== true) return served;
+  if (depth > 0 && schema.get("x-kubernetes-embedded-resource") !== true) return servedSchema;
   // Unlike the root, an embedded resource requires apiVersion and kind.
-  const required = served.get("required");
-  if (depth > 0) served.set("required", [...(isList(required) ? required : []), "apiVersion", "kind"]);
-  const own = served.get("properties");
-  return served.set("properties", new Map([...(isMap(own) ? own : []), ...objectProperties]));
+  const required = servedSchema.get("required");
+  if (depth > 0) servedSchema.set("required", [...(isList(required) ? required : []), "apiVersion", "kind"]);
+  const declaredProperties = servedSchema.get("properties");
+  return servedSchema.set("properties", new Map([...(isMap(declaredProperties) ? declaredProperties : []), ...standardObjectProperties]));
 }
 
 function listSubresources(version: Value): readonly string[] {

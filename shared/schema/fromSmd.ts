@@ -4,24 +4,26 @@
  * Counterpart in Go: schema `Schema` with its YAML tags.
  */
 import { compareNames } from "../fieldpath/compare.ts";
-import { isList, isMap, listAt, stringAt, textsAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../fieldpath/value.ts";
 import type { Atom, ListType, MapType, Schema, StructField, TypeRef } from "./model.ts";
 
-/** Reads the notation. */
+/** Parses a schema in structured-merge-diff's notation. */
 export function schemaFromSmd(document: Value): Schema {
   const types = new Map<string, Atom>();
   for (const type of listAt(document, "types")) {
     const name = stringAt(type, "name");
-    // The first of two equal names is hidden by the later, as in the index that Go builds.
+    // If two types have the same name, the later one wins, as in Go.
     if (name !== undefined) types.set(name, readAtom(type));
   }
   return { types };
 }
 
-/** Writes the notation, types and fields sorted by name. */
+/** Serializes a schema in structured-merge-diff's notation, with types and fields sorted by name. */
 export function schemaToSmd(schema: Schema): Value {
   const names = [...schema.types.keys()].sort(compareNames);
-  return entries([["types", names.map((name) => entries([["name", name], ...atomEntries(schema.types.get(name) as Atom)]))]]);
+  return toMapOfDefinedValues([
+    ["types", names.map((name) => toMapOfDefinedValues([["name", name], ...encodeAtomEntries(schema.types.get(name) as Atom)]))],
+  ]);
 }
 
 function readAtom(value: Value): Atom {
@@ -38,8 +40,8 @@ function readAtom(value: Value): Atom {
 function readList(value: Value): ListType {
   return {
     element: readRef(valueAt(value, "elementType") ?? null),
-    relationship: relationshipAt(value) ?? "separable",
-    keys: textsAt(value, "keys"),
+    relationship: readRelationship(value) ?? "separable",
+    keys: stringsAt(value, "keys"),
   };
 }
 
@@ -47,11 +49,11 @@ function readMap(value: Value): MapType {
   const fields = new Map<string, StructField>();
   for (const entry of listAt(value, "fields")) {
     const name = stringAt(entry, "name") ?? "";
-    const fallback = valueAt(entry, "default");
+    const defaultValue = valueAt(entry, "default");
     fields.set(name, {
       name,
       type: readRef(valueAt(entry, "type") ?? null),
-      ...(fallback !== undefined && fallback !== null && { default: fallback }),
+      ...(defaultValue !== undefined && defaultValue !== null && { default: defaultValue }),
     });
   }
   const element = valueAt(value, "elementType");
@@ -59,13 +61,13 @@ function readMap(value: Value): MapType {
     fields,
     ...(fields.size === 0 && isList(valueAt(value, "fields")) && { emptyStruct: true }),
     ...(isMap(element) && element.size > 0 && { element: readRef(element) }),
-    relationship: relationshipAt(value) === "atomic" ? "atomic" : "separable",
+    relationship: readRelationship(value) === "atomic" ? "atomic" : "separable",
   };
 }
 
 function readRef(value: Value): TypeRef {
   const named = stringAt(value, "namedType");
-  const relationship = relationshipAt(value);
+  const relationship = readRelationship(value);
   return {
     ...(named === undefined ? { inlined: readAtom(value) } : { named }),
     ...(relationship !== undefined && { relationship }),
@@ -73,19 +75,19 @@ function readRef(value: Value): TypeRef {
 }
 
 /** Like Go, treats an unknown relationship as neither atomic nor associative. */
-function relationshipAt(value: Value): TypeRef["relationship"] {
+function readRelationship(value: Value): TypeRef["relationship"] {
   const relationship = stringAt(value, "elementRelationship");
   return relationship === undefined || relationship === "associative" || relationship === "atomic" ? relationship : "separable";
 }
 
-function atomEntries({ scalar, list, map }: Atom): readonly Entry[] {
+function encodeAtomEntries({ scalar, list, map }: Atom): readonly OptionalEntry[] {
   return [
     ["scalar", scalar],
     [
       "list",
       list &&
-        entries([
-          ["elementType", refValue(list.element)],
+        toMapOfDefinedValues([
+          ["elementType", encodeRef(list.element)],
           ["elementRelationship", list.relationship],
           ["keys", list.keys.length > 0 ? list.keys : undefined],
         ]),
@@ -93,34 +95,38 @@ function atomEntries({ scalar, list, map }: Atom): readonly Entry[] {
     [
       "map",
       map &&
-        entries([
-          ["fields", map.fields.size > 0 || map.emptyStruct === true ? fieldValues(map) : undefined],
-          ["elementType", map.element && refValue(map.element)],
+        toMapOfDefinedValues([
+          ["fields", map.fields.size > 0 || map.emptyStruct === true ? encodeFields(map) : undefined],
+          ["elementType", map.element && encodeRef(map.element)],
           ["elementRelationship", map.relationship === "atomic" ? "atomic" : undefined],
         ]),
     ],
   ];
 }
 
-function fieldValues(map: MapType): Value {
+function encodeFields(map: MapType): Value {
   const fields = [...map.fields.values()].sort((a, b) => compareNames(a.name, b.name));
   return fields.map((field) =>
-    entries([
+    toMapOfDefinedValues([
       ["name", field.name],
-      ["type", refValue(field.type)],
+      ["type", encodeRef(field.type)],
       ["default", field.default],
     ]),
   );
 }
 
-function refValue(ref: TypeRef): Value {
-  return entries([["namedType", ref.named], ...atomEntries(ref.inlined ?? {}), ["elementRelationship", ref.relationship]]);
+function encodeRef(ref: TypeRef): Value {
+  return toMapOfDefinedValues([
+    ["namedType", ref.named],
+    ...encodeAtomEntries(ref.inlined ?? {}),
+    ["elementRelationship", ref.relationship],
+  ]);
 }
 
-type Entry = readonly [string, Value | undefined];
+type OptionalEntry = readonly [string, Value | undefined];
 
 /** A map of the entries that have a value. */
-function entries(list: readonly Entry[]): Value {
+function toMapOfDefinedValues(list: readonly OptionalEntry[]): Value {
   const map = new Map<string, Value>();
   for (const [key, value] of list) if (value !== undefined) map.set(key, value);
   return map;

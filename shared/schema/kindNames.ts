@@ -4,35 +4,35 @@
  */
 import { findBundledKind, listBundledKinds } from "./bundled.ts";
 
-/** A kind, as far as its names are known. */
+/** A kind with the names by which a command line can refer to it. */
 export interface NamedKind {
   readonly apiVersion: string;
   readonly kind: string;
-  /** Path of the resource, for example "deployments"; undefined: the usual plural. */
+  /** The plural resource name, such as "deployments". Defaults to the kind plus "s". */
   readonly resource?: string;
   readonly shortNames?: readonly string[];
 }
 
 /** Whether a name refers to this kind, in any letter case, with or without its group or its version and group. */
-export function isCalled(name: string, { apiVersion, kind, resource = `${kind}s`, shortNames = [] }: NamedKind): boolean {
+export function isNameOfKind(name: string, { apiVersion, kind, resource = `${kind}s`, shortNames = [] }: NamedKind): boolean {
   const [version = "", group = ""] = apiVersion.split("/").reverse();
-  const [, plain = "", place = ""] = /^([^.]*)\.?(.*)$/s.exec(name.toLowerCase()) ?? [];
-  const isHere = [group, `${version}.${group}`, version].includes(place) || place === "";
-  return isHere && [kind, resource, ...shortNames].some((own) => own.toLowerCase() === plain);
+  const [, baseName = "", groupSuffix = ""] = /^([^.]*)\.?(.*)$/s.exec(name.toLowerCase()) ?? [];
+  const matchesGroup = [group, `${version}.${group}`, version].includes(groupSuffix) || groupSuffix === "";
+  return matchesGroup && [kind, resource, ...shortNames].some((kindName) => kindName.toLowerCase() === baseName);
 }
 
 /** The built-in kind of this name, at its newest stable version. */
 export function findBundledKindByName(name: string): Pick<NamedKind, "apiVersion" | "kind"> | undefined {
-  const called = listBundledKinds().filter(({ apiVersion, kind }) => {
+  const matchingKinds = listBundledKinds().filter(({ apiVersion, kind }) => {
     const resource = findBundledKind(apiVersion, kind)?.resource ?? "";
-    return isCalled(name, { apiVersion, kind, resource, shortNames: shortNames.get(resource) ?? [] });
+    return isNameOfKind(name, { apiVersion, kind, resource, shortNames: shortNamesByResource.get(resource) ?? [] });
   });
-  const stable = called.filter(({ apiVersion }) => /(?:^|\/)v\d+$/.test(apiVersion));
-  // Events have two groups, of which kubectl takes the core one.
-  return stable.find(({ apiVersion }) => !apiVersion.includes("/")) ?? stable.at(-1) ?? called[0];
+  const stableKinds = matchingKinds.filter(({ apiVersion }) => /(?:^|\/)v\d+$/.test(apiVersion));
+  // The Event kind exists in two API groups; kubectl prefers the core group.
+  return stableKinds.find(({ apiVersion }) => !apiVersion.includes("/")) ?? stableKinds.at(-1) ?? matchingKinds[0];
 }
 
-const shortNames: ReadonlyMap<string, readonly string[]> = new Map([
+const shortNamesByResource: ReadonlyMap<string, readonly string[]> = new Map([
   ["certificatesigningrequests", ["csr"]],
   ["configmaps", ["cm"]],
   ["cronjobs", ["cj"]],

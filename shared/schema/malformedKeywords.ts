@@ -4,85 +4,85 @@
  * the whole document. Null counts as absent.
  * Counterpart in Go: kube-openapi spec `Schema.UnmarshalJSONFrom` and the types it holds.
  */
-import { isList, isMap, maxDepth, type Value } from "../fieldpath/value.ts";
+import { isList, isMap, maxNestingDepth, type Value } from "../fieldpath/value.ts";
 import { isMalformedReference } from "./reference.ts";
 
 /** Receives each problem with its path. */
-export type ReportAt = (steps: readonly string[], message: string) => void;
+export type ProblemReporter = (steps: readonly string[], message: string) => void;
 
 /** Reports all malformed keywords of a definition, and returns whether there were any. */
-export function reportMalformed(definition: Value, report: ReportAt): boolean {
-  let found = false;
-  const walk: Walk = {
+export function reportMalformedKeywords(definition: Value, report: ProblemReporter): boolean {
+  let hasProblems = false;
+  const walk: CheckContext = {
     steps: [],
     report(message) {
-      found = true;
+      hasProblems = true;
       report(walk.steps, message);
     },
   };
   if (definition !== null) checkSchema(definition, walk);
-  return found;
+  return hasProblems;
 }
 
-interface Walk {
+interface CheckContext {
   readonly steps: string[];
   readonly report: (message: string) => void;
 }
 
-/** Validates a non-null value. */
-type Check = (value: Value, walk: Walk) => void;
+/** Checks the non-null value of an OpenAPI keyword, and reports problems to the context. */
+type KeywordCheck = (value: Value, walk: CheckContext) => void;
 
-function checkSchema(value: Value, walk: Walk): void {
+function checkSchema(value: Value, walk: CheckContext): void {
   if (!isMap(value)) {
     walk.report("a schema must be an object");
     return;
   }
-  if (walk.steps.length > maxDepth) {
-    walk.report(`nested deeper than ${maxDepth} levels`);
+  if (walk.steps.length > maxNestingDepth) {
+    walk.report(`nested deeper than ${maxNestingDepth} levels`);
     return;
   }
-  for (const [keyword, held] of value) {
-    const check = keywords.get(keyword);
-    if (check !== undefined && held !== null) checkAt(keyword, held, check, walk);
+  for (const [keyword, keywordValue] of value) {
+    const check = checksByKeyword.get(keyword);
+    if (check !== undefined && keywordValue !== null) checkAt(keyword, keywordValue, check, walk);
   }
 }
 
-function checkAt(step: string, value: Value, check: Check, walk: Walk): void {
+function checkAt(step: string, value: Value, check: KeywordCheck, walk: CheckContext): void {
   walk.steps.push(step);
   check(value, walk);
   walk.steps.pop();
 }
 
-const text: Check = (value, walk) => {
+const checkString: KeywordCheck = (value, walk) => {
   if (typeof value !== "string") walk.report("must be a string");
 };
 
-const flag: Check = (value, walk) => {
+const checkBoolean: KeywordCheck = (value, walk) => {
   if (typeof value !== "boolean") walk.report("must be true or false");
 };
 
-const number: Check = (value, walk) => {
+const checkNumber: KeywordCheck = (value, walk) => {
   if (typeof value !== "number" && typeof value !== "bigint") walk.report("must be a number");
 };
 
-const integer: Check = (value, walk) => {
+const checkInteger: KeywordCheck = (value, walk) => {
   if (!Number.isInteger(value) && typeof value !== "bigint") walk.report("must be an integer");
 };
 
-const anything: Check = () => {};
+const acceptAnything: KeywordCheck = () => {};
 
-function listOf(check: Check): Check {
+function createListCheck(check: KeywordCheck): KeywordCheck {
   return (value, walk) => {
     if (!isList(value)) {
       walk.report("must be a list");
       return;
     }
-    for (const [at, item] of value.entries()) if (item !== null) checkAt(String(at), item, check, walk);
+    for (const [index, item] of value.entries()) if (item !== null) checkAt(String(index), item, check, walk);
   };
 }
 
-/** A map's key and the keyword that holds the map are one step. */
-function mapOf(check: Check): Check {
+/** Creates a check for each value of a map. In reported paths, the keyword and the map key form one step, such as `properties.name`. */
+function createMapCheck(check: KeywordCheck): KeywordCheck {
   return (value, walk) => {
     if (!isMap(value)) {
       walk.report("must be an object");
@@ -95,53 +95,53 @@ function mapOf(check: Check): Check {
 }
 
 /** Chooses a check by the value's type: object, list or other. */
-function either(object: Check, list: Check, other: Check): Check {
-  return (value, walk) => (isMap(value) ? object : isList(value) ? list : other)(value, walk);
+function chooseCheckByType(checkObject: KeywordCheck, checkList: KeywordCheck, checkOther: KeywordCheck): KeywordCheck {
+  return (value, walk) => (isMap(value) ? checkObject : isList(value) ? checkList : checkOther)(value, walk);
 }
 
-const schemaOrBoolean: Check = (value, walk) => {
+const checkSchemaOrBoolean: KeywordCheck = (value, walk) => {
   if (isMap(value)) checkSchema(value, walk);
   else if (typeof value !== "boolean") walk.report("must be an object, true or false");
 };
 
-const typeNames: Check = (value, walk) => {
-  if (isList(value)) listOf(text)(value, walk);
+const checkTypeNames: KeywordCheck = (value, walk) => {
+  if (isList(value)) createListCheck(checkString)(value, walk);
   else if (typeof value !== "string") walk.report("must be a string or a list of strings");
 };
 
-const externalDocs: Check = (value, walk) => {
+const checkExternalDocs: KeywordCheck = (value, walk) => {
   if (!isMap(value)) {
     walk.report("must be an object");
     return;
   }
   for (const key of ["description", "url"]) {
-    const held = value.get(key) ?? null;
-    if (held !== null) checkAt(key, held, text, walk);
+    const fieldValue = value.get(key) ?? null;
+    if (fieldValue !== null) checkAt(key, fieldValue, checkString, walk);
   }
 };
 
-const reference: Check = (value, walk) => {
+const checkReference: KeywordCheck = (value, walk) => {
   if (typeof value === "string" && isMalformedReference(value)) walk.report(`${JSON.stringify(value)} has a malformed % escape`);
 };
 
-function each(check: Check, ...names: readonly string[]): readonly (readonly [string, Check])[] {
+function pairWithKeywords(check: KeywordCheck, ...names: readonly string[]): readonly (readonly [string, KeywordCheck])[] {
   return names.map((name) => [name, check]);
 }
 
-const keywords: ReadonlyMap<string, Check> = new Map([
-  ...each(text, "id", "description", "format", "title", "pattern", "discriminator"),
-  ...each(flag, "nullable", "exclusiveMaximum", "exclusiveMinimum", "uniqueItems", "readOnly"),
-  ...each(number, "maximum", "minimum", "multipleOf"),
-  ...each(integer, "maxLength", "minLength", "maxItems", "minItems", "maxProperties", "minProperties"),
-  ...each(listOf(anything), "enum"),
-  ...each(listOf(text), "required"),
-  ...each(listOf(checkSchema), "allOf", "oneOf", "anyOf"),
-  ...each(mapOf(checkSchema), "properties", "patternProperties", "definitions"),
-  ...each(mapOf(either(checkSchema, listOf(text), anything)), "dependencies"),
-  ...each(schemaOrBoolean, "additionalProperties", "additionalItems"),
-  ["type", typeNames],
-  ["items", either(checkSchema, listOf(checkSchema), anything)],
+const checksByKeyword: ReadonlyMap<string, KeywordCheck> = new Map([
+  ...pairWithKeywords(checkString, "id", "description", "format", "title", "pattern", "discriminator"),
+  ...pairWithKeywords(checkBoolean, "nullable", "exclusiveMaximum", "exclusiveMinimum", "uniqueItems", "readOnly"),
+  ...pairWithKeywords(checkNumber, "maximum", "minimum", "multipleOf"),
+  ...pairWithKeywords(checkInteger, "maxLength", "minLength", "maxItems", "minItems", "maxProperties", "minProperties"),
+  ...pairWithKeywords(createListCheck(acceptAnything), "enum"),
+  ...pairWithKeywords(createListCheck(checkString), "required"),
+  ...pairWithKeywords(createListCheck(checkSchema), "allOf", "oneOf", "anyOf"),
+  ...pairWithKeywords(createMapCheck(checkSchema), "properties", "patternProperties", "definitions"),
+  ...pairWithKeywords(createMapCheck(chooseCheckByType(checkSchema, createListCheck(checkString), acceptAnything)), "dependencies"),
+  ...pairWithKeywords(checkSchemaOrBoolean, "additionalProperties", "additionalItems"),
+  ["type", checkTypeNames],
+  ["items", chooseCheckByType(checkSchema, createListCheck(checkSchema), acceptAnything)],
   ["not", checkSchema],
-  ["externalDocs", externalDocs],
-  ["$ref", reference],
+  ["externalDocs", checkExternalDocs],
+  ["$ref", checkReference],
 ]);

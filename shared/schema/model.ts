@@ -30,7 +30,7 @@ export interface MapType {
   readonly fields: ReadonlyMap<string, StructField>;
   /** Set for an explicitly empty field list. Such a map never counts as deduced, whatever its element type. */
   readonly emptyStruct?: true;
-  /** The type of keys that no field declares; absent: no other keys. */
+  /** The type of the values under undeclared keys; absent if the map allows only its declared fields. */
   readonly element?: TypeRef;
   readonly relationship: "separable" | "atomic";
 }
@@ -47,7 +47,7 @@ export interface StructField {
 
 /** Strategic merge patch metadata. Its merge key may differ from the keys of server-side apply. */
 export interface PatchMeta {
-  /** `merge`, `replace`, `retainKeys`, or two of them with a comma between. */
+  /** The patch strategy: `merge`, `replace`, `retainKeys`, or two of them separated by a comma. */
   readonly strategy: string;
   /** The field that identifies list items; "" if items are compared by value. */
   readonly mergeKey: string;
@@ -75,7 +75,7 @@ export interface ImmutableRule {
   readonly message: string | undefined;
 }
 
-/** A type within its schema: what every function of `typed` takes. */
+/** A type reference together with the schema that resolves its names. The functions in `shared/typed` take types in this form. */
 export interface SchemaType {
   readonly schema: Schema;
   readonly type: TypeRef;

@@ -6,105 +6,109 @@
  */
 
 /** Returns undefined if the pattern is unsupported or too expensive. */
-export function matches(pattern: string, text: string): boolean | undefined {
-  const program = programs.get(pattern) ?? compile(pattern);
-  if (programs.size >= maxPrograms) programs.clear();
-  programs.set(pattern, program);
-  return program === "unknown" || program.length * text.length > maxWork ? undefined : search(program, text);
+export function matchesPattern(pattern: string, text: string): boolean | undefined {
+  const program = programsByPattern.get(pattern) ?? compilePattern(pattern);
+  if (programsByPattern.size >= maxCachedPrograms) programsByPattern.clear();
+  programsByPattern.set(pattern, program);
+  return program === "unknown" || program.length * text.length > maxMatchCost ? undefined : runProgram(program, text);
 }
 
-const maxPrograms = 500;
-const maxLength = 2_000;
-const maxSteps = 5_000;
+const maxCachedPrograms = 500;
+const maxPatternLength = 2_000;
+const maxInstructions = 5_000;
 const maxDepth = 50;
-const maxWork = 2_000_000;
-const programs = new Map<string, Program | "unknown">();
+const maxMatchCost = 2_000_000;
+const programsByPattern = new Map<string, NfaProgram | "unknown">();
 
 /** An NFA instruction: a character test, a fork or an anchor. `next` is the index of its successor. */
-type Step =
-  | { readonly kind: "character"; readonly takes: RegExp; readonly next: number }
+type Instruction =
+  | { readonly kind: "character"; readonly characterTest: RegExp; readonly next: number }
   | { readonly kind: "fork"; readonly next: readonly number[] }
   | { readonly kind: "start" | "end"; readonly next: number }
   | { readonly kind: "match" };
-type Program = readonly Step[];
+type NfaProgram = readonly Instruction[];
 
-type Part =
-  | { readonly kind: "character"; readonly takes: RegExp }
+type PatternNode =
+  | { readonly kind: "character"; readonly characterTest: RegExp }
   | { readonly kind: "start" | "end" }
-  | { readonly kind: "all" | "any"; readonly parts: readonly Part[] }
-  | { readonly kind: "repeat"; readonly part: Part; readonly min: number; readonly max: number };
+  | { readonly kind: "all" | "any"; readonly parts: readonly PatternNode[] }
+  | { readonly kind: "repeat"; readonly part: PatternNode; readonly min: number; readonly max: number };
 
-class NotUnderstood extends Error {}
+class UnsupportedPatternError extends Error {}
 
-function compile(pattern: string): Program | "unknown" {
+function compilePattern(pattern: string): NfaProgram | "unknown" {
   try {
-    if (pattern.length > maxLength) throw new NotUnderstood();
-    const steps: Step[] = [{ kind: "match" }];
-    const first = append(steps, new Reader(pattern).whole(), 0);
-    return [...steps, { kind: "fork", next: [first] }];
+    if (pattern.length > maxPatternLength) throw new UnsupportedPatternError();
+    const instructions: Instruction[] = [{ kind: "match" }];
+    const entryIndex = compileNode(instructions, new PatternParser(pattern).parsePattern(), 0);
+    return [...instructions, { kind: "fork", next: [entryIndex] }];
   } catch (error) {
-    // A class of characters that JavaScript doesn't know is a SyntaxError.
-    if (error instanceof NotUnderstood || error instanceof SyntaxError) return "unknown";
+    // `new RegExp` throws a SyntaxError for a character class that JavaScript does not support.
+    if (error instanceof UnsupportedPatternError || error instanceof SyntaxError) return "unknown";
     throw error;
   }
 }
 
 /** Compiles a pattern node that continues at `next`, and returns the index of its first instruction. */
-function append(steps: Step[], part: Part, next: number): number {
-  if (steps.length > maxSteps) throw new NotUnderstood();
-  switch (part.kind) {
+function compileNode(instructions: Instruction[], node: PatternNode, nextIndex: number): number {
+  if (instructions.length > maxInstructions) throw new UnsupportedPatternError();
+  switch (node.kind) {
     case "character":
-      return steps.push({ ...part, next }) - 1;
+      return instructions.push({ ...node, next: nextIndex }) - 1;
     case "start":
     case "end":
-      return steps.push({ kind: part.kind, next }) - 1;
+      return instructions.push({ kind: node.kind, next: nextIndex }) - 1;
     case "all":
-      return part.parts.reduceRight((after, one) => append(steps, one, after), next);
+      return node.parts.reduceRight((successorIndex, child) => compileNode(instructions, child, successorIndex), nextIndex);
     case "any":
-      return steps.push({ kind: "fork", next: part.parts.map((one) => append(steps, one, next)) }) - 1;
+      return (
+        instructions.push({ kind: "fork", next: node.parts.map((alternative) => compileNode(instructions, alternative, nextIndex)) }) - 1
+      );
     case "repeat": {
-      let at = next;
-      if (part.max === Number.POSITIVE_INFINITY) {
-        const again: number[] = [next];
-        at = steps.push({ kind: "fork", next: again }) - 1;
-        again.push(append(steps, part.part, at));
+      let entryIndex = nextIndex;
+      if (node.max === Number.POSITIVE_INFINITY) {
+        const loopTargets: number[] = [nextIndex];
+        entryIndex = instructions.push({ kind: "fork", next: loopTargets }) - 1;
+        loopTargets.push(compileNode(instructions, node.part, entryIndex));
       } else {
-        for (let more = part.min; more < part.max; more++) {
-          at = steps.push({ kind: "fork", next: [next, append(steps, part.part, at)] }) - 1;
+        for (let repetition = node.min; repetition < node.max; repetition++) {
+          entryIndex = instructions.push({ kind: "fork", next: [nextIndex, compileNode(instructions, node.part, entryIndex)] }) - 1;
         }
       }
-      for (let i = 0; i < part.min; i++) at = append(steps, part.part, at);
-      return at;
+      for (let i = 0; i < node.min; i++) entryIndex = compileNode(instructions, node.part, entryIndex);
+      return entryIndex;
     }
   }
 }
 
 /** Simulates the NFA on all states at once. A match may start anywhere. */
-function search(program: Program, text: string): boolean {
+function runProgram(program: NfaProgram, text: string): boolean {
   const characters = [...text];
-  let now = new Set<number>();
-  for (let at = 0; at <= characters.length; at++) {
-    const seen = new Set<number>();
-    for (const pending = [...now, program.length - 1]; pending.length > 0; ) {
-      const index = pending.pop() as number;
-      const step = program[index] as Step;
-      if (seen.has(index)) continue;
-      seen.add(index);
-      if (step.kind === "match") return true;
-      if (step.kind === "fork") pending.push(...step.next);
-      else if (step.kind === "start" ? at === 0 : step.kind === "end" && at === characters.length) pending.push(step.next);
+  let activeStates = new Set<number>();
+  for (let position = 0; position <= characters.length; position++) {
+    const reachedStates = new Set<number>();
+    for (const pendingStates = [...activeStates, program.length - 1]; pendingStates.length > 0; ) {
+      const index = pendingStates.pop() as number;
+      const instruction = program[index] as Instruction;
+      if (reachedStates.has(index)) continue;
+      reachedStates.add(index);
+      if (instruction.kind === "match") return true;
+      if (instruction.kind === "fork") pendingStates.push(...instruction.next);
+      else if (instruction.kind === "start" ? position === 0 : instruction.kind === "end" && position === characters.length)
+        pendingStates.push(instruction.next);
     }
-    now = new Set();
-    for (const index of seen) {
-      const step = program[index] as Step;
-      if (step.kind === "character" && step.takes.test(characters[at] ?? "")) now.add(step.next);
+    activeStates = new Set();
+    for (const index of reachedStates) {
+      const instruction = program[index] as Instruction;
+      if (instruction.kind === "character" && instruction.characterTest.test(characters[position] ?? ""))
+        activeStates.add(instruction.next);
     }
   }
   return false;
 }
 
-/** Reads a pattern from left to right. */
-class Reader {
+/** A recursive-descent parser for regular expressions in Go's syntax. */
+class PatternParser {
   readonly #pattern: string;
   #at = 0;
   #depth = 0;
@@ -113,64 +117,64 @@ class Reader {
     this.#pattern = pattern;
   }
 
-  whole(): Part {
-    const part = this.#choice();
-    if (this.#at < this.#pattern.length) throw new NotUnderstood();
-    return part;
+  parsePattern(): PatternNode {
+    const rootNode = this.#choice();
+    if (this.#at < this.#pattern.length) throw new UnsupportedPatternError();
+    return rootNode;
   }
 
   /** Consumes a match of the sticky `expression` at the current offset. */
   #take(expression: RegExp): RegExpExecArray | undefined {
     expression.lastIndex = this.#at;
-    const found = expression.exec(this.#pattern) ?? undefined;
-    this.#at += found?.[0].length ?? 0;
-    return found;
+    const match = expression.exec(this.#pattern) ?? undefined;
+    this.#at += match?.[0].length ?? 0;
+    return match;
   }
 
-  #choice(): Part {
-    if (++this.#depth > maxDepth) throw new NotUnderstood();
-    const parts = [this.#sequence()];
-    while (this.#take(/\|/y) !== undefined) parts.push(this.#sequence());
+  #choice(): PatternNode {
+    if (++this.#depth > maxDepth) throw new UnsupportedPatternError();
+    const alternatives = [this.#sequence()];
+    while (this.#take(/\|/y) !== undefined) alternatives.push(this.#sequence());
     this.#depth--;
-    return { kind: "any", parts };
+    return { kind: "any", parts: alternatives };
   }
 
-  #sequence(): Part {
-    const parts: Part[] = [];
-    while (this.#at < this.#pattern.length && !/[|)]/.test(this.#pattern[this.#at] ?? "")) parts.push(this.#repeated(this.#atom()));
-    return { kind: "all", parts };
+  #sequence(): PatternNode {
+    const nodes: PatternNode[] = [];
+    while (this.#at < this.#pattern.length && !/[|)]/.test(this.#pattern[this.#at] ?? "")) nodes.push(this.#repeated(this.#atom()));
+    return { kind: "all", parts: nodes };
   }
 
-  #repeated(part: Part): Part {
-    const found = this.#take(/(?:([*+?])|\{(\d+)(?:(,)(\d*))?\})\??/y);
-    if (found === undefined) return part;
-    const [, sign, min = "", comma = "", max = ""] = found;
-    if (sign !== undefined) {
-      return { kind: "repeat", part, min: sign === "+" ? 1 : 0, max: sign === "?" ? 1 : Number.POSITIVE_INFINITY };
+  #repeated(part: PatternNode): PatternNode {
+    const match = this.#take(/(?:([*+?])|\{(\d+)(?:(,)(\d*))?\})\??/y);
+    if (match === undefined) return part;
+    const [, quantifier, min = "", comma = "", max = ""] = match;
+    if (quantifier !== undefined) {
+      return { kind: "repeat", part, min: quantifier === "+" ? 1 : 0, max: quantifier === "?" ? 1 : Number.POSITIVE_INFINITY };
     }
-    const upTo = comma === "" ? Number(min) : max === "" ? Number.POSITIVE_INFINITY : Number(max);
-    if (Number(min) > 1_000 || (upTo > 1_000 && max !== "")) throw new NotUnderstood();
-    return { kind: "repeat", part, min: Number(min), max: upTo };
+    const maxRepetitions = comma === "" ? Number(min) : max === "" ? Number.POSITIVE_INFINITY : Number(max);
+    if (Number(min) > 1_000 || (maxRepetitions > 1_000 && max !== "")) throw new UnsupportedPatternError();
+    return { kind: "repeat", part, min: Number(min), max: maxRepetitions };
   }
 
-  #atom(): Part {
+  #atom(): PatternNode {
     if (this.#take(/\((?:\?:|\?P?<\w+>|(?!\?))/y) !== undefined) {
       const part = this.#choice();
-      if (this.#take(/\)/y) === undefined) throw new NotUnderstood();
+      if (this.#take(/\)/y) === undefined) throw new UnsupportedPatternError();
       return part;
     }
     if (this.#take(/\^|\\A/y) !== undefined) return { kind: "start" };
     if (this.#take(/\$|\\z/y) !== undefined) return { kind: "end" };
-    if (this.#take(/\./y) !== undefined) return { kind: "character", takes: /^[^\n]$/u };
-    const [taken] = this.#take(/\[\^?\]?(?:\\.|\[:\w+:\]|[^\]\\])*\]|\\[dDwWsS]|\\[^\w]|\\[tnrfv]|[^\\[(*+?{]/sy) ?? [];
-    if (taken === undefined) throw new NotUnderstood();
-    return { kind: "character", takes: one(taken) };
+    if (this.#take(/\./y) !== undefined) return { kind: "character", characterTest: /^[^\n]$/u };
+    const [characterSource] = this.#take(/\[\^?\]?(?:\\.|\[:\w+:\]|[^\]\\])*\]|\\[dDwWsS]|\\[^\w]|\\[tnrfv]|[^\\[(*+?{]/sy) ?? [];
+    if (characterSource === undefined) throw new UnsupportedPatternError();
+    return { kind: "character", characterTest: compileCharacterTest(characterSource) };
   }
 }
 
 /** Compiles a single-character test. Go's whitespace class is narrower than JavaScript's. */
-function one(source: string): RegExp {
-  if (source.includes("[:") || /^\[\^?\]/.test(source) || /\\S/.test(source)) throw new NotUnderstood();
+function compileCharacterTest(source: string): RegExp {
+  if (source.includes("[:") || /^\[\^?\]/.test(source) || /\\S/.test(source)) throw new UnsupportedPatternError();
   const text = source.replaceAll("\\s", source.startsWith("[") ? "\\t\\n\\f\\r " : "[\\t\\n\\f\\r ]");
   if (text.length === 1) return new RegExp(`^[${/[\^\]\\-]/.test(text) ? "\\" : ""}${text}]$`, "u");
   try {

@@ -1,18 +1,18 @@
 /**
- * The name in a `$ref`.
- * Invariant: a fragment is percent-decoded and re-encoded, so the name `a b` is looked for as `a%20b`, as the server does.
- * Counterpart in Go: jsonreference `Ref.String`, as schemaconv takes its last part.
+ * Extracts the type name from an OpenAPI `$ref`.
+ * Invariant: a fragment is percent-decoded and re-encoded, so the name `a b` is looked up as `a%20b`, as on the server.
+ * Counterpart in Go: jsonreference `Ref.String`, of which schemaconv takes the last segment.
  */
 
-/** The last part of a reference; undefined where it is empty. */
+/** The last path segment of a `$ref`; undefined if it is empty. */
 export function getReferenceName(reference: string): string | undefined {
-  const [before = "", fragment = ""] = reference.split(/#(.*)/s);
-  const text = (fragment || before).replace(escapedOrForeign, (part: string, code: string | undefined) => {
-    if (code === undefined) return encodeURIComponent(part).replace("'", "%27");
-    const character = String.fromCharCode(Number.parseInt(code, 16));
-    return plain.test(character) ? character : part.toUpperCase();
+  const [baseUri = "", fragment = ""] = reference.split(/#(.*)/s);
+  const normalizedReference = (fragment || baseUri).replace(escapeOrUnsafePattern, (matchedText: string, hexCode: string | undefined) => {
+    if (hexCode === undefined) return encodeURIComponent(matchedText).replace("'", "%27");
+    const character = String.fromCharCode(Number.parseInt(hexCode, 16));
+    return unescapedCharacterPattern.test(character) ? character : matchedText.toUpperCase();
   });
-  return text.slice(text.lastIndexOf("/") + 1) || undefined;
+  return normalizedReference.slice(normalizedReference.lastIndexOf("/") + 1) || undefined;
 }
 
 /** Whether the reference has an invalid percent escape. */
@@ -20,5 +20,5 @@ export function isMalformedReference(reference: string): boolean {
   return /%(?![\da-f]{2})/i.test(reference);
 }
 
-const plain = /^[\w\-.~$&+,/:;=?@!()*]$/;
-const escapedOrForeign = /%([\da-f]{2})|[^\w\-.~$&+,/:;=?@!()*]/giu;
+const unescapedCharacterPattern = /^[\w\-.~$&+,/:;=?@!()*]$/;
+const escapeOrUnsafePattern = /%([\da-f]{2})|[^\w\-.~$&+,/:;=?@!()*]/giu;

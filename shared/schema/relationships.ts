@@ -7,23 +7,23 @@
 import { isList, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import type { ListType, MapType, PatchMeta } from "./model.ts";
 
-type Report = (message: string) => void;
+type ReportProblem = (message: string) => void;
 type ListRelationship = Pick<ListType, "relationship" | "keys">;
 
-const atomic: ListRelationship = { relationship: "atomic", keys: [] };
+const atomicList: ListRelationship = { relationship: "atomic", keys: [] };
 
 /** Whether a list is keyed, a set or atomic. */
-export function listRelationship(definition: Value, report: Report): ListRelationship {
+export function readListRelationship(definition: Value, report: ReportProblem): ListRelationship {
   const type = valueAt(definition, "x-kubernetes-list-type");
-  if (type === undefined) return patchRelationship(definition, report);
+  if (type === undefined) return inferFromPatchStrategy(definition, report);
   if (type === "set") return { relationship: "associative", keys: [] };
-  if (type === "map") return { relationship: "associative", keys: mapKeys(definition, report) };
+  if (type === "map") return { relationship: "associative", keys: readListMapKeys(definition, report) };
   if (type !== "atomic") report("unknown x-kubernetes-list-type");
-  return atomic;
+  return atomicList;
 }
 
 /** Whether a map is granular or atomic; undefined if unspecified. */
-export function mapRelationship(definition: Value, report: Report): MapType["relationship"] | undefined {
+export function readMapRelationship(definition: Value, report: ReportProblem): MapType["relationship"] | undefined {
   const type = valueAt(definition, "x-kubernetes-map-type");
   if (type === "atomic") return "atomic";
   if (type === "granular") return "separable";
@@ -32,13 +32,13 @@ export function mapRelationship(definition: Value, report: Report): MapType["rel
 }
 
 /** The strategic merge patch metadata, if any. */
-export function patchMeta(definition: Value): PatchMeta | undefined {
+export function readPatchMeta(definition: Value): PatchMeta | undefined {
   const strategy = stringAt(definition, "x-kubernetes-patch-strategy");
   const mergeKey = stringAt(definition, "x-kubernetes-patch-merge-key");
   return strategy === undefined && mergeKey === undefined ? undefined : { strategy: strategy ?? "", mergeKey: mergeKey ?? "" };
 }
 
-function patchRelationship(definition: Value, report: Report): ListRelationship {
+function inferFromPatchStrategy(definition: Value, report: ReportProblem): ListRelationship {
   const strategy = valueAt(definition, "x-kubernetes-patch-strategy");
   if (strategy === "merge" || strategy === "merge,retainKeys") {
     const key = valueAt(definition, "x-kubernetes-patch-merge-key");
@@ -46,10 +46,10 @@ function patchRelationship(definition: Value, report: Report): ListRelationship 
     return { relationship: "associative", keys: typeof key === "string" ? [key] : [] };
   }
   if (strategy !== undefined && strategy !== "retainKeys") report("unknown x-kubernetes-patch-strategy");
-  return atomic;
+  return atomicList;
 }
 
-function mapKeys(definition: Value, report: Report): readonly string[] {
+function readListMapKeys(definition: Value, report: ReportProblem): readonly string[] {
   const keys = valueAt(definition, "x-kubernetes-list-map-keys");
   if (isList(keys)) return keys.filter((key) => typeof key === "string");
   report("x-kubernetes-list-map-keys must be a list of names where x-kubernetes-list-type is map");

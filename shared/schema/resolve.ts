@@ -7,41 +7,41 @@
 import type { Value } from "../fieldpath/value.ts";
 import type { Atom, ListType, MapType, Schema, SchemaType, TypeRef } from "./model.ts";
 
-/** The atom of a type, undefined where the schema does not say. */
-export function resolve(at: SchemaType): Atom | undefined {
-  return resolveRef(at.schema, at.type);
+/** Resolves a type reference to its definition (atom); undefined if the schema does not define it. */
+export function resolve(schemaType: SchemaType): Atom | undefined {
+  return resolveRef(schemaType.schema, schemaType.type);
 }
 
-/** `resolve` for walks that already hold the schema. */
+/** Like `resolve`, but takes the schema and the reference as separate arguments. */
 export function resolveRef(schema: Schema, ref: TypeRef): Atom | undefined {
-  if (ref.relationship === undefined) return ref.named === undefined ? (ref.inlined ?? noAtom) : schema.types.get(ref.named);
-  const memo = overridden.get(schema) ?? new WeakMap<TypeRef, { readonly atom: Atom | undefined }>();
-  const cached = memo.get(ref);
+  if (ref.relationship === undefined) return ref.named === undefined ? (ref.inlined ?? emptyAtom) : schema.types.get(ref.named);
+  const atomsByRef = overriddenAtomsBySchema.get(schema) ?? new WeakMap<TypeRef, { readonly atom: Atom | undefined }>();
+  const cached = atomsByRef.get(ref);
   if (cached !== undefined) return cached.atom;
-  const atom = override(schema, ref);
-  overridden.set(schema, memo.set(ref, { atom }));
+  const atom = applyRelationshipOverride(schema, ref);
+  overriddenAtomsBySchema.set(schema, atomsByRef.set(ref, { atom }));
   return atom;
 }
 
-/** The type of a map's key: the declared field's, else that of undeclared keys. */
-export function keyType(map: MapType, key: string): TypeRef | undefined {
+/** The type of the value under a map key: the declared field's type, or else the map's element type. */
+export function findKeyType(map: MapType, key: string): TypeRef | undefined {
   return map.fields.get(key)?.type ?? map.element;
 }
 
-/** The type below a map key, for callers that hold whole types. */
-export function fieldType(at: SchemaType, key: string): SchemaType | undefined {
-  const map = resolve(at)?.map;
-  const type = map === undefined ? undefined : keyType(map, key);
-  return type === undefined ? undefined : { schema: at.schema, type };
+/** The type of the value under a map key. Like `findKeyType`, but takes and returns a `SchemaType`. */
+export function fieldType(mapType: SchemaType, key: string): SchemaType | undefined {
+  const map = resolve(mapType)?.map;
+  const type = map === undefined ? undefined : findKeyType(map, key);
+  return type === undefined ? undefined : { schema: mapType.schema, type };
 }
 
-/** The type of a list's items, for callers that hold whole types. */
-export function elementType(at: SchemaType): SchemaType | undefined {
-  const list = resolve(at)?.list;
-  return list === undefined ? undefined : { schema: at.schema, type: list.element };
+/** The type of a list's items; undefined if the type is not a list. */
+export function elementType(listType: SchemaType): SchemaType | undefined {
+  const list = resolve(listType)?.list;
+  return list === undefined ? undefined : { schema: listType.schema, type: list.element };
 }
 
-/** The alternative of an atom that a value takes. */
+/** The form in which a value uses its type: as a map, a scalar or a list. An atom may allow several forms. */
 export type Shape =
   | { readonly kind: "map"; readonly map: MapType }
   | { readonly kind: "scalar"; readonly scalar: NonNullable<Atom["scalar"]> }
@@ -65,11 +65,11 @@ export function selectShape(atom: Atom, value: Value | undefined): Shape | undef
   return list === undefined ? undefined : { kind: "list", list };
 }
 
-const noAtom: Atom = {};
-const overridden = new WeakMap<Schema, WeakMap<TypeRef, { readonly atom: Atom | undefined }>>();
+const emptyAtom: Atom = {};
+const overriddenAtomsBySchema = new WeakMap<Schema, WeakMap<TypeRef, { readonly atom: Atom | undefined }>>();
 
 /** Applies a reference's relationship override to the referenced map, or else list. It is invalid for scalars. */
-function override(schema: Schema, ref: TypeRef): Atom | undefined {
+function applyRelationshipOverride(schema: Schema, ref: TypeRef): Atom | undefined {
   const atom = ref.named === undefined ? ref.inlined : schema.types.get(ref.named);
   const relationship = ref.relationship;
   if (atom === undefined || relationship === undefined) return atom;

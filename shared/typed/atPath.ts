@@ -3,13 +3,13 @@
  * Invariant: returns undefined if the schema does not cover the path or the value lacks it.
  * No counterpart in Go: the server never asks for one path.
  */
-import { elementText, type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
+import { type FieldPath, field, type PathElement, serializePathElement } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import type { ListType, SchemaType } from "../schema/model.ts";
 import { elementType, fieldType, resolve } from "../schema/resolve.ts";
 import { indexItems, listItemElements } from "./listItem.ts";
 
-/** The type at a path, undefined where the schema does not reach. */
+/** The type at a field path; undefined if the schema does not cover the path. */
 export function typeAtPath(root: SchemaType, path: FieldPath): SchemaType | undefined {
   let type: SchemaType | undefined = root;
   for (const element of path) type = type && typeBelow(type, element);
@@ -34,26 +34,26 @@ export function valueAtPath(root: Value | undefined, path: FieldPath, rootType: 
 }
 
 /** The longest prefix of a path that exists in the value. */
-export function existingPart(root: Value, path: FieldPath, type: SchemaType): FieldPath {
-  let part = path;
-  while (part.length > 0 && valueAtPath(root, part, type) === undefined) part = part.slice(0, -1);
-  return part;
+export function findExistingPrefix(root: Value, path: FieldPath, type: SchemaType): FieldPath {
+  let prefix = path;
+  while (prefix.length > 0 && valueAtPath(root, prefix, type) === undefined) prefix = prefix.slice(0, -1);
+  return prefix;
 }
 
 /** A field of a map, or an item of a list. */
-export interface Part {
+export interface ValueChild {
   readonly element: PathElement;
   readonly value: Value;
   readonly type: SchemaType | undefined;
 }
 
 /** The children of a map or list; none for scalars. Items without a key are addressed by index. */
-export function listParts(value: Value | undefined, type: SchemaType | undefined): readonly Part[] {
+export function listValueChildren(value: Value | undefined, type: SchemaType | undefined): readonly ValueChild[] {
   if (isMap(value)) return [...value].map(([name, child]) => ({ element: field(name), value: child, type: type && fieldType(type, name) }));
   if (!isList(value)) return [];
   const elements = listItemElements(value, type);
-  const below = type && elementType(type);
-  return value.map((item, index) => ({ element: elements[index] as PathElement, value: item, type: below }));
+  const itemType = type && elementType(type);
+  return value.map((item, index) => ({ element: elements[index] as PathElement, value: item, type: itemType }));
 }
 
 /** The value of a direct child. */
@@ -62,16 +62,18 @@ export function valueBelow(value: Value, element: PathElement, type: SchemaType 
   if (!isList(value)) return undefined;
   if (element.kind === "index") return value[Number(element.index)];
   const list = type && resolve(type)?.list;
-  return type === undefined || list === undefined ? undefined : getItemIndex(value, list, type).get(elementText(element))?.items[0];
+  return type === undefined || list === undefined
+    ? undefined
+    : getItemIndex(value, list, type).get(serializePathElement(element))?.items[0];
 }
 
 /** Indexes a list's items by path element. Cached, because many paths are looked up in the same list. */
 function getItemIndex(value: ValueList, list: ListType, { schema }: SchemaType): ReturnType<typeof indexItems> {
-  const cached = indexes.get(value);
+  const cached = itemIndexCache.get(value);
   if (cached?.list === list) return cached.items;
   const items = indexItems(value, list, schema);
-  indexes.set(value, { list, items });
+  itemIndexCache.set(value, { list, items });
   return items;
 }
 
-const indexes = new WeakMap<ValueList, { readonly list: ListType; readonly items: ReturnType<typeof indexItems> }>();
+const itemIndexCache = new WeakMap<ValueList, { readonly list: ListType; readonly items: ReturnType<typeof indexItems> }>();

@@ -1,17 +1,16 @@
 /**
- * What differs between two values of one type: removed, modified and added fields.
- *
- * Invariant: a container that is absent on one side counts itself, one that merely empties does not; keyed lists and sets are
- * compared regardless of order. Both values must fit the type. Parts that the two sides share by reference are not walked.
+ * Compares two values of one type and returns the removed, modified and added fields.
+ * Invariant: a map or list that is absent on one side is itself added or removed; one that only becomes empty is not. Keyed lists and sets
+ * are compared regardless of order. Both values must be valid for the type. Subtrees that both sides share by reference are skipped.
  * Counterpart in Go: typed `compareWalker`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { field, type PathElement } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
-import { SetBuilder } from "../fieldpath/setBuilder.ts";
+import { FieldSetBuilder } from "../fieldpath/setBuilder.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
+import { findKeyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
 import { indexItems } from "./listItem.ts";
 import { holdsUnmergeable, mayHoldUnmergeable } from "./unmergeable.ts";
 
@@ -20,130 +19,155 @@ export interface Comparison {
   readonly modified: FieldSet;
   readonly added: FieldSet;
   /** False if a list has unidentifiable items, which pruning can leave behind. The API server then fails. */
-  readonly valid: boolean;
+  readonly isValid: boolean;
 }
 
-interface Context {
+interface CompareContext {
   readonly schema: Schema;
-  valid: boolean;
+  isValid: boolean;
 }
 
 /** Compares two values that fit `type`. */
-export function compare(lhs: Value, rhs: Value, whole: SchemaType): Comparison {
-  const { schema, type } = whole;
-  const root = new Differences();
-  const valid = !mayHoldUnmergeable(whole) || !(holdsUnmergeable(lhs, whole) || holdsUnmergeable(rhs, whole));
-  const context: Context = { schema, valid };
-  compareContent(lhs, rhs, type, context, undefined, new Differences(), root);
-  return { removed: root.removed.build(), modified: root.modified.build(), added: root.added.build(), valid: context.valid };
+export function compare(lhs: Value, rhs: Value, rootType: SchemaType): Comparison {
+  const { schema, type } = rootType;
+  const rootDifferences = new Differences();
+  const isValid = !mayHoldUnmergeable(rootType) || !(holdsUnmergeable(lhs, rootType) || holdsUnmergeable(rhs, rootType));
+  const context: CompareContext = { schema, isValid };
+  compareContent(lhs, rhs, type, context, undefined, new Differences(), rootDifferences);
+  return {
+    removed: rootDifferences.removed.build(),
+    modified: rootDifferences.modified.build(),
+    added: rootDifferences.added.build(),
+    isValid: context.isValid,
+  };
 }
 
 /** The differences at and below one node. */
 class Differences {
-  readonly removed = new SetBuilder();
-  readonly modified = new SetBuilder();
-  readonly added = new SetBuilder();
+  readonly removed = new FieldSetBuilder();
+  readonly modified = new FieldSetBuilder();
+  readonly added = new FieldSetBuilder();
 
-  attach(element: PathElement, below: Differences): void {
-    this.removed.child(element, below.removed.build());
-    this.modified.child(element, below.modified.build());
-    this.added.child(element, below.added.build());
+  attachChild(element: PathElement, childDifferences: Differences): void {
+    this.removed.addChild(element, childDifferences.removed.build());
+    this.modified.addChild(element, childDifferences.modified.build());
+    this.added.addChild(element, childDifferences.added.build());
   }
 }
 
-type Side = Value | undefined;
+type OptionalValue = Value | undefined;
 
-/** Compares a container's child at `element`, adding the differences to `out`. */
-function compareAt(element: PathElement, lhs: Side, rhs: Side, ref: TypeRef, context: Context, out: Differences): void {
+/** Compares a container's child at `element`, and records the result in `parentDifferences`. */
+function compareAt(
+  element: PathElement,
+  lhs: OptionalValue,
+  rhs: OptionalValue,
+  ref: TypeRef,
+  context: CompareContext,
+  parentDifferences: Differences,
+): void {
   if (lhs === rhs) return;
-  const below = new Differences();
-  compareContent(lhs, rhs, ref, context, element, out, below);
-  out.attach(element, below);
+  const childDifferences = new Differences();
+  compareContent(lhs, rhs, ref, context, element, parentDifferences, childDifferences);
+  parentDifferences.attachChild(element, childDifferences);
 }
 
 /** If a value changes between scalar, list and map, it is compared in both shapes. */
 function compareContent(
-  lhs: Side,
-  rhs: Side,
+  lhs: OptionalValue,
+  rhs: OptionalValue,
   ref: TypeRef,
-  context: Context,
+  context: CompareContext,
   element: PathElement | undefined,
-  out: Differences,
-  below: Differences,
+  parentDifferences: Differences,
+  childDifferences: Differences,
 ): void {
   const atom = resolveRef(context.schema, ref);
   if (lhs === rhs || atom === undefined) return;
-  const left = selectShape(atom, lhs);
-  const right = selectShape(atom, rhs);
-  if (lhs !== undefined && rhs !== undefined && left?.kind !== right?.kind) {
-    const leaf = left === undefined || compareShape(left, lhs, rhs, context, below);
-    if (leaf) markLeaf(element, lhs, rhs, out);
+  const leftShape = selectShape(atom, lhs);
+  const rightShape = selectShape(atom, rhs);
+  if (lhs !== undefined && rhs !== undefined && leftShape?.kind !== rightShape?.kind) {
+    const isLeaf = leftShape === undefined || compareShape(leftShape, lhs, rhs, context, childDifferences);
+    if (isLeaf) recordLeafDifference(element, lhs, rhs, parentDifferences);
   }
-  const shape = rhs === undefined ? left : right;
+  const shape = rhs === undefined ? leftShape : rightShape;
   if (shape === undefined) return;
-  if (compareShape(shape, lhs, rhs, context, below)) markLeaf(element, lhs, rhs, out);
+  if (compareShape(shape, lhs, rhs, context, childDifferences)) recordLeafDifference(element, lhs, rhs, parentDifferences);
   else if (element !== undefined) {
-    if (lhs === undefined) out.added.member(element);
-    if (rhs === undefined) out.removed.member(element);
+    if (lhs === undefined) parentDifferences.added.addMember(element);
+    if (rhs === undefined) parentDifferences.removed.addMember(element);
   }
 }
 
-function markLeaf(element: PathElement | undefined, lhs: Side, rhs: Side, out: Differences): void {
+function recordLeafDifference(element: PathElement | undefined, lhs: OptionalValue, rhs: OptionalValue, differences: Differences): void {
   if (element === undefined) return;
-  if (lhs === undefined) out.added.member(element);
-  else if (rhs === undefined) out.removed.member(element);
-  else if (!equalValues(lhs, rhs)) out.modified.member(element);
+  if (lhs === undefined) differences.added.addMember(element);
+  else if (rhs === undefined) differences.removed.addMember(element);
+  else if (!equalValues(lhs, rhs)) differences.modified.addMember(element);
 }
 
 /** Compares content in one shape. Returns true if the value is a leaf. */
-function compareShape(shape: Shape, lhs: Side, rhs: Side, context: Context, below: Differences): boolean {
+function compareShape(shape: Shape, lhs: OptionalValue, rhs: OptionalValue, context: CompareContext, differences: Differences): boolean {
   if (shape.kind === "map") {
-    const left = lhs instanceof Map ? (lhs as ValueMap) : noMap;
-    const right = rhs instanceof Map ? (rhs as ValueMap) : noMap;
+    const left = lhs instanceof Map ? (lhs as ValueMap) : emptyMap;
+    const right = rhs instanceof Map ? (rhs as ValueMap) : emptyMap;
     if (shape.map.relationship === "atomic" || (left.size === 0 && right.size === 0)) return true;
-    compareMaps(left, right, shape.map, context, below);
+    compareMaps(left, right, shape.map, context, differences);
     return false;
   }
   if (shape.kind === "list") {
-    const left = Array.isArray(lhs) ? (lhs as ValueList) : noList;
-    const right = Array.isArray(rhs) ? (rhs as ValueList) : noList;
+    const left = Array.isArray(lhs) ? (lhs as ValueList) : emptyList;
+    const right = Array.isArray(rhs) ? (rhs as ValueList) : emptyList;
     if (shape.list.relationship === "atomic" || (left.length === 0 && right.length === 0)) return true;
-    compareLists(left, right, shape.list, context, below);
+    compareLists(left, right, shape.list, context, differences);
     return false;
   }
   return true;
 }
 
-const noMap: ValueMap = new Map();
-const noList: ValueList = [];
+const emptyMap: ValueMap = new Map();
+const emptyList: ValueList = [];
 
-function compareMaps(left: ValueMap, right: ValueMap, map: MapType, context: Context, out: Differences): void {
+function compareMaps(left: ValueMap, right: ValueMap, map: MapType, context: CompareContext, differences: Differences): void {
   for (const [key, value] of left) {
-    const other = right.get(key);
-    if (value !== other) compareAt(field(key), value, other, keyType(map, key) ?? {}, context, out);
+    const rightValue = right.get(key);
+    if (value !== rightValue) compareAt(field(key), value, rightValue, findKeyType(map, key) ?? {}, context, differences);
   }
-  for (const [key, value] of right) if (!left.has(key)) compareAt(field(key), undefined, value, keyType(map, key) ?? {}, context, out);
+  for (const [key, value] of right)
+    if (!left.has(key)) compareAt(field(key), undefined, value, findKeyType(map, key) ?? {}, context, differences);
 }
 
-function compareLists(left: ValueList, right: ValueList, list: ListType, context: Context, out: Differences): void {
+function compareLists(left: ValueList, right: ValueList, list: ListType, context: CompareContext, differences: Differences): void {
   const onInvalid = (): void => {
-    context.valid = false;
+    context.isValid = false;
   };
   const leftItems = indexItems(left, list, context.schema, onInvalid);
   const rightItems = indexItems(right, list, context.schema, onInvalid);
-  for (const [id, { element, items }] of leftItems) compareItems(element, items, rightItems.get(id)?.items ?? noList, list, context, out);
-  for (const [id, { element, items }] of rightItems) if (!leftItems.has(id)) compareItems(element, noList, items, list, context, out);
+  for (const [id, { element, items }] of leftItems)
+    compareItems(element, items, rightItems.get(id)?.items ?? emptyList, list, context, differences);
+  for (const [id, { element, items }] of rightItems)
+    if (!leftItems.has(id)) compareItems(element, emptyList, items, list, context, differences);
 }
 
-/** Items with duplicate keys are compared as a whole, and a single counterpart counts as removed or added. */
-function compareItems(element: PathElement, left: ValueList, right: ValueList, list: ListType, context: Context, out: Differences): void {
+/**
+ * Compares the items that have the same key in both lists. Duplicates are compared as a group; if only one side has duplicates, the other
+ * side's single item counts as removed or added.
+ */
+function compareItems(
+  element: PathElement,
+  left: ValueList,
+  right: ValueList,
+  list: ListType,
+  context: CompareContext,
+  differences: Differences,
+): void {
   if (left.length > 1 && right.length > 1) {
-    if (!equalValues(left, right)) out.modified.member(element);
+    if (!equalValues(left, right)) differences.modified.addMember(element);
     return;
   }
-  if (left.length > 1) out.removed.member(element);
-  if (right.length > 1) out.added.member(element);
-  const before = left.length > 1 ? undefined : left[0];
-  const after = right.length > 1 ? undefined : right[0];
-  compareAt(element, before, after, list.element, context, out);
+  if (left.length > 1) differences.removed.addMember(element);
+  if (right.length > 1) differences.added.addMember(element);
+  const leftItem = left.length > 1 ? undefined : left[0];
+  const rightItem = right.length > 1 ? undefined : right[0];
+  compareAt(element, leftItem, rightItem, list.element, context, differences);
 }

@@ -8,78 +8,98 @@ import { field, type PathElement } from "../fieldpath/pathElement.ts";
 import { childAt, emptySet, type FieldSet, hasMember, isEmpty } from "../fieldpath/set.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, selectShape } from "../schema/resolve.ts";
-import { isProblem, itemElements } from "./listItem.ts";
+import { findKeyType, resolveRef, selectShape } from "../schema/resolve.ts";
+import { getItemElements, isElementProblem } from "./listItem.ts";
 
-/** `applied`: the field set of the current manifest, all of which is present in `value`. */
-export function droppedPart(value: Value, dropped: FieldSet, applied: FieldSet, { schema, type }: SchemaType): Value {
-  return new Parts(schema).of(value, { dropped, applied }, type, []).value;
+/**
+ * Reduces a value to the entries that matter for pruning `droppedFields`. `appliedFields`: the field set of the current manifest, all of
+ * which is present in `value`.
+ */
+export function reduceForPruning(value: Value, droppedFields: FieldSet, appliedFields: FieldSet, { schema, type }: SchemaType): Value {
+  return new PruningReducer(schema).reduceValue(value, { dropped: droppedFields, applied: appliedFields }, type, []).value;
 }
 
-interface Part {
+interface ReducedValue {
   readonly value: Value;
-  /** Whether the part has an applied field that is sure to survive pruning. */
-  readonly lasting: boolean;
+  /** Whether the value contains an applied field that is sure to survive pruning. */
+  readonly survivesPruning: boolean;
 }
 
 /** The dropped and applied subsets below a node. */
-interface Below {
+interface PruningSets {
   readonly dropped: FieldSet;
   readonly applied: FieldSet;
 }
 
-class Parts {
+class PruningReducer {
   readonly #schema: Schema;
 
   constructor(schema: Schema) {
     this.#schema = schema;
   }
 
-  /** The part of a value that is still applied; a container without a field that surely stays may vanish, so it is taken whole. */
-  of(value: Value, sets: Below, ref: TypeRef, mergeKeys: readonly string[]): Part {
+  /**
+   * Reduces a value that is still applied. A container with no field that is sure to survive may be pruned entirely, so it is returned
+   * whole.
+   */
+  reduceValue(value: Value, sets: PruningSets, ref: TypeRef, mergeKeys: readonly string[]): ReducedValue {
     const atom = resolveRef(this.#schema, ref);
     const shape = atom && selectShape(atom, value);
-    let part: Part = { value, lasting: true };
+    let reducedValue: ReducedValue = { value, survivesPruning: true };
     if (shape?.kind === "map" && shape.map.relationship !== "atomic" && value instanceof Map && value.size > 0) {
-      part = this.#map(value, sets, shape.map, mergeKeys);
+      reducedValue = this.#map(value, sets, shape.map, mergeKeys);
     } else if (shape?.kind === "list" && shape.list.relationship !== "atomic" && Array.isArray(value)) {
-      part = this.#list(value, sets, shape.list);
+      reducedValue = this.#list(value, sets, shape.list);
     }
-    return part.lasting ? part : { value, lasting: false };
+    return reducedValue.survivesPruning ? reducedValue : { value, survivesPruning: false };
   }
 
   /** List items keep their merge keys, so that their paths stay the same. */
-  #map(value: ValueMap, sets: Below, map: MapType, mergeKeys: readonly string[]): Part {
-    const kept = new Map<string, Value>();
-    let lasting = false;
+  #map(value: ValueMap, sets: PruningSets, map: MapType, mergeKeys: readonly string[]): ReducedValue {
+    const keptEntries = new Map<string, Value>();
+    let survivesPruning = false;
     for (const [key, child] of value) {
-      const part: Part | undefined = this.#at(field(key), child, sets, keyType(map, key) ?? {}, [], lasting);
-      if (part !== undefined) kept.set(key, part.value);
-      else if (mergeKeys.includes(key)) kept.set(key, child);
-      lasting ||= part?.lasting === true;
+      const reducedChild: ReducedValue | undefined = this.#at(field(key), child, sets, findKeyType(map, key) ?? {}, [], survivesPruning);
+      if (reducedChild !== undefined) keptEntries.set(key, reducedChild.value);
+      else if (mergeKeys.includes(key)) keptEntries.set(key, child);
+      survivesPruning ||= reducedChild?.survivesPruning === true;
     }
-    return { value: kept, lasting };
+    return { value: keptEntries, survivesPruning };
   }
 
-  #list(value: ValueList, sets: Below, list: ListType): Part {
-    const kept: Value[] = [];
-    let lasting = false;
-    for (const [index, answer] of itemElements(value, list, this.#schema).entries()) {
-      if (isProblem(answer)) continue;
-      const part: Part | undefined = this.#at(answer.element, value[index] ?? null, sets, list.element, list.keys, lasting);
-      if (part !== undefined) kept.push(part.value);
-      lasting ||= part?.lasting === true;
+  #list(value: ValueList, sets: PruningSets, list: ListType): ReducedValue {
+    const keptItems: Value[] = [];
+    let survivesPruning = false;
+    for (const [index, elementResult] of getItemElements(value, list, this.#schema).entries()) {
+      if (isElementProblem(elementResult)) continue;
+      const reducedItem: ReducedValue | undefined = this.#at(
+        elementResult.element,
+        value[index] ?? null,
+        sets,
+        list.element,
+        list.keys,
+        survivesPruning,
+      );
+      if (reducedItem !== undefined) keptItems.push(reducedItem.value);
+      survivesPruning ||= reducedItem?.survivesPruning === true;
     }
-    return { value: kept, lasting };
+    return { value: keptItems, survivesPruning };
   }
 
-  /** Returns undefined if the entry is irrelevant to pruning. `lasting`: a sibling is sure to survive. */
-  #at(element: PathElement, child: Value, sets: Below, ref: TypeRef, mergeKeys: readonly string[], lasting: boolean): Part | undefined {
+  /** Reduces one map entry or list item. Returns undefined if it is irrelevant to pruning. */
+  #at(
+    element: PathElement,
+    child: Value,
+    sets: PruningSets,
+    ref: TypeRef,
+    mergeKeys: readonly string[],
+    hasSurvivingSibling: boolean,
+  ): ReducedValue | undefined {
     const dropped = childAt(sets.dropped, element) ?? emptySet;
     const applied = childAt(sets.applied, element) ?? emptySet;
     const isDropped = !isEmpty(dropped) || hasMember(sets.dropped, element);
     const isApplied = !isEmpty(applied) || hasMember(sets.applied, element);
-    if (!isApplied) return isDropped ? { value: child, lasting: false } : undefined;
-    return isDropped || !lasting ? this.of(child, { dropped, applied }, ref, mergeKeys) : undefined;
+    if (!isApplied) return isDropped ? { value: child, survivesPruning: false } : undefined;
+    return isDropped || !hasSurvivingSibling ? this.reduceValue(child, { dropped, applied }, ref, mergeKeys) : undefined;
   }
 }

@@ -5,48 +5,51 @@
  */
 import type { PathElement } from "../fieldpath/pathElement.ts";
 import { childAt, type FieldSet, hasMember } from "../fieldpath/set.ts";
-import { SetBuilder } from "../fieldpath/setBuilder.ts";
+import { FieldSetBuilder } from "../fieldpath/setBuilder.ts";
 import type { Atom, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef } from "../schema/resolve.ts";
+import { findKeyType, resolveRef } from "../schema/resolve.ts";
 
 export function ensureNamed(set: FieldSet, { schema, type }: SchemaType): FieldSet {
-  return complete(set, type, schema);
+  return addNamedAncestors(set, type, schema);
 }
 
 /** `difference(a, ensureNamed(b))`, in time proportional to the sets' overlap. */
 export function differenceNamed(a: FieldSet, b: FieldSet, { schema, type }: SchemaType): FieldSet {
-  return subtract(a, b, type, schema);
+  return subtractWithNamedFields(a, b, type, schema);
 }
 
-function subtract(a: FieldSet, b: FieldSet, ref: TypeRef, schema: Schema): FieldSet {
+function subtractWithNamedFields(a: FieldSet, b: FieldSet, ref: TypeRef, schema: Schema): FieldSet {
   const atom = resolveRef(schema, ref);
-  const isNamed = (element: PathElement): boolean => element.kind === "field" && atom?.map?.fields.has(element.name) === true;
-  const builder = new SetBuilder();
+  const isStructField = (element: PathElement): boolean => element.kind === "field" && atom?.map?.fields.has(element.name) === true;
+  const builder = new FieldSetBuilder();
   for (const member of a.members) {
-    const owned = hasMember(b, member) || (isNamed(member) && childAt(b, member) !== undefined);
-    if (!owned) builder.member(member);
+    const isSubtracted = hasMember(b, member) || (isStructField(member) && childAt(b, member) !== undefined);
+    if (!isSubtracted) builder.addMember(member);
   }
   for (const { element, set } of a.children) {
-    const owned = childAt(b, element);
-    builder.child(element, owned === undefined ? set : subtract(set, owned, typeBelow(atom, element), schema));
+    const subtractedChildSet = childAt(b, element);
+    builder.addChild(
+      element,
+      subtractedChildSet === undefined ? set : subtractWithNamedFields(set, subtractedChildSet, typeBelow(atom, element), schema),
+    );
   }
   return builder.build();
 }
 
-function complete(set: FieldSet, ref: TypeRef, schema: Schema): FieldSet {
+function addNamedAncestors(set: FieldSet, ref: TypeRef, schema: Schema): FieldSet {
   if (set.children.length === 0) return set;
   const atom = resolveRef(schema, ref);
-  const builder = new SetBuilder();
-  for (const member of set.members) builder.member(member);
+  const builder = new FieldSetBuilder();
+  for (const member of set.members) builder.addMember(member);
   for (const { element, set: below } of set.children) {
-    if (element.kind === "field" && atom?.map?.fields.has(element.name)) builder.member(element);
-    builder.child(element, complete(below, typeBelow(atom, element), schema));
+    if (element.kind === "field" && atom?.map?.fields.has(element.name)) builder.addMember(element);
+    builder.addChild(element, addNamedAncestors(below, typeBelow(atom, element), schema));
   }
   return builder.build();
 }
 
 function typeBelow(atom: Atom | undefined, element: PathElement): TypeRef {
   const type =
-    element.kind === "field" ? atom?.map && keyType(atom.map, element.name) : element.kind === "key" ? atom?.list?.element : undefined;
+    element.kind === "field" ? atom?.map && findKeyType(atom.map, element.name) : element.kind === "key" ? atom?.list?.element : undefined;
   return type ?? {};
 }

@@ -1,15 +1,15 @@
 /**
  * Merges an applied configuration into a live value, without removing anything.
- * Invariant: both values fit the type. Configuration wins at leaves, null included; its order wins among items that both lists hold, while
- * items that only live holds keep their place among those that did not move. Parts without change are shared with live by reference, which
- * is what makes the comparison that follows cheap.
+ * Invariant: both values are valid for the type. At leaves the configuration wins, even with null. Items in both lists follow the
+ * configuration's order; live-only items keep their position relative to the items that did not move. Unchanged subtrees are shared with
+ * the live value by reference, which makes the subsequent comparison cheap.
  * Counterpart in Go: typed `mergingWalker`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
-import { isProblem, itemElements } from "./listItem.ts";
+import { findKeyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
+import { getItemElements, isElementProblem } from "./listItem.ts";
 import type { Problem } from "./problem.ts";
 import { mayHoldUnmergeable } from "./unmergeable.ts";
 import { validate } from "./validate.ts";
@@ -21,27 +21,27 @@ import { validate } from "./validate.ts";
 export function merge(live: Value, config: Value, type: SchemaType): { readonly value: Value; readonly problems: readonly Problem[] } {
   const problems = [live, config].flatMap((value) => validate(value, type, { allowDuplicates: true }));
   if (problems.length > 0) return { value: live, problems };
-  const walk = new Merge(type);
-  const value = walk.at(live, config, type.type) ?? null;
-  if (walk.unmergeable) return { value: live, problems: [{ path: [], message: "holds a list whose items cannot be told apart" }] };
-  return walk.duplicated ? { value: live, problems: validate(config, type, { allowDuplicates: false }) } : { value, problems: [] };
+  const walker = new MergingWalker(type);
+  const value = walker.mergeValue(live, config, type.type) ?? null;
+  if (walker.hasUnmergeableList) return { value: live, problems: [{ path: [], message: "holds a list whose items cannot be told apart" }] };
+  return walker.hasDuplicateItem ? { value: live, problems: validate(config, type, { allowDuplicates: false }) } : { value, problems: [] };
 }
 
 /** Like `merge`, for validated values. Unmergeable content stays in the result for the comparison to detect. */
 export function mergeValid(live: Value, config: Value, type: SchemaType): Value {
-  return new Merge(type).at(live, config, type.type) ?? null;
+  return new MergingWalker(type).mergeValue(live, config, type.type) ?? null;
 }
 
-type Side = Value | undefined;
+type OptionalValue = Value | undefined;
 
-const noMap: ValueMap = new Map();
-const noList: ValueList = [];
+const emptyMap: ValueMap = new Map();
+const emptyList: ValueList = [];
 
-class Merge {
+class MergingWalker {
   /** Whether a list in the configuration had a duplicate item. */
-  duplicated = false;
+  hasDuplicateItem = false;
   /** Whether a non-empty, unmergeable list was found. */
-  unmergeable = false;
+  hasUnmergeableList = false;
   /** The list item nesting depth. Inside an item, Go swallows errors and drops the failing value. */
   #items = 0;
   readonly #schema: Schema;
@@ -54,126 +54,131 @@ class Merge {
   }
 
   /** Returns undefined if neither side has a value or the schema has no matching type. */
-  at(live: Side, config: Side, ref: TypeRef): Side {
+  mergeValue(live: OptionalValue, config: OptionalValue, ref: TypeRef): OptionalValue {
     if ((config === undefined || config === live) && !(this.#walksLive && live !== undefined)) return live;
     const atom = resolveRef(this.#schema, ref);
     const shape = atom && selectShape(atom, config === undefined ? live : config);
     // Live content of a different shape is discarded, but Go still visits it and may fail.
-    const lost = this.#walksLive && atom && live !== undefined && config !== undefined ? selectShape(atom, live) : undefined;
-    if (lost !== undefined && lost.kind !== shape?.kind) this.#shape(lost, live, undefined);
+    const liveShape = this.#walksLive && atom && live !== undefined && config !== undefined ? selectShape(atom, live) : undefined;
+    if (liveShape !== undefined && liveShape.kind !== shape?.kind) this.#shape(liveShape, live, undefined);
     return shape && this.#shape(shape, live, config);
   }
 
-  /** The configuration's shape decides; live content of another shape is lost. */
-  #shape(shape: Shape, live: Side, config: Side): Side {
+  /**
+   * Merges both values as a map, list or scalar. The configuration's value determines the shape; a live value of another shape is
+   * discarded.
+   */
+  #shape(shape: Shape, live: OptionalValue, config: OptionalValue): OptionalValue {
     if (shape.kind === "map" && shape.map.relationship !== "atomic") {
-      const left = live instanceof Map ? (live as ValueMap) : noMap;
-      const right = config instanceof Map ? (config as ValueMap) : noMap;
-      if (left.size > 0 || right.size > 0) return this.#maps(left, right, shape.map);
+      const liveMap = live instanceof Map ? (live as ValueMap) : emptyMap;
+      const configMap = config instanceof Map ? (config as ValueMap) : emptyMap;
+      if (liveMap.size > 0 || configMap.size > 0) return this.#maps(liveMap, configMap, shape.map);
     } else if (shape.kind === "list" && shape.list.relationship !== "atomic") {
-      const left = Array.isArray(live) ? (live as ValueList) : noList;
-      const right = Array.isArray(config) ? (config as ValueList) : noList;
-      if (left.length > 0 || right.length > 0) {
-        return shape.list.relationship === "separable" ? this.#unmergeableList(live, config) : this.#lists(left, right, shape.list);
+      const liveList = Array.isArray(live) ? (live as ValueList) : emptyList;
+      const configList = Array.isArray(config) ? (config as ValueList) : emptyList;
+      if (liveList.length > 0 || configList.length > 0) {
+        return shape.list.relationship === "separable"
+          ? this.#unmergeableList(live, config)
+          : this.#lists(liveList, configList, shape.list);
       }
     }
     if (config === undefined) return live;
     return live !== undefined && equalValues(live, config) ? live : config;
   }
 
-  #unmergeableList(live: Side, config: Side): Side {
+  #unmergeableList(live: OptionalValue, config: OptionalValue): OptionalValue {
     if (this.#items > 0) return undefined;
-    this.unmergeable = true;
+    this.hasUnmergeableList = true;
     return config === undefined ? live : config;
   }
 
-  #maps(live: ValueMap, config: ValueMap, map: MapType): Side {
-    let merged: Map<string, Value> | undefined;
+  #maps(live: ValueMap, config: ValueMap, map: MapType): OptionalValue {
+    let changedCopy: Map<string, Value> | undefined;
     for (const key of this.#walksLive ? new Set([...live.keys(), ...config.keys()]) : config.keys()) {
-      const before = live.get(key);
-      const after = this.at(before, config.get(key), keyType(map, key) ?? {});
-      if (after === before) continue;
-      merged ??= new Map(live);
-      if (after === undefined) merged.delete(key);
-      else merged.set(key, after);
+      const liveChild = live.get(key);
+      const mergedChild = this.mergeValue(liveChild, config.get(key), findKeyType(map, key) ?? {});
+      if (mergedChild === liveChild) continue;
+      changedCopy ??= new Map(live);
+      if (mergedChild === undefined) changedCopy.delete(key);
+      else changedCopy.set(key, mergedChild);
     }
-    const all = merged ?? live;
-    return all.size > 0 ? all : undefined;
+    const mergedMap = changedCopy ?? live;
+    return mergedMap.size > 0 ? mergedMap : undefined;
   }
 
-  /** See the invariant for the order; `next` is the shared item that the configuration wants next. */
-  #lists(live: ValueList, config: ValueList, list: ListType): Side {
-    const left = identify(live, list, this.#schema);
-    const right = identify(config, list, this.#schema);
-    const leftById = new Map<string, Side>();
+  /** Merges two associative lists. Items in both lists follow the configuration's order; live-only items keep their relative position. */
+  #lists(live: ValueList, config: ValueList, list: ListType): OptionalValue {
+    const liveItems = listItemsWithIds(live, list, this.#schema);
+    const configItems = listItemsWithIds(config, list, this.#schema);
+    const liveValuesById = new Map<string, OptionalValue>();
     // Live items with duplicate keys are not merged; the configuration's item replaces them.
-    for (const { id, value } of left) leftById.set(id, leftById.has(id) ? undefined : value);
-    const rightIds = new Set(right.map((item) => item.id));
-    if (rightIds.size < right.length) {
-      this.duplicated ||= this.#items === 0;
+    for (const { id, value } of liveItems) liveValuesById.set(id, liveValuesById.has(id) ? undefined : value);
+    const configIds = new Set(configItems.map((item) => item.id));
+    if (configIds.size < configItems.length) {
+      this.hasDuplicateItem ||= this.#items === 0;
       return undefined;
     }
-    const shared = right.map((item) => item.id).filter((id) => leftById.has(id));
-    const taken = new Set<string>();
-    const merged: Value[] = [];
-    let next = 0;
-    const take = (item: Item): void => {
-      const value = this.#item(leftById.get(item.id), item.value, list.element);
-      if (value !== undefined) merged.push(value);
-      taken.add(item.id);
-      if (shared[next] === item.id) next++;
+    const sharedIds = configItems.map((item) => item.id).filter((id) => liveValuesById.has(id));
+    const emittedIds = new Set<string>();
+    const mergedItems: Value[] = [];
+    let nextSharedIndex = 0;
+    const emitConfigItem = (item: IdentifiedItem): void => {
+      const value = this.#item(liveValuesById.get(item.id), item.value, list.element);
+      if (value !== undefined) mergedItems.push(value);
+      emittedIds.add(item.id);
+      if (sharedIds[nextSharedIndex] === item.id) nextSharedIndex++;
     };
-    let i = 0;
-    let j = 0;
-    while (i < left.length || j < right.length) {
-      const mine = left[i];
-      const theirs = right[j];
-      if (mine !== undefined && theirs !== undefined) {
-        if (mine.id === theirs.id) {
-          take(theirs);
-          i++;
-          j++;
+    let liveIndex = 0;
+    let configIndex = 0;
+    while (liveIndex < liveItems.length || configIndex < configItems.length) {
+      const liveItem = liveItems[liveIndex];
+      const configItem = configItems[configIndex];
+      if (liveItem !== undefined && configItem !== undefined) {
+        if (liveItem.id === configItem.id) {
+          emitConfigItem(configItem);
+          liveIndex++;
+          configIndex++;
           continue;
         }
         // Skip a shared item that is out of order; it is emitted later from the configuration.
-        if (rightIds.has(mine.id) && next < shared.length && shared[next] !== mine.id) {
-          i++;
+        if (configIds.has(liveItem.id) && nextSharedIndex < sharedIds.length && sharedIds[nextSharedIndex] !== liveItem.id) {
+          liveIndex++;
           continue;
         }
       }
-      if (mine !== undefined && !rightIds.has(mine.id)) {
-        const value = this.#item(mine.value, undefined, list.element);
-        if (value !== undefined) merged.push(value);
-        i++;
+      if (liveItem !== undefined && !configIds.has(liveItem.id)) {
+        const value = this.#item(liveItem.value, undefined, list.element);
+        if (value !== undefined) mergedItems.push(value);
+        liveIndex++;
         continue;
       }
-      if (mine !== undefined && taken.has(mine.id)) i++;
-      if (theirs !== undefined) {
-        take(theirs);
-        j++;
+      if (liveItem !== undefined && emittedIds.has(liveItem.id)) liveIndex++;
+      if (configItem !== undefined) {
+        emitConfigItem(configItem);
+        configIndex++;
       }
     }
-    if (merged.length === 0) return undefined;
-    return merged.length === live.length && merged.every((value, at) => value === live[at]) ? live : merged;
+    if (mergedItems.length === 0) return undefined;
+    return mergedItems.length === live.length && mergedItems.every((value, index) => value === live[index]) ? live : mergedItems;
   }
 
-  #item(live: Side, config: Side, ref: TypeRef): Side {
+  #item(live: OptionalValue, config: OptionalValue, ref: TypeRef): OptionalValue {
     this.#items++;
-    const value = this.at(live, config, ref);
+    const value = this.mergeValue(live, config, ref);
     this.#items--;
     return value;
   }
 }
 
-interface Item {
+interface IdentifiedItem {
   readonly id: string;
   readonly value: Value;
 }
 
-function identify(values: ValueList, list: ListType, schema: Schema): readonly Item[] {
-  const items: Item[] = [];
-  for (const [index, answer] of itemElements(values, list, schema).entries()) {
-    if (!isProblem(answer)) items.push({ id: answer.id, value: values[index] ?? null });
+function listItemsWithIds(values: ValueList, list: ListType, schema: Schema): readonly IdentifiedItem[] {
+  const items: IdentifiedItem[] = [];
+  for (const [index, elementResult] of getItemElements(values, list, schema).entries()) {
+    if (!isElementProblem(elementResult)) items.push({ id: elementResult.id, value: values[index] ?? null });
   }
   return items;
 }

@@ -7,7 +7,7 @@ export interface Problem {
   readonly message: string;
 }
 
-/** One problem alone on its line, several below `errors:`, as the API server prints them. */
+/** Formats problems as the API server does: a single problem on one line, or several on indented lines below `errors:`. */
 export function printProblems(problems: readonly Problem[]): string {
   const lines = problems.map(({ path, message }) => (path.length === 0 ? message : `${printPath(path)}: ${message}`));
   return lines.length < 2 ? lines.join("") : ["errors:", ...lines.map((line) => `  ${line}`)].join("\n");

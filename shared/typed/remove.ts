@@ -5,46 +5,54 @@
  * Counterpart in Go: typed `removingWalker` (remove.go) of structured-merge-diff v6.4.2.
  */
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
-import { childAt, type FieldSet, has, hasMember, iteratePaths, setOfAll, union } from "../fieldpath/set.ts";
+import { childAt, type FieldSet, fieldSetFromPaths, has, hasMember, iteratePaths, union } from "../fieldpath/set.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, selectShape } from "../schema/resolve.ts";
-import { isProblem, itemElements } from "./listItem.ts";
-import { fieldSetOf } from "./toFieldSet.ts";
+import { findKeyType, resolveRef, selectShape } from "../schema/resolve.ts";
+import { getItemElements, isElementProblem } from "./listItem.ts";
+import { computeFieldSet } from "./toFieldSet.ts";
 
-/** The value without the set's members and all that lies below them. */
+/** Returns the value without the fields in the set and their descendants. */
 export function removeItems(value: Value, set: FieldSet, { schema, type }: SchemaType): Value {
-  return walk(value, set, type, schema, removal);
+  return walkValue(value, set, type, schema, removalMode);
 }
 
-/** The value reduced to the set. With `withKeys` items also keep the merge keys by which they are known. */
+/** Returns only the fields of the value that are in the set. With `withKeys`, list items also keep their merge keys. */
 export function extractItems(value: Value, set: FieldSet, type: SchemaType, withKeys: boolean): Value {
-  const wanted = withKeys ? union(set, collectMergeKeyFields(set, fieldSetOf(value, type))) : set;
-  return walk(value, wanted, type.type, type.schema, extraction);
+  const fieldsToExtract = withKeys ? union(set, collectMergeKeyFields(set, computeFieldSet(value, type))) : set;
+  return walkValue(value, fieldsToExtract, type.type, type.schema, extractionMode);
 }
 
 /** The operations in which removal and extraction differ. Returning undefined drops the entry. */
 interface RemovalMode {
-  /** An atomic or empty container that the set reaches into. */
-  whole(value: Value): Value;
-  item(item: Value, isMember: boolean, below: FieldSet | undefined, enter: (set: FieldSet) => Value): Value | undefined;
-  entry(value: Value, isMember: boolean, below: FieldSet | undefined, around: FieldSet, enter: (set: FieldSet) => Value): Value | undefined;
+  /** Returns the result for an atomic or empty container if the set has paths inside it. */
+  handleLeaf(value: Value): Value;
+  handleListItem(item: Value, isMember: boolean, childSet: FieldSet | undefined, descend: (set: FieldSet) => Value): Value | undefined;
+  handleMapEntry(
+    value: Value,
+    isMember: boolean,
+    childSet: FieldSet | undefined,
+    parentSet: FieldSet,
+    descend: (set: FieldSet) => Value,
+  ): Value | undefined;
 }
 
-const removal: RemovalMode = {
-  whole: () => null,
-  item: (item, isMember, below, enter) => (isMember ? undefined : below === undefined ? item : enter(below)),
-  entry: (value, isMember, below, _around, enter) => (isMember ? undefined : below === undefined ? value : enter(below)),
+const removalMode: RemovalMode = {
+  handleLeaf: () => null,
+  handleListItem: (item, isMember, childSet, descend) => (isMember ? undefined : childSet === undefined ? item : descend(childSet)),
+  handleMapEntry: (value, isMember, childSet, _parentSet, descend) =>
+    isMember ? undefined : childSet === undefined ? value : descend(childSet),
 };
 
-const extraction: RemovalMode = {
-  whole: (value) => value,
-  item: (item, isMember, below, enter) => (below !== undefined ? enter(below) : isMember ? item : undefined),
+const extractionMode: RemovalMode = {
+  handleLeaf: (value) => value,
+  handleListItem: (item, isMember, childSet, descend) => (childSet !== undefined ? descend(childSet) : isMember ? item : undefined),
   // Like Go, whose callers pass only leaves, descend into a member key with the parent's set.
-  entry: (_value, isMember, below, around, enter) => (isMember ? enter(around) : below === undefined ? undefined : enter(below)),
+  handleMapEntry: (_value, isMember, childSet, parentSet, descend) =>
+    isMember ? descend(parentSet) : childSet === undefined ? undefined : descend(childSet),
 };
 
-function walk(value: Value, set: FieldSet, ref: TypeRef, schema: Schema, way: RemovalMode): Value {
+function walkValue(value: Value, set: FieldSet, ref: TypeRef, schema: Schema, mode: RemovalMode): Value {
   const atom = resolveRef(schema, ref);
   const shape = atom && selectShape(atom, value);
   switch (shape?.kind) {
@@ -52,53 +60,53 @@ function walk(value: Value, set: FieldSet, ref: TypeRef, schema: Schema, way: Re
       return value;
     case "list":
       if (!Array.isArray(value)) return null;
-      if (value.length === 0 || shape.list.relationship === "atomic") return way.whole(value);
-      return walkList(value, set, shape.list, schema, way);
+      if (value.length === 0 || shape.list.relationship === "atomic") return mode.handleLeaf(value);
+      return walkList(value, set, shape.list, schema, mode);
     case "map":
       if (!(value instanceof Map)) return null;
-      if (value.size === 0 || shape.map.relationship === "atomic") return way.whole(value);
-      return walkMap(value, set, shape.map, schema, way);
+      if (value.size === 0 || shape.map.relationship === "atomic") return mode.handleLeaf(value);
+      return walkMap(value, set, shape.map, schema, mode);
     default:
       return null;
   }
 }
 
-function walkMap(value: ValueMap, set: FieldSet, map: MapType, schema: Schema, way: RemovalMode): Value {
-  const kept = new Map<string, Value>();
-  let same = true;
+function walkMap(value: ValueMap, set: FieldSet, map: MapType, schema: Schema, mode: RemovalMode): Value {
+  const keptEntries = new Map<string, Value>();
+  let isUnchanged = true;
   for (const [key, child] of value) {
     const element = field(key);
-    const enter = (below: FieldSet): Value => walk(child, below, keyType(map, key) ?? {}, schema, way);
-    const left = way.entry(child, hasMember(set, element), childAt(set, element), set, enter);
-    if (left !== undefined) kept.set(key, left);
-    same &&= left === child;
+    const descend = (childSet: FieldSet): Value => walkValue(child, childSet, findKeyType(map, key) ?? {}, schema, mode);
+    const remainingChild = mode.handleMapEntry(child, hasMember(set, element), childAt(set, element), set, descend);
+    if (remainingChild !== undefined) keptEntries.set(key, remainingChild);
+    isUnchanged &&= remainingChild === child;
   }
-  return same ? value : kept.size > 0 ? kept : null;
+  return isUnchanged ? value : keptEntries.size > 0 ? keptEntries : null;
 }
 
-function walkList(value: ValueList, set: FieldSet, list: ListType, schema: Schema, way: RemovalMode): Value {
-  const kept: Value[] = [];
-  let same = true;
-  for (const [index, answer] of itemElements(value, list, schema).entries()) {
+function walkList(value: ValueList, set: FieldSet, list: ListType, schema: Schema, mode: RemovalMode): Value {
+  const keptItems: Value[] = [];
+  let isUnchanged = true;
+  for (const [index, elementResult] of getItemElements(value, list, schema).entries()) {
     const item = value[index] ?? null;
-    const element = isProblem(answer) ? undefined : answer.element;
-    const enter = (below: FieldSet): Value => walk(item, below, list.element, schema, way);
+    const element = isElementProblem(elementResult) ? undefined : elementResult.element;
+    const descend = (childSet: FieldSet): Value => walkValue(item, childSet, list.element, schema, mode);
     const isMember = element !== undefined && hasMember(set, element);
-    const left = way.item(item, isMember, element && childAt(set, element), enter);
-    if (left !== undefined) kept.push(left);
-    same &&= left === item;
+    const remainingItem = mode.handleListItem(item, isMember, element && childAt(set, element), descend);
+    if (remainingItem !== undefined) keptItems.push(remainingItem);
+    isUnchanged &&= remainingItem === item;
   }
-  return same ? value : kept.length > 0 ? kept : null;
+  return isUnchanged ? value : keptItems.length > 0 ? keptItems : null;
 }
 
 /** The merge key fields of every list item along the set's existing paths. */
-function collectMergeKeyFields(set: FieldSet, existing: FieldSet): FieldSet {
-  const keys: FieldPath[] = [];
+function collectMergeKeyFields(set: FieldSet, existingFields: FieldSet): FieldSet {
+  const mergeKeyPaths: FieldPath[] = [];
   for (const path of iteratePaths(set)) {
-    if (!has(existing, path)) continue;
-    for (const [at, element] of path.entries()) {
-      if (element.kind === "key") for (const { name } of element.keys) keys.push([...path.slice(0, at + 1), field(name)]);
+    if (!has(existingFields, path)) continue;
+    for (const [depth, element] of path.entries()) {
+      if (element.kind === "key") for (const { name } of element.keys) mergeKeyPaths.push([...path.slice(0, depth + 1), field(name)]);
     }
   }
-  return setOfAll(keys);
+  return fieldSetFromPaths(mergeKeyPaths);
 }

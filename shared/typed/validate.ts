@@ -1,14 +1,14 @@
 /**
- * Whether a value fits its type, as the API server checks an applied object before the merge.
- * Invariant: a value without problems can be given to every other function of this module; null fits every type.
+ * Validates a value against its schema type, as the API server does before it merges an applied object.
+ * Invariant: a value without problems can be passed to every other function of this module; null is valid for every type.
  * Counterpart in Go: typed `validatingObjectWalker` (validate.go).
  */
 import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import { printElement } from "../fieldpath/printPath.ts";
-import { maxDepth, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
+import { maxNestingDepth, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { Atom, ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { keyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
-import { isProblem, itemElements } from "./listItem.ts";
+import { findKeyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
+import { getItemElements, isElementProblem } from "./listItem.ts";
 import type { Problem } from "./problem.ts";
 
 export interface ValidateOptions {
@@ -20,41 +20,48 @@ export interface ValidateOptions {
 export interface ValidationError extends Problem {
   readonly kind: "undeclared" | "wrongType" | "duplicate" | "noElement" | "tooDeep" | "schema";
   /** If `path` is a list: the offending item, and the number of equal items before it. */
-  readonly item?: { readonly element: PathElement; readonly equalBefore: number };
+  readonly item?: { readonly element: PathElement; readonly earlierDuplicateCount: number };
 }
 
-/** Every problem of the value. Within one map the walk stops at the first undeclared key, as the server's does, and in a list at the first item without element. */
+/**
+ * Lists a value's schema violations. Like the API server, it stops checking a map at the first undeclared key, and a list at the first item
+ * that has no path element.
+ */
 export function validate(value: Value, type: SchemaType, { allowDuplicates }: ValidateOptions): readonly Problem[] {
   const problems: Problem[] = [];
   const report = ({ path, message }: ValidationError): void => void problems.push({ path, message });
-  new Validation(type.schema, allowDuplicates, false, report).value(value, type.type, []);
+  new ValidatingWalker(type.schema, allowDuplicates, false, report).validateValue(value, type.type, []);
   return problems;
 }
 
 /** All schema violations of an applied value, including those after the one at which the server stops. */
-export function validationErrors(value: Value, type: SchemaType): readonly ValidationError[] {
-  const found: ValidationError[] = [];
-  new Validation(type.schema, false, true, (validationError) => void found.push(validationError)).value(value, type.type, []);
-  return found;
+export function listValidationErrors(value: Value, type: SchemaType): readonly ValidationError[] {
+  const errors: ValidationError[] = [];
+  new ValidatingWalker(type.schema, false, true, (validationError) => void errors.push(validationError)).validateValue(
+    value,
+    type.type,
+    [],
+  );
+  return errors;
 }
 
-class Validation {
+class ValidatingWalker {
   readonly #schema: Schema;
   readonly #allowDuplicates: boolean;
   readonly #goesOn: boolean;
   readonly #report: (validationError: ValidationError) => void;
 
-  constructor(schema: Schema, allowDuplicates: boolean, goesOn: boolean, report: (validationError: ValidationError) => void) {
+  constructor(schema: Schema, allowDuplicates: boolean, continuesAfterError: boolean, report: (validationError: ValidationError) => void) {
     this.#schema = schema;
     this.#allowDuplicates = allowDuplicates;
-    this.#goesOn = goesOn;
+    this.#goesOn = continuesAfterError;
     this.#report = report;
   }
 
-  value(value: Value, ref: TypeRef, path: FieldPath): void {
+  validateValue(value: Value, ref: TypeRef, path: FieldPath): void {
     const atom = resolveRef(this.#schema, ref);
     const shape = atom && selectShape(atom, value);
-    if (path.length > maxDepth) this.#found("tooDeep", path, `nested deeper than ${maxDepth} levels`);
+    if (path.length > maxNestingDepth) this.#found("tooDeep", path, `nested deeper than ${maxNestingDepth} levels`);
     else if (atom === undefined) this.#found("schema", path, `schema error: no type found matching: ${ref.named ?? "inlined"}`);
     else if (shape === undefined) this.#found("schema", path, `schema error: invalid atom: ${ref.named ?? "inlined"}`);
     else if (value !== null) this.#shape(value, shape, path);
@@ -64,52 +71,57 @@ class Validation {
     switch (shape.kind) {
       case "scalar":
         if (!fitsScalar(shape.scalar, value))
-          this.#found("wrongType", path, `expected ${scalarNames[shape.scalar]}, got ${kindName(value)}`);
+          this.#found("wrongType", path, `expected ${scalarNames[shape.scalar]}, got ${describeValueType(value)}`);
         return;
       case "list":
         if (Array.isArray(value)) this.#list(value, shape.list, path);
-        else this.#found("wrongType", path, `expected list, got ${kindName(value)}`);
+        else this.#found("wrongType", path, `expected list, got ${describeValueType(value)}`);
         return;
       case "map":
         if (value instanceof Map) this.#map(value, shape.map, path);
-        else this.#found("wrongType", path, `expected map, got ${kindName(value)}`);
+        else this.#found("wrongType", path, `expected map, got ${describeValueType(value)}`);
     }
   }
 
   #map(value: ValueMap, map: MapType, path: FieldPath): void {
     for (const [key, child] of value) {
       const childPath = [...path, field(key)];
-      const type = keyType(map, key);
+      const type = findKeyType(map, key);
       if (type === undefined) {
         this.#found("undeclared", childPath, "field not declared in schema");
         if (this.#goesOn) continue;
         return;
       }
-      this.value(child, type, childPath);
+      this.validateValue(child, type, childPath);
     }
   }
 
   #list(value: ValueList, list: ListType, path: FieldPath): void {
-    const seen = new Map<string, number>();
-    const elements = list.relationship === "associative" ? itemElements(value, list, this.#schema) : [];
+    const countsByItemId = new Map<string, number>();
+    const elements = list.relationship === "associative" ? getItemElements(value, list, this.#schema) : [];
     for (const [index, item] of value.entries()) {
       let element: PathElement = { kind: "index", index };
-      const answer = elements[index];
-      if (answer !== undefined) {
-        if (isProblem(answer)) {
-          this.#report({ kind: "noElement", path, message: `element ${index}: ${answer.problem}`, item: { element, equalBefore: 0 } });
+      const elementResult = elements[index];
+      if (elementResult !== undefined) {
+        if (isElementProblem(elementResult)) {
+          this.#report({
+            kind: "noElement",
+            path,
+            message: `element ${index}: ${elementResult.problem}`,
+            item: { element, earlierDuplicateCount: 0 },
+          });
           if (this.#goesOn) continue;
           return;
         }
-        element = answer.element;
-        const equalBefore = seen.get(answer.id) ?? 0;
-        if (equalBefore > 0 && !this.#allowDuplicates) {
+        element = elementResult.element;
+        const earlierDuplicateCount = countsByItemId.get(elementResult.id) ?? 0;
+        if (earlierDuplicateCount > 0 && !this.#allowDuplicates) {
           const message = `duplicate entries for key ${printElement(element)}`;
-          this.#report({ kind: "duplicate", path, message, item: { element, equalBefore } });
+          this.#report({ kind: "duplicate", path, message, item: { element, earlierDuplicateCount } });
         }
-        seen.set(answer.id, equalBefore + 1);
+        countsByItemId.set(elementResult.id, earlierDuplicateCount + 1);
       }
-      this.value(item, list.element, [...path, element]);
+      this.validateValue(item, list.element, [...path, element]);
     }
   }
 
@@ -128,7 +140,7 @@ function fitsScalar(scalar: NonNullable<Atom["scalar"]>, value: Value): boolean 
 
 const scalarNames = { numeric: "numeric (int or float)", string: "string", boolean: "boolean", untyped: "any scalar" } as const;
 
-function kindName(value: Value): string {
+function describeValueType(value: Value): string {
   if (value instanceof Map) return "map";
   if (Array.isArray(value)) return "list";
   return typeof value === "bigint" ? "number" : typeof value;

@@ -17,22 +17,25 @@ export class Cursor {
     return this.pos - this.lineStart;
   }
 
-  /** The character `ahead` units further on. */
-  peek(ahead = 0): number {
-    const at = this.pos + ahead;
-    return at < this.text.length ? this.text.charCodeAt(at) : 0;
+  /** The character code at `distance` UTF-16 code units after the cursor; 0 past the end of the text. */
+  peek(distance = 0): number {
+    const offset = this.pos + distance;
+    return offset < this.text.length ? this.text.charCodeAt(offset) : 0;
   }
 
   /** Consumes a line break and returns its normalized form: LS and PS unchanged, all others as LF. */
-  takeBreak(): string {
+  consumeLineBreak(): string {
     const code = this.peek();
-    this.pos += code === carriageReturn ? this.lengthOfReturn() : 1;
+    this.pos += code === carriageReturn ? this.measureCarriageReturn() : 1;
     this.lineStart = this.pos;
     return code === lineSeparator ? "\u2028" : code === paragraphSeparator ? "\u2029" : "\n";
   }
 
-  /** kubectl cuts the text into lines first, where one carriage return before the line feed is lost. */
-  private lengthOfReturn(): number {
+  /**
+   * The length of the line break that starts with the CR at the cursor. CR CR LF is one break, because kubectl first splits the text into
+   * lines, which drops one CR before each LF.
+   */
+  private measureCarriageReturn(): number {
     if (this.peek(1) === lineFeed) return 2;
     return this.peek(1) === carriageReturn && this.peek(2) === lineFeed ? 3 : 1;
   }
@@ -41,8 +44,8 @@ export class Cursor {
     while (!isBreakOrEnd(this.peek())) this.pos++;
   }
 
-  /** Whether a line starts here with `---` or `...` alone. */
-  atDocumentMarker(): boolean {
+  /** Whether the cursor is at a `---` or `...` document marker at the start of a line. */
+  isAtDocumentMarker(): boolean {
     const code = this.peek();
     return (
       (code === dash || code === dot) && this.column === 0 && this.peek(1) === code && this.peek(2) === code && isBlankOrEnd(this.peek(3))
@@ -86,27 +89,28 @@ export function isDigit(code: number): boolean {
   return code >= 0x30 && code <= 0x39;
 }
 
-/** Letters, digits, `_` and `-`: what names of anchors and tag handles are made of. */
-export function isWord(code: number): boolean {
+/** Whether a character may occur in an anchor name or tag handle: a letter, a digit, `_` or `-`. */
+export function isWordCharacter(code: number): boolean {
   return isDigit(code) || (code >= 0x41 && code <= 0x5a) || (code >= 0x61 && code <= 0x7a) || code === 0x5f || code === dash;
 }
 
 /** The offset of the next line break, or of the end of the text. */
-export function endOfLine(text: string, from: number): number {
-  let end = from;
+export function findLineEnd(text: string, startOffset: number): number {
+  let end = startOffset;
   while (end < text.length && !isBreak(text.charCodeAt(end))) end++;
   return end;
 }
 
-/** The first character that no YAML text may hold, or −1. */
-export function forbiddenCharacter(text: string, from: number): number {
-  for (let at = from; at < text.length; at++) {
-    const code = text.charCodeAt(at);
-    if (code < space ? code !== tab && code !== lineFeed && code !== carriageReturn : code >= 0x7f && isForbiddenAbove(code)) return at;
+/** The offset of the first character that YAML forbids, or −1 if there is none. */
+export function findForbiddenCharacter(text: string, startOffset: number): number {
+  for (let offset = startOffset; offset < text.length; offset++) {
+    const code = text.charCodeAt(offset);
+    if (code < space ? code !== tab && code !== lineFeed && code !== carriageReturn : code >= 0x7f && isForbiddenHighCode(code))
+      return offset;
   }
   return -1;
 }
 
-function isForbiddenAbove(code: number): boolean {
+function isForbiddenHighCode(code: number): boolean {
   return (code < 0xa0 && code !== nextLine) || code === 0xfffe || code === 0xffff;
 }

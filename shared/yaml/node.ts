@@ -10,22 +10,22 @@ export type YamlNode = ScalarNode | MapNode | ListNode | AliasNode;
 interface NodeBase {
   /** Where the node's anchor, tag or content starts, whichever comes first. */
   readonly start: number;
-  /** The end of its content, without the line break and comment after it. */
+  /** The offset at which the node's content ends, excluding any trailing comment and line break. */
   readonly end: number;
   readonly anchor: string | undefined;
-  /** Resolved: `!!str` is `tag:yaml.org,2002:str`. */
+  /** The node's tag in expanded form: `!!str` becomes `tag:yaml.org,2002:str`. */
   readonly tag: string | undefined;
   /** The aliases that refer to this node. */
   readonly uses: AliasNode[];
 }
 
-/** `json`: a number of a JSON text; `absent`: nothing is written where a value could be. */
+/** How a scalar is written. `json`: a number in a JSON text. `absent`: an omitted value, as after `key:`. */
 export type ScalarStyle = "plain" | "single" | "double" | "literal" | "folded" | "json" | "absent";
 
 export interface ScalarNode extends NodeBase {
   readonly kind: "scalar";
   readonly style: ScalarStyle;
-  /** The content with quotes, escapes and folding undone. */
+  /** The scalar's content, without quotes and with escapes and line folding resolved. */
   readonly text: string;
 }
 
@@ -35,19 +35,19 @@ export interface AliasNode extends NodeBase {
   readonly target: YamlNode;
 }
 
-interface Collection extends NodeBase {
-  /** Written with brackets. */
+interface CollectionBase extends NodeBase {
+  /** Whether the collection is written in flow style, with brackets or braces. */
   readonly flow: boolean;
-  readonly entries: Entry[];
+  readonly entries: CollectionEntry[];
 }
 
-/** `value` is filled in when the node is evaluated. */
-export interface MapNode extends Collection {
+/** A YAML mapping. `value` is set when the node is evaluated. */
+export interface MapNode extends CollectionBase {
   readonly kind: "map";
   value?: Map<string, Value>;
 }
 
-export interface ListNode extends Collection {
+export interface ListNode extends CollectionBase {
   readonly kind: "list";
   value?: Value[];
 }
@@ -55,24 +55,24 @@ export interface ListNode extends Collection {
 export type CollectionNode = MapNode | ListNode;
 
 /** A key with its value, or a list item. */
-export interface Entry {
-  /** Where the entry starts: at its `?` or dash where it has one, else at its key or item. */
+export interface CollectionEntry {
+  /** The offset of the entry's `?` or dash if it has one, or else of its key or item. */
   readonly start: number;
   readonly key: YamlNode | undefined;
   readonly value: YamlNode;
   /** The offset of the comma after the entry, in a flow collection. */
-  comma: number | undefined;
-  /** The key as it reads in JSON; filled in when the map is evaluated. Undefined for list items and for `<<`. */
+  commaOffset: number | undefined;
+  /** The key converted to a JSON string, set when the map is evaluated. Undefined for list items and for the merge key `<<`. */
   name?: string;
-  /** `<<`: the value's keys are written into the map here; filled in when the map is evaluated. */
+  /** Whether the key is the YAML merge key `<<`, which copies its value's entries into the map. Set when the map is evaluated. */
   merge?: boolean;
 }
 
 /** The node that an alias refers to, else the node itself. */
 export function resolveAlias(node: YamlNode): ScalarNode | CollectionNode {
-  let at = node;
-  while (at.kind === "alias") at = at.target;
-  return at;
+  let currentNode = node;
+  while (currentNode.kind === "alias") currentNode = currentNode.target;
+  return currentNode;
 }
 
 /** A parse error at a text range. Callers of the parser must catch it. */

@@ -1,106 +1,109 @@
 /**
- * Parses JSON into the same tree as YAML, for texts that kubectl reads as JSON: there `\/`, surrogate escapes and tabs are fine, `1e400` is
- * not a string.
+ * Parses JSON into the same syntax tree as YAML, for texts that kubectl reads as JSON. Unlike YAML, JSON allows `\/`, surrogate escapes and
+ * tabs, and does not read `1e400` as a string.
  * Invariant: accepts exactly JSON's grammar; nesting is bounded; throws nothing but YamlError.
  * Counterpart in Go: encoding/json's Decoder.
  */
-import { maxDepth } from "../fieldpath/value.ts";
-import { type Entry, type ScalarNode, type ScalarStyle, YamlError, type YamlNode } from "./node.ts";
+import { maxNestingDepth } from "../fieldpath/value.ts";
+import { type CollectionEntry, type ScalarNode, type ScalarStyle, YamlError, type YamlNode } from "./node.ts";
 
-/** Whether kubectl would try JSON first: the text starts with a brace, within the part of it that kubectl looks at. */
+/**
+ * Whether kubectl would try to parse the text as JSON first: its first non-blank character is `{` and lies within the first 4096
+ * characters.
+ */
 export function looksLikeJson(text: string): boolean {
   const start = text.search(/\S|\ufeff/);
   return start >= 0 && start < 4096 && text.charCodeAt(start) === 0x7b;
 }
 
-/** The value that starts at `from` and where it ends; root undefined where only blanks are left. */
-export function parseJsonTree(text: string, from: number): { readonly root: YamlNode | undefined; readonly end: number } {
-  const reader = new JsonTreeReader(text, from);
-  if (reader.atEnd()) return { root: undefined, end: text.length };
-  const root = reader.value(0);
+/** Parses the JSON value at `startOffset` and returns it with its end offset. `root` is undefined if only whitespace remains. */
+export function parseJsonTree(text: string, startOffset: number): { readonly root: YamlNode | undefined; readonly end: number } {
+  const reader = new JsonTreeReader(text, startOffset);
+  if (reader.isAtEnd()) return { root: undefined, end: text.length };
+  const root = reader.readValue(0);
   return { root, end: root.end };
 }
 
-const blanks = /[ \t\r\n]*/y;
-const numbers = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?/y;
-const words = /true|false|null/y;
+const whitespacePattern = /[ \t\r\n]*/y;
+const numberPattern = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?/y;
+const literalPattern = /true|false|null/y;
 
 class JsonTreeReader {
   private readonly text: string;
   private pos: number;
 
-  constructor(text: string, from: number) {
+  constructor(text: string, startOffset: number) {
     this.text = text;
-    this.pos = from;
-    this.take(blanks);
+    this.pos = startOffset;
+    this.consumeMatch(whitespacePattern);
   }
 
-  atEnd(): boolean {
+  isAtEnd(): boolean {
     return this.pos === this.text.length;
   }
 
-  value(depth: number): YamlNode {
-    if (depth > maxDepth) throw new YamlError("too-deep", `nested deeper than ${maxDepth} levels`, this.pos, this.pos + 1);
+  readValue(depth: number): YamlNode {
+    if (depth > maxNestingDepth) throw new YamlError("too-deep", `nested deeper than ${maxNestingDepth} levels`, this.pos, this.pos + 1);
     switch (this.text.charAt(this.pos)) {
       case "{":
-        return this.collection("map", "}", depth);
+        return this.readCollection("map", "}", depth);
       case "[":
-        return this.collection("list", "]", depth);
+        return this.readCollection("list", "]", depth);
       case '"':
-        return this.string();
+        return this.readString();
     }
     const start = this.pos;
-    const number = this.take(numbers);
-    if (number !== "") return this.scalar(start, number, "json");
-    const word = this.take(words);
-    if (word !== "") return this.scalar(start, word, "plain");
-    throw this.unexpected();
+    const numberText = this.consumeMatch(numberPattern);
+    if (numberText !== "") return this.createScalarNode(start, numberText, "json");
+    const literalText = this.consumeMatch(literalPattern);
+    if (literalText !== "") return this.createScalarNode(start, literalText, "plain");
+    throw this.createSyntaxError();
   }
 
-  private collection(kind: "map" | "list", close: string, depth: number): YamlNode {
+  private readCollection(kind: "map" | "list", closingBracket: string, depth: number): YamlNode {
     const start = this.pos++;
-    const entries: Entry[] = [];
-    this.take(blanks);
-    if (!this.skip(close)) {
+    const entries: CollectionEntry[] = [];
+    this.consumeMatch(whitespacePattern);
+    if (!this.consumeCharacter(closingBracket)) {
       for (;;) {
-        const entry = this.entry(kind, depth);
+        const entry = this.readEntry(kind, depth);
         entries.push(entry);
-        this.take(blanks);
-        const end = this.pos;
-        if (this.skip(close)) break;
-        if (!this.skip(",")) throw this.unexpected();
-        entry.comma = end;
-        this.take(blanks);
+        this.consumeMatch(whitespacePattern);
+        const entryEnd = this.pos;
+        if (this.consumeCharacter(closingBracket)) break;
+        if (!this.consumeCharacter(",")) throw this.createSyntaxError();
+        entry.commaOffset = entryEnd;
+        this.consumeMatch(whitespacePattern);
       }
     }
     return { kind, start, end: this.pos, anchor: undefined, tag: undefined, uses: [], flow: true, entries };
   }
 
-  private entry(kind: "map" | "list", depth: number): Entry {
+  private readEntry(kind: "map" | "list", depth: number): CollectionEntry {
     const start = this.pos;
-    if (kind === "list") return { start, key: undefined, value: this.value(depth + 1), comma: undefined };
-    const key = this.string();
-    this.take(blanks);
-    if (!this.skip(":")) throw this.unexpected();
-    this.take(blanks);
-    return { start, key, value: this.value(depth + 1), comma: undefined };
+    if (kind === "list") return { start, key: undefined, value: this.readValue(depth + 1), commaOffset: undefined };
+    const key = this.readString();
+    this.consumeMatch(whitespacePattern);
+    if (!this.consumeCharacter(":")) throw this.createSyntaxError();
+    this.consumeMatch(whitespacePattern);
+    return { start, key, value: this.readValue(depth + 1), commaOffset: undefined };
   }
 
-  private string(): ScalarNode {
+  private readString(): ScalarNode {
     const start = this.pos;
-    if (!this.skip('"')) throw this.unexpected();
-    let escapes = false;
+    if (!this.consumeCharacter('"')) throw this.createSyntaxError();
+    let hasEscapes = false;
     for (let code = this.text.charCodeAt(this.pos); code !== 0x22; code = this.text.charCodeAt(this.pos)) {
-      if (!(code >= 0x20)) throw this.unexpected();
-      if (code === 0x5c) escapes = true;
+      if (!(code >= 0x20)) throw this.createSyntaxError();
+      if (code === 0x5c) hasEscapes = true;
       this.pos += code === 0x5c ? 2 : 1;
     }
     this.pos++;
-    const text = escapes ? this.unescaped(start) : this.text.slice(start + 1, this.pos - 1);
-    return this.scalar(start, text.replace(loneSurrogates, "\ufffd"), "double");
+    const text = hasEscapes ? this.unescapeString(start) : this.text.slice(start + 1, this.pos - 1);
+    return this.createScalarNode(start, text.replace(loneSurrogates, "\ufffd"), "double");
   }
 
-  private unescaped(start: number): string {
+  private unescapeString(start: number): string {
     try {
       return JSON.parse(this.text.slice(start, this.pos));
     } catch {
@@ -108,24 +111,24 @@ class JsonTreeReader {
     }
   }
 
-  private scalar(start: number, text: string, style: ScalarStyle): ScalarNode {
+  private createScalarNode(start: number, text: string, style: ScalarStyle): ScalarNode {
     return { kind: "scalar", start, end: this.pos, anchor: undefined, tag: undefined, uses: [], style, text };
   }
 
-  private take(pattern: RegExp): string {
+  private consumeMatch(pattern: RegExp): string {
     pattern.lastIndex = this.pos;
-    const [found = ""] = pattern.exec(this.text) ?? [];
-    this.pos += found.length;
-    return found;
+    const [matchedText = ""] = pattern.exec(this.text) ?? [];
+    this.pos += matchedText.length;
+    return matchedText;
   }
 
-  private skip(character: string): boolean {
+  private consumeCharacter(character: string): boolean {
     if (this.text.charAt(this.pos) !== character) return false;
     this.pos++;
     return true;
   }
 
-  private unexpected(): YamlError {
+  private createSyntaxError(): YamlError {
     return new YamlError("syntax", "this is no JSON", this.pos, this.pos + 1);
   }
 }

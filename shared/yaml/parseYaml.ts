@@ -3,28 +3,29 @@
  * Invariant: only the first document of the text is read; nesting is bounded; throws nothing but YamlError.
  * Counterpart in Go: go-yaml v2 parserc.go and the node tree of decode.go.
  */
-import { maxDepth } from "../fieldpath/value.ts";
-import { forbiddenCharacter } from "./cursor.ts";
-import { type AliasNode, type CollectionNode, type Entry, type ScalarStyle, YamlError, type YamlNode } from "./node.ts";
+import { maxNestingDepth } from "../fieldpath/value.ts";
+import { findForbiddenCharacter } from "./cursor.ts";
+import { type AliasNode, type CollectionEntry, type CollectionNode, type ScalarStyle, YamlError, type YamlNode } from "./node.ts";
 import { Scanner, type Token, type TokenKind } from "./scanner.ts";
 
 export interface ParsedYaml {
-  /** Undefined where the text holds nothing but blanks and comments. */
+  /** The document's root node; undefined if the text has only whitespace and comments, or could not be parsed. */
   readonly root: YamlNode | undefined;
   readonly error: YamlError | undefined;
-  /** Where the document ends; what follows `...` or a closed root is lost. */
+  /** The offset at which the document ends. Any text after a `...` marker or after the complete root node is not parsed. */
   readonly end: number;
   /** Whether a template expression (`{{`) occurred in the text parsed so far. */
   readonly sawTemplate: boolean;
 }
 
-/** The tree of the document that starts at `from`. */
-export function parseYaml(text: string, from: number): ParsedYaml {
-  const scanner = new Scanner(text, from);
+/** Parses the YAML document that starts at `startOffset` into a syntax tree. */
+export function parseYaml(text: string, startOffset: number): ParsedYaml {
+  const scanner = new Scanner(text, startOffset);
   try {
-    const forbidden = forbiddenCharacter(text, from);
-    if (forbidden >= 0) throw new YamlError("syntax", "control characters are not allowed in YAML", forbidden, forbidden + 1);
-    const { root, end } = new Parser(scanner).document();
+    const forbiddenOffset = findForbiddenCharacter(text, startOffset);
+    if (forbiddenOffset >= 0)
+      throw new YamlError("syntax", "control characters are not allowed in YAML", forbiddenOffset, forbiddenOffset + 1);
+    const { root, end } = new Parser(scanner).parseDocument();
     return { root, error: undefined, end, sawTemplate: scanner.sawTemplate };
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
@@ -32,8 +33,8 @@ export function parseYaml(text: string, from: number): ParsedYaml {
   }
 }
 
-/** Anchor and tag in front of a node. */
-interface Properties {
+/** The anchor and tag that precede a YAML node. */
+interface NodeProperties {
   readonly start: number;
   readonly end: number;
   readonly anchor: string | undefined;
@@ -42,22 +43,22 @@ interface Properties {
 
 class Parser {
   private readonly scanner: Scanner;
-  private readonly anchors: Map<string, YamlNode> = new Map();
-  /** Keys and indexes of the nodes that are being read, for messages. */
+  private readonly nodesByAnchor: Map<string, YamlNode> = new Map();
+  /** The keys and list indexes that lead to the node being parsed, for error messages. */
   private readonly path: (string | number)[] = [];
 
   constructor(scanner: Scanner) {
     this.scanner = scanner;
   }
 
-  document(): { readonly root: YamlNode | undefined; readonly end: number } {
-    const first = this.scanner.peek();
-    if (first.kind === "end") return { root: undefined, end: first.end };
-    if (first.kind === "documentStart") {
+  parseDocument(): { readonly root: YamlNode | undefined; readonly end: number } {
+    const firstToken = this.scanner.peek();
+    if (firstToken.kind === "end") return { root: undefined, end: firstToken.end };
+    if (firstToken.kind === "documentStart") {
       this.scanner.next();
-      if (this.nextIs("end", "documentStart", "documentEnd")) return { root: undefined, end: first.end };
+      if (this.nextIs("end", "documentStart", "documentEnd")) return { root: undefined, end: firstToken.end };
     }
-    const root = this.node(true, false);
+    const root = this.parseNode(true, false);
     return { root, end: this.nextIs("documentEnd") ? this.scanner.peek().start : root.end };
   }
 
@@ -65,33 +66,37 @@ class Parser {
     return kinds.includes(this.scanner.peek().kind);
   }
 
-  /** `inBlock`: a block collection may start here. `dashes`: so may a list that is not indented below its key. */
-  private node(inBlock: boolean, dashes: boolean): YamlNode {
-    const first = this.scanner.peek();
-    if (first.kind === "alias") return this.alias(this.scanner.next());
-    const properties = this.properties(first.start);
+  /**
+   * Parses any node. `inBlock`: a block collection may start here. `allowsUnindentedList`: a list may start here with its dashes in the
+   * same column as its parent key.
+   */
+  private parseNode(inBlock: boolean, allowsUnindentedList: boolean): YamlNode {
+    const firstToken = this.scanner.peek();
+    if (firstToken.kind === "alias") return this.parseAlias(this.scanner.next());
+    const properties = this.parseProperties(firstToken.start);
     const token = this.scanner.peek();
-    if (dashes && token.kind === "dash") return this.blockList(properties, false);
+    if (allowsUnindentedList && token.kind === "dash") return this.parseBlockList(properties, false);
     switch (token.kind) {
       case "scalar":
         this.scanner.next();
-        return this.scalar(properties, token.end, token.text, token.style);
+        return this.createScalarNode(properties, token.end, token.text, token.style);
       case "flowListStart":
-        return this.flowList(properties);
+        return this.parseFlowList(properties);
       case "flowMapStart":
-        return this.flowMap(properties);
+        return this.parseFlowMap(properties);
       case "blockListStart":
-        if (inBlock) return this.blockList(properties, true);
+        if (inBlock) return this.parseBlockList(properties, true);
         break;
       case "blockMapStart":
-        if (inBlock) return this.blockMap(properties);
+        if (inBlock) return this.parseBlockMap(properties);
         break;
     }
-    if (properties.anchor !== undefined || properties.tag !== undefined) return this.scalar(properties, properties.end, "", "absent");
-    throw unexpected(token);
+    if (properties.anchor !== undefined || properties.tag !== undefined)
+      return this.createScalarNode(properties, properties.end, "", "absent");
+    throw createUnexpectedTokenError(token);
   }
 
-  private properties(start: number): Properties {
+  private parseProperties(start: number): NodeProperties {
     let anchor: string | undefined;
     let tag: string | undefined;
     let end = start;
@@ -105,10 +110,10 @@ class Parser {
     }
   }
 
-  private alias(token: Token): AliasNode {
+  private parseAlias(token: Token): AliasNode {
     const { start, end, text: name } = token;
-    const target = this.anchors.get(name);
-    if (target === undefined) throw errorAt(token, "no anchor of this name stands before the alias in its document");
+    const target = this.nodesByAnchor.get(name);
+    if (target === undefined) throw createSyntaxError(token, "no anchor of this name stands before the alias in its document");
     const node: AliasNode = { kind: "alias", start, end, anchor: undefined, tag: undefined, uses: [], name, target };
     target.uses.push(node);
     return node;
@@ -116,151 +121,165 @@ class Parser {
 
   /** Registers the node's anchor for later aliases. */
   private withAnchor<N extends YamlNode>(node: N): N {
-    if (node.anchor !== undefined) this.anchors.set(node.anchor, node);
+    if (node.anchor !== undefined) this.nodesByAnchor.set(node.anchor, node);
     return node;
   }
 
-  private scalar({ start, anchor, tag }: Properties, end: number, text: string, style: ScalarStyle): YamlNode {
+  private createScalarNode({ start, anchor, tag }: NodeProperties, end: number, text: string, style: ScalarStyle): YamlNode {
     return this.withAnchor({ kind: "scalar", start, end, anchor, tag, uses: [], style, text });
   }
 
-  private absent(offset: number): YamlNode {
+  private createAbsentNode(offset: number): YamlNode {
     return { kind: "scalar", start: offset, end: offset, anchor: undefined, tag: undefined, uses: [], style: "absent", text: "" };
   }
 
-  private collection(kind: CollectionNode["kind"], { start, anchor, tag }: Properties, flow: boolean): OpenCollection {
-    return this.withAnchor({ kind, start, end: start, anchor, tag, uses: [], flow, entries: [] as Entry[] });
+  private createCollectionNode(kind: CollectionNode["kind"], { start, anchor, tag }: NodeProperties, flow: boolean): OpenCollection {
+    return this.withAnchor({ kind, start, end: start, anchor, tag, uses: [], flow, entries: [] as CollectionEntry[] });
   }
 
-  /** Reads a part of a collection; `step` is the part's key or index. */
-  private readPart<T>(step: string | number, read: () => T): T {
+  /** Runs `parse` for a child of a collection and enforces the nesting limit. `step` is the child's key or index. */
+  private parseChild<T>(step: string | number, parse: () => T): T {
     this.path.push(step);
-    if (this.path.length > maxDepth) {
+    if (this.path.length > maxNestingDepth) {
       const token = this.scanner.peek();
-      throw new YamlError("too-deep", `nested deeper than ${maxDepth} levels at ${shortened(this.path)}`, token.start, token.end);
+      throw new YamlError(
+        "too-deep",
+        `nested deeper than ${maxNestingDepth} levels at ${formatShortenedPath(this.path)}`,
+        token.start,
+        token.end,
+      );
     }
-    const part = read();
+    const child = parse();
     this.path.pop();
-    return part;
+    return child;
   }
 
-  private key(inBlock: boolean): YamlNode {
-    return this.readPart("?", () => this.node(inBlock, inBlock));
+  private parseKey(inBlock: boolean): YamlNode {
+    return this.parseChild("?", () => this.parseNode(inBlock, inBlock));
   }
 
-  private blockList(properties: Properties, indented: boolean): YamlNode {
-    const list = this.collection("list", properties, false);
-    if (indented) this.scanner.next();
+  private parseBlockList(properties: NodeProperties, isIndented: boolean): YamlNode {
+    const list = this.createCollectionNode("list", properties, false);
+    if (isIndented) this.scanner.next();
     while (this.nextIs("dash")) {
       const dash = this.scanner.next();
-      const none = indented ? this.nextIs("dash", "blockEnd") : this.nextIs("dash", "key", "value", "blockEnd");
-      const value = none ? this.absent(dash.end) : this.readPart(list.entries.length, () => this.node(true, false));
-      list.entries.push({ start: dash.start, key: undefined, value, comma: undefined });
+      const isValueAbsent = isIndented ? this.nextIs("dash", "blockEnd") : this.nextIs("dash", "key", "value", "blockEnd");
+      const value = isValueAbsent
+        ? this.createAbsentNode(dash.end)
+        : this.parseChild(list.entries.length, () => this.parseNode(true, false));
+      list.entries.push({ start: dash.start, key: undefined, value, commaOffset: undefined });
       list.end = value.end;
     }
-    if (!indented) return list;
-    const end = this.scanner.next();
-    if (end.kind !== "blockEnd") throw unexpected(end, "a dash or the end of the list");
+    if (!isIndented) return list;
+    const endToken = this.scanner.next();
+    if (endToken.kind !== "blockEnd") throw createUnexpectedTokenError(endToken, "a dash or the end of the list");
     return list;
   }
 
-  private blockMap(properties: Properties): YamlNode {
-    const map = this.collection("map", properties, false);
+  private parseBlockMap(properties: NodeProperties): YamlNode {
+    const map = this.createCollectionNode("map", properties, false);
     this.scanner.next();
     for (;;) {
-      const mark = this.scanner.next();
-      if (mark.kind === "blockEnd") return map;
-      if (mark.kind !== "key") throw unexpected(mark, "a key");
-      const key = this.nextIs("key", "value", "blockEnd") ? this.absent(mark.end) : this.key(true);
-      let value = this.absent(key.end);
+      const keyToken = this.scanner.next();
+      if (keyToken.kind === "blockEnd") return map;
+      if (keyToken.kind !== "key") throw createUnexpectedTokenError(keyToken, "a key");
+      const key = this.nextIs("key", "value", "blockEnd") ? this.createAbsentNode(keyToken.end) : this.parseKey(true);
+      let value = this.createAbsentNode(key.end);
       if (this.nextIs("value")) {
         const colon = this.scanner.next();
-        const none = this.nextIs("key", "value", "blockEnd");
-        value = none ? this.absent(colon.end) : this.readPart(describeKey(key), () => this.node(true, true));
+        const isValueAbsent = this.nextIs("key", "value", "blockEnd");
+        value = isValueAbsent ? this.createAbsentNode(colon.end) : this.parseChild(describeKey(key), () => this.parseNode(true, true));
       }
-      map.entries.push({ start: mark.start, key, value, comma: undefined });
+      map.entries.push({ start: keyToken.start, key, value, commaOffset: undefined });
       map.end = value.end;
     }
   }
 
-  private flowList(properties: Properties): YamlNode {
-    const list = this.collection("list", properties, true);
-    this.entriesUntil("flowListEnd", list, () => {
-      const mark = this.scanner.peek();
-      const value = this.readPart(list.entries.length, () => (mark.kind === "key" ? this.singlePair() : this.node(false, false)));
-      return { start: value.start, key: undefined, value, comma: undefined };
+  private parseFlowList(properties: NodeProperties): YamlNode {
+    const list = this.createCollectionNode("list", properties, true);
+    this.parseEntriesUntil("flowListEnd", list, () => {
+      const firstToken = this.scanner.peek();
+      const value = this.parseChild(list.entries.length, () =>
+        firstToken.kind === "key" ? this.parseSinglePairMap() : this.parseNode(false, false),
+      );
+      return { start: value.start, key: undefined, value, commaOffset: undefined };
     });
     return list;
   }
 
-  /** `[key: value]`: a map with one key, without braces. */
-  private singlePair(): YamlNode {
+  /** Parses the `key: value` in `[key: value]`, which is a single-entry map without braces. */
+  private parseSinglePairMap(): YamlNode {
     const { start } = this.scanner.peek();
-    const map = this.collection("map", { start, end: start, anchor: undefined, tag: undefined }, true);
-    const entry = this.flowEntry("flowListEnd");
+    const map = this.createCollectionNode("map", { start, end: start, anchor: undefined, tag: undefined }, true);
+    const entry = this.parseFlowEntry("flowListEnd");
     map.entries.push(entry);
     map.end = entry.value.end;
     return map;
   }
 
-  private flowMap(properties: Properties): YamlNode {
-    const map = this.collection("map", properties, true);
-    this.entriesUntil("flowMapEnd", map, () => {
-      if (this.nextIs("key")) return this.flowEntry("flowMapEnd");
-      const key = this.key(false);
-      return { start: key.start, key, value: this.absent(key.end), comma: undefined };
+  private parseFlowMap(properties: NodeProperties): YamlNode {
+    const map = this.createCollectionNode("map", properties, true);
+    this.parseEntriesUntil("flowMapEnd", map, () => {
+      if (this.nextIs("key")) return this.parseFlowEntry("flowMapEnd");
+      const key = this.parseKey(false);
+      return { start: key.start, key, value: this.createAbsentNode(key.end), commaOffset: undefined };
     });
     return map;
   }
 
-  private flowEntry(close: TokenKind): Entry {
-    const mark = this.scanner.next();
-    const key = this.nextIs("value", "comma", close) ? this.absent(mark.end) : this.key(false);
-    if (!this.nextIs("value")) return { start: mark.start, key, value: this.absent(key.end), comma: undefined };
+  private parseFlowEntry(closingKind: TokenKind): CollectionEntry {
+    const keyToken = this.scanner.next();
+    const key = this.nextIs("value", "comma", closingKind) ? this.createAbsentNode(keyToken.end) : this.parseKey(false);
+    if (!this.nextIs("value")) return { start: keyToken.start, key, value: this.createAbsentNode(key.end), commaOffset: undefined };
     const colon = this.scanner.next();
-    const value = this.nextIs("comma", close) ? this.absent(colon.end) : this.readPart(describeKey(key), () => this.node(false, false));
-    return { start: mark.start, key, value, comma: undefined };
+    const value = this.nextIs("comma", closingKind)
+      ? this.createAbsentNode(colon.end)
+      : this.parseChild(describeKey(key), () => this.parseNode(false, false));
+    return { start: keyToken.start, key, value, commaOffset: undefined };
   }
 
-  private entriesUntil(close: TokenKind, into: OpenCollection, read: () => Entry): void {
-    const opening = this.scanner.next();
-    while (!this.nextIs(close)) {
-      const last = into.entries.at(-1);
-      if (last !== undefined) {
+  private parseEntriesUntil(closingKind: TokenKind, flowCollection: OpenCollection, parseEntry: () => CollectionEntry): void {
+    const openingToken = this.scanner.next();
+    while (!this.nextIs(closingKind)) {
+      const previousEntry = flowCollection.entries.at(-1);
+      if (previousEntry !== undefined) {
         const token = this.scanner.next();
-        const bracket = bracketName(opening);
-        if (token.kind === "end") throw errorAt(opening, `this ${bracket} is never closed`);
-        if (token.kind !== "comma") throw unexpected(token, `a comma or the end of the ${bracket}`);
-        last.comma = token.start;
-        if (this.nextIs(close)) break;
+        const bracket = describeBracket(openingToken);
+        if (token.kind === "end") throw createSyntaxError(openingToken, `this ${bracket} is never closed`);
+        if (token.kind !== "comma") throw createUnexpectedTokenError(token, `a comma or the end of the ${bracket}`);
+        previousEntry.commaOffset = token.start;
+        if (this.nextIs(closingKind)) break;
       }
-      if (this.nextIs("end")) throw errorAt(opening, `this ${bracketName(opening)} is never closed`);
-      into.entries.push(read());
+      if (this.nextIs("end")) throw createSyntaxError(openingToken, `this ${describeBracket(openingToken)} is never closed`);
+      flowCollection.entries.push(parseEntry());
     }
-    into.end = this.scanner.next().end;
+    flowCollection.end = this.scanner.next().end;
   }
 }
 
-function bracketName(opening: Token): string {
-  return opening.kind === "flowListStart" ? "bracket" : "brace";
+function describeBracket(openingToken: Token): string {
+  return openingToken.kind === "flowListStart" ? "bracket" : "brace";
 }
 
-/** A collection while it is being read. */
+/** A collection node that is still being parsed, so its `end` is mutable. */
 type OpenCollection = CollectionNode & { end: number };
 
 function describeKey(key: YamlNode): string {
   return key.kind === "scalar" ? key.text : "?";
 }
 
-function shortened(path: readonly (string | number)[]): string {
+function formatShortenedPath(path: readonly (string | number)[]): string {
   const print = (step: string | number): string => (typeof step === "number" ? `[${step}]` : `.${step}`);
   return `${path.slice(0, 5).map(print).join("")}…${path.slice(-2).map(print).join("")}`;
 }
 
-function errorAt(token: Token, message: string): YamlError {
+function createSyntaxError(token: Token, message: string): YamlError {
   return new YamlError("syntax", message, token.start, token.end);
 }
 
-function unexpected(token: Token, wanted = "a value"): YamlError {
-  return errorAt(token, token.kind === "end" ? `the text ends where ${wanted} is expected` : `${wanted} is expected here`);
+function createUnexpectedTokenError(token: Token, expectedText = "a value"): YamlError {
+  return createSyntaxError(
+    token,
+    token.kind === "end" ? `the text ends where ${expectedText} is expected` : `${expectedText} is expected here`,
+  );
 }

@@ -1,109 +1,115 @@
 /**
- * Reads plain, quoted and block scalars, from their first character on.
- * Invariant: a scalar's text is what go-yaml v2 makes of it: folding, escapes, and what it refuses (`\/`, surrogate escapes, tabs as indentation).
+ * Scans plain, quoted and block scalars. Each function starts at the scalar's first character.
+ * Invariant: folding and escapes give the same text as in go-yaml v2, and the same input is rejected (`\/`, surrogate escapes, tabs as
+ * indentation).
  * Counterpart in Go: go-yaml v2 scannerc.go.
  */
-import { type Cursor, endOfLine, hash, isBlank, isBlankOrEnd, isBreak, isBreakOrEnd, isDigit, space, tab } from "./cursor.ts";
+import { type Cursor, findLineEnd, hash, isBlank, isBlankOrEnd, isBreak, isBreakOrEnd, isDigit, space, tab } from "./cursor.ts";
 import { YamlError } from "./node.ts";
 
 export interface ScannedScalar {
   readonly text: string;
   readonly end: number;
-  /** The scalar ended on a later line, so that a new key may follow. */
-  readonly onNewLine: boolean;
+  /** Whether scanning the scalar moved past a line break, so that a new key may follow. */
+  readonly endsOnNewLine: boolean;
 }
 
 /** Scans a plain scalar. In block context, continuation lines must be indented to at least `minColumn`. */
-export function scanPlain(at: Cursor, minColumn: number, inFlow: boolean): ScannedScalar {
-  const start = at.pos;
+export function scanPlain(cursor: Cursor, minColumn: number, inFlow: boolean): ScannedScalar {
+  const start = cursor.pos;
   let text = "";
   let end = start;
-  let gap: Gap = noGap;
-  while (!at.atDocumentMarker() && at.peek() !== hash) {
-    const from = at.pos;
-    skipPlainWord(at, inFlow);
-    if (at.pos > from) {
-      text += gap.text + at.text.slice(from, at.pos);
-      end = at.pos;
-      gap = noGap;
+  let gap: FoldedWhitespace = noWhitespace;
+  while (!cursor.isAtDocumentMarker() && cursor.peek() !== hash) {
+    const wordStart = cursor.pos;
+    skipPlainWord(cursor, inFlow);
+    if (cursor.pos > wordStart) {
+      text += gap.text + cursor.text.slice(wordStart, cursor.pos);
+      end = cursor.pos;
+      gap = noWhitespace;
     }
-    if (!isBlank(at.peek()) && !isBreak(at.peek())) break;
-    gap = skipGap(at, false, minColumn);
-    if (!inFlow && at.column < minColumn) break;
+    if (!isBlank(cursor.peek()) && !isBreak(cursor.peek())) break;
+    gap = scanWhitespace(cursor, false, minColumn);
+    if (!inFlow && cursor.column < minColumn) break;
   }
-  return { text, end, onNewLine: gap.broken };
+  return { text, end, endsOnNewLine: gap.hasLineBreak };
 }
 
 /** A quoted scalar, from its opening to its closing quote. */
-export function scanQuoted(at: Cursor): ScannedScalar {
-  const start = at.pos;
-  const quote = at.peek();
-  const double = quote === 0x22;
-  at.pos++;
+export function scanQuoted(cursor: Cursor): ScannedScalar {
+  const start = cursor.pos;
+  const quote = cursor.peek();
+  const isDoubleQuoted = quote === 0x22;
+  cursor.pos++;
   let text = "";
   for (;;) {
-    if (at.atDocumentMarker()) throw new YamlError("syntax", "a quoted string is cut by a document marker", at.pos, at.pos + 3);
-    if (at.peek() === 0) throw new YamlError("syntax", "this quoted string has no closing quote", start, endOfLine(at.text, start));
-    let broken = false;
-    let from = at.pos;
-    for (let code = at.peek(); !isBlankOrEnd(code); code = at.peek()) {
-      if (code === quote && (double || at.peek(1) !== quote)) break;
+    if (cursor.isAtDocumentMarker())
+      throw new YamlError("syntax", "a quoted string is cut by a document marker", cursor.pos, cursor.pos + 3);
+    if (cursor.peek() === 0)
+      throw new YamlError("syntax", "this quoted string has no closing quote", start, findLineEnd(cursor.text, start));
+    let hasEscapedBreak = false;
+    let chunkStart = cursor.pos;
+    for (let code = cursor.peek(); !isBlankOrEnd(code); code = cursor.peek()) {
+      if (code === quote && (isDoubleQuoted || cursor.peek(1) !== quote)) break;
       if (code === quote) {
-        text += `${at.text.slice(from, at.pos)}'`;
-        at.pos += 2;
-        from = at.pos;
-      } else if (double && code === 0x5c) {
-        text += at.text.slice(from, at.pos);
-        if (isBreak(at.peek(1))) {
-          at.pos++;
-          at.takeBreak();
-          broken = true;
-        } else text += takeEscape(at);
-        from = at.pos;
-        if (broken) break;
-      } else at.pos++;
+        text += `${cursor.text.slice(chunkStart, cursor.pos)}'`;
+        cursor.pos += 2;
+        chunkStart = cursor.pos;
+      } else if (isDoubleQuoted && code === 0x5c) {
+        text += cursor.text.slice(chunkStart, cursor.pos);
+        if (isBreak(cursor.peek(1))) {
+          cursor.pos++;
+          cursor.consumeLineBreak();
+          hasEscapedBreak = true;
+        } else text += consumeEscape(cursor);
+        chunkStart = cursor.pos;
+        if (hasEscapedBreak) break;
+      } else cursor.pos++;
     }
-    text += at.text.slice(from, at.pos);
-    if (at.peek() === quote) break;
-    text += skipGap(at, broken, 0).text;
+    text += cursor.text.slice(chunkStart, cursor.pos);
+    if (cursor.peek() === quote) break;
+    text += scanWhitespace(cursor, hasEscapedBreak, 0).text;
   }
-  at.pos++;
-  return { text, end: at.pos, onNewLine: false };
+  cursor.pos++;
+  return { text, end: cursor.pos, endsOnNewLine: false };
 }
 
-interface Gap {
+interface FoldedWhitespace {
   /** The folded form of the whitespace between two words. */
   readonly text: string;
-  readonly broken: boolean;
+  readonly hasLineBreak: boolean;
 }
 
-const noGap: Gap = { text: "", broken: false };
+const noWhitespace: FoldedWhitespace = { text: "", hasLineBreak: false };
 
-/** Skips blanks and line breaks: one line break is a space, further ones stay. `broken`: an escaped line break came before. */
-function skipGap(at: Cursor, broken: boolean, minColumn: number): Gap {
-  const from = at.pos;
-  let first = broken ? "" : undefined;
-  let further = "";
-  for (let code = at.peek(); ; code = at.peek()) {
+/**
+ * Consumes the whitespace between two words of a scalar and folds it: a single line break becomes a space, and further line breaks are
+ * kept.
+ */
+function scanWhitespace(cursor: Cursor, followsEscapedBreak: boolean, minColumn: number): FoldedWhitespace {
+  const start = cursor.pos;
+  let firstBreak = followsEscapedBreak ? "" : undefined;
+  let furtherBreaks = "";
+  for (let code = cursor.peek(); ; code = cursor.peek()) {
     if (isBlank(code)) {
-      if (code === tab && first !== undefined && at.column < minColumn)
-        throw new YamlError("syntax", "a tab stands where only spaces may indent", at.pos, at.pos + 1);
-      at.pos++;
+      if (code === tab && firstBreak !== undefined && cursor.column < minColumn)
+        throw new YamlError("syntax", "a tab stands where only spaces may indent", cursor.pos, cursor.pos + 1);
+      cursor.pos++;
     } else if (isBreak(code)) {
-      const taken = at.takeBreak();
-      if (first === undefined) first = taken;
-      else further += taken;
+      const lineBreak = cursor.consumeLineBreak();
+      if (firstBreak === undefined) firstBreak = lineBreak;
+      else furtherBreaks += lineBreak;
     } else break;
   }
-  if (first === undefined) return { text: at.text.slice(from, at.pos), broken: false };
-  return { text: first === "\n" ? further || " " : first + further, broken: true };
+  if (firstBreak === undefined) return { text: cursor.text.slice(start, cursor.pos), hasLineBreak: false };
+  return { text: firstBreak === "\n" ? furtherBreaks || " " : firstBreak + furtherBreaks, hasLineBreak: true };
 }
 
-function skipPlainWord(at: Cursor, inFlow: boolean): void {
-  for (let code = at.peek(); !isBlankOrEnd(code); code = at.peek()) {
-    if (code === 0x3a && isBlankOrEnd(at.peek(1))) return;
+function skipPlainWord(cursor: Cursor, inFlow: boolean): void {
+  for (let code = cursor.peek(); !isBlankOrEnd(code); code = cursor.peek()) {
+    if (code === 0x3a && isBlankOrEnd(cursor.peek(1))) return;
     if (inFlow && (code === 0x2c || code === 0x3f || code === 0x5b || code === 0x5d || code === 0x7b || code === 0x7d)) return;
-    at.pos++;
+    cursor.pos++;
   }
 }
 
@@ -129,98 +135,99 @@ const simpleEscapes: ReadonlyMap<string, string> = new Map(
     P: "\u2029",
   }),
 );
-const escapeLengths: ReadonlyMap<string, number> = new Map([
+const hexDigitCountByEscape: ReadonlyMap<string, number> = new Map([
   ["x", 2],
   ["u", 4],
   ["U", 8],
 ]);
 
-function takeEscape(at: Cursor): string {
-  const start = at.pos;
-  const letter = at.text.charAt(start + 1);
-  const simple = simpleEscapes.get(letter);
-  const length = escapeLengths.get(letter) ?? 0;
-  at.pos += 2 + length;
-  if (simple !== undefined) return simple;
-  const digits = at.text.slice(start + 2, at.pos);
-  const code = /^[0-9A-Fa-f]+$/.test(digits) && digits.length === length ? Number.parseInt(digits, 16) : Number.NaN;
-  if (length > 0 && code <= 0x10ffff && (code < 0xd800 || code > 0xdfff)) return String.fromCodePoint(code);
-  const written = at.text.slice(start, length > 0 ? at.pos : start + 2);
-  throw new YamlError("syntax", "this is no escape that kubectl knows", start, start + written.length);
+function consumeEscape(cursor: Cursor): string {
+  const start = cursor.pos;
+  const letter = cursor.text.charAt(start + 1);
+  const simpleEscapeText = simpleEscapes.get(letter);
+  const hexDigitCount = hexDigitCountByEscape.get(letter) ?? 0;
+  cursor.pos += 2 + hexDigitCount;
+  if (simpleEscapeText !== undefined) return simpleEscapeText;
+  const digits = cursor.text.slice(start + 2, cursor.pos);
+  const code = /^[0-9A-Fa-f]+$/.test(digits) && digits.length === hexDigitCount ? Number.parseInt(digits, 16) : Number.NaN;
+  if (hexDigitCount > 0 && code <= 0x10ffff && (code < 0xd800 || code > 0xdfff)) return String.fromCodePoint(code);
+  const escapeText = cursor.text.slice(start, hexDigitCount > 0 ? cursor.pos : start + 2);
+  throw new YamlError("syntax", "this is no escape that kubectl knows", start, start + escapeText.length);
 }
 
 /**
- * A block scalar (`|`, `>`) within a block whose keys or dashes are at `parentColumn`. It ends with its last line of content, which with
- * `+` may be blank.
+ * Scans a block scalar (`|` or `>`) in a block whose keys or dashes are at `parentColumn`. The scalar ends with its last content line, or
+ * with its last blank line if it has the `+` indicator.
  */
-export function scanBlock(at: Cursor, parentColumn: number): ScannedScalar {
-  const literal = at.peek() === 0x7c;
-  const { chomp, indentation } = scanBlockHeader(at);
-  let end = at.pos;
-  if (isBreak(at.peek())) at.takeBreak();
+export function scanBlock(cursor: Cursor, parentColumn: number): ScannedScalar {
+  const isLiteral = cursor.peek() === 0x7c;
+  const { chomp, indentation } = scanBlockHeader(cursor);
+  let end = cursor.pos;
+  if (isBreak(cursor.peek())) cursor.consumeLineBreak();
   let column = indentation === 0 ? 0 : Math.max(parentColumn, 0) + indentation;
-  let blankLines = skipBlankLines(at, column);
+  let blankLines = skipBlankLines(cursor, column);
   if (column === 0) column = Math.max(blankLines.column, parentColumn + 1, 1);
 
   let text = "";
   let lastBreak = "";
-  let afterIndented = false;
-  while (at.column === column && at.peek() !== 0) {
-    const indented = isBlank(at.peek());
-    const folds = !literal && !afterIndented && !indented && lastBreak === "\n";
-    text += (folds ? (blankLines.breaks === "" ? " " : "") : lastBreak) + blankLines.breaks;
-    afterIndented = indented;
-    const from = at.pos;
-    at.skipToBreak();
-    text += at.text.slice(from, at.pos);
-    end = at.pos;
-    lastBreak = isBreak(at.peek()) ? at.takeBreak() : "";
-    blankLines = skipBlankLines(at, column);
+  let wasPreviousIndented = false;
+  while (cursor.column === column && cursor.peek() !== 0) {
+    const isIndented = isBlank(cursor.peek());
+    const isFolded = !isLiteral && !wasPreviousIndented && !isIndented && lastBreak === "\n";
+    text += (isFolded ? (blankLines.breaks === "" ? " " : "") : lastBreak) + blankLines.breaks;
+    wasPreviousIndented = isIndented;
+    const contentStart = cursor.pos;
+    cursor.skipToBreak();
+    text += cursor.text.slice(contentStart, cursor.pos);
+    end = cursor.pos;
+    lastBreak = isBreak(cursor.peek()) ? cursor.consumeLineBreak() : "";
+    blankLines = skipBlankLines(cursor, column);
   }
   if (chomp !== "strip") text += lastBreak;
   if (chomp === "keep") {
     text += blankLines.breaks;
     if (blankLines.breaks !== "") end = blankLines.end;
   }
-  return { text, end, onNewLine: true };
+  return { text, end, endsOnNewLine: true };
 }
 
-function scanBlockHeader(at: Cursor): { readonly chomp: "clip" | "strip" | "keep"; readonly indentation: number } {
-  const start = at.pos++;
+function scanBlockHeader(cursor: Cursor): { readonly chomp: "clip" | "strip" | "keep"; readonly indentation: number } {
+  const start = cursor.pos++;
   let chomp: "clip" | "strip" | "keep" = "clip";
   let indentation = 0;
-  const takeChomp = (): boolean => {
-    const code = at.peek();
+  const consumeChompIndicator = (): boolean => {
+    const code = cursor.peek();
     if (code !== 0x2b && code !== 0x2d) return false;
     chomp = code === 0x2b ? "keep" : "strip";
-    at.pos++;
+    cursor.pos++;
     return true;
   };
-  const chomped = takeChomp();
-  if (isDigit(at.peek())) {
-    indentation = at.peek() - 0x30;
-    if (indentation === 0) throw new YamlError("syntax", "an indentation of 0 is not allowed here", start, at.pos + 1);
-    at.pos++;
-    if (!chomped) takeChomp();
+  const hasChompIndicator = consumeChompIndicator();
+  if (isDigit(cursor.peek())) {
+    indentation = cursor.peek() - 0x30;
+    if (indentation === 0) throw new YamlError("syntax", "an indentation of 0 is not allowed here", start, cursor.pos + 1);
+    cursor.pos++;
+    if (!hasChompIndicator) consumeChompIndicator();
   }
-  while (isBlank(at.peek())) at.pos++;
-  if (at.peek() === hash) at.skipToBreak();
-  if (!isBreakOrEnd(at.peek())) throw new YamlError("syntax", "only a comment may follow here", at.pos, endOfLine(at.text, at.pos));
+  while (isBlank(cursor.peek())) cursor.pos++;
+  if (cursor.peek() === hash) cursor.skipToBreak();
+  if (!isBreakOrEnd(cursor.peek()))
+    throw new YamlError("syntax", "only a comment may follow here", cursor.pos, findLineEnd(cursor.text, cursor.pos));
   return { chomp, indentation };
 }
 
 /** Skips blank lines and indentation up to `column`, or up to the first content if `column` is 0 (not yet known). */
-function skipBlankLines(at: Cursor, column: number): { readonly breaks: string; readonly column: number; readonly end: number } {
+function skipBlankLines(cursor: Cursor, column: number): { readonly breaks: string; readonly column: number; readonly end: number } {
   let breaks = "";
-  let widest = 0;
-  let end = at.pos;
+  let maxColumn = 0;
+  let end = cursor.pos;
   for (;;) {
-    while ((column === 0 || at.column < column) && at.peek() === space) at.pos++;
-    widest = Math.max(widest, at.column);
-    if ((column === 0 || at.column < column) && at.peek() === tab)
-      throw new YamlError("syntax", "a tab stands where only spaces may indent", at.pos, at.pos + 1);
-    if (!isBreak(at.peek())) return { breaks, column: widest, end };
-    end = at.pos;
-    breaks += at.takeBreak();
+    while ((column === 0 || cursor.column < column) && cursor.peek() === space) cursor.pos++;
+    maxColumn = Math.max(maxColumn, cursor.column);
+    if ((column === 0 || cursor.column < column) && cursor.peek() === tab)
+      throw new YamlError("syntax", "a tab stands where only spaces may indent", cursor.pos, cursor.pos + 1);
+    if (!isBreak(cursor.peek())) return { breaks, column: maxColumn, end };
+    end = cursor.pos;
+    breaks += cursor.consumeLineBreak();
   }
 }

@@ -4,7 +4,7 @@
  * Invariant: tokens come in text order; every `blockMapStart` and `blockListStart` has its `blockEnd`.
  * Counterpart in Go: go-yaml v2 scannerc.go (YAML 1.1; where it differs from the specification, go-yaml is followed).
  */
-import { Cursor, dash, endOfLine, hash, isBlank, isBlankOrEnd, isBreak, isWord, space, tab } from "./cursor.ts";
+import { Cursor, dash, findLineEnd, hash, isBlank, isBlankOrEnd, isBreak, isWordCharacter, space, tab } from "./cursor.ts";
 import { type ScalarStyle, YamlError } from "./node.ts";
 import { scanBlock, scanPlain, scanQuoted } from "./scalars.ts";
 
@@ -32,7 +32,7 @@ export interface Token {
   readonly kind: TokenKind;
   readonly start: number;
   readonly end: number;
-  /** A scalar's content, the name of an anchor or alias, a tag in full. */
+  /** A scalar's content, an anchor's or alias's name, or an expanded tag; "" for other tokens. */
   readonly text: string;
   readonly style: ScalarStyle;
 }
@@ -40,66 +40,66 @@ export interface Token {
 export class Scanner {
   /** Whether the scanner has seen a template expression (`{{`). */
   sawTemplate = false;
-  private readonly at: Cursor;
+  private readonly cursor: Cursor;
   private readonly tokens: Token[] = [];
   /** Index of the next token to hand out. */
-  private head = 0;
-  /** Column of the innermost block, −1 outside of all. */
+  private nextTokenIndex = 0;
+  /** The column of the innermost open block collection; −1 if none is open. */
   private indent = -1;
-  private readonly indents: number[] = [];
-  private readonly keys: SimpleKeys;
-  /** A key without `?` may start here. */
-  private keyAllowed = true;
-  private finished = false;
+  private readonly outerIndents: number[] = [];
+  private readonly simpleKeys: SimpleKeyStack;
+  /** Whether a simple key (one without `?`) may start at the cursor. */
+  private isSimpleKeyAllowed = true;
+  private isAtEndOfText = false;
 
-  constructor(text: string, from: number) {
-    this.at = new Cursor(text, from);
-    this.keys = new SimpleKeys(text);
+  constructor(text: string, startOffset: number) {
+    this.cursor = new Cursor(text, startOffset);
+    this.simpleKeys = new SimpleKeyStack(text);
   }
 
   peek(): Token {
-    while (this.undecided()) this.fetch();
-    return this.tokens[this.head] as Token;
+    while (this.needsMoreTokens()) this.fetchNextToken();
+    return this.tokens[this.nextTokenIndex] as Token;
   }
 
   next(): Token {
     const token = this.peek();
-    if (token.kind !== "end") this.head++;
+    if (token.kind !== "end") this.nextTokenIndex++;
     return token;
   }
 
-  /** Whether the next token is missing, or may yet get a `key` token in front. */
-  private undecided(): boolean {
-    if (this.head === this.tokens.length) return !this.finished;
-    const key = this.keys.forToken(this.head);
-    return key !== undefined && this.isAlive(key);
+  /** Whether to scan further before returning a token: the queue is empty, or a `key` token may still be inserted before the next one. */
+  private needsMoreTokens(): boolean {
+    if (this.nextTokenIndex === this.tokens.length) return !this.isAtEndOfText;
+    const key = this.simpleKeys.findByTokenIndex(this.nextTokenIndex);
+    return key !== undefined && this.isPossibleKey(key);
   }
 
-  /** At the end of the text no `:` can follow any more. */
-  private isAlive(key: SimpleKey): boolean {
-    return this.keys.isAlive(key, this.at.pos, this.finished ? Number.NaN : this.at.lineStart);
+  /** Whether a candidate can still become a simple key. At the end of the text none can, because no `:` can follow. */
+  private isPossibleKey(key: SimpleKey): boolean {
+    return this.simpleKeys.isPossibleKey(key, this.cursor.pos, this.isAtEndOfText ? Number.NaN : this.cursor.lineStart);
   }
 
-  private fetch(): void {
-    const at = this.at;
+  private fetchNextToken(): void {
+    const cursor = this.cursor;
     this.skipToToken();
-    this.closeBlocks(at.column);
-    const code = at.peek();
+    this.closeBlocks(cursor.column);
+    const code = cursor.peek();
     if (code === 0) this.fetchEnd();
-    else if (at.atDocumentMarker()) this.fetchDocumentMarker(code === dash ? "documentStart" : "documentEnd");
+    else if (cursor.isAtDocumentMarker()) this.fetchDocumentMarker(code === dash ? "documentStart" : "documentEnd");
     else if (!this.fetchIndicator(code)) this.fetchPlain(code);
   }
 
   /** Consumes an indicator character, and returns whether there was one. */
   private fetchIndicator(code: number): boolean {
-    const { inFlow } = this.keys;
-    const isAlone = isBlankOrEnd(this.at.peek(1));
+    const { inFlow } = this.simpleKeys;
+    const isFollowedByBlank = isBlankOrEnd(this.cursor.peek(1));
     switch (code) {
       case 0x5b: // [
         this.fetchOpening("flowListStart");
         return true;
       case 0x7b: // {
-        if (this.at.peek(1) === code) this.sawTemplate = true;
+        if (this.cursor.peek(1) === code) this.sawTemplate = true;
         this.fetchOpening("flowMapStart");
         return true;
       case 0x5d: // ]
@@ -112,19 +112,19 @@ export class Scanner {
         this.fetchComma();
         return true;
       case dash:
-        if (isAlone) this.fetchDash();
-        return isAlone;
+        if (isFollowedByBlank) this.fetchDash();
+        return isFollowedByBlank;
       case 0x3f: // ?
-        if (isAlone || inFlow) this.fetchKey();
-        return isAlone || inFlow;
+        if (isFollowedByBlank || inFlow) this.fetchKey();
+        return isFollowedByBlank || inFlow;
       case 0x3a: // :
-        if (isAlone || inFlow) this.fetchValue();
-        return isAlone || inFlow;
+        if (isFollowedByBlank || inFlow) this.fetchValue();
+        return isFollowedByBlank || inFlow;
       case 0x2a: // *
-        this.fetchName("alias");
+        this.fetchAnchorOrAlias("alias");
         return true;
       case 0x26: // &
-        this.fetchName("anchor");
+        this.fetchAnchorOrAlias("anchor");
         return true;
       case 0x21: // !
         this.fetchTag();
@@ -143,258 +143,269 @@ export class Scanner {
   }
 
   private startsPlain(code: number): boolean {
-    if (code === dash) return !isBlank(this.at.peek(1));
-    if (code === 0x3f || code === 0x3a) return !this.keys.inFlow && !isBlankOrEnd(this.at.peek(1));
-    return code !== tab && !notPlain.has(code);
+    if (code === dash) return !isBlank(this.cursor.peek(1));
+    if (code === 0x3f || code === 0x3a) return !this.simpleKeys.inFlow && !isBlankOrEnd(this.cursor.peek(1));
+    return code !== tab && !forbiddenPlainStarts.has(code);
   }
 
   /** Skips blanks, comments and line breaks. A tab may not indent what could be a key. */
   private skipToToken(): void {
-    const at = this.at;
+    const cursor = this.cursor;
     for (;;) {
-      for (let code = at.peek(); code === space || (code === tab && (this.keys.inFlow || !this.keyAllowed)); code = at.peek()) at.pos++;
-      if (at.peek() === hash) at.skipToBreak();
-      if (!isBreak(at.peek())) return;
-      at.takeBreak();
-      if (!this.keys.inFlow) this.keyAllowed = true;
+      for (
+        let code = cursor.peek();
+        code === space || (code === tab && (this.simpleKeys.inFlow || !this.isSimpleKeyAllowed));
+        code = cursor.peek()
+      )
+        cursor.pos++;
+      if (cursor.peek() === hash) cursor.skipToBreak();
+      if (!isBreak(cursor.peek())) return;
+      cursor.consumeLineBreak();
+      if (!this.simpleKeys.inFlow) this.isSimpleKeyAllowed = true;
     }
   }
 
-  private take(kind: TokenKind, length: number): void {
-    this.push(kind, this.at.pos, this.at.pos + length);
-    this.at.pos += length;
+  private consumeToken(kind: TokenKind, length: number): void {
+    this.pushToken(kind, this.cursor.pos, this.cursor.pos + length);
+    this.cursor.pos += length;
   }
 
-  private push(kind: TokenKind, start: number, end: number, text = "", style: ScalarStyle = "plain"): void {
+  private pushToken(kind: TokenKind, start: number, end: number, text = "", style: ScalarStyle = "plain"): void {
     this.tokens.push({ kind, start, end, text, style });
   }
 
-  /** A key may start at the next token. */
-  private saveKey(): void {
-    if (!this.keyAllowed) return;
-    const { pos: start, lineStart, column } = this.at;
-    this.keys.save({ token: this.tokens.length, start, lineStart, required: !this.keys.inFlow && this.indent === column });
+  /** Records the next token as a candidate for a simple key, if a key may start here. */
+  private savePossibleKey(): void {
+    if (!this.isSimpleKeyAllowed) return;
+    const { pos: start, lineStart, column } = this.cursor;
+    this.simpleKeys.saveCandidate({
+      tokenIndex: this.tokens.length,
+      start,
+      lineStart,
+      isRequired: !this.simpleKeys.inFlow && this.indent === column,
+    });
   }
 
-  private openBlock(column: number, kind: "blockListStart" | "blockMapStart", before: number, start: number): void {
-    if (this.keys.inFlow || this.indent >= column) return;
-    this.indents.push(this.indent);
+  private openBlock(column: number, kind: "blockListStart" | "blockMapStart", insertIndex: number, start: number): void {
+    if (this.simpleKeys.inFlow || this.indent >= column) return;
+    this.outerIndents.push(this.indent);
     this.indent = column;
-    this.tokens.splice(before, 0, { kind, start, end: start, text: "", style: "plain" });
+    this.tokens.splice(insertIndex, 0, { kind, start, end: start, text: "", style: "plain" });
   }
 
   private closeBlocks(column: number): void {
-    if (this.keys.inFlow) return;
+    if (this.simpleKeys.inFlow) return;
     while (this.indent > column) {
-      this.push("blockEnd", this.at.pos, this.at.pos);
-      this.indent = this.indents.pop() ?? -1;
+      this.pushToken("blockEnd", this.cursor.pos, this.cursor.pos);
+      this.indent = this.outerIndents.pop() ?? -1;
     }
   }
 
   private fetchEnd(): void {
     this.closeBlocks(-1);
-    this.keys.drop();
-    this.keyAllowed = false;
-    this.finished = true;
-    this.take("end", 0);
+    this.simpleKeys.discardCandidate();
+    this.isSimpleKeyAllowed = false;
+    this.isAtEndOfText = true;
+    this.consumeToken("end", 0);
   }
 
   private fetchDocumentMarker(kind: "documentStart" | "documentEnd"): void {
     this.closeBlocks(-1);
-    this.keys.drop();
-    this.keyAllowed = false;
-    this.take(kind, 3);
+    this.simpleKeys.discardCandidate();
+    this.isSimpleKeyAllowed = false;
+    this.consumeToken(kind, 3);
   }
 
   private fetchOpening(kind: "flowListStart" | "flowMapStart"): void {
-    this.saveKey();
-    this.keys.open();
-    this.keyAllowed = true;
-    this.take(kind, 1);
+    this.savePossibleKey();
+    this.simpleKeys.enterFlowLevel();
+    this.isSimpleKeyAllowed = true;
+    this.consumeToken(kind, 1);
   }
 
   private fetchClosing(kind: "flowListEnd" | "flowMapEnd"): void {
-    this.keys.drop();
-    this.keys.close();
-    this.keyAllowed = false;
-    this.take(kind, 1);
+    this.simpleKeys.discardCandidate();
+    this.simpleKeys.leaveFlowLevel();
+    this.isSimpleKeyAllowed = false;
+    this.consumeToken(kind, 1);
   }
 
   private fetchComma(): void {
-    this.keys.drop();
-    this.keyAllowed = true;
-    this.take("comma", 1);
+    this.simpleKeys.discardCandidate();
+    this.isSimpleKeyAllowed = true;
+    this.consumeToken("comma", 1);
   }
 
   private fetchDash(): void {
-    if (!this.keys.inFlow) {
-      if (!this.keyAllowed) throw new YamlError("syntax", "a list item cannot start here", this.at.pos, this.at.pos + 1);
-      this.openBlock(this.at.column, "blockListStart", this.tokens.length, this.at.pos);
+    if (!this.simpleKeys.inFlow) {
+      if (!this.isSimpleKeyAllowed) throw new YamlError("syntax", "a list item cannot start here", this.cursor.pos, this.cursor.pos + 1);
+      this.openBlock(this.cursor.column, "blockListStart", this.tokens.length, this.cursor.pos);
     }
-    this.keys.drop();
-    this.keyAllowed = true;
-    this.take("dash", 1);
+    this.simpleKeys.discardCandidate();
+    this.isSimpleKeyAllowed = true;
+    this.consumeToken("dash", 1);
   }
 
   private fetchKey(): void {
-    if (!this.keys.inFlow) {
-      if (!this.keyAllowed) throw new YamlError("syntax", "a key cannot start here", this.at.pos, this.at.pos + 1);
-      this.openBlock(this.at.column, "blockMapStart", this.tokens.length, this.at.pos);
+    if (!this.simpleKeys.inFlow) {
+      if (!this.isSimpleKeyAllowed) throw new YamlError("syntax", "a key cannot start here", this.cursor.pos, this.cursor.pos + 1);
+      this.openBlock(this.cursor.column, "blockMapStart", this.tokens.length, this.cursor.pos);
     }
-    this.keys.drop();
-    this.keyAllowed = !this.keys.inFlow;
-    this.take("key", 1);
+    this.simpleKeys.discardCandidate();
+    this.isSimpleKeyAllowed = !this.simpleKeys.inFlow;
+    this.consumeToken("key", 1);
   }
 
   private fetchValue(): void {
-    const key = this.keys.current;
-    if (key !== undefined && this.isAlive(key)) {
-      this.tokens.splice(key.token, 0, { kind: "key", start: key.start, end: key.start, text: "", style: "plain" });
-      this.openBlock(key.start - key.lineStart, "blockMapStart", key.token, key.start);
-      this.keys.forget();
-      this.keyAllowed = false;
+    const key = this.simpleKeys.current;
+    if (key !== undefined && this.isPossibleKey(key)) {
+      this.tokens.splice(key.tokenIndex, 0, { kind: "key", start: key.start, end: key.start, text: "", style: "plain" });
+      this.openBlock(key.start - key.lineStart, "blockMapStart", key.tokenIndex, key.start);
+      this.simpleKeys.clearCandidate();
+      this.isSimpleKeyAllowed = false;
     } else {
-      if (!this.keys.inFlow) {
-        if (!this.keyAllowed) throw misplacedColon(this.at, this.tokens.at(-1));
-        this.openBlock(this.at.column, "blockMapStart", this.tokens.length, this.at.pos);
+      if (!this.simpleKeys.inFlow) {
+        if (!this.isSimpleKeyAllowed) throw createMisplacedColonError(this.cursor, this.tokens.at(-1));
+        this.openBlock(this.cursor.column, "blockMapStart", this.tokens.length, this.cursor.pos);
       }
-      this.keyAllowed = !this.keys.inFlow;
+      this.isSimpleKeyAllowed = !this.simpleKeys.inFlow;
     }
-    this.take("value", 1);
+    this.consumeToken("value", 1);
   }
 
-  private fetchName(kind: "alias" | "anchor"): void {
-    this.saveKey();
-    this.keyAllowed = false;
-    const at = this.at;
-    const start = at.pos++;
-    while (isWord(at.peek())) at.pos++;
-    if (at.pos === start + 1 || !(isBlankOrEnd(at.peek()) || "?:,]}%@`".includes(at.text.charAt(at.pos))))
-      throw new YamlError("syntax", `the name of an ${kind} has letters, digits, _ and - only`, start, at.pos + 1);
-    this.push(kind, start, at.pos, at.text.slice(start + 1, at.pos));
+  private fetchAnchorOrAlias(kind: "alias" | "anchor"): void {
+    this.savePossibleKey();
+    this.isSimpleKeyAllowed = false;
+    const cursor = this.cursor;
+    const start = cursor.pos++;
+    while (isWordCharacter(cursor.peek())) cursor.pos++;
+    if (cursor.pos === start + 1 || !(isBlankOrEnd(cursor.peek()) || "?:,]}%@`".includes(cursor.text.charAt(cursor.pos))))
+      throw new YamlError("syntax", `the name of an ${kind} has letters, digits, _ and - only`, start, cursor.pos + 1);
+    this.pushToken(kind, start, cursor.pos, cursor.text.slice(start + 1, cursor.pos));
   }
 
   private fetchTag(): void {
-    this.saveKey();
-    this.keyAllowed = false;
-    const at = this.at;
-    const start = at.pos;
-    const text = scanTag(at);
-    this.push("tag", start, at.pos, text);
+    this.savePossibleKey();
+    this.isSimpleKeyAllowed = false;
+    const cursor = this.cursor;
+    const start = cursor.pos;
+    const text = scanTag(cursor);
+    this.pushToken("tag", start, cursor.pos, text);
   }
 
   private fetchBlockScalar(style: "literal" | "folded"): void {
-    this.keys.drop();
-    this.keyAllowed = true;
-    const start = this.at.pos;
-    const { text, end } = scanBlock(this.at, this.indent);
-    this.push("scalar", start, end, text, style);
+    this.simpleKeys.discardCandidate();
+    this.isSimpleKeyAllowed = true;
+    const start = this.cursor.pos;
+    const { text, end } = scanBlock(this.cursor, this.indent);
+    this.pushToken("scalar", start, end, text, style);
   }
 
   private fetchQuoted(style: "single" | "double"): void {
-    this.saveKey();
-    this.keyAllowed = false;
-    const start = this.at.pos;
-    const { text, end } = scanQuoted(this.at);
-    this.push("scalar", start, end, text, style);
+    this.savePossibleKey();
+    this.isSimpleKeyAllowed = false;
+    const start = this.cursor.pos;
+    const { text, end } = scanQuoted(this.cursor);
+    this.pushToken("scalar", start, end, text, style);
   }
 
   private fetchPlain(code: number): void {
-    if (!this.startsPlain(code)) throw misplacedCharacter(this.at);
-    this.saveKey();
-    this.keyAllowed = false;
-    const start = this.at.pos;
-    const { text, end, onNewLine } = scanPlain(this.at, this.indent + 1, this.keys.inFlow);
-    if (onNewLine) this.keyAllowed = true;
-    if (hasControlLine(this.at.text.slice(start, end))) this.sawTemplate = true;
-    this.push("scalar", start, end, text);
+    if (!this.startsPlain(code)) throw createBadCharacterError(this.cursor);
+    this.savePossibleKey();
+    this.isSimpleKeyAllowed = false;
+    const start = this.cursor.pos;
+    const { text, end, endsOnNewLine } = scanPlain(this.cursor, this.indent + 1, this.simpleKeys.inFlow);
+    if (endsOnNewLine) this.isSimpleKeyAllowed = true;
+    if (hasTemplateControlLine(this.cursor.text.slice(start, end))) this.sawTemplate = true;
+    this.pushToken("scalar", start, end, text);
   }
 }
 
-/** `-`, `?` and `:` may start a plain scalar in some places; these characters never do. */
-const notPlain: ReadonlySet<number> = new Set([...",[]{}#&*!|>'\"%@`"].map((character) => character.charCodeAt(0)));
+/** The characters that can never start a plain scalar. `-`, `?` and `:` are not included because they can in some positions. */
+const forbiddenPlainStarts: ReadonlySet<number> = new Set([...",[]{}#&*!|>'\"%@`"].map((character) => character.charCodeAt(0)));
 
 interface SimpleKey {
   /** Index of the token that would be the key. */
-  readonly token: number;
+  readonly tokenIndex: number;
   readonly start: number;
   readonly lineStart: number;
   /** Whether the enclosing block requires a key here. */
-  readonly required: boolean;
+  readonly isRequired: boolean;
 }
 
 const maxKeyLength = 1024;
 
 /**
- * The places where a key without `?` may have started, one for each level of brackets: it is a key if a `:` follows on the same line.
- * Invariant: the first level is that of the blocks and is always there.
+ * Tracks the candidates for simple keys (keys without `?`), one per flow nesting level. A candidate becomes a key if a `:` follows on the
+ * same line.
+ * Invariant: the first level is the block context and always exists.
  */
-class SimpleKeys {
+class SimpleKeyStack {
   private readonly text: string;
-  private readonly levels: (SimpleKey | undefined)[] = [undefined];
-  private readonly byToken: Map<number, SimpleKey> = new Map();
+  private readonly keysByFlowLevel: (SimpleKey | undefined)[] = [undefined];
+  private readonly keysByTokenIndex: Map<number, SimpleKey> = new Map();
 
   constructor(text: string) {
     this.text = text;
   }
 
-  /** Whether the text is within brackets. */
+  /** Whether the scanner is inside a flow collection (`[...]` or `{...}`). */
   get inFlow(): boolean {
-    return this.levels.length > 1;
+    return this.keysByFlowLevel.length > 1;
   }
 
   get current(): SimpleKey | undefined {
-    return this.levels.at(-1);
+    return this.keysByFlowLevel.at(-1);
   }
 
-  forToken(token: number): SimpleKey | undefined {
-    return this.byToken.get(token);
+  findByTokenIndex(tokenIndex: number): SimpleKey | undefined {
+    return this.keysByTokenIndex.get(tokenIndex);
   }
 
-  open(): void {
-    this.levels.push(undefined);
+  enterFlowLevel(): void {
+    this.keysByFlowLevel.push(undefined);
   }
 
-  close(): void {
-    if (this.inFlow) this.levels.pop();
+  leaveFlowLevel(): void {
+    if (this.inFlow) this.keysByFlowLevel.pop();
   }
 
-  save(key: SimpleKey): void {
-    this.drop();
-    this.levels[this.levels.length - 1] = key;
-    this.byToken.set(key.token, key);
+  saveCandidate(key: SimpleKey): void {
+    this.discardCandidate();
+    this.keysByFlowLevel[this.keysByFlowLevel.length - 1] = key;
+    this.keysByTokenIndex.set(key.tokenIndex, key);
   }
 
   /** Discards this level's candidate key, and fails if a key was required. */
-  drop(): void {
-    if (this.current?.required === true) throw missingColon(this.text, this.current.start);
-    this.forget();
+  discardCandidate(): void {
+    if (this.current?.isRequired === true) throw createMissingColonError(this.text, this.current.start);
+    this.clearCandidate();
   }
 
   /** Clears this level's candidate once it has become a key. */
-  forget(): void {
+  clearCandidate(): void {
     if (this.current === undefined) return;
-    this.byToken.delete(this.current.token);
-    this.levels[this.levels.length - 1] = undefined;
+    this.keysByTokenIndex.delete(this.current.tokenIndex);
+    this.keysByFlowLevel[this.keysByFlowLevel.length - 1] = undefined;
   }
 
-  /** Whether a `:` at this place would still make it a key. */
-  isAlive(key: SimpleKey, pos: number, lineStart: number): boolean {
+  /** Whether a `:` at `pos` would still turn the candidate into a key. Throws if it would not and a key is required. */
+  isPossibleKey(key: SimpleKey, pos: number, lineStart: number): boolean {
     if (key.lineStart === lineStart && pos - key.start <= maxKeyLength) return true;
-    if (key.required) throw missingColon(this.text, key.start);
+    if (key.isRequired) throw createMissingColonError(this.text, key.start);
     return false;
   }
 }
 
 /** Scans a tag and expands it: `!!str` as `tag:yaml.org,2002:str`. */
-function scanTag(at: Cursor): string {
-  const start = at.pos;
+function scanTag(cursor: Cursor): string {
+  const start = cursor.pos;
   tagPattern.lastIndex = start;
-  const [written = "!", verbatim, handle, suffix] = tagPattern.exec(at.text) ?? [];
-  at.pos += written.length;
-  if ((handle !== undefined && handle !== "!") || !isBlankOrEnd(at.peek()))
-    throw new YamlError("syntax", "this is no tag that kubectl knows", start, at.pos);
-  return verbatim ?? (handle === undefined ? written : `tag:yaml.org,2002:${suffix}`);
+  const [tagText = "!", verbatim, handle, suffix] = tagPattern.exec(cursor.text) ?? [];
+  cursor.pos += tagText.length;
+  if ((handle !== undefined && handle !== "!") || !isBlankOrEnd(cursor.peek()))
+    throw new YamlError("syntax", "this is no tag that kubectl knows", start, cursor.pos);
+  return verbatim ?? (handle === undefined ? tagText : `tag:yaml.org,2002:${suffix}`);
 }
 
 const tagCharacter = "(?:[\\w;/?:@&=+$,.!~*'()\\[\\]-]|%[0-9A-Fa-f]{2})";
@@ -403,28 +414,28 @@ const tagCharacter = "(?:[\\w;/?:@&=+$,.!~*'()\\[\\]-]|%[0-9A-Fa-f]{2})";
 const tagPattern: RegExp = new RegExp(`!(?:<(${tagCharacter}+)>|([\\w-]*!)(${tagCharacter}+)|(?![\\w-]*!)${tagCharacter}*)`, "y");
 
 /** Whether a plain scalar includes a line that only a template engine understands, such as `{{- include "labels" . | nindent 4 }}`. */
-function hasControlLine(scalar: string): boolean {
+function hasTemplateControlLine(scalar: string): boolean {
   return scalar.includes("{{") && /^[ \t]*\{\{-?[ \t]*(?:if|else|end|range|with|define|block|include|template|toYaml|tpl)\b/m.test(scalar);
 }
 
 /** The error for a character that cannot start any YAML token. */
-function misplacedCharacter({ text, pos, column }: Cursor): YamlError {
+function createBadCharacterError({ text, pos, column }: Cursor): YamlError {
   const code = text.charCodeAt(pos);
   if (code === 0x25 && column === 0) return new YamlError("syntax", "kubectl takes no directives", pos, pos + 1);
-  const shown = code === tab ? "a tab" : `\`${text.charAt(pos)}\``;
-  return new YamlError("syntax", `nothing can start with ${shown} here`, pos, pos + 1);
+  const characterDescription = code === tab ? "a tab" : `\`${text.charAt(pos)}\``;
+  return new YamlError("syntax", `nothing can start with ${characterDescription} here`, pos, pos + 1);
 }
 
 /** The error for a `:` after a multi-line scalar: either its first line lacks a colon, or its last line was meant as a key. */
-function misplacedColon({ text, pos, lineStart }: Cursor, before: Token | undefined): YamlError {
-  if (before === undefined || before.kind !== "scalar" || before.start >= lineStart)
+function createMisplacedColonError({ text, pos, lineStart }: Cursor, previousToken: Token | undefined): YamlError {
+  if (previousToken === undefined || previousToken.kind !== "scalar" || previousToken.start >= lineStart)
     return new YamlError("syntax", "a value cannot start here", pos, pos + 1);
-  const isAlone = text.slice(0, before.start).search(/(?:^|[\r\n])[ \t]*$/) >= 0;
-  if (isAlone) return missingColon(text, before.start);
+  const isFirstOnLine = text.slice(0, previousToken.start).search(/(?:^|[\r\n])[ \t]*$/) >= 0;
+  if (isFirstOnLine) return createMissingColonError(text, previousToken.start);
   const start = lineStart + text.slice(lineStart, pos).search(/\S/);
   return new YamlError("syntax", "no key can stand here: the line continues the value above it", start, pos);
 }
 
-function missingColon(text: string, start: number): YamlError {
-  return new YamlError("syntax", "a key needs a colon behind it", start, Math.max(endOfLine(text, start), start + 1));
+function createMissingColonError(text: string, start: number): YamlError {
+  return new YamlError("syntax", "a key needs a colon behind it", start, Math.max(findLineEnd(text, start), start + 1));
 }

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { processDigest } from "../../server/files/processDigest.ts";
-import { check } from "../../server/rules/check.ts";
+import { checkSnapshot } from "../../server/rules/check.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
@@ -70,7 +70,7 @@ describe.each(readdirSync(root))("%s", (folder) => {
   test("findings", () => {
     const found = mine
       .flatMap(({ document, object }) =>
-        check({ ...snapshot(document, object, answer, as, kind), earlier: () => known, ...duplicates(object) }),
+        checkSnapshot({ ...snapshot(document, object, answer, as, kind), earlier: () => known, ...duplicates(object) }),
       )
       .map((finding) => ({ code: finding.code, path: printPath(finding.path) }));
     expect(new Set(found.map((finding) => JSON.stringify(finding)))).toEqual(

@@ -11,12 +11,12 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
 import {
+  type DryRunPlanResponse,
+  type DryRunResponse,
+  dryRunPlanRequest,
+  dryRunRequest,
   getServerEnvironment,
-  serverFlags,
-  type VerifyAnswer,
-  type VerifyPlanAnswer,
-  verifyPlanRequest,
-  verifyRequest,
+  serverNodeFlags,
 } from "../../shared/messages.ts";
 import { schemaFromOpenApi } from "../../shared/schema/fromOpenApi.ts";
 import { playHistory, playWrite, verdictOf } from "../cluster/play.ts";
@@ -116,9 +116,9 @@ async function dryRunRow(server: TestServer): Promise<Row> {
   await withEditor(server, undefined, async (editor) => {
     const uri = await opened(editor, builtIn, "verified");
     const params = { uri, position: { line: 2, character: 0 } };
-    const plan = await editor.connection.sendRequest<VerifyPlanAnswer>(verifyPlanRequest, params);
+    const plan = await editor.connection.sendRequest<DryRunPlanResponse>(dryRunPlanRequest, params);
     const agreed = "problem" in plan ? undefined : plan.plan;
-    const verify = (): Promise<VerifyAnswer> => editor.connection.sendRequest<VerifyAnswer>(verifyRequest, { ...params, agreed });
+    const verify = (): Promise<DryRunResponse> => editor.connection.sendRequest<DryRunResponse>(dryRunRequest, { ...params, agreed });
     const { summary } = await verify();
     if (!/conflict|refuse/i.test(summary)) throw new Error(`not verified: ${summary}`);
     for (let run = 0; run < dryRuns; run++) {
@@ -183,7 +183,7 @@ async function withEditor(
   const home = cache ?? mkdtempSync(join(tmpdir(), "field-ownership-bench-"));
   const bundle = join(import.meta.dirname, "..", "..", "dist", "server.cjs");
   const env = { ...process.env, ...getServerEnvironment(bundle), XDG_CACHE_HOME: home, LOCALAPPDATA: home, HOME: home };
-  const child = spawn(process.execPath, [...serverFlags, bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"], env });
+  const child = spawn(process.execPath, [...serverNodeFlags, bundle, "--stdio"], { stdio: ["pipe", "pipe", "inherit"], env });
   const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   const cluster = { connect: "auto", kubeconfig: server.kubeconfig, context: "admin" };
   const editor = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {

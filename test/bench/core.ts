@@ -8,7 +8,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { ApplyRequest, DecodedObject } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
-import type { Patched } from "../../shared/clientside/patching.ts";
+import type { PatchResult } from "../../shared/clientside/patching.ts";
 import { applyStrategicPatch } from "../../shared/clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../shared/clientside/strategicDiff.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
@@ -17,7 +17,7 @@ import { difference, emptySet, union } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { compare } from "../../shared/typed/compare.ts";
 import { mergeValid } from "../../shared/typed/merge.ts";
-import { fieldSetOf } from "../../shared/typed/toFieldSet.ts";
+import { computeFieldSet } from "../../shared/typed/toFieldSet.ts";
 import { percentile, printTable, type Row, writeJson } from "./figures.ts";
 import { dimensions, generatedInput, type Input, recordedInput } from "./inputs.ts";
 
@@ -43,13 +43,13 @@ function compareWithGo(name: string, input: Input): readonly Row[] {
   const { type, managers } = input;
   const decoded = decode(input);
   const sets = decoded.managedFields.map(({ fields }) => fields);
-  const liveSet = fieldSetOf(input.live, type);
+  const liveSet = computeFieldSet(input.live, type);
   // New copies for each run: results are cached by value.
   const values = (): Pick<Input, "live" | "config"> => ({ live: copy(input.live), config: copy(input.config) });
   const parts: Readonly<Record<string, number>> = {
     parse: usual(nothing, () => managers.map((text) => parseFieldsV1(text))),
     serialise: usual(nothing, () => sets.map((set) => printFieldsV1(set))),
-    toFieldSet: usual(values, ({ live }) => fieldSetOf(live, type)),
+    toFieldSet: usual(values, ({ live }) => computeFieldSet(live, type)),
     compare: usual(values, ({ live, config }) => compare(live, config, type)),
     merge: usual(values, ({ live, config }) => mergeValid(live, config, type)),
     apply: usual(() => typed(input, asNew(decoded)), predict),
@@ -85,7 +85,7 @@ function mapOf(text: string): ValueMap {
   return value;
 }
 
-function patchText(answer: Patched): string {
+function patchText(answer: PatchResult): string {
   if ("problem" in answer) throw new Error(answer.problem.message);
   return printJson(answer.value);
 }

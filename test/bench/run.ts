@@ -15,7 +15,7 @@ import {
   StreamMessageReader,
   StreamMessageWriter,
 } from "vscode-languageserver/node";
-import { getServerEnvironment, serverFlags } from "../../shared/messages.ts";
+import { getServerEnvironment, serverNodeFlags } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
 import { clusterRows, schemaRows } from "./cluster.ts";
 import { percentile, printTable, type Row, readFlags, sampled, writeJson } from "./figures.ts";
@@ -74,7 +74,7 @@ interface Server {
 async function startServer(env: NodeJS.ProcessEnv = process.env): Promise<Server> {
   const spawnedAt = performance.now();
   const bundle = join(root, "dist", "server.cjs");
-  const child = spawn(process.execPath, [...serverFlags, bundle, "--stdio"], {
+  const child = spawn(process.execPath, [...serverNodeFlags, bundle, "--stdio"], {
     stdio: ["pipe", "pipe", "inherit"],
     env: { ...env, ...getServerEnvironment(bundle) },
   });

@@ -2,7 +2,7 @@
 import { expect, test, vi } from "vitest";
 import type * as vscode from "vscode";
 import { registerCommands } from "../../client/commands.ts";
-import { showLiveObjects } from "../../client/liveObjects.ts";
+import { createLiveObjects } from "../../client/liveObjects.ts";
 import { createNameOnlyTrace } from "../../client/plainText.ts";
 import { showStatus } from "../../client/statusBar.ts";
 
@@ -62,8 +62,8 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
     applyFix: async () => name,
   } as never;
   const log = { info: () => undefined, show: () => undefined } as never;
-  const liveObjects = showLiveObjects(async () => ({ problem: name }));
-  registerCommands({ log, connections, liveObjects, diffView: {} as never, server: () => server });
+  const liveObjects = createLiveObjects(async () => ({ problem: name }));
+  registerCommands({ log, connections, liveObjects, diffView: {} as never, getServer: () => server });
   for (const _ of [...answers]) await commands.get("fieldOwnership.connect")?.(params);
   await commands.get("fieldOwnership.disconnect")?.(params);
   for (const _ of [...plans]) await commands.get("fieldOwnership.verify")?.(params);

@@ -13,12 +13,12 @@ function server(): Server {
   let asked = 0;
   const hung: (string | undefined)[] = [];
   const watchdog = createWatchdog({
-    ask: () => {
+    ping: () => {
       asked++;
       const answer = state.debugged;
       return answer === undefined ? new Promise(() => undefined) : Promise.resolve(answer);
     },
-    hangs: (uri) => hung.push(uri),
+    onHang: (uri) => hung.push(uri),
   });
   const state: Server = { debugged: false, asked: () => asked, hung, watchdog };
   return state;
@@ -32,8 +32,8 @@ const run = (seconds: number): Promise<unknown> => vi.advanceTimersByTimeAsync(s
 
 test("a responsive server gets one ping per burst of messages, and no timer remains", async () => {
   const { watchdog, hung, asked } = server();
-  watchdog.sent("a");
-  watchdog.sent("b");
+  watchdog.trackMessage("a");
+  watchdog.trackMessage("b");
   await run(60);
   expect(hung).toEqual([]);
   expect(asked()).toBe(1);
@@ -42,12 +42,12 @@ test("a responsive server gets one ping per burst of messages, and no timer rema
 
 test("ten seconds of silence report a hang on the oldest unanswered document", async () => {
   const state = server();
-  state.watchdog.sent(undefined);
-  const answered = state.watchdog.sent("a");
-  state.watchdog.sent("b");
+  state.watchdog.trackMessage(undefined);
+  const answered = state.watchdog.trackMessage("a");
+  state.watchdog.trackMessage("b");
   answered();
   state.debugged = undefined;
-  state.watchdog.sent("b");
+  state.watchdog.trackMessage("b");
   await run(10);
   expect(state.hung).toEqual([]);
   await run(2);
@@ -59,9 +59,9 @@ test("ten seconds of silence report a hang on the oldest unanswered document", a
 test("a response acknowledges the earlier messages about the same document", async () => {
   const state = server();
   state.debugged = undefined;
-  state.watchdog.sent("a");
-  state.watchdog.sent("b");
-  state.watchdog.sent("a")();
+  state.watchdog.trackMessage("a");
+  state.watchdog.trackMessage("b");
+  state.watchdog.trackMessage("a")();
   await run(12);
   expect(state.hung).toEqual(["b"]);
 });
@@ -69,7 +69,7 @@ test("a response acknowledges the earlier messages about the same document", asy
 test("time while the client is suspended does not count", async () => {
   const state = server();
   state.debugged = undefined;
-  state.watchdog.sent("a");
+  state.watchdog.trackMessage("a");
   await run(5);
   // A suspended laptop: the clock advances, and one late tick follows.
   vi.setSystemTime(Date.now() + 3_600_000);
@@ -80,10 +80,10 @@ test("time while the client is suspended does not count", async () => {
 test("a server under a debugger is never reported as hung", async () => {
   const state = server();
   state.debugged = true;
-  state.watchdog.sent("a");
+  state.watchdog.trackMessage("a");
   await run(2);
   state.debugged = undefined;
-  state.watchdog.sent("a");
+  state.watchdog.trackMessage("a");
   await run(60);
   expect(state.hung).toEqual([]);
 });
@@ -91,10 +91,10 @@ test("a server under a debugger is never reported as hung", async () => {
 test("reset restarts the timeout for a new server", async () => {
   const state = server();
   state.debugged = undefined;
-  state.watchdog.sent("a");
+  state.watchdog.trackMessage("a");
   await run(9);
   state.watchdog.reset();
-  state.watchdog.sent("a");
+  state.watchdog.trackMessage("a");
   await run(9);
   expect(state.hung).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { createCluster } from "../../server/cluster/cluster.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { LocatedFinding, Session } from "../../server/model/session.ts";
 import { openSession } from "../../server/service/factory.ts";
-import { pathFromData } from "../../shared/fieldpath/pathElement.ts";
+import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Status } from "../../shared/messages.ts";
 import { predictMigration } from "../../shared/ownership/migration.ts";
@@ -160,6 +160,6 @@ export async function leavingFix(editor: LspClient, shown: Shown): Promise<CodeA
 }
 
 function printedPath({ data }: Diagnostic): string {
-  const path = pathFromData((data as { path: string[] }).path);
+  const path = deserializePath((data as { path: string[] }).path);
   return path === undefined ? "(unreadable)" : printPath(path);
 }

@@ -6,7 +6,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { parseJson } from "../../shared/fieldpath/json.ts";
-import { decodeLive } from "../../shared/ownership/snapshot.ts";
+import { decodeLiveObject } from "../../shared/ownership/snapshot.ts";
 import { applierOf, cases, definitions, describedKind, has, readCase, stateAt } from "../cases/page.ts";
 import { kindOf } from "../support/snapshots.ts";
 import type { ClusterObject } from "./connect.ts";
@@ -65,7 +65,7 @@ test.each(told)("%s", async (id) => {
   }
   for (const [question, answer] of page) {
     if (!question.startsWith("afterwards ")) continue;
-    expect(stateAt(decodeLive(parseJson(text).value), kind, question.slice("afterwards ".length))).toBe(answer);
+    expect(stateAt(decodeLiveObject(parseJson(text).value), kind, question.slice("afterwards ".length))).toBe(answer);
   }
 });
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import type { Cluster, ClusterTarget } from "../../server/cluster/ports.ts";
-import { createSchemaFiles } from "../../server/cluster/schemaFiles.ts";
+import { createSchemaDiskCache } from "../../server/cluster/schemaFiles.ts";
 import { createFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";
@@ -23,7 +23,7 @@ afterEach(() => {
 });
 
 function cluster(folder?: string): Cluster {
-  const made = createCluster(folder === undefined ? {} : { schemas: createSchemaFiles({ folder }) });
+  const made = createCluster(folder === undefined ? {} : { schemas: createSchemaDiskCache({ folder }) });
   toClose.push(() => made.dispose());
   return made;
 }

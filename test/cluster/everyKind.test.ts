@@ -7,7 +7,7 @@ import { beforeAll, expect, test } from "vitest";
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ApplyOutcome } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
-import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
+import { getResetFields } from "../../shared/apply/resetFields.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
@@ -91,7 +91,7 @@ function predict({ apiVersion, kind }: EveryKind, step: RandomStep, config: Valu
   return predictApply({
     ...{ config, type: known.type, typeAt, manager: step.manager, force: step.how === "force", subresource },
     live: object === undefined ? undefined : { object, managedFields: entries, problems },
-    resetFields: resetFieldsOf(apiVersion, kind, subresource, known.subresources.includes("status")),
+    resetFields: getResetFields(apiVersion, kind, subresource, known.subresources.includes("status")),
   });
 }
 

@@ -1,7 +1,7 @@
 /** What the editor shows while the network, a gateway or the API server fails, and that it recovers by itself. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { Limits } from "../../server/cluster/model.ts";
+import type { RequestLimits } from "../../server/cluster/model.ts";
 import type { Fault } from "./faultProxy.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { createTroubledEditor, prepare, type TroubledEditor } from "./troubledEditor.ts";
@@ -79,9 +79,13 @@ const cases: readonly Case[] = [
 ];
 
 /** The real limits, but smaller ones for time and bodies, so that the test is quick. */
-const limits: Partial<Limits> = { answerMs: 5_000, retryMs: 500, object: { bytes: 4 * 1024 * 1024, values: 150_000 } };
+const limits: Partial<RequestLimits> = {
+  responseTimeoutMs: 5_000,
+  retryBudgetMs: 500,
+  object: { bytes: 4 * 1024 * 1024, values: 150_000 },
+};
 
-async function withEditor(use: (editor: TroubledEditor) => Promise<void>, changed: Partial<Limits> = {}): Promise<void> {
+async function withEditor(use: (editor: TroubledEditor) => Promise<void>, changed: Partial<RequestLimits> = {}): Promise<void> {
   const editor = await createTroubledEditor(cluster, { ...limits, ...changed });
   try {
     await use(editor);

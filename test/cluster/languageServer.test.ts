@@ -1,6 +1,6 @@
 /** Which user queries the cluster, and what the editor shows when that fails: a status bar message, never a diagnostic. */
 import { beforeAll, describe, expect, test } from "vitest";
-import { trustedNotification } from "../../shared/messages.ts";
+import { workspaceTrustedNotification } from "../../shared/messages.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { type Shown, show } from "./ask.ts";
 import { startLanguageServer } from "./languageServer.ts";
@@ -117,7 +117,7 @@ test("no cluster is asked until the workspace is trusted", () =>
       const shown = await show(editor, manifest);
       expect(shown.status.text).toContain("not trusted");
       expect(shown.diagnostics).toEqual([]);
-      await editor.connection.sendNotification(trustedNotification);
+      await editor.connection.sendNotification(workspaceTrustedNotification);
       const trusted = await editor.until(
         () => editor.diagnostics(shown.uri),
         (diagnostics) => diagnostics.length > 0,

@@ -34,7 +34,7 @@ test.each(migrations)("$title", async (scenario) => {
   const before = recordsIn(await readLive(cluster, manifest));
   const move = await predictMigrationOf(manifest, manager);
   expect(move.conflicts.map(({ path }) => printPath(path))).toEqual(conflicts);
-  expect(move.removed.map(({ path }) => printPath(path)).sort()).toEqual(removed);
+  expect(move.removedFields.map(({ path }) => printPath(path)).sort()).toEqual(removed);
 
   const { migrate, inShell, undo } = userOf(manifest, manager);
   const isContested = conflicts.length > 0 && !conflictsWithItselfOnly(move);
@@ -117,7 +117,7 @@ describe("other tools", () => {
     const manifest = data("mv-helm", '{a: "2"}');
     write("chart/templates/a.yaml", manifest);
     const move = await predictMigrationOf(manifest, "helm");
-    expect([...move.conflicts, ...move.removed].map(({ path }) => printPath(path))).toEqual([".data.gone"]);
+    expect([...move.conflicts, ...move.removedFields].map(({ path }) => printPath(path))).toEqual([".data.gone"]);
     const before = recordsIn(await readLive(cluster, manifest));
     const { migrate, undo } = userOf(manifest, undefined);
     const [, command = ""] = await migrate();
@@ -140,7 +140,7 @@ describe("other tools", () => {
       manifest,
     });
     const move = await predictMigrationOf(manifest, "argocd-controller");
-    expect(move.removed.map(({ path }) => printPath(path))).toEqual([".data.gone"]);
+    expect(move.removedFields.map(({ path }) => printPath(path))).toEqual([".data.gone"]);
     const before = recordsIn(await readLive(cluster, manifest));
     const { migrate, undo } = userOf(manifest, "argocd-controller");
     expect(await migrate()).toEqual([expect.stringMatching(/^# Argo CD migrates its objects/)]);
@@ -164,7 +164,7 @@ describe("other tools", () => {
     ];
     await playHistory(cluster, { history, manifest });
     const move = await predictMigrationOf(manifest, "kustomize-controller");
-    expect(move.removed.map(({ path }) => printPath(path))).toEqual([".data.gone", ".data.more"]);
+    expect(move.removedFields.map(({ path }) => printPath(path))).toEqual([".data.gone", ".data.more"]);
     const before = recordsIn(await readLive(cluster, manifest));
     const { migrate, undo } = userOf(manifest, "kustomize-controller");
     expect(await migrate()).toEqual([expect.stringMatching(/^# Flux migrates its objects/)]);

@@ -1,10 +1,10 @@
 /** The schemas and kinds that we read from a real server, and those that we bundle, are what the server describes. */
 import { expect, test, vi } from "vitest";
-import { groupVersionPath } from "../../server/cluster/apiPaths.ts";
+import { toGroupVersionPath } from "../../server/cluster/apiPaths.ts";
 import type { Connection } from "../../server/cluster/connection.ts";
 import { createDiscovery } from "../../server/cluster/discovery.ts";
 import type { ApiAnswer } from "../../server/cluster/model.ts";
-import { createOpenApi } from "../../server/cluster/openapi.ts";
+import { createOpenApiClient } from "../../server/cluster/openapi.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { findBundledKind, listBundledKinds } from "../../shared/schema/bundled.ts";
@@ -93,7 +93,7 @@ test("discovery matches the bundled resource of every built-in kind", async () =
 });
 
 test("every built-in kind's schema is the bundled one", async () => {
-  const openApi = createOpenApi(connection(), { files: undefined, identity: "", onChange: () => undefined });
+  const openApi = createOpenApiClient(connection(), { files: undefined, identity: "", onChange: () => undefined });
   const other: string[] = [];
   for (const { apiVersion, kind } of listBundledKinds()) {
     if ((await openApi.getType(apiVersion, kind, never)) !== findBundledKind(apiVersion, kind)?.type) other.push(`${apiVersion} ${kind}`);
@@ -162,7 +162,7 @@ test.each([
 });
 
 async function published(apiVersion: string, kind: string) {
-  const openApi = createOpenApi(connection(), { files: undefined, identity: "", onChange: () => undefined });
+  const openApi = createOpenApiClient(connection(), { files: undefined, identity: "", onChange: () => undefined });
   const type = await openApi.getType(apiVersion, kind, never);
   return type === "unknown" ? undefined : type;
 }
@@ -170,14 +170,14 @@ async function published(apiVersion: string, kind: string) {
 test("every patchable resource declares dry-run support", async () => {
   const asked = connection();
   const discovery = createDiscovery(asked);
-  const openApi = createOpenApi(asked, { files: undefined, identity: "", onChange: () => undefined });
+  const openApi = createOpenApiClient(asked, { files: undefined, identity: "", onChange: () => undefined });
   const silent: string[] = [];
   let tried = 0;
   for (const { apiVersion, kind } of await listedKinds()) {
     const found = await discovery.find(apiVersion, kind, never);
     if (found?.state !== "found" || !found.resource.verbs.includes("patch")) continue;
     const { resource, namespaced } = found.resource;
-    const path = `${groupVersionPath(apiVersion)}${namespaced ? "/namespaces/{namespace}" : ""}/${resource}/{name}`;
+    const path = `${toGroupVersionPath(apiVersion)}${namespaced ? "/namespaces/{namespace}" : ""}/${resource}/{name}`;
     tried++;
     if ((await openApi.supportsDryRun(apiVersion, path, never)) !== true) silent.push(path);
   }

@@ -1,5 +1,5 @@
 /** A language server in this process, and an editor that reaches the test server through a proxy that can fail. */
-import { defaultLimits, type Limits } from "../../server/cluster/model.ts";
+import { defaultLimits, type RequestLimits } from "../../server/cluster/model.ts";
 import type { Status } from "../../shared/messages.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";
@@ -51,7 +51,7 @@ export async function prepare(cluster: ClusterClient): Promise<void> {
   });
 }
 
-export async function createTroubledEditor(cluster: ClusterClient, limits: Partial<Limits> = {}): Promise<TroubledEditor> {
+export async function createTroubledEditor(cluster: ClusterClient, limits: Partial<RequestLimits> = {}): Promise<TroubledEditor> {
   const proxy = await startFaultProxy(cluster);
   const text = JSON.stringify({
     apiVersion: "v1",

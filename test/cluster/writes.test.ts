@@ -6,12 +6,12 @@ import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { processDigest } from "../../server/files/processDigest.ts";
 import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
-import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
+import { getResetFields } from "../../shared/apply/resetFields.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { predictWrite, type WriteRequest, type WriteTarget } from "../../shared/ownership/predictWrite.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
-import { decodeLive } from "../../shared/ownership/snapshot.ts";
+import { decodeLiveObject } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { value } from "../shared/apply/object.ts";
@@ -280,13 +280,13 @@ function targetOf(before: ClusterObject): WriteTarget {
   const { type, subresources } = known;
   return {
     object: { apiVersion, kind, name: metadata.name },
-    live: decodeLive(hidden(before)),
+    live: decodeLiveObject(hidden(before)),
     kind: {
       type,
       typeAt: () => undefined,
       schemaSource: "server",
       subresources,
-      resetFields: resetFieldsOf(apiVersion, kind, "", subresources.includes("status")),
+      resetFields: getResetFields(apiVersion, kind, "", subresources.includes("status")),
     },
   };
 }

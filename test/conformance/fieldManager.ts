@@ -10,13 +10,13 @@ import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
 import { compareNames } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { kindKey, schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
+import { schemaFromDefinitions, toKindKey } from "../../shared/schema/fromOpenApi.ts";
 
 /** The chain's result. */
 export function writeThroughChain(input: ValueMap): ValueMap {
   const object = input.get("object") ?? null;
   const { kinds } = schemaFromDefinitions(input.get("schemas") ?? null, false);
-  const type = kinds.get(kindKey(stringAt(object, "apiVersion") ?? "", stringAt(object, "kind") ?? ""));
+  const type = kinds.get(toKindKey(stringAt(object, "apiVersion") ?? "", stringAt(object, "kind") ?? ""));
   if (type === undefined) throw new Error("the case has no schema for its object");
   const reset = stringAt(input, "reset") ?? "{}";
   const write = {

@@ -3,7 +3,7 @@ import { upgradeManagedFields } from "../../shared/apply/csaUpgrade.ts";
 import { applyJsonMergePatch, createJsonMergePatch } from "../../shared/clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../../shared/clientside/jsonPatch.ts";
 import { withLastApplied } from "../../shared/clientside/lastApplied.ts";
-import type { Patched } from "../../shared/clientside/patching.ts";
+import type { PatchResult } from "../../shared/clientside/patching.ts";
 import { applyStrategicPatch } from "../../shared/clientside/strategicApply.ts";
 import { createStrategicPatch, type ThreeWayInputs } from "../../shared/clientside/strategicDiff.ts";
 import { compareValues } from "../../shared/fieldpath/compare.ts";
@@ -95,7 +95,7 @@ function compareTwo(input: ValueMap): ValueMap {
   const lhs = at(input, "lhs");
   const rhs = at(input, "rhs");
   if (!isValid(lhs, type) || !isValid(rhs, type)) return failed;
-  const { removed, modified, added, valid } = compare(lhs, rhs, type);
+  const { removed, modified, added, isValid: valid } = compare(lhs, rhs, type);
   if (!valid) return failed;
   return out({ removed: printFieldsV1(removed), modified: printFieldsV1(modified), added: printFieldsV1(added) });
 }
@@ -126,9 +126,9 @@ function appliedIn(input: ValueMap): ThreeWayInputs {
 }
 
 /** Where Kubernetes' own code crashes or answers at random there is nothing to compare with. */
-function patched(key: string, answer: Patched): ValueMap {
+function patched(key: string, answer: PatchResult): ValueMap {
   if ("value" in answer) return out({ [key]: answer.value });
-  return answer.problem.undecided ? out({ undecided: answer.problem.message }) : failed;
+  return answer.problem.isUnpredictable ? out({ undecided: answer.problem.message }) : failed;
 }
 
 /** The case's inline schema with patch strategies, or that of the built-in kind. */

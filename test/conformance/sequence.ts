@@ -1,6 +1,6 @@
 /** `merge.sequence`: applies and updates of several managers on one object, one after the other. */
 import { basename } from "node:path";
-import { apply, type OwnedSet, type Owners, update } from "../../shared/apply/updater.ts";
+import { apply, type OwnedSetsByManager, update, type VersionedSet } from "../../shared/apply/updater.ts";
 import { compareNames } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
@@ -13,7 +13,7 @@ import type { Case } from "./data.ts";
 interface State {
   readonly type: SchemaType;
   readonly value: Value;
-  readonly owners: Owners;
+  readonly owners: OwnedSetsByManager;
 }
 
 /**
@@ -76,7 +76,7 @@ function isValid(value: Value, type: SchemaType, allowDuplicates: boolean): bool
   return validate(value, type, { allowDuplicates }).length === 0;
 }
 
-function storeAndRead(owners: Owners): Owners {
+function storeAndRead(owners: OwnedSetsByManager): OwnedSetsByManager {
   return new Map([...owners].map(([key, owned]) => [key, { ...owned, set: parseFieldsV1(printFieldsV1(owned.set)).set }]));
 }
 
@@ -88,11 +88,11 @@ function describe({ value, owners }: State): Value {
   ]);
 }
 
-function describeOwner(manager: string, { set, apiVersion, applied }: OwnedSet): Value {
+function describeOwner(manager: string, { set, apiVersion, isApplied }: VersionedSet): Value {
   return new Map<string, Value>([
     ["manager", manager],
     ["version", apiVersion],
-    ["applied", applied],
+    ["applied", isApplied],
     ["set", printFieldsV1(set)],
   ]);
 }

@@ -3,16 +3,16 @@ import { formatConflictCause } from "../../shared/apply/conflictText.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ApplyOutcome } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
-import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
+import { getResetFields } from "../../shared/apply/resetFields.ts";
 import { compareNames } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { printElement } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
-import { kindKey, type OpenApiSchema, schemaFromOpenApi } from "../../shared/schema/fromOpenApi.ts";
+import { type OpenApiSchema, schemaFromOpenApi, toKindKey } from "../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { elementType, fieldType, resolve } from "../../shared/schema/resolve.ts";
-import { isProblem, itemElement } from "../../shared/typed/listItem.ts";
+import { computeItemElement, isElementProblem } from "../../shared/typed/listItem.ts";
 import { type Case, openApiDocument, openApiIndex } from "./data.ts";
 
 /** The prediction of a case. */
@@ -35,7 +35,7 @@ export function predictCase({ in: input }: Case): ApplyOutcome {
     manager: stringAt(input, "manager") ?? "",
     force: input.get("force") === true,
     subresource,
-    resetFields: resetFieldsOf(apiVersion, kind, subresource, hasStatus),
+    resetFields: getResetFields(apiVersion, kind, subresource, hasStatus),
     time: "2999-01-01T00:00:00Z",
   });
 }
@@ -108,8 +108,8 @@ function withoutPaths(value: Value, gone: ReadonlySet<string>, type: SchemaType 
   const list = type && resolve(type)?.list;
   if (!isList(value) || type === undefined || list?.relationship !== "associative") return value;
   return value.flatMap((item) => {
-    const answer = itemElement(item, list, type.schema);
-    const at = isProblem(answer) ? path : `${path}${printElement(answer.element)}`;
+    const answer = computeItemElement(item, list, type.schema);
+    const at = isElementProblem(answer) ? path : `${path}${printElement(answer.element)}`;
     return gone.has(at) ? [] : [withoutPaths(item, gone, elementType(type), at)];
   });
 }
@@ -142,7 +142,7 @@ function kindOf(input: ValueMap, apiVersion: string, kind: string): KindOfCase {
     };
   }
   const folder = stringAt(input, "openapi") ?? "";
-  const typeAt = (version: string): SchemaType | undefined => openApiOf(folder, version)?.kinds.get(kindKey(version, kind));
+  const typeAt = (version: string): SchemaType | undefined => openApiOf(folder, version)?.kinds.get(toKindKey(version, kind));
   return {
     typeAt,
     versions: [...openApiIndex(folder).keys()].filter((version) => typeAt(version) !== undefined),

@@ -1,7 +1,7 @@
 /** Random input for each operation that is compared with Go. */
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
-import { iteratePaths, setOf } from "../../shared/fieldpath/set.ts";
+import { createFieldSet, iteratePaths } from "../../shared/fieldpath/set.ts";
 import type { Value, ValueMap } from "../../shared/fieldpath/value.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import { schemaFromSmd } from "../../shared/schema/fromSmd.ts";
@@ -92,7 +92,7 @@ function ownedBy({ schema }: DrawnSchema, value: Value): string {
 }
 
 function drawPart(draws: Draws, set: string): string {
-  return printFieldsV1(setOf(...draws.some(iteratePaths(parseFieldsV1(set).set), draws.pick([0, 20, 50]))));
+  return printFieldsV1(createFieldSet(...draws.some(iteratePaths(parseFieldsV1(set).set), draws.pick([0, 20, 50]))));
 }
 
 function drawSequence(draws: Draws): ValueMap {

@@ -7,7 +7,7 @@ import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
 import { parseFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { kindKey, schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
+import { schemaFromDefinitions, toKindKey } from "../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { Draws } from "./draws.ts";
 import { drawChanged, drawName, drawString, drawValue, mapOf } from "./values.ts";
@@ -166,4 +166,4 @@ const widget = {
   "x-kubernetes-group-version-kind": kinds,
 };
 const definitions = parseJson(JSON.stringify({ "dev.example.Widget": widget })).value;
-const widgetType = schemaFromDefinitions(definitions, false).kinds.get(kindKey("example.dev/v1", "Widget")) as SchemaType;
+const widgetType = schemaFromDefinitions(definitions, false).kinds.get(toKindKey("example.dev/v1", "Widget")) as SchemaType;

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type TargetCluster, targetRequest } from "../../shared/messages.ts";
+import { type TargetCluster, targetClusterRequest } from "../../shared/messages.ts";
 import { type ApiServer, certificateFile, startApiServer } from "../support/apiServer.ts";
 import { type Sandbox, sandboxWith } from "./sandbox.ts";
 import { startVictim, type Victim } from "./victim.ts";
@@ -49,7 +49,7 @@ beforeAll(async () => {
     sandbox.write("home/.kube/config", kubeconfig(context));
     const user = await start();
     const uri = await user.open("web.yaml");
-    const target = await user.ask("target", user.editor.connection.sendRequest<TargetCluster>(targetRequest, { uri }));
+    const target = await user.ask("target", user.editor.connection.sendRequest<TargetCluster>(targetClusterRequest, { uri }));
     expect(target).toMatchObject({ context });
     identities.push(target?.identity ?? "");
     expect(await user.stop()).toEqual([]);
@@ -92,7 +92,7 @@ test.concurrent.each(Object.entries(imitations))(
     await victim.look(uri);
     await victim.rest();
     await victim.look(uri);
-    const target = await victim.ask("target", victim.editor.connection.sendRequest(targetRequest, { uri }));
+    const target = await victim.ask("target", victim.editor.connection.sendRequest(targetClusterRequest, { uri }));
     expect(await victim.stop()).toEqual([]);
     expect(target).toMatchObject({ connected: false });
   },

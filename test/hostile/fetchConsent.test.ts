@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { findSourceCache } from "../../server/sources/resolver.ts";
+import { getSourceCacheFolder } from "../../server/sources/resolver.ts";
 import { hostNeededNotification } from "../../shared/protocol/fetch.ts";
 import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { eventually } from "../support/eventually.ts";
@@ -49,7 +49,7 @@ test("a run that is killed during a download leaves a usable cache", async () =>
   child.kill("SIGKILL");
   await once(child, "exit");
   stalled.close();
-  expect(readdirSync(join(findSourceCache(options.env), "entries"))).toEqual([]);
+  expect(readdirSync(join(getSourceCacheFolder(options.env), "entries"))).toEqual([]);
   for (const output of await Promise.all([check("--fetch=127.0.0.1"), check("--fetch=127.0.0.1")]))
     expect(output).toContain("apply-conflict");
 });

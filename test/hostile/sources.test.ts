@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { beforeAll, describe, expect, test } from "vitest";
 import type { RemoteSource } from "../../server/sources/model.ts";
-import { findSourceCache } from "../../server/sources/resolver.ts";
+import { getSourceCacheFolder } from "../../server/sources/resolver.ts";
 import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { folderWith } from "../support/folder.ts";
 import {
@@ -112,7 +112,7 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     };
     for (const [attack, reason] of Object.entries(reasons))
       expect(await resolve(chart(repository.url, "1.0.0", attack))).toMatchObject(missing(reason));
-    expect(readdirSync(findSourceCache(env), { recursive: true }).sort()).toEqual(["entries", "refs", "tmp"]);
+    expect(readdirSync(getSourceCacheFolder(env), { recursive: true }).sort()).toEqual(["entries", "refs", "tmp"]);
     expect(existsSync(`${root}/ran`)).toBe(false);
   });
 });

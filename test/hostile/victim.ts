@@ -17,13 +17,13 @@ import {
   StreamMessageWriter,
 } from "vscode-languageserver/node";
 import {
-  connectedNotification,
+  approvedClustersNotification,
+  dryRunPlanRequest,
   liveObjectRequest,
   menuRequest,
-  type TargetAnswer,
-  targetRequest,
-  trustedNotification,
-  verifyPlanRequest,
+  type TargetClusterResponse,
+  targetClusterRequest,
+  workspaceTrustedNotification,
 } from "../../shared/messages.ts";
 import { type LspClient, startLspClient } from "../support/lspClient.ts";
 import { type Connected, dist, forbidden, type Stage } from "./allowed.ts";
@@ -63,7 +63,7 @@ export interface Victim {
   configure(settings: object): Promise<void>;
   trust(): Promise<void>;
   /** Connects to the cluster of a file and returns it. */
-  connect(uri: string): Promise<TargetAnswer | undefined>;
+  connect(uri: string): Promise<TargetClusterResponse | undefined>;
   /** Waits until the server is idle, then checks what it read, ran and called. */
   rest(): Promise<void>;
   stop(): Promise<readonly string[]>;
@@ -147,7 +147,7 @@ export async function startVictim(sandbox: Sandbox, options: VictimOptions = {})
       const place = { uri, position: { line: 0, character: 0 } };
       await victim.ask("live object", editor.connection.sendRequest(liveObjectRequest, place));
       await victim.ask("menu", editor.connection.sendRequest(menuRequest, place));
-      await victim.ask("plan", editor.connection.sendRequest(verifyPlanRequest, place));
+      await victim.ask("plan", editor.connection.sendRequest(dryRunPlanRequest, place));
       return shown;
     },
     begin: watched.begin,
@@ -163,15 +163,15 @@ export async function startVictim(sandbox: Sandbox, options: VictimOptions = {})
     async trust() {
       await victim.rest();
       stage = "trusted";
-      if (!ended) await editor.connection.sendNotification(trustedNotification);
+      if (!ended) await editor.connection.sendNotification(workspaceTrustedNotification);
     },
     async connect(uri) {
       await victim.rest();
-      const target = await victim.ask("target", editor.connection.sendRequest<TargetAnswer>(targetRequest, { uri }));
+      const target = await victim.ask("target", editor.connection.sendRequest<TargetClusterResponse>(targetClusterRequest, { uri }));
       judge();
       stage = "connected";
       const identities = target !== undefined && "identity" in target ? [target.identity] : [];
-      if (!ended) await editor.connection.sendNotification(connectedNotification, { identities });
+      if (!ended) await editor.connection.sendNotification(approvedClustersNotification, { identities });
       return target;
     },
     async rest() {

@@ -6,7 +6,7 @@ import { findHomeFolder } from "../../server/cluster/homeFolder.ts";
 import { readKubeconfig } from "../../server/cluster/kubeconfig.ts";
 import { findProgram } from "../../server/files/findProgram.ts";
 import { toSpawnCommand } from "../../server/files/spawnCommand.ts";
-import { decodeText, encodeLike } from "../../server/files/textEncoding.ts";
+import { decodeText, encodeLikeOriginal } from "../../server/files/textEncoding.ts";
 import { kubeconfigOf } from "../support/apiServer.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
@@ -47,7 +47,7 @@ describe.each([
   const convert = (file: string): void => writeFileSync(file, encode(readFileSync(file, "utf8").replaceAll("\n", "\r\n")));
 
   test("survives an edit", () => {
-    expect(encodeLike(encode("é"), `${decodeText(encode("é"))}😀`)).toEqual(encode("é😀"));
+    expect(encodeLikeOriginal(encode("é"), `${decodeText(encode("é"))}😀`)).toEqual(encode("é😀"));
   });
 
   test("is read as a kubeconfig", () => {

@@ -11,7 +11,7 @@ import { compareValues, equalValues } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { difference, emptySet, intersection, iteratePaths, leaves, recursiveDifference, size, union } from "../../shared/fieldpath/set.ts";
-import { isMap, maxDepth, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
+import { isMap, maxNestingDepth, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import { schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
@@ -42,7 +42,7 @@ function walk(content: Value, changed: Value, type: SchemaType): void {
   const other = toFieldSet(changed, type).set;
   for (const combine of [union, intersection, difference, recursiveDifference]) size(leaves(combine(set, other)));
   const text = printFieldsV1(set);
-  for (const path of iteratePaths(parseFieldsV1(text).set)) if (path.length > maxDepth + 1) throw new Error("deeper than the limit");
+  for (const path of iteratePaths(parseFieldsV1(text).set)) if (path.length > maxNestingDepth + 1) throw new Error("deeper than the limit");
   ensureNamed(reconcile(set, type).set, type);
   extractItems(content, set, type, true);
   equalValues(content, changed);
@@ -77,7 +77,7 @@ function patch(current: ValueMap, modified: ValueMap, type: SchemaType): void {
 
 const object = (inner: string): Value => value(`{"apiVersion":"example.dev/v1","kind":"K","metadata":{"name":"n"},${inner}}`);
 const walks: ReadonlyMap<string, () => void> = new Map([
-  ...[maxDepth - 3, maxDepth, 10_000].flatMap((depth): [string, () => void][] => [
+  ...[maxNestingDepth - 3, maxNestingDepth, 10_000].flatMap((depth): [string, () => void][] => [
     [`JSON ${depth}`, () => parseJson(around("[", "", "]", depth))],
     [`FieldsV1 ${depth}`, () => parseFieldsV1(around('{"f:a":', "{}", "}", depth))],
     [`FieldsV1 of no known kind ${depth}`, () => parseFieldsV1(around('{"z:a":', "{}", "}", depth))],
@@ -86,22 +86,32 @@ const walks: ReadonlyMap<string, () => void> = new Map([
     [`YAML keys ${depth}`, () => readDocumentsAsKubectl(`kind: K\na: ${around("{? ", "", "}", depth)}`)],
     [`JSON manifest ${depth}`, () => readDocumentsAsKubectl(`{"kind":"K","a":${around("[", "", "]", depth)}}`)],
   ]),
-  ["maps", () => walk(object(around('"a":{', "", "}", maxDepth - 3)), object(around('"a":{', '"b":1', "}", maxDepth - 3)), deducedType)],
+  [
+    "maps",
+    () =>
+      walk(object(around('"a":{', "", "}", maxNestingDepth - 3)), object(around('"a":{', '"b":1', "}", maxNestingDepth - 3)), deducedType),
+  ],
   [
     "structs",
-    () => walk(object(around('"a":{', "", "}", maxDepth - 3)), object(around('"a":{', '"a":null', "}", maxDepth - 4)), recursive),
+    () =>
+      walk(object(around('"a":{', "", "}", maxNestingDepth - 3)), object(around('"a":{', '"a":null', "}", maxNestingDepth - 4)), recursive),
   ],
   [
     "keyed lists",
     () => {
-      const depth = Math.floor(maxDepth / 4) - 1;
+      const depth = Math.floor(maxNestingDepth / 4) - 1;
       const items = (inner: string): Value => object(around('"l":[{"n":"x","a":{', inner, "}}]", depth));
       walk(items(""), items('"a":{}'), recursive);
     },
   ],
   [
     "lists",
-    () => walk(object(`"a":${around("[", "1", "]", maxDepth - 3)}`), object(`"a":${around("[", "2", "]", maxDepth - 3)}`), deducedType),
+    () =>
+      walk(
+        object(`"a":${around("[", "1", "]", maxNestingDepth - 3)}`),
+        object(`"a":${around("[", "2", "]", maxNestingDepth - 3)}`),
+        deducedType,
+      ),
   ],
   [
     "schema",

@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { pathFromData } from "../../shared/fieldpath/pathElement.ts";
+import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { verdictOf } from "../cluster/play.ts";
 import { startServer, type TestServer } from "../cluster/server.ts";
@@ -127,7 +127,7 @@ function isConflict({ code }: { readonly code?: number | string }): boolean {
 }
 
 function printedPath({ data }: { readonly data?: unknown }): string {
-  const path = pathFromData((data as { readonly path: string[] }).path);
+  const path = deserializePath((data as { readonly path: string[] }).path);
   return path === undefined ? "(unreadable)" : printPath(path);
 }
 

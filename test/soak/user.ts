@@ -2,15 +2,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CodeLensRequest } from "vscode-languageserver/node";
 import {
-  connectedNotification,
+  approvedClustersNotification,
+  type DryRunPlanResponse,
+  dryRunPlanRequest,
+  dryRunRequest,
   refreshNotification,
-  type TargetAnswer,
   type TargetCluster,
-  targetRequest,
-  type VerifyPlanAnswer,
-  verifyPlanRequest,
-  verifyRequest,
-  visibleNotification,
+  type TargetClusterResponse,
+  targetClusterRequest,
+  visibleDocumentsNotification,
 } from "../../shared/messages.ts";
 import type { Fault } from "../cluster/faultProxy.ts";
 import type { TestServer } from "../cluster/server.ts";
@@ -85,7 +85,7 @@ export function createUser({ editor, clusters, server, seed }: UserOptions): Sim
     const cluster = { connect: "ask", kubeconfig: clusters.kubeconfig, context: namespace };
     await editor.configure({ cluster, apply: { manager: "team-cd", with: "server-side" }, verify: { onSave } });
     for (;;) {
-      const answer = await editor.connection.sendRequest<TargetAnswer>(targetRequest, { uri: anchor });
+      const answer = await editor.connection.sendRequest<TargetClusterResponse>(targetClusterRequest, { uri: anchor });
       if ("problem" in answer) throw new Error(answer.problem);
       if (answer.context === namespace) {
         clusters.selected(namespace);
@@ -99,7 +99,7 @@ export function createUser({ editor, clusters, server, seed }: UserOptions): Sim
   async function connectToBoth(): Promise<void> {
     if (identities.size === 0) await editor.open(anchor, "");
     for (const namespace of namespaces) if (!identities.has(namespace)) identities.set(namespace, (await select(namespace)).identity);
-    await editor.connection.sendNotification(connectedNotification, { identities: [...identities.values()] });
+    await editor.connection.sendNotification(approvedClustersNotification, { identities: [...identities.values()] });
   }
 
   function endFaults(): void {
@@ -148,13 +148,13 @@ export function createUser({ editor, clusters, server, seed }: UserOptions): Sim
     },
     async look() {
       const uris = [...open].filter(() => random() < 0.5).map(uriOf);
-      await editor.connection.sendNotification(visibleNotification, { uris });
+      await editor.connection.sendNotification(visibleDocumentsNotification, { uris });
     },
     async verify() {
       const name = await anOpenFile();
       const params = { uri: uriOf(name), position: at(files[name] ?? "") };
-      const plan = await editor.connection.sendRequest<VerifyPlanAnswer>(verifyPlanRequest, params);
-      if ("plan" in plan) await editor.connection.sendRequest(verifyRequest, { ...params, agreed: plan.plan });
+      const plan = await editor.connection.sendRequest<DryRunPlanResponse>(dryRunPlanRequest, params);
+      if ("plan" in plan) await editor.connection.sendRequest(dryRunRequest, { ...params, agreed: plan.plan });
     },
     refresh: () => editor.connection.sendNotification(refreshNotification),
     async switchContext() {
@@ -162,7 +162,7 @@ export function createUser({ editor, clusters, server, seed }: UserOptions): Sim
       await select(current === "east" ? "west" : "east");
     },
     async reconnect() {
-      await editor.connection.sendNotification(connectedNotification, { identities: [] });
+      await editor.connection.sendNotification(approvedClustersNotification, { identities: [] });
       await connectToBoth();
     },
     async liveChange() {
@@ -198,7 +198,7 @@ export function createUser({ editor, clusters, server, seed }: UserOptions): Sim
         else await editor.open(uriOf(name), files[name] ?? "");
         open.add(name);
       }
-      await editor.connection.sendNotification(visibleNotification, { uris: names.map(uriOf) });
+      await editor.connection.sendNotification(visibleDocumentsNotification, { uris: names.map(uriOf) });
     },
   };
 }

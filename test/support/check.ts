@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import type { Offer, SavedFile } from "../../server/fixes/fix.ts";
 import { fixAll } from "../../server/fixes/fixAll.ts";
 import { listSimulatedFixes } from "../../server/fixes/fixes.ts";
-import { check } from "../../server/rules/check.ts";
+import { checkSnapshot } from "../../server/rules/check.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
@@ -71,7 +71,7 @@ export function commandsOf(source: string): Readonly<Record<string, string>> {
 /** Asserts that "Fix all that is safe" turns the manifest into `after`; undefined if no fix is safe. */
 export function checkFixAll(source: string, after: string | undefined, asked = true): void {
   const { snapshots, text } = readFixture(source);
-  const targets = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
+  const targets = snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map((finding) => ({ ...finding, snapshot })));
   const all = fixAll(targets, asked);
   expect(all && applied(text, all.edits)).toBe(after === undefined ? undefined : withFixtureDefaults(after));
 }
@@ -97,7 +97,7 @@ export function applied(text: string, edits: readonly TextEdit[]): string {
 function findingsOf({ snapshots }: Fixture): { snapshot: Snapshot; finding: Finding; offers: readonly Offer[] }[] {
   const file = (): SavedFile => ({ source: ["-f", "/shop/web.yaml"], objects: snapshots });
   return snapshots.flatMap((snapshot) =>
-    check(snapshot).map((finding) => ({ snapshot, finding, offers: listSimulatedFixes({ ...finding, snapshot, file }) })),
+    checkSnapshot(snapshot).map((finding) => ({ snapshot, finding, offers: listSimulatedFixes({ ...finding, snapshot, file }) })),
   );
 }
 

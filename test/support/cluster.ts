@@ -64,7 +64,7 @@ export function createFakeCluster(namespaces: Readonly<Record<string, "missing" 
       described++;
       return { ...said, context: target.context ?? said.context };
     },
-    contexts: () => [said.context, "staging"],
+    listContexts: () => [said.context, "staging"],
     get: async (target, key) => {
       asked.push(`${target.context ?? said.context}: ${key.name}`);
       const source = sourceOf(target, key);
@@ -77,14 +77,14 @@ export function createFakeCluster(namespaces: Readonly<Record<string, "missing" 
       return undefined;
     },
     findKindByName: async () => undefined,
-    capabilities: async () => ({}),
+    getCapabilities: async () => ({}),
     prioritize: () => undefined,
     watch: () => () => undefined,
     dryRun: async () => ({ state: "off", message: "not played" }),
     listObjects: async () => [],
-    helmReleases: async () => [],
-    releaseObjects: async () => ({ objects: [], unlistedKinds: [] }),
-    releasedManifest: async () => ({ problem: "not played" }),
+    listHelmReleases: async () => [],
+    findReleaseObjects: async () => ({ objects: [], unlistedKinds: [] }),
+    readStoredRelease: async () => ({ problem: "not played" }),
     refresh: () => undefined,
     dispose: () => undefined,
   };

@@ -156,7 +156,7 @@ export function startCollection(count: number, waitMs = 0): Collection {
     place: (name) => ({
       key: { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name },
       resource: "configmaps",
-      collection: path,
+      collectionPath: path,
       source: { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false },
     }),
   };

@@ -1,17 +1,21 @@
 /** A real connection from the cluster module for a kubeconfig file. */
 import { type Connection, connect } from "../../server/cluster/connection.ts";
 import { resolveEndpoint } from "../../server/cluster/endpoint.ts";
-import { createKubeconfigs } from "../../server/cluster/kubeconfig.ts";
-import type { Limits, OrProblem as Or } from "../../server/cluster/model.ts";
+import { createKubeconfigResolver } from "../../server/cluster/kubeconfig.ts";
+import type { OrProblem as Or, RequestLimits } from "../../server/cluster/model.ts";
 import { patientLimits } from "./patientLimits.ts";
 
 export function connectTo(
   kubeconfig: string,
-  options: { readonly limits?: Partial<Limits>; readonly env?: Readonly<Record<string, string | undefined>> } = {},
+  options: { readonly limits?: Partial<RequestLimits>; readonly env?: Readonly<Record<string, string | undefined>> } = {},
 ): Or<Connection> {
   const { limits: changed = {}, env = process.env } = options;
   const limits = { ...patientLimits, ...changed };
-  const target = createKubeconfigs({ env, serviceAccount: "/none" }).resolve({ kubeconfig, context: undefined, namespace: undefined });
+  const target = createKubeconfigResolver({ env, serviceAccount: "/none" }).resolve({
+    kubeconfig,
+    context: undefined,
+    namespace: undefined,
+  });
   if ("problem" in target) return target;
   const endpoint = resolveEndpoint(target.value, env, limits);
   return "problem" in endpoint ? endpoint : { value: connect(endpoint.value, limits) };

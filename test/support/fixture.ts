@@ -27,25 +27,25 @@ import { findOtherUnit } from "../../server/deployers/otherUnit.ts";
 import { resolveApplier, resolveRemovals } from "../../server/deployers/policy.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { readTrees } from "../../shared/manifest/documents.ts";
+import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { inferApplier } from "../../shared/ownership/inferApplier.ts";
 import { updateOwnershipHistory } from "../../shared/ownership/ownershipChanges.ts";
 import {
   type Applier,
-  decodeLive,
-  type Level,
-  type Levels,
+  decodeLiveObject,
   type LiveAnswer,
   type OwnershipChange,
+  type SeverityByRuleCode,
+  type SeverityOrOff,
   type Snapshot,
 } from "../../shared/ownership/snapshot.ts";
 import { listBundledKinds } from "../../shared/schema/bundled.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { schemaFromSmd } from "../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { evaluate } from "../../shared/yaml/evaluate.ts";
+import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
 import { readOwnerComments } from "./ownerComments.ts";
 import { applier, configOf, kindOf, now, objectOf, savedLive, snapshot } from "./snapshots.ts";
 
@@ -213,7 +213,7 @@ function afterWatching(live: LiveAnswer, watched: Section | undefined, kind: str
   if (live.state !== "live" || watched === undefined) return live;
   const before = watched.text
     .split(/^---\n/m)
-    .map((text) => decodeLive(readOwnerComments(withFixtureDefaults(text, kind, apiVersion), type, undefined)));
+    .map((text) => decodeLiveObject(readOwnerComments(withFixtureDefaults(text, kind, apiVersion), type, undefined)));
   let ownershipChanges: readonly OwnershipChange[] = [];
   for (const [index, version] of before.entries())
     ownershipChanges = updateOwnershipHistory(ownershipChanges, version, before[index + 1] ?? live.live);
@@ -262,9 +262,9 @@ function applierOf(
   return applier(manager, { force: options.get("force") === "on" });
 }
 
-function levelsOf(option: string | undefined): Levels {
+function levelsOf(option: string | undefined): SeverityByRuleCode {
   const [code, level] = option?.split(":") ?? [];
-  return code === undefined || level === undefined ? {} : { [code]: level as Level };
+  return code === undefined || level === undefined ? {} : { [code]: level as SeverityOrOff };
 }
 
 /** The version at which the bundled schema knows the kind. */
@@ -275,6 +275,6 @@ function versionOf(kind: string): string {
 
 /** YAML that is no Kubernetes object. */
 function yamlValue(text: string): Value {
-  const [root] = readTrees(text).roots;
-  return root === undefined ? null : evaluate(root).value;
+  const [root] = parseDocumentTrees(text).roots;
+  return root === undefined ? null : evaluateYaml(root).value;
 }

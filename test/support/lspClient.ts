@@ -30,7 +30,7 @@ import {
   type TextEdit,
 } from "vscode-languageserver/node";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import { type Status, type StatusParams, statusNotification, visibleNotification } from "../../shared/messages.ts";
+import { type Status, type StatusParams, statusNotification, visibleDocumentsNotification } from "../../shared/messages.ts";
 
 export interface LspClientOptions {
   /** The workspace folder; absent for single files. */
@@ -152,7 +152,7 @@ export async function startLspClient(reader: MessageReader, writer: MessageWrite
     async open(uri, text, languageId = "yaml") {
       documents.set(uri, TextDocument.create(uri, languageId, 1, text));
       await connection.sendNotification(DidOpenTextDocumentNotification.type, { textDocument: { uri, languageId, version: 1, text } });
-      await connection.sendNotification(visibleNotification, { uris: [...documents.keys()] });
+      await connection.sendNotification(visibleDocumentsNotification, { uris: [...documents.keys()] });
     },
     async change(uri, text) {
       const version = document(uri).version + 1;
@@ -166,7 +166,7 @@ export async function startLspClient(reader: MessageReader, writer: MessageWrite
     async close(uri) {
       documents.delete(uri);
       await connection.sendNotification(DidCloseTextDocumentNotification.type, { textDocument: { uri } });
-      await connection.sendNotification(visibleNotification, { uris: [...documents.keys()] });
+      await connection.sendNotification(visibleDocumentsNotification, { uris: [...documents.keys()] });
     },
     configure(next) {
       settings = next;

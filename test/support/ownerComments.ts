@@ -5,18 +5,18 @@
 import { printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
-import { emptySet, type FieldSet, iteratePaths, setOf, union } from "../../shared/fieldpath/set.ts";
+import { createFieldSet, emptySet, type FieldSet, iteratePaths, union } from "../../shared/fieldpath/set.ts";
 import type { Value, ValueMap } from "../../shared/fieldpath/value.ts";
 import { pathAt } from "../../shared/manifest/locate.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { fieldSetOf } from "../../shared/typed/toFieldSet.ts";
+import { computeFieldSet } from "../../shared/typed/toFieldSet.ts";
 
 /** The object with the managedFields that its comments say; `time` is that of every entry. */
 export function readOwnerComments(text: string, type: SchemaType, time: string | undefined): Value {
   const [object] = parseDocument(text).objects;
   if (object === undefined) throw new Error(`no live object in:\n${text}`);
-  const all = [...iteratePaths(fieldSetOf(object.value, type))];
+  const all = [...iteratePaths(computeFieldSet(object.value, type))];
   const sets = new Map<string, FieldSet>();
   let offset = 0;
   for (const line of text.split("\n")) {
@@ -25,7 +25,7 @@ export function readOwnerComments(text: string, type: SchemaType, time: string |
       if (at === undefined || owner === undefined) throw new Error(`no field at: ${line}`);
       const isItem = /^\s*- /.test(line) && at.length > 1;
       const paths: readonly FieldPath[] = dot === "" ? all.filter((path) => isAtOrBelow(path, at)) : [isItem ? at.slice(0, -1) : at];
-      sets.set(owner, union(sets.get(owner) ?? emptySet, setOf(...paths)));
+      sets.set(owner, union(sets.get(owner) ?? emptySet, createFieldSet(...paths)));
     }
     offset += line.length + 1;
   }

@@ -1,12 +1,12 @@
 /** Snapshots for tests: a manifest's text and a live object, put together as the session does, without files or cluster. */
 import type { DeployerConfig } from "../../server/deployers/deployer.ts";
 import { resolvePolicy } from "../../server/deployers/policy.ts";
-import { resetFieldsOf } from "../../shared/apply/resetFields.ts";
+import { getResetFields } from "../../shared/apply/resetFields.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { type Applier, decodeLive, type KindInfo, type LiveAnswer, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { type Applier, decodeLiveObject, type KindInfo, type LiveAnswer, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
@@ -22,7 +22,7 @@ export function kindOf(apiVersion: string, kind: string, type?: SchemaType): Kin
     type: type ?? bundled?.type ?? deducedType,
     schemaSource: type !== undefined ? "server" : bundled !== undefined ? "bundled" : "deduced",
     typeAt: (version) => (version === apiVersion ? type : undefined) ?? findBundledKind(version, kind)?.type,
-    resetFields: resetFieldsOf(apiVersion, kind, "", subresources.includes("status")),
+    resetFields: getResetFields(apiVersion, kind, "", subresources.includes("status")),
     namespaced: bundled?.namespaced ?? true,
     subresources,
   };
@@ -30,7 +30,7 @@ export function kindOf(apiVersion: string, kind: string, type?: SchemaType): Kin
 
 /** The live object as a saved file; without managedFields its owners are unknown. */
 export function savedLive(object: Value): LiveAnswer {
-  const live = decodeLive(object);
+  const live = decodeLiveObject(object);
   const recorded = isList(valueAt(object, "metadata", "managedFields"));
   return { state: recorded ? "live" : "ownersUnknown", live, source: { from: "file", file: "live.yaml" }, readAt: now };
 }

@@ -1,6 +1,6 @@
 /** Everything that the editor's owner notes, preview and tree show of an open file. */
 import type { Session } from "../../server/model/session.ts";
-import { identifyObject } from "../../server/views/identity.ts";
+import { getViewObjectId } from "../../server/views/identity.ts";
 import { buildManagerTree } from "../../server/views/managerTree.ts";
 import { buildPreview } from "../../server/views/preview.ts";
 import { buildUnitTree } from "../../server/views/unitTree.ts";
@@ -10,9 +10,9 @@ export async function collectViews(session: Session, uri: string): Promise<reado
   return [
     await session.ownersIn(uri, { start: 0, end: Number.MAX_SAFE_INTEGER }),
     buildPreview(plans, { uri }),
-    buildUnitTree(plans.map((plan) => ({ unit: plan.unit, parts: [{ plan }] }))),
+    buildUnitTree(plans.map((plan) => ({ unit: plan.unit, sourcedPlans: [{ plan }] }))),
     ...plans.flatMap((plan) =>
-      plan.objects.map((one) => [buildPreview([plan], { uri, object: identifyObject(one.object) }), buildManagerTree(plan, one, { uri })]),
+      plan.objects.map((one) => [buildPreview([plan], { uri, object: getViewObjectId(one.object) }), buildManagerTree(plan, one, { uri })]),
     ),
   ];
 }

@@ -3,7 +3,7 @@ import { PassThrough } from "node:stream";
 import { createConnection, createProtocolConnection } from "vscode-languageserver";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
 import { createCluster } from "../../server/cluster/cluster.ts";
-import type { Limits } from "../../server/cluster/model.ts";
+import type { RequestLimits } from "../../server/cluster/model.ts";
 import type { Cluster, Log } from "../../server/cluster/ports.ts";
 import { serve } from "../../server/lsp/serve.ts";
 import { type LspClient, type LspClientOptions, startLspClient } from "./lspClient.ts";
@@ -14,7 +14,7 @@ export interface WireOptions extends LspClientOptions {
   readonly now?: number;
   readonly debounceMs?: number;
   readonly objectsPerFile?: number;
-  readonly limits?: Partial<Limits>;
+  readonly limits?: Partial<RequestLimits>;
 }
 
 export function startWire({ now, debounceMs = 20, objectsPerFile = 50, limits, ...options }: WireOptions = {}): Promise<LspClient> {

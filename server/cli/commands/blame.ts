@@ -30,9 +30,9 @@ export const blameCommand: CliCommand<ObjectOptions & { readonly output: "text" 
   },
 };
 
-function toText(described: DescribedLiveObject): string {
+function toText(liveObject: DescribedLiveObject): string {
   const text =
-    printLiveDocument(described, [], { isBlame: true })?.text ?? `# ${described.object.name} is too large to print: use -o json\n`;
+    printLiveDocument(liveObject, [], { isBlame: true })?.text ?? `# ${liveObject.object.name} is too large to print: use -o json\n`;
   return text.split("\n").map(sanitizeLine).join("\n");
 }
 

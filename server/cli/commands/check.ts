@@ -12,7 +12,7 @@ import { type Environment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";
 import { printMarkdown } from "../reports/markdown.ts";
-import { type ObjectDiff, requestDiffs } from "../reports/objectDiffs.ts";
+import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
 import { printReport } from "../reports/report.ts";
 
 interface CheckCommandOptions extends CheckOptions {
@@ -34,28 +34,28 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
     { name: "verify", description: "also run a server-side dry run (needs the patch permission)" },
     { name: "markdown-file", value: "FILE", description: "also write the Markdown report to this file" },
   ],
-  read(given) {
-    const verify = given.boolean("verify");
-    if (verify && given.string("live") !== undefined)
+  read(parsedFlags) {
+    const verify = parsedFlags.boolean("verify");
+    if (verify && parsedFlags.string("live") !== undefined)
       throw new UsageError("--verify asks the cluster, --live compares with saved objects: use one of them");
-    return { ...planFlags.read(given), verify, markdownFile: given.string("markdown-file") };
+    return { ...planFlags.read(parsedFlags), verify, markdownFile: parsedFlags.string("markdown-file") };
   },
-  run: check,
+  run: runCheck,
 };
 
 /** Checks, prints and returns the exit code. */
-async function check(options: CheckCommandOptions, environment: Environment): Promise<number> {
+async function runCheck(options: CheckCommandOptions, environment: Environment): Promise<number> {
   const { markdownFile, output } = options;
   const needsDiffs = output === "markdown" || markdownFile !== undefined;
   const diffs: ObjectDiff[] = [];
-  const run = await planInputs(options, environment, needsDiffs ? requestDiffs(false, (diff) => diffs.push(diff)) : {});
-  if (run === undefined) return exitCodes.usage;
-  environment.stdout(printReport(run, diffs, options, environment));
+  const planRun = await planInputs(options, environment, needsDiffs ? createDiffPlanRequest(false, (diff) => diffs.push(diff)) : {});
+  if (planRun === undefined) return exitCodes.usage;
+  environment.stdout(printReport(planRun, diffs, options, environment));
   try {
-    if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(run, diffs));
+    if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs));
   } catch (error) {
     printLine(environment.stderr, `error: cannot write ${markdownFile} (${getErrorCode(error)})`);
     return exitCodes.unwritten;
   }
-  return chooseExitCode(run, options);
+  return chooseExitCode(planRun, options);
 }

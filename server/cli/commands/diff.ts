@@ -2,12 +2,12 @@
 import { countActions } from "../../plan/summary.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { planFlags } from "../ciFlags.ts";
-import { isColored } from "../color.ts";
+import { shouldUseColor } from "../color.ts";
 import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
 import { type Environment, exitCodes, type PlanRun } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
-import { type ObjectDiff, requestDiffs } from "../reports/objectDiffs.ts";
+import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
 import { printReport } from "../reports/report.ts";
 
 export const diffCommand: CliCommand<CheckOptions> = {
@@ -22,31 +22,31 @@ export const diffCommand: CliCommand<CheckOptions> = {
   notes:
     "Exit codes: 0 no differences, 1 differences, 2 bad usage or input, 3 cluster unreachable, 4 the apply will fail or nothing is certain.",
   flags: planFlags.flags,
-  read: (given) => ({ ...planFlags.read(given), verify: false }),
-  run: diff,
+  read: (parsedFlags) => ({ ...planFlags.read(parsedFlags), verify: false }),
+  run: runDiff,
 };
 
-async function diff(options: CheckOptions, environment: Environment): Promise<number> {
-  const isText = options.output === "text";
+async function runDiff(options: CheckOptions, environment: Environment): Promise<number> {
+  const isTextOutput = options.output === "text";
   const diffs: ObjectDiff[] = [];
-  const run = await planInputs(
+  const planRun = await planInputs(
     options,
     environment,
-    requestDiffs(isText && isColored(options, environment), (one) => diffs.push(one)),
+    createDiffPlanRequest(isTextOutput && shouldUseColor(options, environment), (objectDiff) => diffs.push(objectDiff)),
   );
-  if (run === undefined) return exitCodes.usage;
-  const report = printReport(run, diffs, options, environment);
+  if (planRun === undefined) return exitCodes.usage;
+  const report = printReport(planRun, diffs, options, environment);
   // As with kubectl diff, stdout is empty where nothing differs.
-  environment.stdout(isText ? diffs.map(({ text }) => text).join("") : report);
-  if (isText) environment.stderr(report);
-  return chooseDiffExitCode(run, options);
+  environment.stdout(isTextOutput ? diffs.map(({ text }) => text).join("") : report);
+  if (isTextOutput) environment.stderr(report);
+  return chooseDiffExitCode(planRun, options);
 }
 
-/** 0 promises that nothing differs, so it needs everything to be checked. */
+/** Chooses the exit code of `diff`. Code 0 means that nothing differs, so it is returned only if everything was checked. */
 function chooseDiffExitCode(run: PlanRun, options: CheckOptions): number {
-  const code = chooseExitCode(run, options);
-  if (code !== exitCodes.clean) return code === exitCodes.findings ? exitCodes.diffTrouble : code;
-  const { create, update, replace, delete: deleted, fail, notChecked } = countActions(run.plans);
-  if (create + update + replace + deleted + fail > 0) return exitCodes.findings;
+  const exitCode = chooseExitCode(run, options);
+  if (exitCode !== exitCodes.clean) return exitCode === exitCodes.findings ? exitCodes.diffTrouble : exitCode;
+  const { create, update, replace, delete: deleteCount, fail, notChecked } = countActions(run.plans);
+  if (create + update + replace + deleteCount + fail > 0) return exitCodes.findings;
   return notChecked > 0 ? exitCodes.diffTrouble : exitCodes.clean;
 }

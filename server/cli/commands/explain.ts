@@ -1,17 +1,17 @@
 /** `explain`: the editor's Explain Apply Error, for a text on stdin. */
 import { fileURLToPath } from "node:url";
-import { createExplainer, notUnderstood } from "../../explain/explainErrors.ts";
+import { createExplainer, noErrorRecognizedMessage } from "../../explain/explainErrors.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
 import { clusterFlags, inputFlags } from "../flagGroups.ts";
 import { combineFlags, UsageError } from "../flags.ts";
-import { detectedApply } from "../liveObjects.ts";
+import { defaultCheckOptions } from "../liveObjects.ts";
 import { exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";
 
-const shared = combineFlags(inputFlags, clusterFlags);
+const sourceFlags = combineFlags(inputFlags, clusterFlags);
 
 export const explainCommand: CliCommand<{ readonly sources: CheckOptions | undefined }> = {
   name: "explain",
@@ -19,27 +19,27 @@ export const explainCommand: CliCommand<{ readonly sources: CheckOptions | undef
   usage: "[-f PATH | -k FOLDER | --helm CHART] [flags] < ERROR",
   examples: { "Explain a failed pipeline": "< deploy.log", "Also find the source lines": "-k overlays/prod < deploy.log" },
   notes: "Exit codes: 0 explained, 1 no error was recognized, 2 bad usage or input.",
-  flags: shared.flags,
-  read(given) {
-    const inputs = [...given.positionals, ...["filename", "kustomize", "helm", "helmfile"].flatMap((name) => given.list(name))];
+  flags: sourceFlags.flags,
+  read(parsedFlags) {
+    const inputs = [...parsedFlags.positionals, ...["filename", "kustomize", "helm", "helmfile"].flatMap((name) => parsedFlags.list(name))];
     if (inputs.includes("-")) throw new UsageError("stdin is for the error text: give the manifests as files");
-    return { sources: inputs.length === 0 ? undefined : { ...detectedApply, ...shared.read(given) } };
+    return { sources: inputs.length === 0 ? undefined : { ...defaultCheckOptions, ...sourceFlags.read(parsedFlags) } };
   },
   async run({ sources }, environment) {
     const explainer = createExplainer(decodeText(Buffer.from(await environment.stdin())));
     if (explainer === undefined) {
-      printLine(environment.stderr, notUnderstood);
+      printLine(environment.stderr, noErrorRecognizedMessage);
       return exitCodes.findings;
     }
-    const run = sources && (await planInputs(sources, environment, explainer.planOptions));
-    for (const plan of run?.plans ?? []) explainer.addPlan(plan);
-    for (const { summary, advice, sources: found } of explainer.explain()) {
-      const locations = found.map(({ uri, range, object, isCertain }) => {
-        const file = uri.startsWith("file:") ? run?.getFileName(fileURLToPath(uri)) : uri;
+    const planRun = sources && (await planInputs(sources, environment, explainer.planOptions));
+    for (const plan of planRun?.plans ?? []) explainer.addPlan(plan);
+    for (const { summary, advice, sources: errorSources } of explainer.explain()) {
+      const locations = errorSources.map(({ uri, range, object, isCertain }) => {
+        const file = uri.startsWith("file:") ? planRun?.getFileName(fileURLToPath(uri)) : uri;
         return `  ${isCertain ? "at" : "possibly at"} ${file}:${range.start.line + 1} (${object})`;
       });
       for (const line of [summary, ...locations, `  help: ${advice}`]) printLine(environment.stdout, line);
     }
-    return sources !== undefined && !run?.isComplete ? exitCodes.usage : exitCodes.clean;
+    return sources !== undefined && !planRun?.isComplete ? exitCodes.usage : exitCodes.clean;
   },
 };

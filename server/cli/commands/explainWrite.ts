@@ -10,7 +10,7 @@ import { readInputs } from "../inputs.ts";
 import { type Environment, exitCodes } from "../model.ts";
 import { openNamedObjects, stubUri } from "../namedObjects.ts";
 import { printLine } from "../printable.ts";
-import { writeReport } from "../writeReport.ts";
+import { formatWriteReport } from "../writeReport.ts";
 
 /** The options of `explain-write`, which describe the request. */
 interface WriteOptions extends ClusterOptions, Pick<CheckOptions, "output">, Omit<WriteRequest, "body" | "manager"> {
@@ -22,7 +22,7 @@ interface WriteOptions extends ClusterOptions, Pick<CheckOptions, "output">, Omi
   readonly manager: string | undefined;
 }
 
-const shared = combineFlags(managerFlags, clusterFlags, createOutputFlags("text", "json"));
+const sharedFlags = combineFlags(managerFlags, clusterFlags, createOutputFlags("text", "json"));
 
 export const explainWriteCommand: CliCommand<WriteOptions> = {
   name: "explain-write",
@@ -40,62 +40,63 @@ export const explainWriteCommand: CliCommand<WriteOptions> = {
     { name: "type", value: "TYPE", description: "the patch type: strategic, merge, json, apply (default: strategic)" },
     { name: "subresource", value: "NAME", description: "status or scale" },
     { name: "user-agent", value: "TEXT", description: "the User-Agent of a client that sends no field manager" },
-    ...shared.flags,
+    ...sharedFlags.flags,
   ],
   read: readOptions,
-  run: explainWrite,
+  run: runExplainWrite,
 };
 
-function readOptions(given: ParsedFlags): WriteOptions {
-  const { fieldManager, forceConflicts, ...options } = shared.read(given);
-  const bodies = ["patch", "patch-file", "replace-file"].map((name) => given.string(name));
-  if (bodies.filter((body) => body !== undefined).length !== 1)
+function readOptions(parsedFlags: ParsedFlags): WriteOptions {
+  const { fieldManager, forceConflicts, ...options } = sharedFlags.read(parsedFlags);
+  const bodyFlagValues = ["patch", "patch-file", "replace-file"].map((name) => parsedFlags.string(name));
+  if (bodyFlagValues.filter((body) => body !== undefined).length !== 1)
     throw new UsageError("describe the write with one of --patch-file FILE, -p PATCH and --replace-file FILE");
-  if (given.positionals.length > 2) throw new UsageError("one object at a time: pass TYPE/NAME");
-  const [patch, patchFile, replaceFile] = bodies;
+  if (parsedFlags.positionals.length > 2) throw new UsageError("one object at a time: pass TYPE/NAME");
+  const [patch, patchFile, replaceFile] = bodyFlagValues;
   const file = patchFile ?? replaceFile;
-  const type = given.choice("type", ["strategic", "merge", "json", "apply"]) ?? "strategic";
-  const userAgent = given.string("user-agent");
+  const patchType = parsedFlags.choice("type", ["strategic", "merge", "json", "apply"]) ?? "strategic";
+  const userAgent = parsedFlags.string("user-agent");
   return {
     ...options,
-    object: given.positionals.length === 0 ? undefined : given.positionals.join("/"),
-    how: replaceFile === undefined ? type : "replace",
-    subresource: given.choice("subresource", ["status", "scale"]) ?? "",
+    object: parsedFlags.positionals.length === 0 ? undefined : parsedFlags.positionals.join("/"),
+    how: replaceFile === undefined ? patchType : "replace",
+    subresource: parsedFlags.choice("subresource", ["status", "scale"]) ?? "",
     body: file === undefined ? { text: patch ?? "" } : { file },
     manager: fieldManager ?? (userAgent === undefined ? undefined : deriveManagerFromUserAgent(userAgent)),
     force: forceConflicts,
   };
 }
 
-/** Explains, prints and returns the exit code. */
-async function explainWrite(options: WriteOptions, environment: Environment): Promise<number> {
-  const fail = (problem: string, code: number): number => {
+/** Predicts the write, prints the report and returns the exit code. */
+async function runExplainWrite(options: WriteOptions, environment: Environment): Promise<number> {
+  const fail = (problem: string, exitCode: number): number => {
     printLine(environment.stderr, `error: ${problem}`);
-    return code;
+    return exitCode;
   };
-  const reading = { ...environment, recursive: false };
-  const written = "file" in options.body ? await readInputs([options.body.file], reading) : { inputs: [options.body], problems: [] };
-  const [problem] = written.problems;
+  const inputOptions = { ...environment, recursive: false };
+  const bodyInputs =
+    "file" in options.body ? await readInputs([options.body.file], inputOptions) : { inputs: [options.body], problems: [] };
+  const [problem] = bodyInputs.problems;
   if (problem !== undefined) return fail(problem, exitCodes.usage);
-  const [{ text } = { text: "" }, ...more] = written.inputs;
-  if (more.length > 0) return fail("one write at a time: pass a file, not a folder", exitCodes.usage);
-  const read = parseRequestBody(text);
-  if ("problem" in read) return fail(`the request body can't be read: ${read.problem}`, exitCodes.usage);
+  const [{ text } = { text: "" }, ...extraInputs] = bodyInputs.inputs;
+  if (extraInputs.length > 0) return fail("one write at a time: pass a file, not a folder", exitCodes.usage);
+  const parsedBody = parseRequestBody(text);
+  if ("problem" in parsedBody) return fail(`the request body can't be read: ${parsedBody.problem}`, exitCodes.usage);
 
-  const session = await openNamedObjects(options.object ?? [read.body], options, environment);
+  const session = await openNamedObjects(options.object ?? [parsedBody.body], options, environment);
   if ("problem" in session) return fail(session.problem, exitCodes.usage);
   try {
-    const { how, subresource, force, manager = usualManagers[how] } = options;
-    const explained = await session.explainWriteAt(stubUri, 0, { how, subresource, force, manager, text });
-    if ("problem" in explained) return fail(explained.problem, exitCodes.unreachable);
-    environment.stdout(writeReport(explained, options));
-    return explained.explanation.refusal === undefined ? exitCodes.clean : exitCodes.findings;
+    const { how, subresource, force, manager = defaultManagerByWrite[how] } = options;
+    const explainedWrite = await session.explainWriteAt(stubUri, 0, { how, subresource, force, manager, text });
+    if ("problem" in explainedWrite) return fail(explainedWrite.problem, exitCodes.unreachable);
+    environment.stdout(formatWriteReport(explainedWrite, options));
+    return explainedWrite.explanation.refusal === undefined ? exitCodes.clean : exitCodes.findings;
   } finally {
     session.dispose();
   }
 }
 
-const usualManagers: Readonly<Record<WriteRequest["how"], string>> = {
+const defaultManagerByWrite: Readonly<Record<WriteRequest["how"], string>> = {
   replace: "kubectl-replace",
   apply: "kubectl",
   merge: "kubectl-patch",

@@ -1,4 +1,4 @@
-/** `extract`: a manifest of one manager's fields. */
+/** The `extract` command: prints a manifest of the fields that one field manager owns in a live object. */
 import { extractManifest } from "../../features/extractManifest.ts";
 import type { CliCommand } from "../command.ts";
 import { UsageError } from "../flags.ts";
@@ -13,20 +13,20 @@ export const extractCommand: CliCommand<ObjectOptions & { readonly manager: stri
   examples: { "Recover what a pipeline applied": "deployment/web -n shop --field-manager team-cd" },
   notes: "Exit codes: 0 done, 1 nothing could be extracted from an object, 2 bad usage or input, 3 cluster unreachable.",
   flags: [{ name: "field-manager", value: "NAME", description: "the manager whose fields are printed" }, ...objectFlags.flags],
-  read(given) {
-    const manager = given.string("field-manager");
+  read(parsedFlags) {
+    const manager = parsedFlags.string("field-manager");
     if (manager === undefined) throw new UsageError("give --field-manager NAME; the blame command lists the names");
-    return { ...objectFlags.read(given), manager };
+    return { ...objectFlags.read(parsedFlags), manager };
   },
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);
-    const texts = objects.flatMap((described) => {
-      const manifest = extractManifest(described, options.manager);
+    const manifestTexts = objects.flatMap((liveObject) => {
+      const manifest = extractManifest(liveObject, options.manager);
       if ("text" in manifest) return manifest.text;
-      printLine(environment.stderr, `error: ${described.object.kind} ${described.object.name}: ${manifest.problem}`);
+      printLine(environment.stderr, `error: ${liveObject.object.kind} ${liveObject.object.name}: ${manifest.problem}`);
       return [];
     });
-    environment.stdout(texts.join("---\n"));
-    return texts.length < objects.length ? Math.max(exitCode, exitCodes.findings) : exitCode;
+    environment.stdout(manifestTexts.join("---\n"));
+    return manifestTexts.length < objects.length ? Math.max(exitCode, exitCodes.findings) : exitCode;
   },
 };

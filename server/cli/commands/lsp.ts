@@ -13,13 +13,13 @@ export const lspCommand: CliCommand<object> = {
     { name: "stdio", description: "speak the Language Server Protocol on stdin and stdout" },
     { name: "clientProcessId", value: "PID", description: "exit when this process ends" },
   ],
-  read(given) {
-    if (!given.boolean("stdio")) throw new UsageError("the language server speaks on stdin and stdout: add --stdio");
+  read(parsedFlags) {
+    if (!parsedFlags.boolean("stdio")) throw new UsageError("the language server speaks on stdin and stdout: add --stdio");
     return {};
   },
   run() {
-    const entry = realpathSync(process.argv[1] ?? ".");
-    createRequire(entry)(entry.endsWith(".ts") ? "../lsp/main.ts" : "./server.cjs");
+    const entryScript = realpathSync(process.argv[1] ?? ".");
+    createRequire(entryScript)(entryScript.endsWith(".ts") ? "../lsp/main.ts" : "./server.cjs");
     // The server ends the process when the editor closes the connection.
     return new Promise<number>(() => undefined);
   },

@@ -1,7 +1,7 @@
 /** The `migrate` command: previews the migration to server-side apply and prints the commands that perform it. */
 
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { writeUndo } from "../../migrate/commands.ts";
+import { writeUndoScript } from "../../migrate/commands.ts";
 import {
   describeUndo,
   formatMigrationPlan,
@@ -21,7 +21,7 @@ import { type Environment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine, printSafeJson, sanitizeLine } from "../printable.ts";
 
-const shared = combineFlags(inputFlags, clusterFlags, managerFlags, createOutputFlags("text", "json"), colorFlags, strictFlags);
+const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, createOutputFlags("text", "json"), colorFlags, strictFlags);
 
 export const migrateCommand: CliCommand<MigrateOptions> = {
   name: "migrate",
@@ -30,48 +30,48 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
   examples: { "Print what the migration removes, and the commands that perform it": "-R -f deploy --field-manager ci" },
   notes: "Exit codes: 0 safe, 1 an apply will fail or remove a field, 2 bad usage or input, 3 cluster unreachable.",
   flags: [
-    ...shared.flags,
+    ...sharedFlags.flags,
     { name: "server-side", description: "accepted as in kubectl; the migration's apply is always server-side" },
     { name: "undo", value: "FILE", description: "where to write the undo script (default: undo-migration.sh)" },
   ],
-  read: (given) => ({
-    ...shared.read(given),
+  read: (parsedFlags) => ({
+    ...sharedFlags.read(parsedFlags),
     applyWith: undefined,
     released: undefined,
     readRelease: false,
     verify: false,
-    undo: given.string("undo"),
+    undo: parsedFlags.string("undo"),
   }),
-  run: migrate,
+  run: runMigrate,
 };
 
 /** Prints the migration plan and returns the exit code. */
-async function migrate(options: MigrateOptions, environment: Environment): Promise<number> {
+async function runMigrate(options: MigrateOptions, environment: Environment): Promise<number> {
   const migrations: MigrationPlan[] = [];
-  // A migration starts from how the objects are applied now.
+  // Detect from the live objects whether Helm or kubectl applies the chart today, since the migration starts from that.
   const chart = options.chart && { ...options.chart, detectsTool: true };
-  const run = await planInputs({ ...options, chart }, environment, {
+  const planRun = await planInputs({ ...options, chart }, environment, {
     whole: true,
     snapshots: true,
-    reduce(unitPlan, nameOf) {
-      const migration = planMigration(unitPlan, { folder: environment.cwd, isForced: options.forceConflicts, getFileName: nameOf });
+    reduce(unitPlan, getFileName) {
+      const migration = planMigration(unitPlan, { folder: environment.cwd, isForced: options.forceConflicts, getFileName });
       migrations.push(migration);
       return dropMigratedObjects(unitPlan, migration);
     },
   });
-  if (run === undefined) return exitCodes.usage;
+  if (planRun === undefined) return exitCodes.usage;
   const plan = mergeMigrationPlans(migrations);
   const { objects, commands } = plan;
-  const written = commands.length > 0 ? await writeUndo(plan, { cwd: environment.cwd, name: options.undo }) : undefined;
-  if (written !== undefined && "problem" in written) {
+  const undoResult = commands.length > 0 ? await writeUndoScript(plan, { cwd: environment.cwd, name: options.undo }) : undefined;
+  if (undoResult !== undefined && "problem" in undoResult) {
     // No commands are printed unless the undo file was written.
-    printLine(environment.stderr, `error: ${written.problem}`);
+    printLine(environment.stderr, `error: ${undoResult.problem}`);
     return exitCodes.usage;
   }
-  const report: MigrationReport = { objects, undo: written?.name ?? null, commands };
-  environment.stdout(options.output === "json" ? `${printSafeJson(report)}\n` : printMigrationPlan(plan, written?.name));
+  const report: MigrationReport = { objects, undo: undoResult?.name ?? null, commands };
+  environment.stdout(options.output === "json" ? `${printSafeJson(report)}\n` : printMigrationPlan(plan, undoResult?.name));
   return chooseExitCode(
-    run,
+    planRun,
     options,
     objects.some((object) => hasMigrationProblem(object) || (options.strict && object.notPredicted !== undefined)),
   );
@@ -86,18 +86,24 @@ interface MigrationReport {
   readonly commands: readonly string[];
 }
 
-/** The report covers the migrated objects, so the notes on stderr are about the others only. Snapshots are too large to keep. */
+/**
+ * Removes the migrated objects from a plan: the migration report covers them, so the notes on stderr should not. Also drops snapshots,
+ * which are too large to keep.
+ */
 function dropMigratedObjects(plan: Plan, { objects }: MigrationPlan): Plan {
-  const migrated = new Set(objects.map(({ object }) => formatObjectKey(object)));
+  const migratedKeys = new Set(objects.map(({ object }) => formatObjectKey(object)));
   return {
     ...plan,
-    objects: plan.objects.flatMap(({ snapshot: _, ...planned }) => (migrated.has(formatObjectKey(planned.object)) ? [] : planned)),
+    objects: plan.objects.flatMap(({ snapshot: _, ...plannedObject }) =>
+      migratedKeys.has(formatObjectKey(plannedObject.object)) ? [] : plannedObject,
+    ),
   };
 }
 
 /** Formats the plan: the verdict first, then the steps. */
-function printMigrationPlan(plan: MigrationPlan, undo: string | undefined): string {
-  const steps = undo === undefined ? [] : [describeUndo(plan, undo), ["To do it, run in this order:", ...plan.commands].join("\n")];
+function printMigrationPlan(plan: MigrationPlan, undoScriptName: string | undefined): string {
+  const steps =
+    undoScriptName === undefined ? [] : [describeUndo(plan, undoScriptName), ["To do it, run in this order:", ...plan.commands].join("\n")];
   const lines = [formatMigrationPlan(plan), ...steps].join("\n\n").split("\n");
   return `${lines.map(sanitizeLine).join("\n")}\n`;
 }

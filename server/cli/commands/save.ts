@@ -1,4 +1,6 @@
-/** `save`: what the inputs need of the cluster, for checks without access to it. */
+/**
+ * The `save` command: saves the live objects and schemas that the inputs need, so that they can be checked later without cluster access.
+ */
 import { statSync } from "node:fs";
 import path from "node:path";
 import { formatCount } from "../../../shared/ownership/words.ts";
@@ -19,7 +21,7 @@ interface SaveOptions extends CheckOptions {
   readonly file: string | undefined;
 }
 
-const shared = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags);
+const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMethodFlags);
 
 export const saveCommand: CliCommand<SaveOptions> = {
   name: "save",
@@ -28,33 +30,40 @@ export const saveCommand: CliCommand<SaveOptions> = {
   examples: { "Save what an overlay needs, then check it with --live live.json": "-k overlays/prod --to live.json" },
   notes: "Secret values are masked. Exit codes: 0 saved, 2 bad usage or input, 3 cluster unreachable, 74 the file could not be written.",
   flags: [
-    ...shared.flags.filter(({ name }) => name !== "live"),
+    ...sharedFlags.flags.filter(({ name }) => name !== "live"),
     { name: "to", value: "FILE", description: "the file to write (default: stdout)" },
   ],
-  read(given) {
-    if (given.boolean("read-release"))
+  read(parsedFlags) {
+    if (parsedFlags.boolean("read-release"))
       throw new UsageError("a release's manifest holds Secret values and is not saved: use --released FILE");
-    return { ...shared.read(given), file: given.string("to"), verify: false, strict: false, output: "text", color: "never" };
+    return {
+      ...sharedFlags.read(parsedFlags),
+      file: parsedFlags.string("to"),
+      verify: false,
+      strict: false,
+      output: "text",
+      color: "never",
+    };
   },
-  run: save,
+  run: runSave,
 };
 
-async function save(options: SaveOptions, environment: Environment): Promise<number> {
+async function runSave(options: SaveOptions, environment: Environment): Promise<number> {
   const { saved, contexts, wrap } = createRecorder(options.namespace);
-  const fail = (reason: string, code: number): number => {
+  const fail = (reason: string, exitCode: number): number => {
     printLine(environment.stderr, `error: nothing was saved: ${reason}`);
-    return code;
+    return exitCode;
   };
-  const run = await planInputs(options, { ...environment, cluster: (timeoutMs) => environment.cluster(timeoutMs).then(wrap) });
-  const code = run === undefined ? exitCodes.usage : chooseExitCode(run, options, false);
-  // A read-only role usually may not read Secrets. That answer is saved like any other.
-  const isAnswered =
+  const planRun = await planInputs(options, { ...environment, cluster: (timeoutMs) => environment.cluster(timeoutMs).then(wrap) });
+  const code = planRun === undefined ? exitCodes.usage : chooseExitCode(planRun, options, false);
+  // A read-only role usually cannot read Secrets, so "denied" counts as an answer and is saved like any other.
+  const areAllAnswered =
     saved.objects.size > 0 && [...saved.objects.values()].every(({ state }) => ["live", "absent", "denied", "noSuchKind"].includes(state));
-  if (code === exitCodes.usage || (code !== exitCodes.clean && !isAnswered))
+  if (code === exitCodes.usage || (code !== exitCodes.clean && !areAllAnswered))
     return fail("some inputs or live objects could not be read", code);
   if (contexts.size > 1)
     return fail(`the inputs belong to several contexts (${[...contexts].join(", ")}). Save each by itself`, exitCodes.usage);
-  if (run !== undefined && options.file !== undefined && isInput(path.resolve(environment.cwd, options.file), run))
+  if (planRun !== undefined && options.file !== undefined && isInputFile(path.resolve(environment.cwd, options.file), planRun))
     return fail(`${options.file} is one of the inputs. Give --to another file`, exitCodes.usage);
   try {
     if (options.file === undefined) environment.stdout(printSavedCluster(saved));
@@ -66,9 +75,9 @@ async function save(options: SaveOptions, environment: Environment): Promise<num
   return exitCodes.clean;
 }
 
-/** Compares inodes, since a link or another spelling may name the same file. */
-function isInput(file: string, { plans }: PlanRun): boolean {
-  const identify = (name: string): string | undefined => {
+/** Whether `file` is one of the run's input files. Compares inodes, since a link or a different path may name the same file. */
+function isInputFile(file: string, { plans }: PlanRun): boolean {
+  const getInodeId = (name: string): string | undefined => {
     try {
       const { dev, ino } = statSync(name, { bigint: true });
       return `${dev}/${ino}`;
@@ -76,6 +85,6 @@ function isInput(file: string, { plans }: PlanRun): boolean {
       return undefined;
     }
   };
-  const target = identify(file);
-  return target !== undefined && plans.some(({ texts }) => texts.files.some((input) => identify(input) === target));
+  const targetInodeId = getInodeId(file);
+  return targetInodeId !== undefined && plans.some(({ texts }) => texts.files.some((input) => getInodeId(input) === targetInodeId));
 }

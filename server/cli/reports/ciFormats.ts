@@ -3,10 +3,10 @@ import { printSafeJson, sanitizeLine } from "../printable.ts";
 import type { Annotation } from "./annotations.ts";
 
 export function printGithub(annotations: readonly Annotation[], summary: string): string {
-  const commands = { error: "error", warning: "warning", information: "notice" } as const;
+  const commandBySeverity = { error: "error", warning: "warning", information: "notice" } as const;
   const lines = annotations.map(({ severity, code, message, file, start, end }) => {
     const columns = start.line === end.line ? `,col=${start.column},endColumn=${end.column}` : "";
-    return `::${commands[severity]} file=${escapeProperty(file)},line=${start.line},endLine=${end.line}${columns},title=${code}::${escapeData(message)}`;
+    return `::${commandBySeverity[severity]} file=${escapeProperty(file)},line=${start.line},endLine=${end.line}${columns},title=${code}::${escapeData(message)}`;
   });
   return `${[...lines, sanitizeLine(summary)].join("\n")}\n`;
 }
@@ -20,24 +20,24 @@ function escapeProperty(text: string): string {
 }
 
 export function printGitlab(annotations: readonly Annotation[]): string {
-  const severities = { error: "critical", warning: "major", information: "info" } as const;
+  const gitlabSeverities = { error: "critical", warning: "major", information: "info" } as const;
   const issues = annotations.map(({ code, severity, message, file, start, fingerprint }) => ({
     description: message,
     check_name: code,
     fingerprint,
-    severity: severities[severity],
+    severity: gitlabSeverities[severity],
     location: { path: file, lines: { begin: start.line } },
   }));
   return `${printSafeJson(issues)}\n`;
 }
 
 export function printSarif(annotations: readonly Annotation[], version: string): string {
-  const levels = { error: "error", warning: "warning", information: "note" } as const;
+  const sarifLevels = { error: "error", warning: "warning", information: "note" } as const;
   const rules = [...new Set(annotations.map(({ code }) => code))].sort().map((id) => ({ id }));
   const results = annotations.map(({ code, severity, message, file, start, end, fingerprint }) => ({
     ruleId: code,
-    level: levels[severity],
-    // In SARIF's plain text, brackets make links and braces placeholders.
+    level: sarifLevels[severity],
+    // Escape brackets and braces: in SARIF message text they denote links and placeholders.
     message: { text: message.replace(/[\\[\]]/g, "\\$&").replace(/[{}]/g, "$&$&") },
     locations: [
       {
@@ -49,6 +49,6 @@ export function printSarif(annotations: readonly Annotation[], version: string):
     ],
     partialFingerprints: { "fieldOwnership/v1": fingerprint },
   }));
-  const run = { tool: { driver: { name: "kubectl-ownership", version, rules } }, columnKind: "utf16CodeUnits", results };
-  return `${printSafeJson({ $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [run] })}\n`;
+  const sarifRun = { tool: { driver: { name: "kubectl-ownership", version, rules } }, columnKind: "utf16CodeUnits", results };
+  return `${printSafeJson({ $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [sarifRun] })}\n`;
 }

@@ -1,6 +1,6 @@
 /**
- * A pull request comment. Text from files and clusters appears only in code spans and blocks, where it cannot become
- * markup or a mention.
+ * Formats a run as a Markdown pull request comment. Text from files and clusters appears only in code spans and blocks, where it cannot
+ * become markup or a mention.
  */
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { countActions, describeActions } from "../../plan/summary.ts";
@@ -9,40 +9,46 @@ import { sanitizeLine } from "../printable.ts";
 import { type Annotation, listAnnotations, notCheckedCode } from "./annotations.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
 
-/** GitHub takes 65,536 characters. The rest is left for headings and the notes on what was cut. */
-const maxBytes = 64_000;
+/** GitHub limits a comment to 65,536 characters. The difference is left for headings and the notes about omitted items. */
+const maxCommentBytes = 64_000;
 const maxMessageLength = 1_000;
 
 export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[]): string {
   const annotations = listAnnotations(run);
-  const listItems = (title: string): readonly string[] => annotations.filter((one) => chooseSection(one) === title).map(printItem);
+  const listItems = (title: string): readonly string[] =>
+    annotations.filter((annotation) => chooseSection(annotation) === title).map(printItem);
   const sections = [
     ...["Errors", "Deletions", "Warnings", "Not checked", "Notes"].map((title) => ({ title, items: listItems(title) })),
     { title: "Changes", items: diffs.map(printFoldedDiff) },
   ].filter(({ items }) => items.length > 0);
-  let remainingBytes = maxBytes;
-  const printed = sections.map(({ title, items }, index) => {
-    // A long section leaves room for those after it.
-    const reserved = 4_000 * (sections.length - 1 - index);
-    const fitting = items.filter((item) => {
+  let remainingBytes = maxCommentBytes;
+  const sectionTexts = sections.map(({ title, items }, index) => {
+    // Reserve space for each later section, so that a long one cannot crowd them out.
+    const reservedBytes = 4_000 * (sections.length - 1 - index);
+    const includedItems = items.filter((item) => {
       const size = Buffer.byteLength(item) + 1;
-      if (size > remainingBytes - reserved) return false;
+      if (size > remainingBytes - reservedBytes) return false;
       remainingBytes -= size;
       return true;
     });
-    const cut = items.length - fitting.length;
-    return [`#### ${title}`, "", ...fitting, ...(cut > 0 ? ["", `${cut} more did not fit into a comment.`] : [])].join("\n");
+    const omittedCount = items.length - includedItems.length;
+    return [
+      `#### ${title}`,
+      "",
+      ...includedItems,
+      ...(omittedCount > 0 ? ["", `${omittedCount} more did not fit into a comment.`] : []),
+    ].join("\n");
   });
-  return `${[printHeadline(run), ...printed].join("\n\n")}\n`;
+  return `${[printHeadline(run), ...sectionTexts].join("\n\n")}\n`;
 }
 
 function printHeadline({ plans, isComplete }: PlanRun): string {
   const counts = countActions(plans);
-  const others = describeActions({ ...counts, fail: 0 });
+  const otherActionsText = describeActions({ ...counts, fail: 0 });
   const outcome =
     counts.fail > 0
-      ? `Apply will fail for ${formatCount(counts.fail, "object")}${others && `; ${others}`}`
-      : `Apply plan: ${others || "nothing was checked"}`;
+      ? `Apply will fail for ${formatCount(counts.fail, "object")}${otherActionsText && `; ${otherActionsText}`}`
+      : `Apply plan: ${otherActionsText || "nothing was checked"}`;
   return `### ${outcome}${isComplete ? "" : "; some inputs could not be read"}`;
 }
 
@@ -53,15 +59,15 @@ function chooseSection({ severity, isDeletion, code }: Annotation): string {
 }
 
 function printItem({ file, start, message }: Annotation): string {
-  const shown = message.length > maxMessageLength ? `${message.slice(0, maxMessageLength)}…` : message;
-  return `- ${toCodeSpan(`${file}:${start.line}`)} ${toCodeSpan(shown)}`;
+  const truncatedMessage = message.length > maxMessageLength ? `${message.slice(0, maxMessageLength)}…` : message;
+  return `- ${toCodeSpan(`${file}:${start.line}`)} ${toCodeSpan(truncatedMessage)}`;
 }
 
 function printFoldedDiff({ action, title, text }: ObjectDiff): string {
   const fence = chooseFence(text, 3);
-  const escaped = title.replace(/[^\w ./-]/gu, (character) => `&#${character.codePointAt(0)};`);
+  const escapedTitle = title.replace(/[^\w ./-]/gu, (character) => `&#${character.codePointAt(0)};`);
   const label = action === "notChecked" ? "not checked" : action;
-  return `<details><summary>${label}: <code>${escaped}</code></summary>\n\n${fence}diff\n${text}${fence}\n\n</details>\n`;
+  return `<details><summary>${label}: <code>${escapedTitle}</code></summary>\n\n${fence}diff\n${text}${fence}\n\n</details>\n`;
 }
 
 function toCodeSpan(text: string): string {
@@ -69,7 +75,7 @@ function toCodeSpan(text: string): string {
   return `${fence} ${sanitizeLine(text)} ${fence}`;
 }
 
-/** Longer than any run of backticks in the text. */
-function chooseFence(text: string, shortest: number): string {
-  return "`".repeat([...text.matchAll(/`+/g)].reduce((length, [run]) => Math.max(length, run.length + 1), shortest));
+/** Returns a code fence that is longer than any run of backticks in the text. */
+function chooseFence(text: string, minLength: number): string {
+  return "`".repeat([...text.matchAll(/`+/g)].reduce((length, [backtickRun]) => Math.max(length, backtickRun.length + 1), minLength));
 }

@@ -10,26 +10,29 @@ import { printUnifiedDiff } from "../unifiedDiff.ts";
 
 export interface ObjectDiff {
   readonly action: PlanAction;
-  /** "Deployment shop/web (prod)" */
+  /** The object and its unit, such as "Deployment shop/web of prod". */
   readonly title: string;
   readonly text: string;
 }
 
-/** A request that prints each plan's diffs as it arrives and then drops its states, which are too large to keep for a monorepo. */
-export function requestDiffs(colored: boolean, onDiff: (diff: ObjectDiff) => void): PlanRequest {
+/**
+ * Creates a plan request that passes each object's diff to `onDiff` as its plan arrives, then drops the object states, which are too large
+ * to keep for a monorepo.
+ */
+export function createDiffPlanRequest(useColor: boolean, onDiff: (diff: ObjectDiff) => void): PlanRequest {
   return {
     states: true,
     reduce(plan) {
-      for (const planned of plan.objects) {
-        const diff = printObjectDiff(plan, planned, colored);
+      for (const plannedObject of plan.objects) {
+        const diff = printObjectDiff(plan, plannedObject, useColor);
         if (diff !== undefined) onDiff(diff);
       }
-      return { ...plan, objects: plan.objects.map(({ states: _, ...planned }) => planned) };
+      return { ...plan, objects: plan.objects.map(({ states: _, ...plannedObject }) => plannedObject) };
     },
   };
 }
 
-const outcomes: Readonly<Record<Exclude<PlanAction, "unchanged">, string>> = {
+const labelByAction: Readonly<Record<Exclude<PlanAction, "unchanged">, string>> = {
   create: "created",
   update: "after apply",
   replace: "deleted and created again",
@@ -38,45 +41,49 @@ const outcomes: Readonly<Record<Exclude<PlanAction, "unchanged">, string>> = {
   notChecked: "uncertain",
 };
 
-function printObjectDiff({ unit }: Plan, planned: PlannedObject, colored: boolean): ObjectDiff | undefined {
-  const { action, states, object, applier } = planned;
+function printObjectDiff({ unit }: Plan, plannedObject: PlannedObject, useColor: boolean): ObjectDiff | undefined {
+  const { action, states, object, applier } = plannedObject;
   if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete")) return undefined;
   const title = sanitizeLine(unit.source.kind === "files" ? formatObjectKey(object) : `${formatObjectKey(object)} of ${unit.name}`);
-  const printed = printStates(states);
-  if (printed === undefined) return { action, title, text: `# ${title} (${outcomes[action]}) is too large to show\n` };
-  const losers = findLosers(states, printed.before, applier?.decided ? applier.manager : undefined);
-  const show = (line: number, text: string): string => (losers.has(line) ? `${text}  # taken from ${losers.get(line)}` : text);
+  const printedStates = printStates(states);
+  if (printedStates === undefined) return { action, title, text: `# ${title} (${labelByAction[action]}) is too large to show\n` };
+  const lostOwnersByLine = findLostOwners(states, printedStates.before, applier?.decided ? applier.manager : undefined);
+  const annotateLine = (line: number, text: string): string =>
+    lostOwnersByLine.has(line) ? `${text}  # taken from ${lostOwnersByLine.get(line)}` : text;
   const text = printUnifiedDiff(
-    { name: `${title} (${states.before === undefined ? "absent" : "live"})`, text: printed.before.text, show },
-    { name: `${title} (${outcomes[action]})`, text: printed.after.text },
-    colored,
+    { name: `${title} (${states.before === undefined ? "absent" : "live"})`, text: printedStates.before.text, show: annotateLine },
+    { name: `${title} (${labelByAction[action]})`, text: printedStates.after.text },
+    useColor,
   );
   return text === "" ? undefined : { action, title, text };
 }
 
-/** By line of the live object, the other managers who own its field before the apply and not after it. */
-function findLosers(
+/**
+ * Finds the other field managers that own a field before the apply but not after it, keyed by the field's line in the printed live object.
+ */
+function findLostOwners(
   { before, after, type }: ObjectStates,
-  printed: PrintedState,
-  applier: string | undefined,
+  printedBefore: PrintedState,
+  applyingManager: string | undefined,
 ): ReadonlyMap<number, string> {
-  const losers = new Map<number, string>();
+  const lostOwnersByLine = new Map<number, string>();
   if (
     before === undefined ||
     after === undefined ||
-    before.managedFields.every(({ manager, subresource }) => manager === applier && subresource === "")
+    before.managedFields.every(({ manager, subresource }) => manager === applyingManager && subresource === "")
   )
-    return losers;
+    return lostOwnersByLine;
   const ownersAfter = new Map(Array.from(listFieldOwners(after, type), ({ path, managers }) => [printPath(path), managers]));
   for (const { path, managers } of listFieldOwners(before, type)) {
-    const kept = ownersAfter.get(printPath(path)) ?? [];
-    const names = managers
+    const remainingOwners = ownersAfter.get(printPath(path)) ?? [];
+    const lostOwnerNames = managers
       .filter(
         ({ manager, subresource }) =>
-          (manager !== applier || subresource !== "") && !kept.some((one) => one.manager === manager && one.subresource === subresource),
+          (manager !== applyingManager || subresource !== "") &&
+          !remainingOwners.some((owner) => owner.manager === manager && owner.subresource === subresource),
       )
       .map(({ manager, subresource }) => (subresource === "" ? manager : `${manager} (${subresource})`));
-    if (names.length > 0) losers.set(printed.lineOf(path), [...new Set(names)].join(", "));
+    if (lostOwnerNames.length > 0) lostOwnersByLine.set(printedBefore.lineOf(path), [...new Set(lostOwnerNames)].join(", "));
   }
-  return losers;
+  return lostOwnersByLine;
 }

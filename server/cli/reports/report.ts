@@ -1,6 +1,6 @@
 /** Prints a run in the format of `-o`. */
 import type { CheckOptions } from "../arguments.ts";
-import { isColored } from "../color.ts";
+import { shouldUseColor } from "../color.ts";
 import { buildJsonReport } from "../jsonReport.ts";
 import type { Environment, PlanRun } from "../model.ts";
 import { printSafeJson } from "../printable.ts";
@@ -13,7 +13,7 @@ import type { ObjectDiff } from "./objectDiffs.ts";
 export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options: CheckOptions, environment: Environment): string {
   switch (options.output) {
     case "text":
-      return printTextReport(run, isColored(options, environment));
+      return printTextReport(run, shouldUseColor(options, environment));
     case "json":
       return `${printSafeJson(buildJsonReport(run))}\n`;
     case "markdown":

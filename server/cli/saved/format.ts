@@ -11,7 +11,7 @@ export interface SavedCluster {
   capabilities: Capabilities;
   /** The live objects that hold no Secret value. Other readers of the file see only these. */
   readonly items: Value[];
-  /** By request. */
+  /** The cluster's answer for each object, keyed by `toRequestId`. */
   readonly objects: Map<string, SavedAnswer>;
   readonly kinds: Map<string, Omit<ClusterKind, "type"> & { readonly type: ClusterKind["type"] | "bundled" }>;
   readonly releases: Map<string, ReleaseObjects>;
@@ -23,45 +23,45 @@ type SavedAnswer =
   | Exclude<ClusterAnswer, LiveAnswer>
   | (Omit<LiveAnswer, "object"> & ({ readonly item: number } | { readonly masked: Value }));
 
-const head = '{"apiVersion":"v1","kind":"List","fieldOwnership":{"version":';
+const savedFilePrefix = '{"apiVersion":"v1","kind":"List","fieldOwnership":{"version":';
 
 export function printSavedCluster({ items, ...answers }: SavedCluster): string {
-  const encoded = JSON.stringify(answers, encode);
-  const list = items.map((item) => printJson(item)).join(",\n");
-  return `${head}1,"sha256":"${digest(encoded, items)}",\n"answers":${printJson(encoded)}},\n"items":[\n${list}\n]}\n`;
+  const encodedAnswers = JSON.stringify(answers, jsonReplacer);
+  const itemsJson = items.map((item) => printJson(item)).join(",\n");
+  return `${savedFilePrefix}1,"sha256":"${computeChecksum(encodedAnswers, items)}",\n"answers":${printJson(encodedAnswers)}},\n"items":[\n${itemsJson}\n]}\n`;
 }
 
 export function isSavedCluster(text: string): boolean {
-  return text.startsWith(head);
+  return text.startsWith(savedFilePrefix);
 }
 
 export function parseSavedCluster(text: string): SavedCluster | { readonly problem: string } {
-  if (!text.startsWith(`${head}1,`)) return { problem: "a newer version saved it. Update kubectl-ownership" };
+  if (!text.startsWith(`${savedFilePrefix}1,`)) return { problem: "a newer version saved it. Update kubectl-ownership" };
   const { value } = parseJson(text);
-  const [encoded = "", items] = [stringAt(value, "fieldOwnership", "answers"), listAt(value, "items")];
-  if (stringAt(value, "fieldOwnership", "sha256") !== digest(encoded, items))
+  const [encodedAnswers = "", items] = [stringAt(value, "fieldOwnership", "answers"), listAt(value, "items")];
+  if (stringAt(value, "fieldOwnership", "sha256") !== computeChecksum(encodedAnswers, items))
     return { problem: "it is cut off or was edited. Run save again" };
-  return { ...JSON.parse(encoded, decode), items };
+  return { ...JSON.parse(encodedAnswers, jsonReviver), items };
 }
 
-/** Covers the order of the items, since answers refer to them by index. */
-function digest(answers: string, items: readonly Value[]): string {
+/** Computes the saved file's checksum. It covers the order of the items, since answers refer to them by index. */
+function computeChecksum(answers: string, items: readonly Value[]): string {
   return createHash("sha256")
     .update(answers)
     .update(items.map((item) => stringAt(item, "metadata", "name")).join())
     .digest("hex");
 }
 
-function encode(_key: string, value: unknown): unknown {
+function jsonReplacer(_key: string, value: unknown): unknown {
   if (value instanceof Map) return { $map: [...value] };
   return typeof value === "bigint" ? { $integer: String(value) } : value;
 }
 
-function decode(_key: string, value: { readonly $map?: [string, unknown][]; readonly $integer?: string } | null): unknown {
+function jsonReviver(_key: string, value: { readonly $map?: [string, unknown][]; readonly $integer?: string } | null): unknown {
   if (value?.$map !== undefined) return new Map(value.$map);
   return value?.$integer === undefined ? value : BigInt(value.$integer);
 }
 
-export function requestId(...parts: readonly string[]): string {
+export function toRequestId(...parts: readonly string[]): string {
   return parts.join(" ");
 }

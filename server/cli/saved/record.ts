@@ -4,18 +4,18 @@ import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Atom, SchemaType, TypeRef } from "../../../shared/schema/model.ts";
 import type { Cluster, ClusterTarget } from "../../cluster/ports.ts";
-import { requestId, type SavedCluster } from "./format.ts";
+import { type SavedCluster, toRequestId } from "./format.ts";
 
 export interface Recorder {
   readonly saved: SavedCluster;
-  /** All contexts that were asked; one file can hold only one. */
+  /** The kubeconfig contexts that were queried. A saved file can hold only one. */
   readonly contexts: ReadonlySet<string>;
   wrap(cluster: Cluster): Cluster;
 }
 
-const mask = (object: Value): Value => maskSecret(object, () => "");
+const maskWithoutDigest = (object: Value): Value => maskSecret(object, () => "");
 
-/** `namespace`: that of the command line's flag. */
+/** Creates a recorder of cluster responses. `namespace` is the value of `--namespace`. */
 export function createRecorder(namespace: string | undefined): Recorder {
   const saved: SavedCluster = {
     context: "",
@@ -29,63 +29,68 @@ export function createRecorder(namespace: string | undefined): Recorder {
   };
   const contexts = new Set<string>();
 
-  function noteContext(cluster: Cluster, target: ClusterTarget): void {
-    const described = cluster.describe({ ...target, namespace });
-    if ("problem" in described) return;
-    contexts.add(described.context);
-    Object.assign(saved, { context: described.context, namespace: described.namespace });
+  function recordContext(cluster: Cluster, target: ClusterTarget): void {
+    const targetDescription = cluster.describe({ ...target, namespace });
+    if ("problem" in targetDescription) return;
+    contexts.add(targetDescription.context);
+    Object.assign(saved, { context: targetDescription.context, namespace: targetDescription.namespace });
   }
 
   const wrap = (cluster: Cluster): Cluster => ({
     ...cluster,
     async get(target, key, signal) {
-      noteContext(cluster, target);
+      recordContext(cluster, target);
       const answer = await cluster.get(target, key, signal);
-      const id = requestId(key.apiVersion, key.kind, key.namespace ?? target.namespace ?? saved.namespace, key.name);
+      const id = toRequestId(key.apiVersion, key.kind, key.namespace ?? target.namespace ?? saved.namespace, key.name);
       if (signal.aborted || saved.objects.has(id)) return answer;
       if (answer.state === "live") {
-        const { object, ...rest } = answer;
-        const masked = mask(object);
-        saved.objects.set(id, masked === object ? { ...rest, item: saved.items.push(object) - 1 } : { ...rest, masked });
+        const { object, ...answerMetadata } = answer;
+        const maskedObject = maskWithoutDigest(object);
+        saved.objects.set(
+          id,
+          maskedObject === object ? { ...answerMetadata, item: saved.items.push(object) - 1 } : { ...answerMetadata, masked: maskedObject },
+        );
       } else saved.objects.set(id, answer);
       return answer;
     },
     async kind(target, apiVersion, kind, signal) {
-      const found = await cluster.kind(target, apiVersion, kind, signal);
-      const id = requestId(apiVersion, kind);
-      if (found === undefined || saved.kinds.has(id)) return found;
-      const type = found.type && (found.type === findBundledKind(apiVersion, kind)?.type ? "bundled" : withoutOtherTypes(found.type));
-      saved.kinds.set(id, { ...found, type });
-      return found;
+      const clusterKind = await cluster.kind(target, apiVersion, kind, signal);
+      const id = toRequestId(apiVersion, kind);
+      if (clusterKind === undefined || saved.kinds.has(id)) return clusterKind;
+      const type =
+        clusterKind.type &&
+        (clusterKind.type === findBundledKind(apiVersion, kind)?.type ? "bundled" : keepReferencedTypes(clusterKind.type));
+      saved.kinds.set(id, { ...clusterKind, type });
+      return clusterKind;
     },
-    async capabilities(target, signal) {
-      saved.capabilities = await cluster.capabilities(target, signal);
+    async getCapabilities(target, signal) {
+      saved.capabilities = await cluster.getCapabilities(target, signal);
       return saved.capabilities;
     },
-    async releaseObjects(target, release, namespaces, signal) {
-      const found = await cluster.releaseObjects(target, release, namespaces, signal);
-      saved.releases.set(requestId(release.namespace, release.name), found);
-      return found;
+    async findReleaseObjects(target, release, namespaces, signal) {
+      const releaseObjects = await cluster.findReleaseObjects(target, release, namespaces, signal);
+      saved.releases.set(toRequestId(release.namespace, release.name), releaseObjects);
+      return releaseObjects;
     },
     async listObjects(target, resource, signal) {
-      const found = await cluster.listObjects(target, resource, signal);
-      saved.lists.set(requestId(resource.apiVersion, resource.kind), found.map(mask));
-      return found;
+      const listedObjects = await cluster.listObjects(target, resource, signal);
+      saved.lists.set(toRequestId(resource.apiVersion, resource.kind), listedObjects.map(maskWithoutDigest));
+      return listedObjects;
     },
   });
   return { saved, contexts, wrap };
 }
 
 /** A kind's schema holds all types of its API group; only those that it refers to are saved. */
-function withoutOtherTypes({ schema, type }: SchemaType): SchemaType {
-  const types = new Map<string, Atom>();
-  const pending: (TypeRef | undefined)[] = [type];
-  for (const reference of pending) {
+function keepReferencedTypes({ schema, type }: SchemaType): SchemaType {
+  const referencedTypes = new Map<string, Atom>();
+  const pendingRefs: (TypeRef | undefined)[] = [type];
+  for (const reference of pendingRefs) {
     const { named, inlined } = reference ?? {};
-    const atom = named === undefined ? inlined : types.has(named) ? undefined : schema.types.get(named);
+    const atom = named === undefined ? inlined : referencedTypes.has(named) ? undefined : schema.types.get(named);
     if (atom === undefined) continue;
-    if (named !== undefined) types.set(named, atom);
-    pending.push(atom.list?.element, atom.map?.element, ...Array.from(atom.map?.fields.values() ?? [], (field) => field.type));
+    if (named !== undefined) referencedTypes.set(named, atom);
+    pendingRefs.push(atom.list?.element, atom.map?.element, ...Array.from(atom.map?.fields.values() ?? [], (field) => field.type));
   }
-  return { schema: { types }, type };
+  return { schema: { types: referencedTypes }, type };
 }

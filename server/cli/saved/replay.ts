@@ -1,60 +1,65 @@
-/** Answers from a file of `save` as its cluster did, so that the same code makes the same plan offline. */
+/** A `Cluster` that replays the responses recorded by `save`, so that the same code produces the same plan offline. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Cluster } from "../../cluster/ports.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
-import { requestId, type SavedCluster } from "./format.ts";
+import { type SavedCluster, toRequestId } from "./format.ts";
 
-export function replayCluster(saved: SavedCluster, file: string): Cluster {
-  const { context } = saved;
-  const message = `it is not saved in ${file}: run save again with these inputs`;
+export function replayCluster(savedCluster: SavedCluster, file: string): Cluster {
+  const { context } = savedCluster;
+  const notSavedMessage = `it is not saved in ${file}: run save again with these inputs`;
   const reach = { proxy: undefined, checksCertificate: true, runs: undefined, reads: [], kubeconfigs: [] };
-  const ignore = (): void => undefined;
+  const noop = (): void => undefined;
   return {
-    describe: ({ context: wanted = context, namespace = saved.namespace }) =>
-      wanted === context
+    describe: ({ context: requestedContext = context, namespace = savedCluster.namespace }) =>
+      requestedContext === context
         ? { context, cluster: context, server: file, namespace, namespaceFrom: "context", contexts: 1, reach, identity: file }
-        : { problem: `it belongs to ${wanted}, and ${file} was saved from ${context}` },
-    contexts: () => [context],
-    async get(target, { apiVersion, kind, namespace = target.namespace ?? saved.namespace, name }) {
-      const answer = saved.objects.get(requestId(apiVersion, kind, namespace, name)) ?? { state: "off", message };
+        : { problem: `it belongs to ${requestedContext}, and ${file} was saved from ${context}` },
+    listContexts: () => [context],
+    async get(target, { apiVersion, kind, namespace = target.namespace ?? savedCluster.namespace, name }) {
+      const answer = savedCluster.objects.get(toRequestId(apiVersion, kind, namespace, name)) ?? { state: "off", message: notSavedMessage };
       return answer.state === "live"
-        ? { ...answer, object: "masked" in answer ? answer.masked : (saved.items[answer.item] ?? null) }
+        ? { ...answer, object: "masked" in answer ? answer.masked : (savedCluster.items[answer.item] ?? null) }
         : answer;
     },
     async kind(_target, apiVersion, kind) {
-      const found = saved.kinds.get(requestId(apiVersion, kind));
-      return found && { ...found, type: found.type === "bundled" ? findBundledKind(apiVersion, kind)?.type : found.type };
+      const savedKind = savedCluster.kinds.get(toRequestId(apiVersion, kind));
+      return savedKind && { ...savedKind, type: savedKind.type === "bundled" ? findBundledKind(apiVersion, kind)?.type : savedKind.type };
     },
-    capabilities: async () => saved.capabilities,
-    releaseObjects: async (_target, { namespace, name }) => saved.releases.get(requestId(namespace, name)) ?? { problem: message },
+    getCapabilities: async () => savedCluster.capabilities,
+    findReleaseObjects: async (_target, { namespace, name }) =>
+      savedCluster.releases.get(toRequestId(namespace, name)) ?? { problem: notSavedMessage },
     listObjects: async (_target, { apiVersion, kind }) =>
-      saved.lists.get(requestId(apiVersion, kind)) ??
-      saved.items.filter((one) => stringAt(one, "apiVersion") === apiVersion && stringAt(one, "kind") === kind),
+      savedCluster.lists.get(toRequestId(apiVersion, kind)) ??
+      savedCluster.items.filter((item) => stringAt(item, "apiVersion") === apiVersion && stringAt(item, "kind") === kind),
     findKindByName: async () => undefined,
-    helmReleases: async () => [],
-    releasedManifest: async () => ({ problem: message }),
+    listHelmReleases: async () => [],
+    readStoredRelease: async () => ({ problem: notSavedMessage }),
     dryRun: async () => ({ state: "off", message: "a dry run needs a cluster" }),
-    watch: () => ignore,
-    prioritize: ignore,
-    refresh: ignore,
-    dispose: ignore,
+    watch: () => noop,
+    prioritize: noop,
+    refresh: noop,
+    dispose: noop,
   };
 }
 
-/** Masked values differ from every manifest, so nothing that follows from comparing them may be reported. */
+/**
+ * Returns a filter that marks objects saved with masked Secret values as not checked. Masked values differ from every manifest, so any
+ * finding from comparing them would be false.
+ */
 export function createMaskedValueFilter({ objects }: SavedCluster): (plan: Plan) => Plan {
-  const masked = new Set(
-    [...objects.values()].flatMap((one) =>
-      "masked" in one ? `${stringAt(one.masked, "kind")}/${stringAt(one.masked, "metadata", "name")}` : [],
+  const maskedObjectNames = new Set(
+    [...objects.values()].flatMap((answer) =>
+      "masked" in answer ? `${stringAt(answer.masked, "kind")}/${stringAt(answer.masked, "metadata", "name")}` : [],
     ),
   );
   const notChecked = { reason: "Secret values are not saved", nextStep: "Check it against the cluster" };
-  function filterObject(planned: PlannedObject): PlannedObject {
-    const { states: _, ...rest } = planned;
-    if (planned.live?.state !== "live" || !masked.has(`${planned.object.kind}/${planned.object.name}`)) return planned;
+  function filterObject(plannedObject: PlannedObject): PlannedObject {
+    const { states: _, ...objectWithoutStates } = plannedObject;
+    if (plannedObject.live?.state !== "live" || !maskedObjectNames.has(`${plannedObject.object.kind}/${plannedObject.object.name}`))
+      return plannedObject;
     return {
-      ...rest,
+      ...objectWithoutStates,
       action: "notChecked",
       verdict: "undecided",
       serverMessage: undefined,

@@ -1,22 +1,22 @@
-/** The Applications that an ApplicationSet generates, as far as the repository tells. */
-import { isList, isMap, listAt, plainValue, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+/** Expands an ApplicationSet into the Applications that it generates, as far as that can be determined from the repository. */
+import { fromPlainJson, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { Repository } from "../../files/declarations.ts";
-import { parseData } from "../locatedFields.ts";
-import { type Expansion, flatten, generateParameters, mergeValues } from "./generators.ts";
+import { parseFirstYamlValue } from "../locatedFields.ts";
+import { applyJsonMergePatch, type ExpansionContext, flattenToDottedPaths, generateParameters } from "./generators.ts";
 import { renderGoTemplate, type TemplateData } from "./goTemplate.ts";
 
-export interface ExpandedSet {
-  /** Fields that do not affect the apply, such as a cluster's address, may still hold `{{ }}`. */
+export interface ExpandedApplicationSet {
+  /** The generated Applications. Fields that do not affect the apply, such as a cluster's address, may still hold `{{ }}`. */
   readonly applications: readonly Value[];
   /** Why the list is incomplete; completes "ApplicationSet NAME …". */
   readonly gap?: string;
-  /** A git generator matches nothing, so its last file or folder may have been deleted. */
+  /** True if a git generator matches nothing, which may mean that its last file or folder was deleted. */
   readonly hasEmptyGenerator?: boolean;
 }
 
 /** The expansion budget in characters; enough for several thousand Applications. */
-const maxWork = 10_000_000;
+const expansionBudget = 10_000_000;
 /** The fields of an Application that decide what is applied, and how. */
 const applyRelevantFields: readonly (readonly string[])[] = [
   ["source"],
@@ -25,55 +25,68 @@ const applyRelevantFields: readonly (readonly string[])[] = [
   ["syncPolicy"],
   ["ignoreDifferences"],
 ];
-const applicationType = plainValue({ apiVersion: "argoproj.io/v1alpha1", kind: "Application" });
+const applicationTypeMeta = fromPlainJson({ apiVersion: "argoproj.io/v1alpha1", kind: "Application" });
 
-export async function expandApplicationSet(set: Value, repository: Repository): Promise<ExpandedSet> {
-  const spec = valueAt(set, "spec");
+export async function expandApplicationSet(applicationSet: Value, repository: Repository): Promise<ExpandedApplicationSet> {
+  const spec = valueAt(applicationSet, "spec");
   const expansion = createExpansion(valueAt(spec, "goTemplate") === true, repository);
   const applications: Value[] = [];
-  let gap: string | undefined;
+  let incompleteReason: string | undefined;
   for (const generator of listAt(spec, "generators")) {
-    const override = (isMap(generator) ? [...generator.values()] : []).map((settings) => valueAt(settings, "template")).find(isMap);
-    const template = mergeValues(valueAt(spec, "template"), withoutEmptyStrings(override ?? new Map()));
-    for (const data of await generateParameters(generator, expansion)) {
-      const application = renderApplication(template, stringAt(spec, "templatePatch") ?? "", data, expansion);
-      if (expansion.budget.left < 0) return { applications, gap: "generates too many Applications" };
+    const templateOverride = (isMap(generator) ? [...generator.values()] : []).map((settings) => valueAt(settings, "template")).find(isMap);
+    const template = applyJsonMergePatch(valueAt(spec, "template"), withoutEmptyStrings(templateOverride ?? new Map()));
+    for (const templateData of await generateParameters(generator, expansion)) {
+      const application = renderApplication(template, stringAt(spec, "templatePatch") ?? "", templateData, expansion);
+      if (expansion.budget.remaining < 0) return { applications, gap: "generates too many Applications" };
       if (application !== undefined) applications.push(application);
       else
-        gap = data.isPartial ? "has a generator whose results are not in the repository" : "has a template that cannot be evaluated here";
+        incompleteReason = templateData.isPartial
+          ? "has a generator whose results are not in the repository"
+          : "has a template that cannot be evaluated here";
     }
   }
-  return { applications, hasEmptyGenerator: expansion.emptyGenerators.length > 0, ...(gap !== undefined && { gap }) };
+  return {
+    applications,
+    hasEmptyGenerator: expansion.emptyGenerators.length > 0,
+    ...(incompleteReason !== undefined && { gap: incompleteReason }),
+  };
 }
 
-function renderApplication(template: Value, patch: string, data: TemplateData, { substitute }: Expansion): Value | undefined {
-  const patchText = String(substitute(patch, data));
-  const patchValue = parseData(patchText);
+function renderApplication(
+  template: Value,
+  templatePatch: string,
+  templateData: TemplateData,
+  { substitute }: ExpansionContext,
+): Value | undefined {
+  const patchText = String(substitute(templatePatch, templateData));
+  const patchValue = parseFirstYamlValue(patchText);
   if (patchText.includes("{{") || patchValue === undefined) return undefined;
-  // A patch whose conditions all fail leaves `spec:` empty.
-  const changes = new Map([...(isMap(patchValue) ? patchValue : [])].filter(([, value]) => value !== null));
-  const application = mergeValues(mergeValues(substitute(template, data), changes), applicationType);
+  // Drop null fields: a templatePatch whose conditions are all false renders an empty `spec:`, which would delete the spec.
+  const patchFields = new Map([...(isMap(patchValue) ? patchValue : [])].filter(([, value]) => value !== null));
+  const application = applyJsonMergePatch(applyJsonMergePatch(substitute(template, templateData), patchFields), applicationTypeMeta);
   return applyRelevantFields.some((field) => hasPlaceholder(valueAt(application, "spec", ...field))) ? undefined : application;
 }
 
-function createExpansion(usesGoTemplate: boolean, repository: Repository): Expansion {
-  const budget = { left: maxWork };
-  const flatParameters = memoize((data: TemplateData) => flatten(data.parameters));
-  function render(text: string, data: TemplateData): string {
+function createExpansion(usesGoTemplate: boolean, repository: Repository): ExpansionContext {
+  const budget = { remaining: expansionBudget };
+  const getFlatParameters = memoize((data: TemplateData) => flattenToDottedPaths(data.parameters));
+  function renderString(text: string, templateData: TemplateData): string {
     if (!text.includes("{{")) return text;
-    if (usesGoTemplate) return renderGoTemplate(text, data, budget) ?? text;
+    if (usesGoTemplate) return renderGoTemplate(text, templateData, budget) ?? text;
     return text.replace(/\{\{([^{}]*)\}\}/g, (placeholder, name: string) => {
-      const value = flatParameters(data).get(name.trim().replace(/^\./, "")) ?? placeholder;
-      budget.left -= value.length + 1;
-      return budget.left < 0 ? placeholder : value;
+      const value = getFlatParameters(templateData).get(name.trim().replace(/^\./, "")) ?? placeholder;
+      budget.remaining -= value.length + 1;
+      return budget.remaining < 0 ? placeholder : value;
     });
   }
-  function substitute(value: Value, data: TemplateData): Value {
-    budget.left -= typeof value === "string" ? value.length + 10 : 10;
-    if (budget.left < 0) return value;
-    if (typeof value === "string") return render(value, data);
-    if (isList(value)) return value.map((item) => substitute(item, data));
-    return isMap(value) ? new Map([...value].map(([key, child]) => [render(key, data), substitute(child, data)])) : value;
+  function substitute(value: Value, templateData: TemplateData): Value {
+    budget.remaining -= typeof value === "string" ? value.length + 10 : 10;
+    if (budget.remaining < 0) return value;
+    if (typeof value === "string") return renderString(value, templateData);
+    if (isList(value)) return value.map((item) => substitute(item, templateData));
+    return isMap(value)
+      ? new Map([...value].map(([key, child]) => [renderString(key, templateData), substitute(child, templateData)]))
+      : value;
   }
   return { repository, usesGoTemplate, budget, substitute, emptyGenerators: [] };
 }
@@ -83,7 +96,7 @@ function hasPlaceholder(value: Value | undefined): boolean {
   return (isMap(value) || isList(value)) && [...value.values()].some(hasPlaceholder);
 }
 
-/** A generator's template must spell out required fields; empty ones override nothing. */
+/** Removes empty strings from a generator's template override. It has to list required fields, but empty ones override nothing. */
 function withoutEmptyStrings(value: Value): Value {
   return isMap(value) ? new Map([...value].flatMap(([key, child]) => (child === "" ? [] : [[key, withoutEmptyStrings(child)]]))) : value;
 }

@@ -7,14 +7,14 @@ import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { DeployerSetting, Repository } from "../../files/declarations.ts";
 import type { BuildOverrides } from "../../render/kustomize/layerModel.ts";
-import { parseData } from "../locatedFields.ts";
+import { parseFirstYamlValue } from "../locatedFields.ts";
 
 type BuildFlags = Pick<BuildOverrides, "loadsOutsideRoot" | "inflatesCharts" | "passesCapabilities">;
 
-const buildOptions = "kustomize.buildOptions";
-const mentionsSettings = /kustomize\.buildOptions|[Cc]onfigManagementPlugin|\scmp:/;
-const unrestricted = /--load[-_]restrictor[= ](?:LoadRestrictionsNone|none)\b/;
-/** Deep enough for a ConfigMap in the values of a subchart in a HelmRelease. */
+const buildOptionsKey = "kustomize.buildOptions";
+const settingsPattern = /kustomize\.buildOptions|[Cc]onfigManagementPlugin|\scmp:/;
+const noLoadRestrictionsPattern = /--load[-_]restrictor[= ](?:LoadRestrictionsNone|none)\b/;
+/** The nesting limit of the settings search, deep enough for a ConfigMap in a subchart's values in a HelmRelease. */
 const maxDepth = 10;
 const maxValues = 100_000;
 const [maxWords, maxWordLength] = [10, 200];
@@ -22,18 +22,18 @@ const [maxWords, maxWordLength] = [10, 200];
 /** Reads argocd-cm, ConfigManagementPlugins and the values of Argo CD's chart, wherever in a file they are nested. */
 export function readBuildSettings(text: string): readonly DeployerSetting[] {
   const settings: DeployerSetting[] = [];
-  let budget = maxValues;
+  let remainingValues = maxValues;
   function addPlugin(name: string | undefined, spec: Value | undefined): void {
-    const words = [name, stringAt(spec, "version")].flatMap((word) => (word ? word.slice(0, maxWordLength) : []));
-    if (budget-- > 0) settings.push({ name: `plugin ${words.join("-")}`, value: readPluginCommand(spec) });
+    const nameParts = [name, stringAt(spec, "version")].flatMap((word) => (word ? word.slice(0, maxWordLength) : []));
+    if (remainingValues-- > 0) settings.push({ name: `plugin ${nameParts.join("-")}`, value: readPluginCommand(spec) });
   }
   function visit(value: Value, key: string, depth: number): void {
-    if (depth > maxDepth || budget-- <= 0) return;
-    if (typeof value === "string" && key === buildOptions) settings.push({ name: key, value: value.slice(0, maxWords * maxWordLength) });
-    else if (typeof value === "string" && (key === "configManagementPlugins" || mentionsSettings.test(value))) {
-      budget -= value.length / 100;
-      const embedded = parseData(value);
-      if (isMap(embedded) || isList(embedded)) visit(embedded, key, depth + 1);
+    if (depth > maxDepth || remainingValues-- <= 0) return;
+    if (typeof value === "string" && key === buildOptionsKey) settings.push({ name: key, value: value.slice(0, maxWords * maxWordLength) });
+    else if (typeof value === "string" && (key === "configManagementPlugins" || settingsPattern.test(value))) {
+      remainingValues -= value.length / 100;
+      const embeddedYaml = parseFirstYamlValue(value);
+      if (isMap(embeddedYaml) || isList(embeddedYaml)) visit(embeddedYaml, key, depth + 1);
     } else if (key === "configManagementPlugins") for (const plugin of listAt(value)) addPlugin(stringAt(plugin, "name"), plugin);
     else if (stringAt(value, "kind") === "ConfigManagementPlugin") addPlugin(stringAt(value, "metadata", "name"), valueAt(value, "spec"));
     else if (isMap(value) || isList(value)) {
@@ -42,31 +42,33 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
       for (const [name, child] of value.entries()) visit(child, String(name), depth + 1);
     }
   }
-  const documents = mentionsSettings.test(text) ? splitDocuments(text).filter((document) => mentionsSettings.test(document.text)) : [];
+  const documents = settingsPattern.test(text) ? splitDocuments(text).filter((document) => settingsPattern.test(document.text)) : [];
   for (const value of documents.flatMap((document) => readDocumentsAsKubectl(document.text).documents)) visit(value, "", 0);
   return settings;
 }
 
 /**
- * Returns an empty string if the command is too long to be a plain build, or the plugin has an `init` command, which may change any file.
+ * Returns a plugin's `generate` command line. Returns an empty string if it is too long to be a plain build, or if the plugin has an `init`
+ * command, which may change any file.
  */
 function readPluginCommand(spec: Value | undefined): string {
-  const words = ["command", "args"].flatMap((key) => listAt(spec, "generate", key).slice(0, maxWords + 1));
-  const isShort = words.length <= maxWords && words.every((word) => typeof word === "string" && word.length <= maxWordLength);
-  return isShort && listAt(spec, "init", "command").length === 0 ? words.join(" ").trim() : "";
+  const commandWords = ["command", "args"].flatMap((key) => listAt(spec, "generate", key).slice(0, maxWords + 1));
+  const isShort = commandWords.length <= maxWords && commandWords.every((word) => typeof word === "string" && word.length <= maxWordLength);
+  return isShort && listAt(spec, "init", "command").length === 0 ? commandWords.join(" ").trim() : "";
 }
 
 /** The build flags of a Kustomize source. `--enable-helm` is assumed, since no Application with `helmCharts` syncs without it. */
 export function findBuildFlags({ findSetting }: Repository): BuildFlags {
-  const loadsOutsideRoot = findSetting(buildOptions).some((options) => unrestricted.test(options));
+  const loadsOutsideRoot = findSetting(buildOptionsKey).some((options) => noLoadRestrictionsPattern.test(options));
   return { loadsOutsideRoot, inflatesCharts: true, passesCapabilities: true };
 }
 
 /** The build flags of a plugin; undefined unless all its definitions in the repository are the same plain `kustomize build`. */
 export function findPluginFlags(plugin: Value | undefined, { findSetting }: Repository): BuildFlags | undefined {
-  const [command = "", other] = new Set(findSetting(`plugin ${stringAt(plugin, "name")}`));
+  const [command = "", conflictingCommand] = new Set(findSetting(`plugin ${stringAt(plugin, "name")}`));
   const [, options] = /^(?:(?:\/bin\/)?(?:ba)?sh -c )?(?:kustomize build|kubectl kustomize)($| .*$)/.exec(command) ?? [];
-  const words = options?.replace(unrestricted, "").split(" ");
-  if (other !== undefined || !words?.every((word) => ["", ".", "./", "--enable-helm"].includes(word))) return undefined;
-  return { loadsOutsideRoot: unrestricted.test(command), inflatesCharts: words.includes("--enable-helm") };
+  const remainingArguments = options?.replace(noLoadRestrictionsPattern, "").split(" ");
+  if (conflictingCommand !== undefined || !remainingArguments?.every((word) => ["", ".", "./", "--enable-helm"].includes(word)))
+    return undefined;
+  return { loadsOutsideRoot: noLoadRestrictionsPattern.test(command), inflatesCharts: remainingArguments.includes("--enable-helm") };
 }

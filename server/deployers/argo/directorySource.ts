@@ -16,43 +16,47 @@ import type { SourceRequest } from "./source.ts";
 const maxValues = 1_000_000;
 
 export async function renderDirectorySource({ source, workspace }: SourceRequest, { folder, top }: SourceFolder): Promise<Rendering> {
-  const [options, at] = [fieldAt(source, "directory"), fieldAt(source, "path") ?? source];
-  refuseUnknownOptions(options, "source.directory", ["recurse", "include", "exclude", "jsonnet"]);
-  const [include, exclude] = [readGlob(fieldAt(options, "include")), readGlob(fieldAt(options, "exclude"))];
-  const files = new Map<string, string>();
+  const [directoryOptions, pathField] = [fieldAt(source, "directory"), fieldAt(source, "path") ?? source];
+  refuseUnknownOptions(directoryOptions, "source.directory", ["recurse", "include", "exclude", "jsonnet"]);
+  const [includeGlob, excludeGlob] = [readGlob(fieldAt(directoryOptions, "include")), readGlob(fieldAt(directoryOptions, "exclude"))];
+  const textsByFile = new Map<string, string>();
   const objects: RenderedObject[] = [];
   const gaps: Refusal[] = [];
   let valueCount = 0;
-  await walkFolder(folder, at, workspace.unsavedTexts, async ({ file, name, type }) => {
-    if (type === "folder") return valueAt(options?.value, "recurse") === true;
-    if (!/\.(?:ya?ml|json|jsonnet)$/.test(name) || exclude?.test(name) || include?.test(name) === false) return false;
+  await walkFolder(folder, pathField, workspace.unsavedTexts, async ({ file, name, type }) => {
+    if (type === "folder") return valueAt(directoryOptions?.value, "recurse") === true;
+    if (!/\.(?:ya?ml|json|jsonnet)$/.test(name) || excludeGlob?.test(name) || includeGlob?.test(name) === false) return false;
     const text = await workspace.readText(file, top);
     if (text === undefined || text.includes("+argocd:skip-file-rendering")) return false;
     if (name.endsWith(".jsonnet")) {
-      gaps.push(createRefusalAt(at, `${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin"));
+      gaps.push(createRefusalAt(pathField, `${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin"));
       return false;
     }
-    files.set(file, text);
+    textsByFile.set(file, text);
     for (const manifest of readManifests(file, text)) {
       valueCount += countValues(manifest.value, maxValues - valueCount);
-      if (valueCount >= maxValues) refuseAt(at, "with their aliases its files are too large", "Split the Application", "tooLarge");
+      if (valueCount >= maxValues) refuseAt(pathField, "with their aliases its files are too large", "Split the Application", "tooLarge");
       objects.push({ value: manifest.value, sources: locateFields(manifest) });
     }
     return false;
   });
-  return addGaps({ objects, files }, gaps);
+  return addGaps({ objects, files: textsByFile }, gaps);
 }
 
-/** A file that does not decode as objects is skipped, unless it looks like a manifest. */
+/**
+ * Parses a file's manifests. A file that does not decode as Kubernetes objects is skipped, unless it mentions apiVersion, kind and
+ * metadata.
+ */
 function readManifests(file: string, text: string): readonly LocatedValue[] {
   try {
     const documents = parseObjects(file, text);
-    const broken = documents.find(({ value }) => !stringAt(value, "kind"));
-    return broken === undefined
+    const documentWithoutKind = documents.find(({ value }) => !stringAt(value, "kind"));
+    return documentWithoutKind === undefined
       ? documents
-      : refuseAt(broken, "Argo CD rejects a document without a kind", "Add the kind, or exclude the file");
+      : refuseAt(documentWithoutKind, "Argo CD rejects a document without a kind", "Add the kind, or exclude the file");
   } catch (error) {
-    if (!(error instanceof Refused) || [/apiVersion"?:/, /kind"?:/, /metadata"?:/].every((key) => key.test(text))) throw error;
+    if (!(error instanceof Refused) || [/apiVersion"?:/, /kind"?:/, /metadata"?:/].every((keyPattern) => keyPattern.test(text)))
+      throw error;
     return [];
   }
 }

@@ -1,27 +1,30 @@
-/** The parameters that an ApplicationSet's generators give, as far as the repository tells. Counterpart in Go: applicationset/generators. */
+/**
+ * Computes the parameter sets of an ApplicationSet's generators, as far as they can be determined from the repository.
+ * Counterpart in Go: applicationset/generators.
+ */
 import path from "node:path";
 import {
+  fromPlainJson,
   isList,
   isMap,
   listAt,
-  plainValue,
   stringAt,
-  textsAt,
+  stringsAt,
   type Value,
   type ValueMap,
   valueAt,
 } from "../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../files/declarations.ts";
 import { parseFlatGlob, parsePathGlob } from "../globs.ts";
-import { parseData } from "../locatedFields.ts";
+import { parseFirstYamlValue } from "../locatedFields.ts";
 import { mayBeOwnRepository } from "../sourceFolders.ts";
-import type { Budget, TemplateData } from "./goTemplate.ts";
+import type { TemplateData, WorkBudget } from "./goTemplate.ts";
 import { normalizeName } from "./templateFunctions.ts";
 
-export interface Expansion {
+export interface ExpansionContext {
   readonly repository: Repository;
   readonly usesGoTemplate: boolean;
-  readonly budget: Budget;
+  readonly budget: WorkBudget;
   /** The git generators for this working tree that match nothing in it; filled while expanding. */
   readonly emptyGenerators: Value[];
   /** Renders all strings of a value; those that cannot be rendered keep their `{{ }}`. */
@@ -29,67 +32,84 @@ export interface Expansion {
 }
 
 /** The result of a generator that needs the cluster or another service. */
-const unknownRows: readonly TemplateData[] = [{ parameters: new Map(), isPartial: true }];
+const unknownParameterSets: readonly TemplateData[] = [{ parameters: new Map(), isPartial: true }];
 /** The budget cost of one set of parameters. */
-const rowCost = 500;
+const parameterSetCost = 500;
 
-export async function generateParameters(generator: Value, expansion: Expansion): Promise<readonly TemplateData[]> {
-  if (expansion.budget.left < 0) return unknownRows;
-  const [type = "", settings = null] = (isMap(generator) ? [...generator] : []).find(([name]) => name !== "selector") ?? [];
-  const rows = await generate(type, settings, expansion);
-  expansion.budget.left -= (rows.length + 1) * rowCost;
-  const values = valueAt(settings, "values");
-  const withValues = (row: TemplateData): TemplateData =>
-    isMap(values) ? { ...row, parameters: mergeValues(row.parameters, new Map([["values", expansion.substitute(values, row)]])) } : row;
+export async function generateParameters(generator: Value, expansion: ExpansionContext): Promise<readonly TemplateData[]> {
+  if (expansion.budget.remaining < 0) return unknownParameterSets;
+  const [generatorType = "", settings = null] = (isMap(generator) ? [...generator] : []).find(([name]) => name !== "selector") ?? [];
+  const parameterSets = await runGenerator(generatorType, settings, expansion);
+  expansion.budget.remaining -= (parameterSets.length + 1) * parameterSetCost;
+  const extraValues = valueAt(settings, "values");
+  const addExtraValues = (parameterSet: TemplateData): TemplateData =>
+    isMap(extraValues)
+      ? {
+          ...parameterSet,
+          parameters: applyJsonMergePatch(parameterSet.parameters, new Map([["values", expansion.substitute(extraValues, parameterSet)]])),
+        }
+      : parameterSet;
   const selector = valueAt(generator, "selector");
-  return rows
-    .map(withValues)
-    .filter((row) => selector === undefined || row.isPartial || matchesSelector(flatten(row.parameters), selector));
+  return parameterSets
+    .map(addExtraValues)
+    .filter(
+      (parameterSet) =>
+        selector === undefined || parameterSet.isPartial || matchesSelector(flattenToDottedPaths(parameterSet.parameters), selector),
+    );
 }
 
-async function generate(type: string, settings: Value, expansion: Expansion): Promise<readonly TemplateData[]> {
-  if (type === "git") return generateFromGit(settings, expansion);
-  if (type === "matrix") return expandMatrix(listAt(settings, "generators"), expansion);
-  if (type === "merge") return mergeByKeys(settings, expansion);
-  if (type !== "list") return unknownRows;
-  const text = stringAt(settings, "elementsYaml") ?? "";
-  const yamlElements = text.includes("{{") ? undefined : parseData(text);
-  return yamlElements === undefined ? unknownRows : [...listAt(settings, "elements"), ...listAt(yamlElements)].map(toCompleteRow);
+async function runGenerator(generatorType: string, settings: Value, expansion: ExpansionContext): Promise<readonly TemplateData[]> {
+  if (generatorType === "git") return generateFromGit(settings, expansion);
+  if (generatorType === "matrix") return expandMatrix(listAt(settings, "generators"), expansion);
+  if (generatorType === "merge") return mergeByKeys(settings, expansion);
+  if (generatorType !== "list") return unknownParameterSets;
+  const elementsYaml = stringAt(settings, "elementsYaml") ?? "";
+  const yamlElements = elementsYaml.includes("{{") ? undefined : parseFirstYamlValue(elementsYaml);
+  return yamlElements === undefined
+    ? unknownParameterSets
+    : [...listAt(settings, "elements"), ...listAt(yamlElements)].map(toCompleteParameterSet);
 }
 
-async function expandMatrix([first = null, second = null]: readonly Value[], expansion: Expansion): Promise<readonly TemplateData[]> {
-  const rows: TemplateData[] = [];
-  for (const outer of await generateParameters(first, expansion)) {
-    if (expansion.budget.left < 0) return unknownRows;
-    for (const inner of await generateParameters(expansion.substitute(second, { ...outer, isPartial: true }), expansion))
-      rows.push({ parameters: mergeValues(inner.parameters, outer.parameters), isPartial: outer.isPartial || inner.isPartial });
+async function expandMatrix(
+  [outerGenerator = null, innerGenerator = null]: readonly Value[],
+  expansion: ExpansionContext,
+): Promise<readonly TemplateData[]> {
+  const parameterSets: TemplateData[] = [];
+  for (const outerSet of await generateParameters(outerGenerator, expansion)) {
+    if (expansion.budget.remaining < 0) return unknownParameterSets;
+    for (const innerSet of await generateParameters(expansion.substitute(innerGenerator, { ...outerSet, isPartial: true }), expansion))
+      parameterSets.push({
+        parameters: applyJsonMergePatch(innerSet.parameters, outerSet.parameters),
+        isPartial: outerSet.isPartial || innerSet.isPartial,
+      });
   }
-  return rows;
+  return parameterSets;
 }
 
-async function mergeByKeys(settings: Value, expansion: Expansion): Promise<readonly TemplateData[]> {
-  const results = await Promise.all(listAt(settings, "generators").map((generator) => generateParameters(generator, expansion)));
-  if (results.flat().some((row) => row.isPartial)) return unknownRows;
+async function mergeByKeys(settings: Value, expansion: ExpansionContext): Promise<readonly TemplateData[]> {
+  const setsPerGenerator = await Promise.all(listAt(settings, "generators").map((generator) => generateParameters(generator, expansion)));
+  if (setsPerGenerator.flat().some((parameterSet) => parameterSet.isPartial)) return unknownParameterSets;
   const getMergeKey = ({ parameters }: TemplateData): string => {
-    const flat = flatten(parameters);
-    return JSON.stringify(textsAt(settings, "mergeKeys").map((key) => flat.get(key)));
+    const flatParameters = flattenToDottedPaths(parameters);
+    return JSON.stringify(stringsAt(settings, "mergeKeys").map((key) => flatParameters.get(key)));
   };
-  const [base = [], ...overrides] = results;
-  const merged = new Map(base.map((row) => [getMergeKey(row), row.parameters]));
-  for (const row of overrides.flat()) {
-    const before = merged.get(getMergeKey(row));
-    if (before !== undefined) merged.set(getMergeKey(row), mergeValues(before, row.parameters));
+  const [baseSets = [], ...overrideSets] = setsPerGenerator;
+  const parametersByMergeKey = new Map(baseSets.map((baseSet) => [getMergeKey(baseSet), baseSet.parameters]));
+  for (const overrideSet of overrideSets.flat()) {
+    const baseParameters = parametersByMergeKey.get(getMergeKey(overrideSet));
+    if (baseParameters !== undefined)
+      parametersByMergeKey.set(getMergeKey(overrideSet), applyJsonMergePatch(baseParameters, overrideSet.parameters));
   }
-  return [...merged.values()].map(toCompleteRow);
+  return [...parametersByMergeKey.values()].map(toCompleteParameterSet);
 }
 
 async function generateFromGit(
-  git: Value,
-  { repository, budget, usesGoTemplate, emptyGenerators }: Expansion,
+  gitGenerator: Value,
+  { repository, budget, usesGoTemplate, emptyGenerators }: ExpansionContext,
 ): Promise<readonly TemplateData[]> {
-  if (!mayBeOwnRepository(stringAt(git, "repoURL"), repository.remotes)) return unknownRows;
-  const isDirectoryGenerator = listAt(git, "directories").length > 0;
-  const patterns = listAt(git, isDirectoryGenerator ? "directories" : "files").map((entry) => {
+  if (!mayBeOwnRepository(stringAt(gitGenerator, "repoURL"), repository.remotes)) return unknownParameterSets;
+  const isDirectoryGenerator = listAt(gitGenerator, "directories").length > 0;
+  const patterns = listAt(gitGenerator, isDirectoryGenerator ? "directories" : "files").map((entry) => {
     const pattern = stringAt(entry, "path") ?? "";
     const glob = pattern.includes("{{")
       ? undefined
@@ -99,41 +119,41 @@ async function generateFromGit(
     return { glob, excludes: valueAt(entry, "exclude") === true };
   });
   const files = await repository.listFiles();
-  budget.left -= files.length * patterns.length * 10;
-  if (budget.left < 0 || patterns.some(({ glob }) => glob === undefined)) return unknownRows;
-  const chosen = (isDirectoryGenerator ? listVisibleFolders(files) : files).filter((name) => {
-    const matching = patterns.filter(({ glob }) => glob?.test(name));
-    return matching.length > 0 && !matching.some(({ excludes }) => excludes);
+  budget.remaining -= files.length * patterns.length * 10;
+  if (budget.remaining < 0 || patterns.some(({ glob }) => glob === undefined)) return unknownParameterSets;
+  const matchedPaths = (isDirectoryGenerator ? listVisibleFolders(files) : files).filter((name) => {
+    const matchingPatterns = patterns.filter(({ glob }) => glob?.test(name));
+    return matchingPatterns.length > 0 && !matchingPatterns.some(({ excludes }) => excludes);
   });
-  // Only YAML and JSON files are listed, and the address may be another repository's.
+  // No match makes the result unknown rather than empty: only YAML and JSON files are indexed, and `repoURL` may name another repository.
   if (
-    chosen.length === 0 &&
+    matchedPaths.length === 0 &&
     !files.some((name) => patterns.some(({ glob }) => glob?.test(isDirectoryGenerator ? path.posix.dirname(name) : name)))
   ) {
-    const followsDefaultBranch = ["", "HEAD", "main", "master"].includes(stringAt(git, "revision") ?? "");
-    if (repository.remotes.length > 0 && followsDefaultBranch) emptyGenerators.push(git);
-    return unknownRows;
+    const followsDefaultBranch = ["", "HEAD", "main", "master"].includes(stringAt(gitGenerator, "revision") ?? "");
+    if (repository.remotes.length > 0 && followsDefaultBranch) emptyGenerators.push(gitGenerator);
+    return unknownParameterSets;
   }
-  const prefix = stringAt(git, "pathParamPrefix");
-  const withPath = (content: Value, folder: string, filename?: string): TemplateData => {
+  const pathParamPrefix = stringAt(gitGenerator, "pathParamPrefix");
+  const addPathParameters = (content: Value, folder: string, filename?: string): TemplateData => {
     const parameters = buildPathParameters(folder, filename, usesGoTemplate);
-    return toCompleteRow(mergeValues(content, prefix ? new Map([[prefix, parameters]]) : parameters));
+    return toCompleteParameterSet(applyJsonMergePatch(content, pathParamPrefix ? new Map([[pathParamPrefix, parameters]]) : parameters));
   };
-  if (isDirectoryGenerator) return chosen.map((folder) => withPath(null, folder));
-  const rows: TemplateData[] = [];
-  for (const file of chosen) {
-    const text = budget.left < 0 ? undefined : await repository.readText(path.join(repository.top, file));
-    if (text === undefined) return unknownRows;
-    budget.left -= text.length;
-    const content = parseData(text);
-    if (content === undefined) return unknownRows;
+  if (isDirectoryGenerator) return matchedPaths.map((folder) => addPathParameters(null, folder));
+  const parameterSets: TemplateData[] = [];
+  for (const file of matchedPaths) {
+    const text = budget.remaining < 0 ? undefined : await repository.readText(path.join(repository.top, file));
+    if (text === undefined) return unknownParameterSets;
+    budget.remaining -= text.length;
+    const content = parseFirstYamlValue(text);
+    if (content === undefined) return unknownParameterSets;
     for (const item of isList(content) ? content : [content])
-      rows.push(withPath(item, path.posix.dirname(file), path.posix.basename(file)));
+      parameterSets.push(addPathParameters(item, path.posix.dirname(file), path.posix.basename(file)));
   }
-  return rows;
+  return parameterSets;
 }
 
-/** Argo CD leaves out hidden folders. */
+/** Lists all folders that contain the given files, except hidden ones, which Argo CD skips. */
 function listVisibleFolders(files: readonly string[]): readonly string[] {
   const folders = new Set(files.map((file) => path.posix.dirname(file)));
   for (const folder of folders) folders.add(path.posix.dirname(folder));
@@ -142,15 +162,15 @@ function listVisibleFolders(files: readonly string[]): readonly string[] {
 
 function buildPathParameters(folder: string, filename: string | undefined, usesGoTemplate: boolean): Value {
   const [segments, basename] = [folder.split("/"), path.posix.basename(folder)];
-  const names = {
+  const nameParameters = {
     basename,
     basenameNormalized: normalizeName(basename),
     ...(filename && { filename, filenameNormalized: normalizeName(filename) }),
   };
-  if (usesGoTemplate) return plainValue({ path: { path: folder, segments, ...names } });
+  if (usesGoTemplate) return fromPlainJson({ path: { path: folder, segments, ...nameParameters } });
   return new Map([
     ["path", folder],
-    ...Object.entries(names).map(([name, text]) => [`path.${name}`, text] as const),
+    ...Object.entries(nameParameters).map(([name, text]) => [`path.${name}`, text] as const),
     ...segments.map((segment, index) => [`path[${index}]`, segment] as const),
   ]);
 }
@@ -159,35 +179,36 @@ function matchesSelector(labels: ReadonlyMap<string, string>, selector: Value): 
   const matchesExpression = (expression: Value): boolean => {
     const [value, operator] = [labels.get(stringAt(expression, "key") ?? ""), stringAt(expression, "operator")];
     if (operator === "Exists" || operator === "DoesNotExist") return (value !== undefined) === (operator === "Exists");
-    return (value !== undefined && textsAt(expression, "values").includes(value)) === (operator === "In");
+    return (value !== undefined && stringsAt(expression, "values").includes(value)) === (operator === "In");
   };
-  const wanted = [...flatten(valueAt(selector, "matchLabels") ?? null)];
-  return wanted.every(([key, value]) => labels.get(key) === value) && listAt(selector, "matchExpressions").every(matchesExpression);
+  const requiredLabels = [...flattenToDottedPaths(valueAt(selector, "matchLabels") ?? null)];
+  return requiredLabels.every(([key, value]) => labels.get(key) === value) && listAt(selector, "matchExpressions").every(matchesExpression);
 }
 
 /** The scalars of a value by their dotted paths. */
-export function flatten(value: Value): ReadonlyMap<string, string> {
-  const flat = new Map<string, string>();
-  const visit = (node: Value, name: string): void => {
-    if (isMap(node) || isList(node)) for (const [key, child] of node.entries()) visit(child, name === "" ? String(key) : `${name}.${key}`);
-    else if (node !== null) flat.set(name, String(node));
+export function flattenToDottedPaths(value: Value): ReadonlyMap<string, string> {
+  const scalarsByPath = new Map<string, string>();
+  const visit = (node: Value, dottedPath: string): void => {
+    if (isMap(node) || isList(node))
+      for (const [key, child] of node.entries()) visit(child, dottedPath === "" ? String(key) : `${dottedPath}.${key}`);
+    else if (node !== null) scalarsByPath.set(dottedPath, String(node));
   };
   visit(value, "");
-  return flat;
+  return scalarsByPath;
 }
 
 /** Applies a JSON merge patch. */
-export function mergeValues(base: Value | undefined, patch: Value): Value {
+export function applyJsonMergePatch(base: Value | undefined, patch: Value): Value {
   if (!isMap(patch)) return patch;
-  const before: ValueMap = isMap(base) ? base : new Map();
-  const merged = new Map(before);
+  const baseMap: ValueMap = isMap(base) ? base : new Map();
+  const mergedMap = new Map(baseMap);
   for (const [key, value] of patch) {
-    if (value === null) merged.delete(key);
-    else merged.set(key, mergeValues(before.get(key), value));
+    if (value === null) mergedMap.delete(key);
+    else mergedMap.set(key, applyJsonMergePatch(baseMap.get(key), value));
   }
-  return merged;
+  return mergedMap;
 }
 
-function toCompleteRow(parameters: Value): TemplateData {
+function toCompleteParameterSet(parameters: Value): TemplateData {
   return { parameters, isPartial: false };
 }

@@ -7,147 +7,154 @@ import { isTruthy, templateFunctions } from "./templateFunctions.ts";
 
 export interface TemplateData {
   readonly parameters: Value;
-  /** A generator that cannot be evaluated here adds more parameters, so a missing one is unknown instead of empty. */
+  /** True if a generator that cannot be evaluated locally adds more parameters. A missing parameter is then unknown instead of empty. */
   readonly isPartial: boolean;
 }
 
-/** The remaining work allowance. It is shared by all templates of one set, because loops and generators multiply each other. */
-export interface Budget {
-  left: number;
+/** The remaining work allowance. All templates of one ApplicationSet share it, because loops and generators multiply each other's cost. */
+export interface WorkBudget {
+  remaining: number;
 }
 
-type TemplateNode = string | Action;
+type TemplateNode = string | TemplateAction;
 
-interface Action {
+interface TemplateAction {
   readonly keyword: string;
   readonly tokens: readonly string[];
   readonly body: TemplateNode[];
-  readonly otherwise: TemplateNode[];
+  readonly elseBody: TemplateNode[];
 }
 
-/** Variables by name; "." is the dot. */
-type Scope = Map<string, Value>;
+/** Template variables by name. The key "." holds Go's dot, the current value. */
+type VariableScope = Map<string, Value>;
 
-const unsupported = new Error("the template cannot be evaluated");
+const unsupportedTemplateError = new Error("the template cannot be evaluated");
 const [maxDepth, maxActionLength] = [32, 1_000];
 
 /** Renders a template; undefined if the result cannot be determined. */
-export function renderGoTemplate(text: string, { parameters, isPartial }: TemplateData, budget: Budget): string | undefined {
-  function spend<T extends Value>(value: T): T {
-    budget.left -= typeof value === "string" ? value.length + 10 : 10;
-    return budget.left < 0 ? fail() : value;
+export function renderGoTemplate(text: string, { parameters, isPartial }: TemplateData, budget: WorkBudget): string | undefined {
+  function chargeBudget<T extends Value>(value: T): T {
+    budget.remaining -= typeof value === "string" ? value.length + 10 : 10;
+    return budget.remaining < 0 ? throwUnsupported() : value;
   }
 
-  function readOperand(tokens: string[], scope: Scope): Value {
-    const token = spend(tokens.shift() ?? fail());
+  function readOperand(tokens: string[], scope: VariableScope): Value {
+    const token = chargeBudget(tokens.shift() ?? throwUnsupported());
     if (token === "(") {
-      const value = evaluate(tokens, scope);
-      return tokens.shift() === ")" ? value : fail();
+      const value = evaluatePipeline(tokens, scope);
+      return tokens.shift() === ")" ? value : throwUnsupported();
     }
-    if (/^["`]/.test(token)) return token.length < 2 || token.includes("\\") ? fail() : token.slice(1, -1);
+    if (/^["`]/.test(token)) return token.length < 2 || token.includes("\\") ? throwUnsupported() : token.slice(1, -1);
     if (/^-?\d+$/.test(token)) return Number(token);
     if (token === "true" || token === "false") return token === "true";
     const [variable, ...fields] = token === "." ? [""] : token.split(".");
-    const start = scope.get(variable || ".");
-    if (start === undefined) fail();
-    // Functions such as `hasKey` would take an unknown parameter for a missing one.
-    if (isPartial && fields.length === 0 && start === parameters) fail();
-    return fields.reduce<Value>((value, field) => (isMap(value) ? value.get(field) : undefined) ?? (isPartial ? fail() : null), start);
+    const variableValue = scope.get(variable || ".");
+    if (variableValue === undefined) throwUnsupported();
+    // Don't pass on an incomplete parameter map as a whole: functions such as `hasKey` would treat an unknown parameter as missing.
+    if (isPartial && fields.length === 0 && variableValue === parameters) throwUnsupported();
+    return fields.reduce<Value>(
+      (value, field) => (isMap(value) ? value.get(field) : undefined) ?? (isPartial ? throwUnsupported() : null),
+      variableValue,
+    );
   }
 
-  /** Consumes one pipeline. */
-  function evaluate(tokens: string[], scope: Scope, piped: readonly Value[] = []): Value {
-    const call = templateFunctions.get(tokens[0] ?? "");
-    if (call !== undefined) tokens.shift();
+  /** Evaluates one template pipeline, removing its tokens from `tokens`. */
+  function evaluatePipeline(tokens: string[], scope: VariableScope, pipedValues: readonly Value[] = []): Value {
+    const templateFunction = templateFunctions.get(tokens[0] ?? "");
+    if (templateFunction !== undefined) tokens.shift();
     const operands: Value[] = [];
     while (tokens.length > 0 && tokens[0] !== "|" && tokens[0] !== ")") operands.push(readOperand(tokens, scope));
-    operands.push(...piped);
-    const result = call === undefined ? (operands.length === 1 ? operands[0] : undefined) : call(operands);
-    if (result === undefined) fail();
-    if (tokens[0] !== "|") return spend(result);
+    operands.push(...pipedValues);
+    const result = templateFunction === undefined ? (operands.length === 1 ? operands[0] : undefined) : templateFunction(operands);
+    if (result === undefined) throwUnsupported();
+    if (tokens[0] !== "|") return chargeBudget(result);
     tokens.shift();
-    return evaluate(tokens, scope, [spend(result)]);
+    return evaluatePipeline(tokens, scope, [chargeBudget(result)]);
   }
 
-  function runAction({ keyword, tokens, body, otherwise }: Action, scope: Scope): string {
-    const assignment = tokens.indexOf(":=");
-    const [valueName = "", keyName = ""] = tokens.slice(0, Math.max(0, assignment)).reverse();
-    const value = evaluate(tokens.slice(assignment + 1), scope);
-    const createScope = (dot: Value, key: Value): Scope => new Map([...scope, [".", dot], [valueName, dot], [keyName, key]]);
-    budget.left -= scope.size;
-    if (keyword === "" && assignment < 0) return value === null || isMap(value) || isList(value) ? fail() : String(value);
+  function renderAction({ keyword, tokens, body, elseBody }: TemplateAction, scope: VariableScope): string {
+    const assignmentIndex = tokens.indexOf(":=");
+    const [valueName = "", keyName = ""] = tokens.slice(0, Math.max(0, assignmentIndex)).reverse();
+    const value = evaluatePipeline(tokens.slice(assignmentIndex + 1), scope);
+    const createScope = (dot: Value, key: Value): VariableScope => new Map([...scope, [".", dot], [valueName, dot], [keyName, key]]);
+    budget.remaining -= scope.size;
+    if (keyword === "" && assignmentIndex < 0) return value === null || isMap(value) || isList(value) ? throwUnsupported() : String(value);
     if (keyword === "") {
       scope.set(valueName, value);
       return "";
     }
-    if (!isTruthy(value)) return run(otherwise, new Map(scope));
-    if (keyword === "if") return run(body, new Map([...scope, [valueName, value]]));
-    if (keyword === "with") return run(body, createScope(value, null));
-    const entries = isMap(value) ? [...value].sort(([a], [b]) => (a < b ? -1 : 1)) : isList(value) ? [...value.entries()] : fail();
-    return entries.map(([key, item]) => run(body, createScope(item, key))).join("");
+    if (!isTruthy(value)) return renderNodes(elseBody, new Map(scope));
+    if (keyword === "if") return renderNodes(body, new Map([...scope, [valueName, value]]));
+    if (keyword === "with") return renderNodes(body, createScope(value, null));
+    const entries = isMap(value)
+      ? [...value].sort(([a], [b]) => (a < b ? -1 : 1))
+      : isList(value)
+        ? [...value.entries()]
+        : throwUnsupported();
+    return entries.map(([key, item]) => renderNodes(body, createScope(item, key))).join("");
   }
 
-  function run(nodes: readonly TemplateNode[], scope: Scope): string {
-    return nodes.map((node) => spend(typeof node === "string" ? node : runAction(node, scope))).join("");
+  function renderNodes(nodes: readonly TemplateNode[], scope: VariableScope): string {
+    return nodes.map((node) => chargeBudget(typeof node === "string" ? node : renderAction(node, scope))).join("");
   }
 
   try {
-    return run(
-      parse(spend(text)),
+    return renderNodes(
+      parseTemplate(chargeBudget(text)),
       new Map([
         [".", parameters],
         ["$", parameters],
       ]),
     );
   } catch (error) {
-    if (error === unsupported) return undefined;
+    if (error === unsupportedTemplateError) return undefined;
     throw error;
   }
 }
 
-function parse(text: string): readonly TemplateNode[] {
-  const root: TemplateNode[] = [];
-  const open: { readonly action: Action; readonly outer: TemplateNode[]; readonly depth: number }[] = [];
-  let nodes = root;
+function parseTemplate(text: string): readonly TemplateNode[] {
+  const rootNodes: TemplateNode[] = [];
+  const openBlocks: { readonly action: TemplateAction; readonly parentNodes: TemplateNode[]; readonly depth: number }[] = [];
+  let currentNodes = rootNodes;
   let position = 0;
-  let trimsNext = false;
+  let trimsNextText = false;
   const addText = (end: number, trimsEnd: boolean): void => {
-    const literal = trimsNext ? text.slice(position, end).trimStart() : text.slice(position, end);
-    nodes.push(trimsEnd ? literal.trimEnd() : literal);
+    const literal = trimsNextText ? text.slice(position, end).trimStart() : text.slice(position, end);
+    currentNodes.push(trimsEnd ? literal.trimEnd() : literal);
   };
   for (let start = text.indexOf("{{"); start >= 0; start = text.indexOf("{{", position)) {
     const end = text.indexOf("}}", start);
-    if (end < 0 || end - start > maxActionLength) fail();
-    const inner = text.slice(start + 2, end);
-    addText(start, /^-\s/.test(inner));
-    [position, trimsNext] = [end + 2, /\s-$/.test(inner)];
-    const tokens: string[] = inner.replace(/^-\s|\s-$/g, "").match(/"[^"]*"|`[^`]*`|[()|]|[^\s()|,]+/g) ?? [];
+    if (end < 0 || end - start > maxActionLength) throwUnsupported();
+    const actionText = text.slice(start + 2, end);
+    addText(start, /^-\s/.test(actionText));
+    [position, trimsNextText] = [end + 2, /\s-$/.test(actionText)];
+    const tokens: string[] = actionText.replace(/^-\s|\s-$/g, "").match(/"[^"]*"|`[^`]*`|[()|]|[^\s()|,]+/g) ?? [];
     if (tokens[0]?.startsWith("/*")) continue;
     if (tokens[0] === "end") {
-      nodes = (open.pop() ?? fail()).outer;
+      currentNodes = (openBlocks.pop() ?? throwUnsupported()).parentNodes;
       continue;
     }
-    const depth = (open.at(-1)?.depth ?? 0) + 1;
-    let outer = nodes;
+    const depth = (openBlocks.at(-1)?.depth ?? 0) + 1;
+    let parentNodes = currentNodes;
     if (tokens[0] === "else") {
       tokens.shift();
-      nodes = (open.at(-1) ?? fail()).action.otherwise;
+      currentNodes = (openBlocks.at(-1) ?? throwUnsupported()).action.elseBody;
       if (tokens.length === 0) continue;
       // `else if` shares its `end` with the block that it continues.
-      outer = (open.pop() ?? fail()).outer;
+      parentNodes = (openBlocks.pop() ?? throwUnsupported()).parentNodes;
     }
     const keyword = ["if", "with", "range"].includes(tokens[0] ?? "") ? (tokens.shift() ?? "") : "";
-    const action: Action = { keyword, tokens, body: [], otherwise: [] };
-    nodes.push(action);
+    const action: TemplateAction = { keyword, tokens, body: [], elseBody: [] };
+    currentNodes.push(action);
     if (keyword === "") continue;
-    if (depth > maxDepth) fail();
-    open.push({ action, outer, depth });
-    nodes = action.body;
+    if (depth > maxDepth) throwUnsupported();
+    openBlocks.push({ action, parentNodes, depth });
+    currentNodes = action.body;
   }
   addText(text.length, false);
-  return open.length === 0 ? root : fail();
+  return openBlocks.length === 0 ? rootNodes : throwUnsupported();
 }
 
-function fail(): never {
-  throw unsupported;
+function throwUnsupported(): never {
+  throw unsupportedTemplateError;
 }

@@ -1,46 +1,49 @@
 /** `ignoreDifferences` of an Application and of argocd-cm. Counterpart in Go: Argo CD's `normalizeTargetResources`. */
-import { listAt, stringAt, textsAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { IgnorePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import { type ApplyRequest, describeController, identifyObject } from "../deployer.ts";
 import { maxSelectors, parseJqPath, parseJsonPointer } from "../fieldSelectors.ts";
 import { matchesGlob, readResourceSettings } from "./settings.ts";
-import { readApplicationOptions } from "./syncOptions.ts";
+import { readAppSyncOptions } from "./syncOptions.ts";
 
 export function readIgnoreDifferences(request: ApplyRequest): { readonly ignore?: IgnorePolicy; readonly unmodelled: readonly string[] } {
   const { controller, settings, live } = request;
   if (controller === undefined || live === undefined) return { unmodelled: [] };
-  const unit = describeController(controller);
-  const isRespected = readApplicationOptions(request).includes("RespectIgnoreDifferences=true");
-  const sources = [
-    parseRules(unit, listAt(controller.value, "spec", "ignoreDifferences"), request),
-    parseRules("argocd-cm", readResourceSettings(settings).ignoreDifferences, request),
+  const applicationLabel = describeController(controller);
+  const isRespected = readAppSyncOptions(request).includes("RespectIgnoreDifferences=true");
+  const ruleSets = [
+    parseIgnoreRules(applicationLabel, listAt(controller.value, "spec", "ignoreDifferences"), request),
+    parseIgnoreRules("argocd-cm", readResourceSettings(settings).ignoreDifferences, request),
   ];
-  const rules = sources.map(({ source, selectors, managers }) => ({
+  const rules = ruleSets.map(({ source, selectors, managers }) => ({
     selectors,
     managers,
     because: isRespected
       ? `Argo CD leaves it alone (ignoreDifferences of ${source})`
-      : `ignoreDifferences does not keep it: ${unit} lacks RespectIgnoreDifferences=true`,
+      : `ignoreDifferences does not keep it: ${applicationLabel} lacks RespectIgnoreDifferences=true`,
   }));
-  const incomplete = isRespected ? sources.filter(({ isComplete }) => !isComplete) : [];
+  const incompleteRuleSets = isRespected ? ruleSets.filter(({ isComplete }) => !isComplete) : [];
   return {
     ignore: { rules, preservedBy: isRespected ? "merge-patch" : "none" },
-    unmodelled: incomplete.map(({ source }) => `an expression in ignoreDifferences of ${source} is not modelled`),
+    unmodelled: incompleteRuleSets.map(({ source }) => `an expression in ignoreDifferences of ${source} is not modelled`),
   };
 }
 
-function parseRules(source: string, rules: readonly Value[], request: ApplyRequest) {
-  const targeted = rules.slice(0, maxSelectors).filter((rule) => isTarget(rule, request));
-  const read = (key: string): readonly string[] => targeted.flatMap((rule) => textsAt(rule, key));
-  const [pointers, expressions] = [read("jsonPointers"), read("jqPathExpressions")];
-  const parsed = [...pointers.slice(0, maxSelectors).map(parseJsonPointer), ...expressions.slice(0, maxSelectors).map(parseJqPath)];
-  const selectors = parsed.filter((selector) => selector !== undefined);
-  const isComplete = rules.length <= maxSelectors && selectors.length === pointers.length + expressions.length;
-  return { source, selectors, managers: read("managedFieldsManagers"), isComplete };
+function parseIgnoreRules(sourceLabel: string, rules: readonly Value[], request: ApplyRequest) {
+  const matchingRules = rules.slice(0, maxSelectors).filter((rule) => ruleMatchesObject(rule, request));
+  const collectStrings = (key: string): readonly string[] => matchingRules.flatMap((rule) => stringsAt(rule, key));
+  const [jsonPointers, jqExpressions] = [collectStrings("jsonPointers"), collectStrings("jqPathExpressions")];
+  const parsedSelectors = [
+    ...jsonPointers.slice(0, maxSelectors).map(parseJsonPointer),
+    ...jqExpressions.slice(0, maxSelectors).map(parseJqPath),
+  ];
+  const selectors = parsedSelectors.filter((selector) => selector !== undefined);
+  const isComplete = rules.length <= maxSelectors && selectors.length === jsonPointers.length + jqExpressions.length;
+  return { source: sourceLabel, selectors, managers: collectStrings("managedFieldsManagers"), isComplete };
 }
 
-/** Groups and kinds are globs; a name or namespace is compared as it is. */
-function isTarget(rule: Value, request: ApplyRequest): boolean {
+/** Whether an ignoreDifferences rule applies to the object. Group and kind are globs; name and namespace must match exactly, if set. */
+function ruleMatchesObject(rule: Value, request: ApplyRequest): boolean {
   const identity = identifyObject(request);
   return (
     (["group", "kind"] as const).every((key) => matchesGlob(stringAt(rule, key) ?? "", identity[key])) &&

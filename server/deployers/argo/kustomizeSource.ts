@@ -1,4 +1,7 @@
-/** A kustomization as Argo CD builds it. Counterpart in Go: `Build` of util/kustomize. */
+/**
+ * Builds a Kustomize source the way Argo CD does.
+ * Counterpart in Go: `Build` of util/kustomize.
+ */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
 import { assembleMap, attachExpandedValues, getFields, type LocatedValue, sliceLocatedText } from "../../render/locatedValues.ts";
@@ -8,9 +11,9 @@ import { addEntries, appendItems, listComponents, mergeImage, mergeItems, setFie
 import { fieldAt, itemsAt } from "../locatedFields.ts";
 import { markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
 import { findBuildFlags } from "./buildSettings.ts";
-import { expandBuildVariables, type SourceRequest, unknownVariable, unknownVariableOrigin } from "./source.ts";
+import { expandBuildVariables, type SourceRequest, unknownVariableOrigin, unknownVariableSentinel } from "./source.ts";
 
-const knownOptions: readonly string[] = [
+const knownKustomizeOptions: readonly string[] = [
   ...["namePrefix", "nameSuffix", "namespace", "images", "replicas", "patches", "components", "ignoreMissingComponents", "version"],
   ...["commonLabels", "forceCommonLabels", "labelWithoutSelector", "labelIncludeTemplates"],
   ...["commonAnnotations", "forceCommonAnnotations", "commonAnnotationsEnvsubst"],
@@ -18,35 +21,41 @@ const knownOptions: readonly string[] = [
 
 export async function renderKustomizeSource({ application, source, workspace }: SourceRequest, folder: SourceFolder): Promise<Rendering> {
   const options = fieldAt(source, "kustomize");
-  refuseUnknownOptions(options, "source.kustomize", knownOptions);
-  const isOn = (name: string): boolean => valueAt(options?.value, name) === true;
-  const expand = (part: LocatedValue): LocatedValue =>
-    attachExpandedValues(part, expandBuildVariables(String(part.value), source.value, application.value));
-  const expandAll = (map: LocatedValue | undefined): LocatedValue | undefined =>
-    map && assembleMap(new Map([...getFields(map)].map(([key, part]) => [key, expand(part)])), map);
-  const [labels, annotations] = [expandAll(fieldAt(options, "commonLabels")), fieldAt(options, "commonAnnotations")];
+  refuseUnknownOptions(options, "source.kustomize", knownKustomizeOptions);
+  const isOptionEnabled = (name: string): boolean => valueAt(options?.value, name) === true;
+  const expandVariables = (field: LocatedValue): LocatedValue =>
+    attachExpandedValues(field, expandBuildVariables(String(field.value), source.value, application.value));
+  const expandMapValues = (map: LocatedValue | undefined): LocatedValue | undefined =>
+    map && assembleMap(new Map([...getFields(map)].map(([key, field]) => [key, expandVariables(field)])), map);
+  const [labels, annotations] = [expandMapValues(fieldAt(options, "commonLabels")), fieldAt(options, "commonAnnotations")];
   const labelEntry =
     labels && assembleMap(new Map([["pairs", labels], ...setField("includeTemplates", fieldAt(options, "labelIncludeTemplates"))]), labels);
   const components = await listComponents(options, folder);
-  const edit = (fields: KustomizationFields): KustomizationFields =>
+  const applySourceOptions = (fields: KustomizationFields): KustomizationFields =>
     new Map([
       ...fields,
       ...["namePrefix", "nameSuffix", "namespace"].flatMap((name) => setField(name, fieldAt(options, name))),
       ...appendItems(fields, "patches", itemsAt(options, "patches")),
       ...appendItems(fields, "components", components),
-      ...mergeItems(fields, "images", itemsAt(options, "images").map(expand).map(parseImage), mergeImage),
+      ...mergeItems(fields, "images", itemsAt(options, "images").map(expandVariables).map(parseImage), mergeImage),
       ...mergeItems(fields, "replicas", itemsAt(options, "replicas").map(withNumericCount), (_, replica) => replica),
-      ...(labelEntry && isOn("labelWithoutSelector")
+      ...(labelEntry && isOptionEnabled("labelWithoutSelector")
         ? appendItems(fields, "labels", [labelEntry])
         : addEntries(fields, "commonLabels", labels)),
-      ...addEntries(fields, "commonAnnotations", isOn("commonAnnotationsEnvsubst") ? expandAll(annotations) : annotations),
+      ...addEntries(fields, "commonAnnotations", isOptionEnabled("commonAnnotationsEnvsubst") ? expandMapValues(annotations) : annotations),
     ]);
-  const at = fieldAt(source, "path") ?? source;
-  const rendering = await workspace.buildKustomization(folder, { ...findBuildFlags(workspace.repository), at, edit });
-  return options === undefined ? rendering : markUnknownStrings(rendering, unknownVariableOrigin, (text) => text.includes(unknownVariable));
+  const pathField = fieldAt(source, "path") ?? source;
+  const rendering = await workspace.buildKustomization(folder, {
+    ...findBuildFlags(workspace.repository),
+    declaration: pathField,
+    edit: applySourceOptions,
+  });
+  return options === undefined
+    ? rendering
+    : markUnknownStrings(rendering, unknownVariableOrigin, (text) => text.includes(unknownVariableSentinel));
 }
 
-/** An Application may hold the count as a string. */
+/** Converts a replica override's `count` to a number, since an Application may hold it as a string. */
 function withNumericCount(replica: LocatedValue): LocatedValue {
   const count = fieldAt(replica, "count");
   if (typeof count?.value !== "string" || !/^\d{1,9}$/.test(count.value)) return replica;
@@ -54,14 +63,14 @@ function withNumericCount(replica: LocatedValue): LocatedValue {
 }
 
 /** Parses an image override: `name=other:tag`, `name:tag` or `name@digest`. */
-function parseImage(part: LocatedValue): LocatedValue {
-  const text = String(part.value);
-  const start = text.indexOf("=") + 1;
-  const lastName = Math.max(start, text.lastIndexOf("/"));
-  const separator = text.slice(lastName).search(/[:@]/);
-  const end = separator < 0 ? text.length : lastName + separator;
-  const fields = new Map([["name", sliceLocatedText(part, 0, start === 0 ? end : start - 1)]]);
-  if (start > 0) fields.set("newName", sliceLocatedText(part, start, end));
-  if (separator >= 0) fields.set(text[end] === "@" ? "digest" : "newTag", sliceLocatedText(part, end + 1, text.length));
-  return assembleMap(fields, part);
+function parseImage(imageField: LocatedValue): LocatedValue {
+  const text = String(imageField.value);
+  const newNameStart = text.indexOf("=") + 1;
+  const lastSegmentStart = Math.max(newNameStart, text.lastIndexOf("/"));
+  const separatorOffset = text.slice(lastSegmentStart).search(/[:@]/);
+  const nameEnd = separatorOffset < 0 ? text.length : lastSegmentStart + separatorOffset;
+  const fields = new Map([["name", sliceLocatedText(imageField, 0, newNameStart === 0 ? nameEnd : newNameStart - 1)]]);
+  if (newNameStart > 0) fields.set("newName", sliceLocatedText(imageField, newNameStart, nameEnd));
+  if (separatorOffset >= 0) fields.set(text[nameEnd] === "@" ? "digest" : "newTag", sliceLocatedText(imageField, nameEnd + 1, text.length));
+  return assembleMap(fields, imageField);
 }

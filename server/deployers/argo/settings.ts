@@ -1,8 +1,8 @@
 /** The cluster-wide settings in the ConfigMap argocd-cm that concern an apply. */
-import { isList, isMap, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { matches } from "../../../shared/schema/pattern.ts";
+import { matchesPattern } from "../../../shared/schema/pattern.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
 
 interface ResourceSettings {
@@ -12,22 +12,27 @@ interface ResourceSettings {
   readonly inclusions: readonly Value[];
 }
 
-export function readResourceSettings(settings: Value | undefined): ResourceSettings {
-  const data = valueAt(settings, "data");
+export function readResourceSettings(argoConfigMap: Value | undefined): ResourceSettings {
+  const data = valueAt(argoConfigMap, "data");
   return isMap(data) ? parseSettings(data) : { ignoreDifferences: [], exclusions: [], inclusions: [] };
 }
 
-const ignorePrefix = "resource.customizations.ignoreDifferences.";
+const ignoreDifferencesPrefix = "resource.customizations.ignoreDifferences.";
 const maxFilters = 200;
 
 const parseSettings = memoize((data: ReadonlyMap<string, Value>): ResourceSettings => {
-  const legacy = parseYaml(data.get("resource.customizations"));
-  const texts = new Map(isMap(legacy) ? [...legacy].map(([kind, value]) => [kind, valueAt(value, "ignoreDifferences")]) : []);
+  const legacyCustomizations = parseYaml(data.get("resource.customizations"));
+  const ruleYamlByGroupKind = new Map(
+    isMap(legacyCustomizations) ? [...legacyCustomizations].map(([kind, value]) => [kind, valueAt(value, "ignoreDifferences")]) : [],
+  );
   for (const [key, text] of data) {
-    if (key.startsWith(ignorePrefix))
-      texts.set(key === `${ignorePrefix}all` ? "*/*" : key.slice(ignorePrefix.length).replace("_", "/"), text);
+    if (key.startsWith(ignoreDifferencesPrefix))
+      ruleYamlByGroupKind.set(
+        key === `${ignoreDifferencesPrefix}all` ? "*/*" : key.slice(ignoreDifferencesPrefix.length).replace("_", "/"),
+        text,
+      );
   }
-  const ignoreDifferences = [...texts].flatMap(([groupKind, text]) => {
+  const ignoreDifferences = [...ruleYamlByGroupKind].flatMap(([groupKind, text]) => {
     const [kind = "", group = ""] = groupKind.split("/").reverse();
     const rule = parseYaml(text);
     return isMap(rule) ? [new Map(rule).set("group", group).set("kind", kind)] : [];
@@ -41,21 +46,29 @@ const parseSettings = memoize((data: ReadonlyMap<string, Value>): ResourceSettin
 
 function parseYaml(text: Value | undefined): Value | undefined {
   if (typeof text !== "string" || text.length > 200_000) return undefined;
-  // The manifest parser expects a map at the top, and some settings are lists.
+  // Nest the text under a key, since the manifest parser expects a top-level map and some settings are lists.
   return valueAt(readDocumentsAsKubectl(`setting:\n  ${text.replaceAll("\n", "\n  ")}`).documents[0], "setting");
 }
 
-/** Argo CD skips excluded kinds. The filters can be limited to clusters, by addresses that only Argo CD knows. */
+/**
+ * Warns if resource.exclusions or resource.inclusions may make Argo CD skip the object. This is uncertain, since a filter can be limited to
+ * cluster addresses that only Argo CD knows.
+ */
 export function checkResourceFilters(request: ApplyRequest): readonly string[] {
   const { exclusions, inclusions } = readResourceSettings(request.settings);
   const { group, kind } = identifyObject(request);
   const matchesAny = (globs: readonly string[], text: string): boolean =>
     globs.length === 0 || globs.some((glob) => matchesGlob(glob, text));
-  const isMatch = (filter: Value): boolean => matchesAny(textsAt(filter, "apiGroups"), group) && matchesAny(textsAt(filter, "kinds"), kind);
-  if (exclusions.some(isMatch)) return [`Argo CD may skip it: resource.exclusions of argocd-cm has ${kind}`];
-  return inclusions.length === 0 || inclusions.some(isMatch) ? [] : [`Argo CD may skip it: resource.inclusions of argocd-cm lacks ${kind}`];
+  const matchesFilter = (filter: Value): boolean =>
+    matchesAny(stringsAt(filter, "apiGroups"), group) && matchesAny(stringsAt(filter, "kinds"), kind);
+  if (exclusions.some(matchesFilter)) return [`Argo CD may skip it: resource.exclusions of argocd-cm has ${kind}`];
+  return inclusions.length === 0 || inclusions.some(matchesFilter)
+    ? []
+    : [`Argo CD may skip it: resource.inclusions of argocd-cm lacks ${kind}`];
 }
 
 export function matchesGlob(glob: string, text: string): boolean {
-  return glob === text || (glob.includes("*") && matches(`^${glob.replace(/[^\w*-]/g, "\\$&").replaceAll("*", ".*")}$`, text) !== false);
+  return (
+    glob === text || (glob.includes("*") && matchesPattern(`^${glob.replace(/[^\w*-]/g, "\\$&").replaceAll("*", ".*")}$`, text) !== false)
+  );
 }

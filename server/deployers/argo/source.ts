@@ -1,14 +1,14 @@
-/** What all types of Argo CD sources share: how the type is detected, and the build environment. */
+/** Code shared by all Argo CD source types: source type detection and build environment variables. */
 import path from "node:path";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { readVersionField } from "../../render/versionFields.ts";
 import { isRange, normalizeVersion } from "../../sources/versionRanges.ts";
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
-import { fieldAt, isSet } from "../locatedFields.ts";
+import { fieldAt, hasNonZeroValue } from "../locatedFields.ts";
 import { hasKustomization, openGitFolder } from "../sourceFolders.ts";
 
-/** One source of an Application, while it is rendered. */
+/** The inputs for rendering one source of an Application. */
 export interface SourceRequest {
   readonly application: LocatedValue;
   /** The source, merged with the overrides of `.argocd-source.yaml`. */
@@ -16,7 +16,7 @@ export interface SourceRequest {
   readonly workspace: UnitWorkspace;
 }
 
-/** `sources` replaces `source`. */
+/** Returns an Application's sources. `spec.sources` takes precedence over `spec.source`. */
 export function listSources(application: Value): readonly Value[] {
   const [sources, source] = [listAt(application, "spec", "sources"), valueAt(application, "spec", "source")];
   return sources.length > 0 || !isMap(source) ? sources : [source];
@@ -34,19 +34,24 @@ export async function detectSourceType(
 ): Promise<"helm" | "kustomize" | "directory" | "plugin"> {
   if (isMap(valueAt(source, "plugin"))) return "plugin";
   if (isRegistrySource(source)) return "helm";
-  // The controller removes options that hold only zero values.
-  const explicit = (["helm", "kustomize", "directory"] as const).find((type) => isSet(valueAt(source, type)));
-  if (explicit !== undefined || folder === undefined) return explicit ?? "directory";
+  // Options that hold only zero values don't select a source type, because Argo CD's controller removes them.
+  const explicitType = (["helm", "kustomize", "directory"] as const).find((type) => hasNonZeroValue(valueAt(source, type)));
+  if (explicitType !== undefined || folder === undefined) return explicitType ?? "directory";
   if (await hasKustomization(folder, exists)) return "kustomize";
   return (await exists(path.join(folder, "Chart.yaml"))) ? "helm" : "directory";
 }
 
-export function openRepository(source: Value, sourcePath: string, at: LocatedValue, workspace: UnitWorkspace): Promise<SourceFolder> {
-  const ref = readVersionField({ ...at, value: valueAt(source, "targetRevision") ?? null });
-  // Counterpart in Go: `versions.IsConstraint`. A single version names its tag.
+export function openRepository(
+  source: Value,
+  sourcePath: string,
+  errorLocation: LocatedValue,
+  workspace: UnitWorkspace,
+): Promise<SourceFolder> {
+  const ref = readVersionField({ ...errorLocation, value: valueAt(source, "targetRevision") ?? null });
+  // A semver range selects among tags, whereas a single version is itself a tag name. Counterpart in Go: `versions.IsConstraint`.
   const selectsTag = ref !== undefined && isRange(ref) && normalizeVersion(ref) === undefined && !/^\d+$/.test(ref);
-  const git = { url: stringAt(source, "repoURL"), ref, rangeOf: selectsTag ? "argo" : undefined, path: sourcePath } as const;
-  return openGitFolder(git, workspace.repository.remotes, at, workspace);
+  const gitSource = { url: stringAt(source, "repoURL"), ref, rangeOf: selectsTag ? "argo" : undefined, path: sourcePath } as const;
+  return openGitFolder(gitSource, workspace.repository.remotes, errorLocation, workspace);
 }
 
 /** The field at which findings in a fetched source are reported. */
@@ -54,8 +59,8 @@ export function locateRevision(source: LocatedValue): LocatedValue {
   return fieldAt(source, "targetRevision") ?? fieldAt(source, "chart") ?? fieldAt(source, "path") ?? source;
 }
 
-/** Stands for a variable that is only known at sync time. It is valid in labels and image tags. */
-export const unknownVariable = "argocd-build-variable";
+/** The placeholder for a build variable that is only known at sync time. It is a valid label value and image tag. */
+export const unknownVariableSentinel = "argocd-build-variable";
 export const unknownVariableOrigin = "Argo CD's build environment";
 
 /** Expands build variables like Argo CD's `Env.Envsubst`: an undefined variable is empty. */
@@ -69,10 +74,12 @@ export function expandBuildVariables(text: string, source: Value, application: V
     ["ARGOCD_APP_SOURCE_PATH", stringAt(source, "path")],
     ["ARGOCD_APP_SOURCE_TARGET_REVISION", stringAt(source, "targetRevision")],
   ]);
-  return text.replace(/\$(?:\{(\w*)\}|([-$*#@!?\d]|\w+))/g, (_, braced: string | undefined, bare: string | undefined) => {
-    const name = braced ?? bare ?? "";
+  return text.replace(/\$(?:\{(\w*)\}|([-$*#@!?\d]|\w+))/g, (_, bracedName: string | undefined, bareName: string | undefined) => {
+    const name = bracedName ?? bareName ?? "";
     const value = variables.get(name) ?? "";
-    return name.startsWith("ARGOCD_APP_REVISION") || value.includes("{{") || value.length > maxVariableLength ? unknownVariable : value;
+    return name.startsWith("ARGOCD_APP_REVISION") || value.includes("{{") || value.length > maxVariableLength
+      ? unknownVariableSentinel
+      : value;
   });
 }
 

@@ -7,7 +7,7 @@ import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 type TemplateFunction = (operands: readonly Value[]) => Value | undefined;
 
 /** String arguments are limited, because `replace` multiplies their lengths. */
-const maxLength = 2_000;
+const maxArgumentLength = 2_000;
 
 export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
   Object.entries<TemplateFunction>({
@@ -15,13 +15,14 @@ export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
     or: (args) => args.find(isTruthy) ?? args.at(-1),
     not: ([value]) => !isTruthy(value),
     empty: ([value]) => !isTruthy(value),
-    eq: ([first = null, ...others]) => others.includes(first),
+    eq: ([firstOperand = null, ...otherOperands]) => otherOperands.includes(firstOperand),
     ne: ([first, second]) => first !== second,
     default: ([fallback, value]) => (isTruthy(value) ? value : fallback),
     coalesce: (args) => args.find(isTruthy) ?? null,
-    ternary: ([yes, no, condition]) => (typeof condition === "boolean" ? (condition ? yes : no) : undefined),
-    index: ([value = null, ...keys]) => keys.reduce(lookUp, value),
-    dig: (args) => args.slice(0, -2).reduce(lookUp, args.at(-1) ?? null) ?? args.at(-2),
+    ternary: ([valueIfTrue, valueIfFalse, condition]) =>
+      typeof condition === "boolean" ? (condition ? valueIfTrue : valueIfFalse) : undefined,
+    index: ([value = null, ...keys]) => keys.reduce(lookUpChild, value),
+    dig: (args) => args.slice(0, -2).reduce(lookUpChild, args.at(-1) ?? null) ?? args.at(-2),
     hasKey: ([map, key]) => (isMap(map) ? map.has(String(key)) : undefined),
     first: ([list]) => (isList(list) ? list[0] : undefined),
     last: ([list]) => (isList(list) ? list.at(-1) : undefined),
@@ -30,20 +31,22 @@ export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
     quote: ([value]) => (typeof value === "object" ? undefined : JSON.stringify(String(value))),
     trunc: ([count, text]) =>
       typeof count === "number" && typeof text === "string" ? (count < 0 ? text.slice(count) : text.slice(0, count)) : undefined,
-    printf: ofStrings((format, ...texts) => (/%[^sv]/.test(format) ? undefined : format.replace(/%[sv]/g, () => texts.shift() ?? ""))),
-    lower: ofStrings((text) => text.toLowerCase()),
-    upper: ofStrings((text) => text.toUpperCase()),
-    trim: ofStrings((text) => text.trim()),
-    base: ofStrings((text) => path.posix.basename(text)),
-    dir: ofStrings((text) => path.posix.dirname(text)),
-    normalize: ofStrings(normalizeName),
-    replace: ofStrings((from, to, text) => text.replaceAll(from, () => to)),
-    contains: ofStrings((part, text) => text.includes(part)),
-    hasPrefix: ofStrings((prefix, text) => text.startsWith(prefix)),
-    hasSuffix: ofStrings((suffix, text) => text.endsWith(suffix)),
-    trimPrefix: ofStrings((prefix, text) => (text.startsWith(prefix) ? text.slice(prefix.length) : text)),
-    trimSuffix: ofStrings((suffix, text) => (text.endsWith(suffix) ? text.slice(0, text.length - suffix.length) : text)),
-    splitList: ofStrings((separator, text) => text.split(separator)),
+    printf: wrapStringFunction((format, ...texts) =>
+      /%[^sv]/.test(format) ? undefined : format.replace(/%[sv]/g, () => texts.shift() ?? ""),
+    ),
+    lower: wrapStringFunction((text) => text.toLowerCase()),
+    upper: wrapStringFunction((text) => text.toUpperCase()),
+    trim: wrapStringFunction((text) => text.trim()),
+    base: wrapStringFunction((text) => path.posix.basename(text)),
+    dir: wrapStringFunction((text) => path.posix.dirname(text)),
+    normalize: wrapStringFunction(normalizeName),
+    replace: wrapStringFunction((oldText, newText, text) => text.replaceAll(oldText, () => newText)),
+    contains: wrapStringFunction((substring, text) => text.includes(substring)),
+    hasPrefix: wrapStringFunction((prefix, text) => text.startsWith(prefix)),
+    hasSuffix: wrapStringFunction((suffix, text) => text.endsWith(suffix)),
+    trimPrefix: wrapStringFunction((prefix, text) => (text.startsWith(prefix) ? text.slice(prefix.length) : text)),
+    trimSuffix: wrapStringFunction((suffix, text) => (text.endsWith(suffix) ? text.slice(0, text.length - suffix.length) : text)),
+    splitList: wrapStringFunction((separator, text) => text.split(separator)),
   }),
 );
 
@@ -51,7 +54,10 @@ export function isTruthy(value: Value | undefined): boolean {
   return isMap(value) ? value.size > 0 : isList(value) ? value.length > 0 : Boolean(value);
 }
 
-/** Counterpart in Go: `SanitizeName` of Argo CD's applicationset/utils. */
+/**
+ * Converts a name to a valid DNS name, as the `normalize` template function does.
+ * Counterpart in Go: `SanitizeName` of Argo CD's applicationset/utils.
+ */
 export function normalizeName(name: string): string {
   const characters = [
     ...name
@@ -63,11 +69,12 @@ export function normalizeName(name: string): string {
   return characters.slice(characters.findIndex(isAlphanumeric), characters.findLastIndex(isAlphanumeric) + 1).join("");
 }
 
-function lookUp(value: Value, key: Value): Value {
+function lookUpChild(value: Value, key: Value): Value {
   return (isMap(value) ? value.get(String(key)) : isList(value) ? value[Number(key)] : null) ?? null;
 }
 
-function ofStrings(call: (...texts: string[]) => Value | undefined): TemplateFunction {
-  const isShortString = (value: Value): value is string => typeof value === "string" && value.length <= maxLength;
-  return (operands) => (operands.length >= call.length && operands.every(isShortString) ? call(...operands) : undefined);
+function wrapStringFunction(stringFunction: (...texts: string[]) => Value | undefined): TemplateFunction {
+  const isShortString = (value: Value): value is string => typeof value === "string" && value.length <= maxArgumentLength;
+  return (operands) =>
+    operands.length >= stringFunction.length && operands.every(isShortString) ? stringFunction(...operands) : undefined;
 }

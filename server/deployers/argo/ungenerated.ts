@@ -3,48 +3,59 @@ import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { Repository } from "../../files/declarations.ts";
-import type { Generator, Ungenerated } from "../discovery.ts";
+import type { ObjectGenerator, UngeneratedObjects } from "../discovery.ts";
 import { isKind } from "../locatedFields.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
-import { findKeepingPolicy } from "./cascade.ts";
+import { findNoDeleteSyncPolicy } from "./cascade.ts";
 import { listSources } from "./source.ts";
 
-export const applicationSetGenerator: Generator = {
+export const applicationSetGenerator: ObjectGenerator = {
   accepts: (object) => isKind(object, "argoproj.io", "ApplicationSet"),
   findUngenerated,
-  prunePolicy(set): PrunePolicy {
-    const policy = findKeepingPolicy(set);
+  prunePolicy(applicationSet): PrunePolicy {
+    const syncPolicy = findNoDeleteSyncPolicy(applicationSet);
     return {
       tool: "Argo CD",
-      unit: `ApplicationSet ${getName(set)}`,
-      keptBecause: policy && `its ApplicationSet has applicationsSync: ${policy}`,
+      unit: `ApplicationSet ${getName(applicationSet)}`,
+      keptBecause: syncPolicy && `its ApplicationSet has applicationsSync: ${syncPolicy}`,
       keepAnnotation: "",
       keepAdvice: "To keep it: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it",
     };
   },
 };
 
-async function findUngenerated(set: Value, owned: readonly Value[], repository: Repository): Promise<Ungenerated> {
-  const { applications, gap, hasEmptyGenerator } = await expandApplicationSet(set, repository);
-  const names = new Set(applications.map(getName));
-  const unmatched = owned.filter((one) => !names.has(getName(one)));
-  // Where the repository cannot tell, the live Applications stand for the generated ones.
-  if (gap !== undefined) return { certain: [], possible: hasEmptyGenerator ? unmatched : [] };
-  if ([...names].some((name) => /\{\{|\$\{/.test(name))) {
-    // Names that depend on the cluster cannot be compared, but what the Applications deploy can.
-    const sources = new Set(applications.map(describeSources));
-    return { certain: [], possible: unmatched.filter((one) => !sources.has(describeSources(one))) };
+async function findUngenerated(
+  applicationSet: Value,
+  ownedApplications: readonly Value[],
+  repository: Repository,
+): Promise<UngeneratedObjects> {
+  const { applications, gap, hasEmptyGenerator } = await expandApplicationSet(applicationSet, repository);
+  const generatedNames = new Set(applications.map(getName));
+  const unmatchedApplications = ownedApplications.filter((application) => !generatedNames.has(getName(application)));
+  // If the expansion is incomplete, assume that the live Applications are still generated, unless a git generator matches nothing.
+  if (gap !== undefined) return { certain: [], possible: hasEmptyGenerator ? unmatchedApplications : [] };
+  if ([...generatedNames].some((name) => /\{\{|\$\{/.test(name))) {
+    // The generated names depend on the cluster, so compare the Applications by their sources instead.
+    const generatedSources = new Set(applications.map(describeSources));
+    return { certain: [], possible: unmatchedApplications.filter((application) => !generatedSources.has(describeSources(application))) };
   }
-  // With no name in common, this may be the ApplicationSet of another cluster.
-  if (names.size > 0 && unmatched.length === owned.length) return { certain: [], possible: unmatched };
-  const isHidden = await Promise.all(unmatched.map((one) => hasUnlistedFolder(one, repository)));
-  return { certain: unmatched.filter((_, index) => !isHidden[index]), possible: unmatched.filter((_, index) => isHidden[index]) };
+  // If no generated name matches a live Application, this ApplicationSet may be meant for another cluster.
+  if (generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
+    return { certain: [], possible: unmatchedApplications };
+  const unlistedFolderFlags = await Promise.all(unmatchedApplications.map((application) => hasUnlistedFolder(application, repository)));
+  return {
+    certain: unmatchedApplications.filter((_, index) => !unlistedFolderFlags[index]),
+    possible: unmatchedApplications.filter((_, index) => unlistedFolderFlags[index]),
+  };
 }
 
-/** The directory generator is evaluated on YAML and JSON files, so it overlooks a folder with only others, such as Jsonnet. */
+/**
+ * Whether an Application's source folder exists but has no indexed files. Our directory generator sees only YAML and JSON files, so it
+ * misses a folder of, say, Jsonnet.
+ */
 async function hasUnlistedFolder(application: Value, repository: Repository): Promise<boolean> {
-  for (const name of listSources(application).flatMap((source) => stringAt(source, "path") ?? [])) {
-    const [folder, prefix] = [await repository.resolve(name), path.posix.join("/", name, "/").slice(1)];
+  for (const sourcePath of listSources(application).flatMap((source) => stringAt(source, "path") ?? [])) {
+    const [folder, prefix] = [await repository.resolve(sourcePath), path.posix.join("/", sourcePath, "/").slice(1)];
     if (folder === undefined || !(await repository.exists(folder))) continue;
     if (!(await repository.listFiles()).some((file) => file.startsWith(prefix))) return true;
   }

@@ -1,15 +1,17 @@
-/** What kustomize-controller and helm-controller have in common. */
+/** Helpers shared by the deployers for Flux's kustomize-controller and helm-controller. */
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { type ApplyRequest, describeController, isSameTracker, type Tracker } from "../deployer.ts";
 
 /** Whether one of the objects has the label or annotation. Flux compares the value in any letter case. */
-export function hasMetadata(key: string, value: string, ...objects: readonly (Value | undefined)[]): boolean {
-  return objects.some((object) => ["annotations", "labels"].some((map) => stringAt(object, "metadata", map, key)?.toLowerCase() === value));
+export function hasLabelOrAnnotation(key: string, value: string, ...objects: readonly (Value | undefined)[]): boolean {
+  return objects.some((object) =>
+    ["annotations", "labels"].some((metadataField) => stringAt(object, "metadata", metadataField, key)?.toLowerCase() === value),
+  );
 }
 
-export function readOwnerLabels(group: string, live: Value | undefined): Tracker | undefined {
-  const [name, namespace] = ["name", "namespace"].map((key) => stringAt(live, "metadata", "labels", `${group}/${key}`));
+export function readOwnerLabels(group: string, liveObject: Value | undefined): Tracker | undefined {
+  const [name, namespace] = ["name", "namespace"].map((key) => stringAt(liveObject, "metadata", "labels", `${group}/${key}`));
   return name === undefined ? undefined : { name, namespace };
 }
 
@@ -30,28 +32,38 @@ export function createOwnerLabels(
 export function readInventory(liveController: Value): readonly ObjectKey[] {
   return listAt(liveController, "status", "inventory", "entries").flatMap((entry) => {
     // The id is namespace_name_group_kind, where two underscores in a name stand for a colon.
-    const [namespace, ...rest] = (stringAt(entry, "id") ?? "").split("_");
-    const [group, kind] = rest.splice(-2);
-    const [version, name] = [stringAt(entry, "v"), rest.join("_").replaceAll("__", ":")];
+    const [namespace, ...idSegments] = (stringAt(entry, "id") ?? "").split("_");
+    const [group, kind] = idSegments.splice(-2);
+    const [version, name] = [stringAt(entry, "v"), idSegments.join("_").replaceAll("__", ":")];
     if (!version || !kind || !name) return [];
     return { apiVersion: group ? `${group}/${version}` : version, kind, namespace: namespace || undefined, name };
   });
 }
 
-/** What a controller object in this cluster has applied; undefined where that is not recorded, or is in another cluster. */
+/**
+ * Returns a Flux object's inventory of applied objects. Undefined if it records none, or applies to another cluster through
+ * `spec.kubeConfig`.
+ */
 export function readLocalInventory(liveController: Value): readonly ObjectKey[] | undefined {
-  const isKnown = isMap(valueAt(liveController, "status", "inventory")) && !isMap(valueAt(liveController, "spec", "kubeConfig"));
-  return isKnown ? readInventory(liveController) : undefined;
+  const hasLocalInventory = isMap(valueAt(liveController, "status", "inventory")) && !isMap(valueAt(liveController, "spec", "kubeConfig"));
+  return hasLocalInventory ? readInventory(liveController) : undefined;
 }
 
 /** Lists unknown options, which a newer Flux may have added at this path of the controller object. */
-export function findUnknownOptions({ controller }: ApplyRequest, path: readonly string[], known: readonly string[]): readonly string[] {
+export function findUnknownOptions(
+  { controller }: ApplyRequest,
+  path: readonly string[],
+  knownOptions: readonly string[],
+): readonly string[] {
   const options = valueAt(controller?.value, ...path);
-  const unknown = isMap(options) ? [...options.keys()].filter((key) => !known.includes(key)) : [];
-  return unknown.slice(0, 5).map((key) => `${[...path, key].join(".")} of ${describeController(controller)} is not modelled`);
+  const unknownOptions = isMap(options) ? [...options.keys()].filter((key) => !knownOptions.includes(key)) : [];
+  return unknownOptions.slice(0, 5).map((key) => `${[...path, key].join(".")} of ${describeController(controller)} is not modelled`);
 }
 
-/** With `kubeConfig` Flux applies to another cluster than its own. Only its labels on the live object prove that this is the compared one. */
+/**
+ * Warns if `spec.kubeConfig` may point Flux at a different cluster than the one being compared. Only Flux's owner labels on the live object
+ * rule that out.
+ */
 export function checkTargetCluster(group: string, { controller, live }: ApplyRequest): readonly string[] {
   if (controller === undefined || !isMap(valueAt(controller.value, "spec", "kubeConfig"))) return [];
   const tracker = readOwnerLabels(group, live?.object);

@@ -1,69 +1,74 @@
 /** How helm-controller applies a HelmRelease. Counterpart in Go: its package `internal/action`. */
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
-import type { Adoption, ApplyPolicy, ReleaseIdentity } from "../../../shared/ownership/applyPolicy.ts";
-import { isApplyOf } from "../../../shared/ownership/owners.ts";
-import type { ApplyWith } from "../../../shared/ownership/snapshot.ts";
-import { type ApplyRequest, type Cascade, type Deployer, describeController } from "../deployer.ts";
+import type { AdoptionPolicy, ApplyPolicy, ReleaseIdentity } from "../../../shared/ownership/applyPolicy.ts";
+import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
+import type { ApplyMethod } from "../../../shared/ownership/snapshot.ts";
+import { type ApplyRequest, type CascadingDeletion, type Deployer, describeController } from "../deployer.ts";
 import { findLastHelmMethod, readResourcePolicy } from "../helm/command.ts";
 import { isKind } from "../locatedFields.ts";
 import {
   checkTargetCluster,
   createOwnerLabels,
   findUnknownOptions,
-  hasMetadata,
+  hasLabelOrAnnotation,
   readLocalInventory,
   readOwnerLabels,
 } from "./controller.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 
-const group = "helm.toolkit.fluxcd.io";
-const manager = "helm-controller";
+const apiGroup = "helm.toolkit.fluxcd.io";
+const fieldManager = "helm-controller";
 
 export const fluxHelmRelease: Deployer = {
   discovery: helmReleaseDiscovery,
   kind: "HelmRelease",
-  manager,
-  isApplier: (applier) => applier.manager === manager,
+  manager: fieldManager,
+  isApplier: (applier) => applier.manager === fieldManager,
   chooseMethod,
   policy: createPolicy,
   prunePolicy: ({ controller }, live) => ({ tool: "Flux", unit: describeController(controller), ...readResourcePolicy(live) }),
-  findTracker: (live) => readOwnerLabels(group, live),
+  findTracker: (live) => readOwnerLabels(apiGroup, live),
   findCascade,
 };
 
 /** Deleting a HelmRelease uninstalls its release. Counterpart in Go: `reconcileDelete`. */
-function findCascade(owner: Value): Cascade | undefined {
-  if (!isKind(owner, group, "HelmRelease") || valueAt(owner, "spec", "suspend") === true) return undefined;
+function findCascade(owner: Value): CascadingDeletion | undefined {
+  if (!isKind(owner, apiGroup, "HelmRelease") || valueAt(owner, "spec", "suspend") === true) return undefined;
   return {
     policy: { tool: "Flux", ...readResourcePolicy(null) },
     keys: readLocalInventory(owner),
     ignoresTracking: true,
-    // The inventory also lists the chart's crds folder, which is no part of the release and stays.
-    deletes: (live) => readReleaseAnnotations(live) !== undefined && readResourcePolicy(live).keptBecause === undefined,
+    // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not deleted.
+    deletesObject: (liveObject) =>
+      readReleaseAnnotations(liveObject) !== undefined && readResourcePolicy(liveObject).keptBecause === undefined,
   };
 }
 
-function chooseMethod(request: ApplyRequest, inferred: ApplyWith | undefined): ApplyWith {
+function chooseMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
   const spec = valueAt(request.controller?.value, "spec");
   // Drift correction writes Update entries, which look like a later client-side upgrade.
-  const observed = detectsDrift(request) && wasAppliedServerSide(request) ? "server-side" : (inferred ?? findLastHelmMethod(request.live));
-  const last = request.lastRelease?.method ?? observed;
-  const wasServerSide = last === undefined ? valueAt(spec, "install", "serverSideApply") !== false : last === "server-side";
-  const option = stringAt(spec, "upgrade", "serverSideApply");
-  if (option === "enabled" || (option !== "disabled" && wasServerSide)) return "server-side";
+  const observedMethod =
+    isDriftDetectionEnabled(request) && wasAppliedServerSide(request)
+      ? "server-side"
+      : (inferredMethod ?? findLastHelmMethod(request.live));
+  const lastMethod = request.lastRelease?.method ?? observedMethod;
+  const wasServerSide = lastMethod === undefined ? valueAt(spec, "install", "serverSideApply") !== false : lastMethod === "server-side";
+  const serverSideApplyOption = stringAt(spec, "upgrade", "serverSideApply");
+  if (serverSideApplyOption === "enabled" || (serverSideApplyOption !== "disabled" && wasServerSide)) return "server-side";
   return valueAt(spec, "upgrade", "force") === true ? "replace" : "helm3";
 }
 
-function createPolicy(request: ApplyRequest, method: ApplyWith): ApplyPolicy {
+function createPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
   const { controller, manifest, isSuspended } = request;
   const spec = valueAt(controller?.value, "spec");
-  const unit = describeController(controller);
+  const controllerLabel = describeController(controller);
   const { selectors, isWholeObject, isComplete } = selectIgnoredFields(listAt(spec, "driftDetection", "ignore"), request);
-  const correctsDrift = detectsDrift(request) && !isWholeObject && !hasMetadata(`${group}/driftDetection`, "disabled", manifest);
-  const ownerLabels = createOwnerLabels(group, manager, request);
-  const because = `driftDetection.ignore of ${unit} does not keep it during an upgrade`;
+  const correctsDrift =
+    isDriftDetectionEnabled(request) && !isWholeObject && !hasLabelOrAnnotation(`${apiGroup}/driftDetection`, "disabled", manifest);
+  const ownerLabels = createOwnerLabels(apiGroup, fieldManager, request);
+  const ignoreRuleReason = `driftDetection.ignore of ${controllerLabel} does not keep it during an upgrade`;
   return {
     tool: "Flux",
     paused: isSuspended ? "suspended" : undefined,
@@ -72,8 +77,8 @@ function createPolicy(request: ApplyRequest, method: ApplyWith): ApplyPolicy {
     trackingLabels: ownerLabels && new Map(ownerLabels).set("app.kubernetes.io/managed-by", "Helm"),
     replaceOption: "upgrade.force",
     clientSideVersions: method === "server-side" && isMethodAssumed(request) ? "helm-controller 1.4 and earlier" : undefined,
-    ignore: { preservedBy: "none", rules: [{ selectors, managers: [], because }] },
-    adoption: wasAppliedServerSide(request) ? undefined : clientSideUpgrade,
+    ignore: { preservedBy: "none", rules: [{ selectors, managers: [], because: ignoreRuleReason }] },
+    adoption: wasAppliedServerSide(request) ? undefined : serverSideMigration,
     createdNamespace: valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined,
     release: identifyRelease(request),
     advice: {
@@ -82,16 +87,18 @@ function createPolicy(request: ApplyRequest, method: ApplyWith): ApplyPolicy {
       serverSideOption: "upgrade.serverSideApply: enabled",
     },
     unmodelled: [
-      ...(correctsDrift && !isComplete && method === "helm3" ? [`a rule in driftDetection.ignore of ${unit} is not modelled`] : []),
-      ...findUnknownOptions(request, ["spec"], knownOptions),
+      ...(correctsDrift && !isComplete && method === "helm3"
+        ? [`a rule in driftDetection.ignore of ${controllerLabel} is not modelled`]
+        : []),
+      ...findUnknownOptions(request, ["spec"], knownSpecOptions),
       ...["install", "upgrade"].flatMap((action) => findUnknownOptions(request, ["spec", action], knownActionOptions)),
-      ...checkTargetCluster(group, request),
+      ...checkTargetCluster(apiGroup, request),
     ],
   };
 }
 
-const clientSideUpgrade: Adoption = {
-  entries: [{ manager, operation: "Update" }],
+const serverSideMigration: AdoptionPolicy = {
+  entries: [{ manager: fieldManager, operation: "Update" }],
   because: "Flux migrates the release to server-side apply",
 };
 
@@ -111,18 +118,18 @@ function isMethodAssumed({ controller, live }: ApplyRequest): boolean {
   return controller !== undefined && !isConfigured && findLastHelmMethod(live) === undefined;
 }
 
-function detectsDrift({ controller }: ApplyRequest): boolean {
+function isDriftDetectionEnabled({ controller }: ApplyRequest): boolean {
   return stringAt(controller?.value, "spec", "driftDetection", "mode") === "enabled";
 }
 
 function wasAppliedServerSide({ live }: ApplyRequest): boolean {
-  return live?.managedFields.some((entry) => isApplyOf(manager, entry)) === true;
+  return live?.managedFields.some((entry) => isApplyEntryOf(fieldManager, entry)) === true;
 }
 
-/** The spec of helm-controller 1.6. */
-const knownOptions: readonly string[] = [
+/** The HelmRelease spec fields as of helm-controller 1.6. */
+const knownSpecOptions: readonly string[] = [
   ...["install", "upgrade", "driftDetection", "suspend", "storageNamespace", "kubeConfig"],
-  // These change what is rendered.
+  // These options change the rendered objects.
   ...[
     "chart",
     "chartRef",
@@ -134,7 +141,7 @@ const knownOptions: readonly string[] = [
     "postRenderers",
     "postRenderStrategy",
   ],
-  // These do not change what is applied.
+  // These options do not affect what is applied.
   ...["interval", "timeout", "dependsOn", "maxHistory", "serviceAccountName", "persistentClient", "test", "rollback", "uninstall"],
   ...["waitStrategy", "healthCheckExprs"],
 ];

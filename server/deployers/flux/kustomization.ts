@@ -2,11 +2,11 @@
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { Adoption, ApplyPolicy, Recreation } from "../../../shared/ownership/applyPolicy.ts";
-import { flux } from "../../../shared/ownership/managers.ts";
+import type { AdoptionPolicy, ApplyPolicy, RecreationPolicy } from "../../../shared/ownership/applyPolicy.ts";
+import { fluxManager } from "../../../shared/ownership/managers.ts";
 import {
   type ApplyRequest,
-  type Cascade,
+  type CascadingDeletion,
   type Deployer,
   type DeployerConfig,
   describeController,
@@ -18,7 +18,7 @@ import {
   checkTargetCluster,
   createOwnerLabels,
   findUnknownOptions,
-  hasMetadata,
+  hasLabelOrAnnotation,
   readInventory,
   readLocalInventory,
   readOwnerLabels,
@@ -26,18 +26,18 @@ import {
 import { selectIgnoredFields } from "./ignoreRules.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 
-const group = "kustomize.toolkit.fluxcd.io";
-const keepAnnotation = `${group}/prune: disabled`;
+const apiGroup = "kustomize.toolkit.fluxcd.io";
+const keepAnnotation = `${apiGroup}/prune: disabled`;
 
 export const fluxKustomization: Deployer = {
   discovery: kustomizationDiscovery,
   kind: "Kustomization",
-  manager: flux,
-  isApplier: ({ manager }) => manager === flux,
+  manager: fluxManager,
+  isApplier: ({ manager }) => manager === fluxManager,
   chooseMethod: () => "server-side",
   findExemption({ manifest, live }) {
-    const onlyCreates = live !== undefined && hasMetadata(`${group}/ssa`, "ifnotpresent", manifest);
-    return findExclusion(manifest, live?.object) ?? (onlyCreates ? "Flux only creates it (ssa: IfNotPresent)" : undefined);
+    const isCreateOnly = live !== undefined && hasLabelOrAnnotation(`${apiGroup}/ssa`, "ifnotpresent", manifest);
+    return findExclusion(manifest, live?.object) ?? (isCreateOnly ? "Flux only creates it (ssa: IfNotPresent)" : undefined);
   },
   policy: createPolicy,
   prunePolicy: (config, live) => ({
@@ -46,89 +46,98 @@ export const fluxKustomization: Deployer = {
     keptBecause: findKeepReason(config, live),
     keepAnnotation,
   }),
-  findTracker: (live) => readOwnerLabels(group, live),
+  findTracker: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
   findCascade,
 };
 
 function createPolicy(request: ApplyRequest): ApplyPolicy {
   const { controller, manifest, live, isSuspended } = request;
-  const unit = describeController(controller);
-  const merges = hasMetadata(`${group}/ssa`, "merge", manifest, live?.object);
+  const controllerLabel = describeController(controller);
+  const usesMergePolicy = hasLabelOrAnnotation(`${apiGroup}/ssa`, "merge", manifest, live?.object);
   const { selectors, isComplete } = selectIgnoredFields(listAt(controller?.value, "spec", "ignore"), request);
   return {
     tool: "Flux",
     paused: isSuspended ? "suspended" : undefined,
     normalizesObjects: true,
-    trackingLabels: createOwnerLabels(group, flux, request),
-    ignore: { preservedBy: "json-patch", rules: [{ selectors, managers: [], because: `Flux leaves it alone (ignore of ${unit})` }] },
-    adoption: merges ? undefined : kubectlCleanup,
+    trackingLabels: createOwnerLabels(apiGroup, fluxManager, request),
+    ignore: {
+      preservedBy: "json-patch",
+      rules: [{ selectors, managers: [], because: `Flux leaves it alone (ignore of ${controllerLabel})` }],
+    },
+    adoption: usesMergePolicy ? undefined : kubectlFieldAdoption,
     recreation: findRecreation(request),
     advice: {
       ignoreField: "To keep the live value, add it to spec.ignore of the Kustomization",
-      recreate: `To have Flux delete and recreate it, annotate it with ${group}/force: enabled, or set force: true in the Kustomization`,
-      createOnly: merges ? { insteadOf: "ssa: Merge", label: "ssa: IfNotPresent", key: `${group}/ssa`, value: "IfNotPresent" } : undefined,
+      recreate: `To have Flux delete and recreate it, annotate it with ${apiGroup}/force: enabled, or set force: true in the Kustomization`,
+      createOnly: usesMergePolicy
+        ? { insteadOf: "ssa: Merge", label: "ssa: IfNotPresent", key: `${apiGroup}/ssa`, value: "IfNotPresent" }
+        : undefined,
     },
     unmodelled: [
-      ...(isComplete || live === undefined ? [] : [`a rule in spec.ignore of ${unit} is not modelled`]),
-      ...findUnknownOptions(request, ["spec"], knownOptions),
-      ...checkTargetCluster(group, request),
+      ...(isComplete || live === undefined ? [] : [`a rule in spec.ignore of ${controllerLabel} is not modelled`]),
+      ...findUnknownOptions(request, ["spec"], knownSpecOptions),
+      ...checkTargetCluster(apiGroup, request),
     ],
   };
 }
 
-const kubectlCleanup: Adoption = {
+const kubectlFieldAdoption: AdoptionPolicy = {
   entries: [
     { manager: "kubectl", isPrefix: true },
     { manager: "before-first-apply", isPrefix: true, operation: "Update" },
-    { manager: flux, isPrefix: true, operation: "Update" },
+    { manager: fluxManager, isPrefix: true, operation: "Update" },
   ],
   because: "Flux removes what kubectl set",
 };
 
-/** The spec of kustomize-controller 1.9, and `validation`, which older versions accept without effect. */
-const knownOptions: readonly string[] = [
+/** The Kustomization spec fields as of kustomize-controller 1.9, plus `validation`, which older versions accept without effect. */
+const knownSpecOptions: readonly string[] = [
   ...["force", "ignore", "prune", "suspend", "kubeConfig"],
-  // These change what is built.
+  // These options change the built objects.
   ...["path", "sourceRef", "targetNamespace", "namePrefix", "nameSuffix", "patches", "images", "components", "ignoreMissingComponents"],
   ...["commonMetadata", "buildMetadata", "postBuild", "decryption"],
-  // These do not change what is applied.
+  // These options do not affect what is applied.
   ...["interval", "retryInterval", "timeout", "dependsOn", "wait", "healthChecks", "healthCheckExprs", "deletionPolicy"],
   ...["serviceAccountName", "validation"],
 ];
 
 function findExclusion(...objects: readonly (Value | undefined)[]): string | undefined {
-  if (hasMetadata(`${group}/reconcile`, "disabled", ...objects)) return "Flux ignores it (reconcile: disabled)";
-  return hasMetadata(`${group}/ssa`, "ignore", ...objects) ? "Flux ignores it (ssa: Ignore)" : undefined;
+  if (hasLabelOrAnnotation(`${apiGroup}/reconcile`, "disabled", ...objects)) return "Flux ignores it (reconcile: disabled)";
+  return hasLabelOrAnnotation(`${apiGroup}/ssa`, "ignore", ...objects) ? "Flux ignores it (ssa: Ignore)" : undefined;
 }
 
-function findRecreation({ controller, manifest, live }: ApplyRequest): Recreation | undefined {
-  if (hasMetadata(`${group}/force`, "enabled", manifest, live?.object)) return { because: `${group}/force: enabled tells Flux to do so` };
+function findRecreation({ controller, manifest, live }: ApplyRequest): RecreationPolicy | undefined {
+  if (hasLabelOrAnnotation(`${apiGroup}/force`, "enabled", manifest, live?.object))
+    return { because: `${apiGroup}/force: enabled tells Flux to do so` };
   const isForced = valueAt(controller?.value, "spec", "force") === true;
   return isForced ? { because: `force: true in ${describeController(controller)} tells Flux to do so` } : undefined;
 }
 
-function findKeepReason({ controller }: DeployerConfig, live: Value): string | undefined {
+function findKeepReason({ controller }: DeployerConfig, liveObject: Value): string | undefined {
   if (valueAt(controller?.value, "spec", "prune") !== true) return `prune is off in ${describeController(controller)}`;
-  return findOwnKeepReason(live);
+  return findObjectKeepReason(liveObject);
 }
 
-function findOwnKeepReason(live: Value): string | undefined {
-  return hasMetadata(`${group}/prune`, "disabled", live) ? `it has ${keepAnnotation}` : findExclusion(live);
+function findObjectKeepReason(liveObject: Value): string | undefined {
+  return hasLabelOrAnnotation(`${apiGroup}/prune`, "disabled", liveObject) ? `it has ${keepAnnotation}` : findExclusion(liveObject);
 }
 
-/** Counterpart in Go: `finalize`. */
-function findCascade(owner: Value): Cascade | undefined {
-  if (!isKind(owner, group, "Kustomization") || valueAt(owner, "spec", "suspend") === true) return undefined;
+/**
+ * Returns the objects that Flux prunes when a Kustomization is deleted.
+ * Counterpart in Go: `finalize`.
+ */
+function findCascade(owner: Value): CascadingDeletion | undefined {
+  if (!isKind(owner, apiGroup, "Kustomization") || valueAt(owner, "spec", "suspend") === true) return undefined;
   const deletionPolicy = stringAt(owner, "spec", "deletionPolicy") || "MirrorPrune";
-  const prunes = deletionPolicy === "MirrorPrune" ? valueAt(owner, "spec", "prune") === true : deletionPolicy !== "Orphan";
-  if (!prunes || readInventory(owner).length === 0) return undefined;
+  const prunesOnDeletion = deletionPolicy === "MirrorPrune" ? valueAt(owner, "spec", "prune") === true : deletionPolicy !== "Orphan";
+  if (!prunesOnDeletion || readInventory(owner).length === 0) return undefined;
   return {
     policy: { tool: "Flux", keepAnnotation },
     keys: readLocalInventory(owner),
-    deletes(live) {
-      const tracker = readOwnerLabels(group, live);
-      return tracker !== undefined && isSameTracker(tracker, toControllerObject(owner)) && findOwnKeepReason(live) === undefined;
+    deletesObject(liveObject) {
+      const tracker = readOwnerLabels(apiGroup, liveObject);
+      return tracker !== undefined && isSameTracker(tracker, toControllerObject(owner)) && findObjectKeepReason(liveObject) === undefined;
     },
   };
 }

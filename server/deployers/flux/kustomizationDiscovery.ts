@@ -1,28 +1,28 @@
 /** Finds and builds Flux Kustomizations. Counterpart in Go: `Generator` of Flux's pkg/kustomize. */
 import path from "node:path";
-import { isMap, listAt, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { pathExists } from "../../files/repository.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
-import type { Discovery, SourceFolder, UnitWorkspace } from "../discovery.ts";
+import type { SourceFolder, UnitDiscovery, UnitWorkspace } from "../discovery.ts";
 import { appendItems, listComponents, setField } from "../kustomizationEdits.ts";
 import { fieldAt, isKind } from "../locatedFields.ts";
 import { setFields } from "../objectEdits.ts";
-import { hasKustomization, relocateFetched, walkFolder } from "../sourceFolders.ts";
+import { hasKustomization, relocateFetchedSources, walkFolder } from "../sourceFolders.ts";
 import { addPatchesAndImages, listCommonMetadataEdits } from "./postRender.ts";
-import { createIgnoreTest } from "./sourceIgnore.ts";
+import { createIgnoreMatcher } from "./sourceIgnore.ts";
 import { findLocalFolder, findSource, mentionsFlux, openSourceFolder } from "./sources.ts";
 import { substituteVariables } from "./substitution.ts";
 
-const changingOptions: readonly string[] = [
+const fieldChangingOptions: readonly string[] = [
   ...["namePrefix", "nameSuffix", "patches", "patchesStrategicMerge", "patchesJson6902", "images", "components", "commonMetadata"],
   ...["postBuild", "buildMetadata"],
 ];
 
 const isKustomization = (object: Value): boolean => isKind(object, "kustomize.toolkit.fluxcd.io", "Kustomization");
 
-export const kustomizationDiscovery: Discovery = {
+export const kustomizationDiscovery: UnitDiscovery = {
   mentions: mentionsFlux,
   needsBuild: (text) =>
     /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) || (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
@@ -32,11 +32,11 @@ export const kustomizationDiscovery: Discovery = {
     const [name, spec] = [stringAt(value, "metadata", "name"), valueAt(value, "spec")];
     if (!isKustomization(value) || name === undefined || !isMap(spec)) return [];
     const specPath = stringAt(spec, "path");
-    // With neither a path nor a source it is a fragment, and does not mean the whole repository.
+    // A Kustomization with neither `path` nor `sourceRef` is a fragment, such as a patch, and does not refer to the repository root.
     const isFragment = specPath === undefined && !spec.has("sourceRef");
     const folder = isFragment ? undefined : await findLocalFolder(spec.get("sourceRef"), specPath ?? "", repository);
-    const inputs = folder === undefined ? [] : textsAt(spec, "components").map((component) => path.resolve(folder, component));
-    const changesFields = changingOptions.some((option) => spec.has(option));
+    const componentFolders = folder === undefined ? [] : stringsAt(spec, "components").map((component) => path.resolve(folder, component));
+    const changesFields = fieldChangingOptions.some((option) => spec.has(option));
     const patchesPostBuild = listAt(spec, "patches").some((patch) => stringAt(patch, "patch")?.includes("postBuild"));
     return [
       {
@@ -44,7 +44,7 @@ export const kustomizationDiscovery: Discovery = {
         name,
         value,
         deployer: { tool: "flux", name, namespace: stringAt(value, "metadata", "namespace"), value, folder: folder ?? "" },
-        sources: [{ folder, reads: "nested", inputs }],
+        sources: [{ folder, reads: "nested", inputs: componentFolders }],
         changes: changesFields ? "fields" : spec.has("targetNamespace") ? "namespace" : "nothing",
         substitutes: isMap(spec.get("postBuild")) || patchesPostBuild,
         isIncomplete: specPath === undefined || specPath.includes("${"),
@@ -54,14 +54,14 @@ export const kustomizationDiscovery: Discovery = {
 
   async render({ deployer }, object, workspace) {
     const spec = fieldAt(object, "spec") ?? object;
-    const at =
+    const pathField =
       fieldAt(spec, "path") ??
       fieldAt(spec, "sourceRef") ??
       refuseAt(spec, "it has no sourceRef and no path", "Add them, or list the file as a patch");
     const source = await findSource(fieldAt(spec, "sourceRef"), deployer?.namespace, workspace);
     const folder = await openSourceFolder(spec, "path", source, workspace);
     const components = await listComponents(spec, folder);
-    const edit = (fields: KustomizationFields): KustomizationFields =>
+    const applySpecOptions = (fields: KustomizationFields): KustomizationFields =>
       new Map([
         ...addPatchesAndImages(fields, spec),
         ...setField("namespace", fieldAt(spec, "targetNamespace")),
@@ -69,25 +69,38 @@ export const kustomizationDiscovery: Discovery = {
         ...appendItems(fields, "components", components),
       ]);
     const listResources = (): Promise<readonly string[]> =>
-      scanManifests(folder, stringAt(source?.value, "spec", "ignore") ?? "", at, workspace);
-    const built = await workspace.buildKustomization(folder, { at, edit, listResources, loadsOutsideRoot: true });
-    const rendering = await substituteVariables(relocateFetched(built, folder, at), spec, deployer?.namespace, workspace);
+      scanManifests(folder, stringAt(source?.value, "spec", "ignore") ?? "", pathField, workspace);
+    const builtRendering = await workspace.buildKustomization(folder, {
+      declaration: pathField,
+      edit: applySpecOptions,
+      listResources,
+      loadsOutsideRoot: true,
+    });
+    const rendering = await substituteVariables(
+      relocateFetchedSources(builtRendering, folder, pathField),
+      spec,
+      deployer?.namespace,
+      workspace,
+    );
     const edits = listCommonMetadataEdits(spec);
     return { rendering: { ...rendering, objects: rendering.objects.map((item) => setFields(item, edits)) } };
   },
 };
 
-/** The resources of the kustomization that Flux generates. Its artifacts hold no symbolic links. */
+/**
+ * Lists the resources of the kustomization that Flux generates for a folder without one. Symbolic links are skipped, since Flux artifacts
+ * contain none.
+ */
 async function scanManifests(
   { folder, top }: SourceFolder,
   specIgnore: string,
-  at: LocatedValue,
+  errorLocation: LocatedValue,
   workspace: UnitWorkspace,
 ): Promise<readonly string[]> {
-  const isIgnored = createIgnoreTest(top, specIgnore, at, workspace);
+  const isIgnored = createIgnoreMatcher(top, specIgnore, errorLocation, workspace);
   const isInArtifact = async (file: string): Promise<boolean> => (await pathExists(file)) && !(await isIgnored(file));
   const resources: string[] = [];
-  await walkFolder(folder, at, workspace.unsavedTexts, async ({ file, name, type }) => {
+  await walkFolder(folder, errorLocation, workspace.unsavedTexts, async ({ file, name, type }) => {
     const isManifest = type === "file" && /\.ya?ml$/.test(name) && !(await isIgnored(file));
     const isResource = isManifest || (type === "folder" && (await hasKustomization(file, isInArtifact)));
     if (isResource) resources.push(`./${name}`);

@@ -10,20 +10,23 @@ import { appendItems, mergeImage, mergeItems } from "../kustomizationEdits.ts";
 import { itemsAt } from "../locatedFields.ts";
 import type { FieldEdit } from "../objectEdits.ts";
 
-/** `options`: a Kustomization's spec or a post-renderer. Their beta versions hold patches as objects. */
+/**
+ * Adds the patches and images of `options`, a Kustomization's spec or a post-renderer, to a kustomization. Flux's beta APIs hold patches as
+ * objects, which are converted to text.
+ */
 export function addPatchesAndImages(fields: KustomizationFields, options: LocatedValue): KustomizationFields {
-  const asText = (part: LocatedValue): LocatedValue => ({
-    value: printJson(part.value),
-    node: part.node,
-    key: part.key,
-    text: locateGeneratedText(part),
+  const toJsonText = (patch: LocatedValue): LocatedValue => ({
+    value: printJson(patch.value),
+    node: patch.node,
+    key: patch.key,
+    text: locateGeneratedText(patch),
   });
   const withPatchAsText = (entry: LocatedValue): LocatedValue =>
-    assembleMap(new Map([...getFields(entry)].map(([name, part]) => [name, name === "patch" ? asText(part) : part])), entry);
+    assembleMap(new Map([...getFields(entry)].map(([name, field]) => [name, name === "patch" ? toJsonText(field) : field])), entry);
   return new Map([
     ...fields,
     ...appendItems(fields, "patches", itemsAt(options, "patches")),
-    ...appendItems(fields, "patchesStrategicMerge", itemsAt(options, "patchesStrategicMerge").map(asText)),
+    ...appendItems(fields, "patchesStrategicMerge", itemsAt(options, "patchesStrategicMerge").map(toJsonText)),
     ...appendItems(fields, "patchesJson6902", itemsAt(options, "patchesJson6902").map(withPatchAsText)),
     ...mergeItems(fields, "images", itemsAt(options, "images"), mergeImage),
   ]);
@@ -31,19 +34,19 @@ export function addPatchesAndImages(fields: KustomizationFields, options: Locate
 
 export function listCommonMetadataEdits(spec: LocatedValue): readonly FieldEdit[] {
   return ["labels", "annotations"].flatMap((name) =>
-    [...listFieldsAt(spec, "commonMetadata", name)].map(([key, part]) => ({ path: ["metadata", name, key], part })),
+    [...listFieldsAt(spec, "commonMetadata", name)].map(([key, part]) => ({ path: ["metadata", name, key], newValue: part })),
   );
 }
 
-/** Runs kustomize over a chart's objects. A field that it leaves alone keeps its source. */
+/** Runs a kustomize post-renderer over a chart's objects. Unchanged fields keep their source locations. */
 export async function runPostRenderer(rendering: Rendering, options: LocatedValue, workspace: UnitWorkspace): Promise<Rendering> {
   if (rendering.objects.length === 0) return rendering;
   const { top } = workspace.repository;
   const { file, text, restore } = createGeneratedFile(path.join(top, ".postRenderers", "the chart's output"), rendering.objects);
-  const built = await workspace.buildKustomization(
+  const postRendered = await workspace.buildKustomization(
     { folder: path.dirname(file), top },
-    { at: options, edit: (fields) => addPatchesAndImages(fields, options), listResources: async () => [path.basename(file)] },
+    { declaration: options, edit: (fields) => addPatchesAndImages(fields, options), listResources: async () => [path.basename(file)] },
     new Map([[file, text]]),
   );
-  return { ...rendering, objects: built.objects.map(restore) };
+  return { ...rendering, objects: postRendered.objects.map(restore) };
 }

@@ -6,9 +6,9 @@ import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
-import { isEncrypted, parseSetName, readInlineValues, setAsValues } from "../chartValues.ts";
+import { convertSetToValues, isEncrypted, parseSetName, readInlineValues } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
-import { fieldAt, itemsAt, parseEmbedded } from "../locatedFields.ts";
+import { fieldAt, itemsAt, parseEmbeddedYaml } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
 
 export async function readReleaseValues(
@@ -17,39 +17,46 @@ export async function readReleaseValues(
   workspace: UnitWorkspace,
 ): Promise<readonly ValuesSource[]> {
   const values: ValuesSource[] = valueAt(spec.value, "upgrade", "preserveValues") === true ? [{ unknown: "the last release" }] : [];
-  const targeted: ValuesSource[] = [];
+  const unknownTargetPaths: ValuesSource[] = [];
   for (const reference of itemsAt(spec, "valuesFrom")) {
-    values.push(...(await readReference(reference, namespace, workspace)));
-    const target = stringAt(reference.value, "targetPath");
-    const keys = target ? parseSetName(target) : [];
-    // Whether a targetPath wins over an inline value depends on which maps the controller happens to share.
+    values.push(...(await readValuesReference(reference, namespace, workspace)));
+    const targetPath = stringAt(reference.value, "targetPath");
+    const keys = targetPath ? parseSetName(targetPath) : [];
+    // If a targetPath and an inline value set the same key, treat it as unknown: the winner depends on which maps helm-controller happens
+    // to share.
     if (keys.length > 0 && valueAt(spec.value, "values", ...keys) !== undefined)
-      targeted.push({ unknown: `the targetPath ${target}`, paths: [keys] });
+      unknownTargetPaths.push({ unknown: `the targetPath ${targetPath}`, paths: [keys] });
   }
-  return [...values, ...readInlineValues(fieldAt(spec, "values"), workspace), ...targeted];
+  return [...values, ...readInlineValues(fieldAt(spec, "values"), workspace), ...unknownTargetPaths];
 }
 
-async function readReference(
+async function readValuesReference(
   reference: LocatedValue,
   namespace: string | undefined,
   workspace: UnitWorkspace,
 ): Promise<readonly ValuesSource[]> {
   refuseUnknownOptions(reference, "valuesFrom", ["kind", "name", "valuesKey", "targetPath", "optional", "literal"]);
-  const [kind, name = "", key = "values.yaml", target] = ["kind", "name", "valuesKey", "targetPath"].map(
+  const [kind, name = "", valuesKey = "values.yaml", targetPath] = ["kind", "name", "valuesKey", "targetPath"].map(
     (field) => stringAt(reference.value, field) || undefined,
   );
-  const unknown = [{ unknown: `values from the ${kind} ${name}`, ...(target !== undefined && { paths: [parseSetName(target)] }) }];
+  const unknownValues = [
+    { unknown: `values from the ${kind} ${name}`, ...(targetPath !== undefined && { paths: [parseSetName(targetPath)] }) },
+  ];
   const configMap = kind === "ConfigMap" ? await workspace.findObject(kind, name, namespace) : undefined;
-  if (configMap === undefined) return unknown;
-  const data = fieldAt(configMap, "data", key);
-  if (data === undefined && valueAt(reference.value, "optional") === true) return [];
-  if (data === undefined) refuseAt(reference, `the ConfigMap ${name} has no key ${key}`, "Correct valuesKey, or set optional: true");
-  const text = String(data.value);
-  if (isEncrypted(text)) return unknown;
-  if (target === undefined) return parseEmbedded(data).flatMap((part) => readInlineValues(part, workspace));
+  if (configMap === undefined) return unknownValues;
+  const dataField = fieldAt(configMap, "data", valuesKey);
+  if (dataField === undefined && valueAt(reference.value, "optional") === true) return [];
+  if (dataField === undefined)
+    refuseAt(reference, `the ConfigMap ${name} has no key ${valuesKey}`, "Correct valuesKey, or set optional: true");
+  const text = String(dataField.value);
+  if (isEncrypted(text)) return unknownValues;
+  if (targetPath === undefined)
+    return parseEmbeddedYaml(dataField).flatMap((valuesDocument) => readInlineValues(valuesDocument, workspace));
   const isLiteral = valueAt(reference.value, "literal") === true;
   const isQuoted = !isLiteral && /^(["']).*\1$/s.test(text);
-  const part =
-    !isLiteral && text.includes(",") ? undefined : setAsValues(target, isQuoted ? text.slice(1, -1) : text, data, isLiteral || isQuoted);
-  return part === undefined ? unknown : readInlineValues(part, workspace);
+  const locatedValues =
+    !isLiteral && text.includes(",")
+      ? undefined
+      : convertSetToValues(targetPath, isQuoted ? text.slice(1, -1) : text, dataField, isLiteral || isQuoted);
+  return locatedValues === undefined ? unknownValues : readInlineValues(locatedValues, workspace);
 }

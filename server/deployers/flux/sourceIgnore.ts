@@ -11,7 +11,7 @@ import { parsePathGlob } from "../globs.ts";
 interface IgnoreRule {
   readonly folder: string;
   readonly glob: Glob;
-  readonly foldersOnly: boolean;
+  readonly matchesFoldersOnly: boolean;
   readonly isNegated: boolean;
 }
 
@@ -22,35 +22,44 @@ const defaultPatterns = [
 ];
 const maxRules = 1_000;
 
-/** `specIgnore`: the source's `spec.ignore`, which wins over `.sourceignore` files. */
-export function createIgnoreTest(
-  top: string,
+/**
+ * Returns a predicate for whether Flux excludes a file from its artifact. `specIgnore` is the source's `spec.ignore`, which overrides
+ * `.sourceignore` files.
+ */
+export function createIgnoreMatcher(
+  sourceRoot: string,
   specIgnore: string,
-  at: LocatedValue,
+  errorLocation: LocatedValue,
   workspace: UnitWorkspace,
 ): (file: string) => Promise<boolean> {
-  const byFolder = new Map<string, Promise<readonly IgnoreRule[]>>();
+  const rulesByFolder = new Map<string, Promise<readonly IgnoreRule[]>>();
   const loadRules = (folder: string): Promise<readonly IgnoreRule[]> =>
-    getOrCompute(byFolder, folder, async () => [
-      ...(folder === top || folder === path.dirname(folder) ? [] : await loadRules(path.dirname(folder))),
-      ...parseRules((await workspace.readText(path.join(folder, ".sourceignore"), top)) ?? "", folder, at),
+    getOrCompute(rulesByFolder, folder, async () => [
+      ...(folder === sourceRoot || folder === path.dirname(folder) ? [] : await loadRules(path.dirname(folder))),
+      ...parseRules((await workspace.readText(path.join(folder, ".sourceignore"), sourceRoot)) ?? "", folder, errorLocation),
     ]);
-  const [defaults, fromSpec] = [parseRules(defaultPatterns.join("\n"), top, at), parseRules(specIgnore, top, at)];
+  const [defaultRules, specRules] = [
+    parseRules(defaultPatterns.join("\n"), sourceRoot, errorLocation),
+    parseRules(specIgnore, sourceRoot, errorLocation),
+  ];
   return async (file) => {
-    const rules = [...defaults, ...(await loadRules(path.dirname(file))), ...fromSpec];
+    const rules = [...defaultRules, ...(await loadRules(path.dirname(file))), ...specRules];
     if (rules.length > maxRules)
-      refuseAt(at, `its source has more than ${maxRules} ignore patterns`, "List its manifests in a kustomization.yaml");
-    return rules.findLast((rule) => matches(rule, file))?.isNegated === false;
+      refuseAt(errorLocation, `its source has more than ${maxRules} ignore patterns`, "List its manifests in a kustomization.yaml");
+    return rules.findLast((rule) => ruleMatchesFile(rule, file))?.isNegated === false;
   };
 }
 
-/** Unlike in Git, a later pattern can bring back a file whose folder is excluded. */
-function matches({ folder, glob, foldersOnly }: IgnoreRule, file: string): boolean {
-  const names = listFolderAndAncestors(path.relative(folder, file)).slice(foldersOnly ? 1 : 0, -1);
-  return names.some((name) => glob.test(toSlashes(name)));
+/**
+ * Whether a rule matches the file or one of its parent folders. Unlike in Git, a later pattern can re-include a file whose folder is
+ * excluded.
+ */
+function ruleMatchesFile({ folder, glob, matchesFoldersOnly }: IgnoreRule, file: string): boolean {
+  const candidatePaths = listFolderAndAncestors(path.relative(folder, file)).slice(matchesFoldersOnly ? 1 : 0, -1);
+  return candidatePaths.some((name) => glob.test(toSlashes(name)));
 }
 
-function parseRules(text: string, folder: string, at: LocatedValue): readonly IgnoreRule[] {
+function parseRules(text: string, folder: string, errorLocation: LocatedValue): readonly IgnoreRule[] {
   const lines = text.split("\n").map((line) => line.trimEnd());
   return lines
     .filter((line) => line !== "" && !line.startsWith("#"))
@@ -58,7 +67,7 @@ function parseRules(text: string, folder: string, at: LocatedValue): readonly Ig
       const pattern = line.replace(/^!|\/$/g, "");
       const glob = pattern.includes("{") ? undefined : parsePathGlob(pattern.includes("/") ? pattern.replace(/^\//, "") : `**/${pattern}`);
       if (glob === undefined)
-        refuseAt(at, `the ignore pattern ${line.slice(0, 60)} is not supported`, "List its manifests in a kustomization.yaml");
-      return { folder, glob, foldersOnly: line.endsWith("/"), isNegated: line.startsWith("!") };
+        refuseAt(errorLocation, `the ignore pattern ${line.slice(0, 60)} is not supported`, "List its manifests in a kustomization.yaml");
+      return { folder, glob, matchesFoldersOnly: line.endsWith("/"), isNegated: line.startsWith("!") };
     });
 }

@@ -17,18 +17,25 @@ export function mentionsFlux(text: string): boolean {
 }
 
 /** Resolves a path in a Flux source to a folder of this repository, using the source objects as written, without a build. */
-export async function findLocalFolder(written: Value | undefined, inSource: string, repository: Repository): Promise<string | undefined> {
-  const { reference, path: sourcePath } = traceArtifactPath({ reference: written, path: inSource }, repository);
+export async function findLocalFolder(
+  sourceRef: Value | undefined,
+  pathInSource: string,
+  repository: Repository,
+): Promise<string | undefined> {
+  const { reference, path: sourcePath } = traceArtifactPath({ reference: sourceRef, path: pathInSource }, repository);
   const [kind = "GitRepository", name = ""] = [stringAt(reference, "kind"), stringAt(reference, "name")];
   const url = stringAt(repository.findObjects(kind, name)[0], "spec", "url");
-  if (kind === "GitRepository") return mayBeOwnRepository(url, listOwnUrls(repository)) ? repository.resolve(sourcePath) : undefined;
+  if (kind === "GitRepository")
+    return mayBeOwnRepository(url, listOwnRepositoryUrls(repository)) ? repository.resolve(sourcePath) : undefined;
   const isGenerated = kind === "ExternalArtifact" && repository.findObjects("ArtifactGenerator").length > 0;
   if (kind === "HelmRepository" || isGenerated || path.posix.join("/", sourcePath) === "/") return undefined;
-  // An image or bucket is built from some repository. Only a path that names a folder here suggests that it is this one.
-  const isOwn = name === "flux-system" || repository.remotes.some((remote) => isSameRepository(url ?? "", remote));
-  // The repository's own image may be built from a subfolder, which then holds the declaring object too.
-  const roots = isOwn ? listFolderAndAncestors(repository.folder).filter((folder) => isWithin(folder, repository.top)) : [];
-  for (const folder of [await repository.resolve(sourcePath), ...roots.reverse().map((root) => joinWithin(root, sourcePath))])
+  // An OCI image or bucket may be built from any repository. Assume that it is this one only if the path names an existing folder here.
+  const isOwnRepository = name === "flux-system" || repository.remotes.some((remote) => isSameRepository(url ?? "", remote));
+  // This repository's OCI image may be built from a subfolder, so also try each folder above the declaring object as the root.
+  const candidateRoots = isOwnRepository
+    ? listFolderAndAncestors(repository.folder).filter((folder) => isWithin(folder, repository.top))
+    : [];
+  for (const folder of [await repository.resolve(sourcePath), ...candidateRoots.reverse().map((root) => joinWithin(root, sourcePath))])
     if (folder !== undefined && (await repository.exists(folder))) return folder;
   return undefined;
 }
@@ -38,11 +45,18 @@ export function findSource(
   namespace: string | undefined,
   workspace: UnitWorkspace,
 ): Promise<LocatedValue | undefined> {
-  const field = (name: string): string | undefined => stringAt(reference?.value, name);
-  return workspace.findObject(field("kind") ?? "", field("name") ?? "", field("namespace") ?? namespace);
+  const getReferenceField = (name: string): string | undefined => stringAt(reference?.value, name);
+  return workspace.findObject(
+    getReferenceField("kind") ?? "",
+    getReferenceField("name") ?? "",
+    getReferenceField("namespace") ?? namespace,
+  );
 }
 
-/** `settings` holds the `sourceRef`, and the path at `pathKey`. `namedSource`: the object that the `sourceRef` names. */
+/**
+ * Opens the folder that a Flux object points to. `settings` holds the `sourceRef` and, at `pathKey`, the path. `namedSource` is the object
+ * that the `sourceRef` names.
+ */
 export async function openSourceFolder(
   settings: LocatedValue,
   pathKey: string,
@@ -50,44 +64,44 @@ export async function openSourceFolder(
   workspace: UnitWorkspace,
 ): Promise<SourceFolder> {
   const { repository } = workspace;
-  const written = { reference: valueAt(settings.value, "sourceRef"), path: stringAt(settings.value, pathKey) ?? "" };
-  const { reference, path: sourcePath } = traceArtifactPath(written, repository);
-  const at = fieldAt(settings, pathKey) ?? settings;
+  const declaredPath = { reference: valueAt(settings.value, "sourceRef"), path: stringAt(settings.value, pathKey) ?? "" };
+  const { reference, path: sourcePath } = traceArtifactPath(declaredPath, repository);
+  const pathField = fieldAt(settings, pathKey) ?? settings;
   const kind = stringAt(reference, "kind") ?? "GitRepository";
   if (kind !== "GitRepository") {
     const folder = await findLocalFolder(reference, sourcePath, repository);
     if (folder !== undefined) return { folder, top: repository.top };
     refuseAt(
-      at,
+      pathField,
       `its files come from the ${kind} ${stringAt(reference, "name")}, and are not one folder of this repository`,
       "Check the repository that they are built from",
       "remote",
     );
   }
   const source =
-    reference === written.reference
+    reference === declaredPath.reference
       ? namedSource
       : await workspace.findObject(kind, stringAt(reference, "name") ?? "", stringAt(reference, "namespace"));
   const spec = valueAt(source?.value, "spec");
   const url = stringAt(spec, "url");
-  const selector = ["commit", "name", "semver", "tag", "branch"].find((name) => readVersionField(fieldAt(source, "spec", "ref", name)));
-  const overlaps = (include: Value): boolean => {
-    const target = stringAt(include, "toPath") ?? stringAt(include, "repository", "name") ?? "";
-    const [a = "", b = ""] = [target, sourcePath].map((folderPath) => path.posix.join("/", folderPath, "/"));
-    return a.startsWith(b) || b.startsWith(a);
+  const refKey = ["commit", "name", "semver", "tag", "branch"].find((name) => readVersionField(fieldAt(source, "spec", "ref", name)));
+  const overlapsSourcePath = (include: Value): boolean => {
+    const includeTarget = stringAt(include, "toPath") ?? stringAt(include, "repository", "name") ?? "";
+    const [includeFolder = "", sourceFolder = ""] = [includeTarget, sourcePath].map((folderPath) => path.posix.join("/", folderPath, "/"));
+    return includeFolder.startsWith(sourceFolder) || sourceFolder.startsWith(includeFolder);
   };
-  if (listAt(spec, "include").some(overlaps))
-    refuseAt(at, "its GitRepository includes another repository there", "Check the included repository itself", "remote");
-  const ref = selector === undefined ? "master" : stringAt(spec, "ref", selector);
+  if (listAt(spec, "include").some(overlapsSourcePath))
+    refuseAt(pathField, "its GitRepository includes another repository there", "Check the included repository itself", "remote");
+  const ref = refKey === undefined ? "master" : stringAt(spec, "ref", refKey);
   return openGitFolder(
-    { url, ref, rangeOf: selector === "semver" ? "flux" : undefined, path: sourcePath },
-    listOwnUrls(repository),
-    at,
+    { url, ref, rangeOf: refKey === "semver" ? "flux" : undefined, path: sourcePath },
+    listOwnRepositoryUrls(repository),
+    pathField,
     workspace,
   );
 }
 
-/** `flux bootstrap` writes the repository's own address into the GitRepository flux-system. */
-function listOwnUrls({ remotes, findObjects }: Repository): readonly string[] {
+/** Lists this repository's URLs: its Git remotes, and the URL that `flux bootstrap` writes into the GitRepository flux-system. */
+function listOwnRepositoryUrls({ remotes, findObjects }: Repository): readonly string[] {
   return [...remotes, ...findObjects("GitRepository", "flux-system").flatMap((source) => stringAt(source, "spec", "url") ?? [])];
 }

@@ -5,7 +5,7 @@ import { listFolderAndAncestors } from "../../files/findFiles.ts";
 import { type ApplyUnit, locateFileStart, type ReleaseRequest, relativeName } from "../applyUnit.ts";
 import { toRelease } from "./configuredRelease.ts";
 
-/** The unit of `helm upgrade --install`. */
+/** Creates the apply unit for `helm upgrade --install` of a release. */
 export function createReleaseUnit(release: ReleaseRequest, repositoryRoots: readonly string[]): ApplyUnit {
   const { name, namespace, chart, remote, rules } = release;
   const { file, range } = remote?.declaredAt ?? locateFileStart(findChartFile(chart));
@@ -13,7 +13,7 @@ export function createReleaseUnit(release: ReleaseRequest, repositoryRoots: read
   return { id, name, tool: "helm", source: { kind: "chart", release }, declaredAt: { file, range } };
 }
 
-/** The file that stands for a local chart: its Chart.yaml, or its archive. */
+/** Returns the file that represents a local chart: its Chart.yaml, or its archive. */
 export function findChartFile(chart: string): string {
   return chart.endsWith(".tgz") ? chart : path.join(chart, "Chart.yaml");
 }
@@ -22,7 +22,7 @@ export function findConfiguredUnits(file: string, files: Files): readonly ApplyU
   return files.listConfiguredReleases(file).map((entry) => createReleaseUnit(toRelease(entry), files.getScope().repositoryRoots));
 }
 
-/** The unit of a chart's file that no known release takes; none for any other file. */
+/** Returns an "unavailable" unit for a file of a chart that has no known release. Empty if the file is not part of a chart. */
 export function findUnreleasedChart(file: string, files: Files): readonly ApplyUnit[] {
   const { kind } = files.getRole(file);
   if (kind !== "chart" && kind !== "values" && kind !== "template") return [];

@@ -1,17 +1,17 @@
 /** Renders one release of a helmfile. */
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { listAt, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Declaration } from "../../files/declarations.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { refuseAt } from "../../render/refusals.ts";
 import { isInRange } from "../../sources/versionRanges.ts";
 import {
+  convertSetParameter,
   findUnknownStrings,
   parseSetName,
   readInlineValues,
-  setParameter,
   toChartSource,
   toOciChartSource,
   toRemoteChart,
@@ -19,8 +19,8 @@ import {
 import type { DeployedRendering, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseObjects } from "../locatedFields.ts";
 import { findStrings, markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
-import { buildFirst, expandReleaseFields, findLocalChart, type HelmfileState, readState } from "./state.ts";
-import { keepWrittenText } from "./writtenText.ts";
+import { expandReleaseFields, findLocalChart, type HelmfileState, helmfileBuildAdvice, readHelmfileState } from "./state.ts";
+import { restoreStringScalars } from "./writtenText.ts";
 
 /** Options of `helmDefaults` and releases that are modelled, or that change neither the objects nor how they are applied. */
 const commonOptions: readonly string[] = [
@@ -37,7 +37,7 @@ const releaseOptions: readonly string[] = [
   ...["trackTimeout", "trackLogs", "trackFailedLogs", "trackKinds", "skipKinds", "trackResources", "trackFailOnError", "unitTests"],
   ...["kubedogQPS", "kubedogBurst", "missingFileHandlerConfig"],
 ];
-/** `helmfile build` has applied these, and still prints them. */
+/** Release options that use templates. `helmfile build` has already applied them, but still prints them. */
 const templateOptions: readonly string[] = [
   "inherit",
   "valuesTemplate",
@@ -47,112 +47,125 @@ const templateOptions: readonly string[] = [
   "verifyTemplate",
 ];
 
-const referenceOrigin = "secret references that helmfile resolves";
-const isReference = (text: string): boolean => /ref\+\w+:\/\//.test(text);
+const secretReferenceOrigin = "secret references that helmfile resolves";
+const hasSecretReference = (text: string): boolean => /ref\+\w+:\/\//.test(text);
 
 export async function renderRelease(
   declaration: Declaration,
   document: LocatedValue,
   workspace: UnitWorkspace,
 ): Promise<DeployedRendering> {
-  const entry = keepWrittenText(itemsAt(document, "releases").find((item) => equalValues(item.value, declaration.value)) ?? document);
-  const { value } = entry;
+  const releaseEntry = restoreStringScalars(
+    itemsAt(document, "releases").find((item) => equalValues(item.value, declaration.value)) ?? document,
+  );
+  const { value } = releaseEntry;
   const name = stringAt(value, "name") ?? declaration.name;
-  const state = await readState(document, workspace);
+  const state = await readHelmfileState(document, workspace);
   const settings = state.settings.value;
-  refuseUnmodelled(entry, state);
+  refuseUnmodelled(releaseEntry, state);
   const condition = stringAt(value, "condition");
   if (condition && valueAt(settings, "renderedvalues", ...condition.split(".")) === false)
     return { rendering: { objects: [], files: new Map() } };
-  const option = (key: string): Value | undefined =>
+  const getOption = (key: string): Value | undefined =>
     valueAt(value, key) ?? valueAt(settings, "helmDefaults", key) ?? valueAt(settings, key);
   const parameters = ["set", "setString"].flatMap((key) =>
-    itemsAt(entry, key).map((item) => readParameter(item, key === "setString", value, workspace)),
+    itemsAt(releaseEntry, key).map((item) => readSetParameter(item, key === "setString", value, workspace)),
   );
-  const values = await Promise.all(itemsAt(entry, "values").map((item) => readValues(item, value, state, workspace)));
+  const values = await Promise.all(itemsAt(releaseEntry, "values").map((item) => readValues(item, value, state, workspace)));
   const { release, rendering } = await workspace.renderChart({
-    ...(await locateChart(entry, state, workspace)),
+    ...(await locateChart(releaseEntry, state, workspace)),
     name,
     namespace: stringAt(settings, "namespace") || expandReleaseFields(stringAt(value, "namespace") ?? "", value) || undefined,
     values: [
-      ...(option("reuseValues") === true ? [{ unknown: "the last release" }] : []),
+      ...(getOption("reuseValues") === true ? [{ unknown: "the last release" }] : []),
       ...values.flat(),
       ...(listAt(value, "secrets").length > 0 ? [{ unknown: "the release's secrets files" }] : []),
       ...parameters.flatMap((item) => item.values),
     ],
     flags: parameters.flatMap(({ flags }) => flags),
-    skipsCrds: option("skipCRDs") === true,
-    skipSchemaValidation: option("skipSchemaValidation") === true,
+    skipsCrds: getOption("skipCRDs") === true,
+    skipSchemaValidation: getOption("skipSchemaValidation") === true,
     upgradeFlags: {
-      createNamespace: option("createNamespace") !== false,
-      // A release cannot switch this default off.
-      takeOwnership: option("takeOwnership") === true || valueAt(settings, "helmDefaults", "takeOwnership") === true,
-      forceConflicts: option("forceConflicts") === true,
+      createNamespace: getOption("createNamespace") !== false,
+      // A release cannot override `takeOwnership: true` in `helmDefaults`.
+      takeOwnership: getOption("takeOwnership") === true || valueAt(settings, "helmDefaults", "takeOwnership") === true,
+      forceConflicts: getOption("forceConflicts") === true,
     },
   });
-  const context = option("kubeContext");
+  const kubeContext = getOption("kubeContext");
   const notes = [
     ...(rendering.notes ?? []),
-    ...(option("namespace") ? [] : [`the release ${name} names no namespace, so ${release.namespace} is assumed`]),
-    ...(context ? [`helmfile deploys ${name} to the context ${String(context)}; select it with --context`] : []),
+    ...(getOption("namespace") ? [] : [`the release ${name} names no namespace, so ${release.namespace} is assumed`]),
+    ...(kubeContext ? [`helmfile deploys ${name} to the context ${String(kubeContext)}; select it with --context`] : []),
   ];
-  return { release, rendering: { ...markUnknownStrings(rendering, referenceOrigin, isReference), notes } };
+  return { release, rendering: { ...markUnknownStrings(rendering, secretReferenceOrigin, hasSecretReference), notes } };
 }
 
-function refuseUnmodelled(entry: LocatedValue, { isBuilt, settings }: HelmfileState): void {
-  const { value } = entry;
+function refuseUnmodelled(releaseEntry: LocatedValue, { isBuildOutput, settings }: HelmfileState): void {
+  const { value } = releaseEntry;
   const usesTemplates =
     [...templateOptions, "condition"].some((key) => valueAt(value, key) !== undefined) ||
     valueAt(settings.value, "defaultInherit") !== undefined ||
     findStrings(value, (text) => expandReleaseFields(text, value).includes("{{")).some(([key]) => key !== "hooks") ||
     findStrings(valueAt(value, "values") ?? null, (text) => text.includes("{{")).some((keys) => keys.length > 1);
-  if ((usesTemplates && !isBuilt) || textsAt(value, "values").some((file) => file.endsWith(".gotmpl")))
-    refuseAt(entry, "the release uses templates, and helmfile is never run", buildFirst);
-  const installed = fieldAt(entry, "installed");
-  if (installed?.value === false)
-    refuseAt(installed, "helmfile uninstalls this release if it exists", "Remove the entry once the release is gone");
-  refuseUnknownOptions(entry, "releases", [...releaseOptions, ...templateOptions]);
+  if ((usesTemplates && !isBuildOutput) || stringsAt(value, "values").some((file) => file.endsWith(".gotmpl")))
+    refuseAt(releaseEntry, "the release uses templates, and helmfile is never run", helmfileBuildAdvice);
+  const installedField = fieldAt(releaseEntry, "installed");
+  if (installedField?.value === false)
+    refuseAt(installedField, "helmfile uninstalls this release if it exists", "Remove the entry once the release is gone");
+  refuseUnknownOptions(releaseEntry, "releases", [...releaseOptions, ...templateOptions]);
   refuseUnknownOptions(fieldAt(settings, "helmDefaults"), "helmDefaults", commonOptions);
 }
 
 async function locateChart(
-  entry: LocatedValue,
+  releaseEntry: LocatedValue,
   state: HelmfileState,
   workspace: UnitWorkspace,
 ): Promise<Pick<Release, "chart" | "remote">> {
-  const at = fieldAt(entry, "chart") ?? refuseAt(entry, "the release names no chart", "Add chart");
-  const chart = expandReleaseFields(String(at.value), entry.value);
+  const chartField = fieldAt(releaseEntry, "chart") ?? refuseAt(releaseEntry, "the release names no chart", "Add chart");
+  const chart = expandReleaseFields(String(chartField.value), releaseEntry.value);
   const folder = await findLocalChart(chart, state.folder, workspace.repository);
   if (folder !== undefined) return { chart: folder };
-  const versionField = fieldAt(entry, "version");
+  const versionField = fieldAt(releaseEntry, "version");
   const version = versionField && String(versionField.value ?? "");
   if (chart.startsWith("oci://"))
-    return { chart: "", remote: toRemoteChart(toOciChartSource(chart, version), versionField ?? at, workspace) };
-  const [, alias, name = ""] = /^(\w[\w.-]*)\/([\w./-]+)$/.exec(chart) ?? [];
-  if (alias === undefined)
+    return { chart: "", remote: toRemoteChart(toOciChartSource(chart, version), versionField ?? chartField, workspace) };
+  const [, repositoryAlias, name = ""] = /^(\w[\w.-]*)\/([\w./-]+)$/.exec(chart) ?? [];
+  if (repositoryAlias === undefined)
     refuseAt(
-      at,
+      chartField,
       `${chart} is not a chart of this repository or of a chart repository`,
       'Check the output of "helmfile template" with -f -',
     );
-  const repository = state.repositories.findLast((item) => stringAt(item, "name") === alias);
-  const url = stringAt(repository, "url") ?? alias;
-  // The lock covers only the repositories that the helmfile declares.
-  const pinned = repository === undefined ? version : applyLock(state, name, version, versionField ?? at);
-  const source = valueAt(repository, "oci") === true ? toOciChartSource(`oci://${url}/${name}`, pinned) : toChartSource(url, name, pinned);
-  return { chart: "", remote: toRemoteChart(source, versionField ?? at, workspace) };
+  const repository = state.repositories.findLast((item) => stringAt(item, "name") === repositoryAlias);
+  const url = stringAt(repository, "url") ?? repositoryAlias;
+  // The lock file covers only the chart repositories that the helmfile declares.
+  const pinnedVersion = repository === undefined ? version : resolveLockedVersion(state, name, version, versionField ?? chartField);
+  const source =
+    valueAt(repository, "oci") === true ? toOciChartSource(`oci://${url}/${name}`, pinnedVersion) : toChartSource(url, name, pinnedVersion);
+  return { chart: "", remote: toRemoteChart(source, versionField ?? chartField, workspace) };
 }
 
-/** Counterpart in Go: `ResolvedDependencies.Get`, which takes the first entry in range, whatever its repository. */
-function applyLock({ lock }: HelmfileState, chart: string, version: string | undefined, at: LocatedValue): string | undefined {
+/**
+ * Returns the first version in the lock file that satisfies the range, regardless of its repository.
+ * Counterpart in Go: `ResolvedDependencies.Get`.
+ */
+function resolveLockedVersion(
+  { lock }: HelmfileState,
+  chart: string,
+  version: string | undefined,
+  errorLocation: LocatedValue,
+): string | undefined {
   if (lock === undefined) return version;
-  const range = version || "*";
-  // A chart in a folder of an OCI registry is locked under its last name, or under its path by older versions.
-  const locked = [path.posix.basename(chart), chart]
+  const versionRange = version || "*";
+  // A chart in a subfolder of an OCI registry is locked under its last path segment, or under its full path by older helmfile versions.
+  const lockedVersion = [path.posix.basename(chart), chart]
     .flatMap((name) => lock.entries.filter((entry) => stringAt(entry, "name") === name))
     .map((entry) => stringAt(entry, "version") ?? "")
-    .find((candidate) => isInRange(candidate, range));
-  return locked ?? refuseAt(at, `${lock.name} has no version of ${chart} that matches ${range}`, 'Run "helmfile deps"');
+    .find((candidate) => isInRange(candidate, versionRange));
+  return (
+    lockedVersion ?? refuseAt(errorLocation, `${lock.name} has no version of ${chart} that matches ${versionRange}`, 'Run "helmfile deps"')
+  );
 }
 
 async function readValues(
@@ -162,32 +175,35 @@ async function readValues(
   workspace: UnitWorkspace,
 ): Promise<readonly ValuesSource[]> {
   if (typeof entry.value !== "string")
-    return [...readInlineValues(entry, workspace), ...findUnknownStrings(entry.value, referenceOrigin, isReference)];
+    return [...readInlineValues(entry, workspace), ...findUnknownStrings(entry.value, secretReferenceOrigin, hasSecretReference)];
   const name = expandReleaseFields(entry.value, release);
-  if (/[*?[]|:\/\/|::/.test(name)) refuseAt(entry, "only helmfile resolves patterns and addresses of values files", buildFirst);
+  if (/[*?[]|:\/\/|::/.test(name)) refuseAt(entry, "only helmfile resolves patterns and addresses of values files", helmfileBuildAdvice);
   const file = path.resolve(state.folder, name);
   const text = await workspace.readText(file, workspace.repository.top);
   if (text === undefined) {
-    const handler = stringAt(release, "missingFileHandler") || stringAt(state.settings.value, "missingFileHandler") || "Error";
-    return handler === "Error" ? refuseAt(entry, `the values file ${name} is not there`, "Correct the path") : [];
+    const missingFileHandler = stringAt(release, "missingFileHandler") || stringAt(state.settings.value, "missingFileHandler") || "Error";
+    return missingFileHandler === "Error" ? refuseAt(entry, `the values file ${name} is not there`, "Correct the path") : [];
   }
   return [
     file,
-    ...(isReference(text) ? parseObjects(file, text).flatMap(({ value }) => findUnknownStrings(value, referenceOrigin, isReference)) : []),
+    ...(hasSecretReference(text)
+      ? parseObjects(file, text).flatMap(({ value }) => findUnknownStrings(value, secretReferenceOrigin, hasSecretReference))
+      : []),
   ];
 }
 
-function readParameter(
+function readSetParameter(
   parameter: LocatedValue,
   isString: boolean,
   release: Value,
   workspace: UnitWorkspace,
 ): Pick<Release, "values" | "flags"> {
-  const [name, written] = [stringAt(parameter.value, "name") ?? "", fieldAt(parameter, "value")];
-  const items = listAt(parameter.value, "values").map((item) => String(item).replaceAll(",", "\\,"));
+  const [name, valueField] = [stringAt(parameter.value, "name") ?? "", fieldAt(parameter, "value")];
+  const escapedItems = listAt(parameter.value, "values").map((item) => String(item).replaceAll(",", "\\,"));
   const text =
-    expandReleaseFields(String(written?.value ?? ""), release).replace(/^\{/, "\\{") || (items.length > 0 ? `{${items.join(",")}}` : "");
-  if (stringAt(parameter.value, "file") || isReference(text))
+    expandReleaseFields(String(valueField?.value ?? ""), release).replace(/^\{/, "\\{") ||
+    (escapedItems.length > 0 ? `{${escapedItems.join(",")}}` : "");
+  if (stringAt(parameter.value, "file") || hasSecretReference(text))
     return { values: [{ unknown: `the parameter ${name}`, paths: [parseSetName(name)] }], flags: [] };
-  return text === "" ? { values: [], flags: [] } : setParameter(name, text, written ?? parameter, isString, workspace);
+  return text === "" ? { values: [], flags: [] } : convertSetParameter(name, text, valueField ?? parameter, isString, workspace);
 }

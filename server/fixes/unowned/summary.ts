@@ -1,8 +1,8 @@
 import { formatList } from "../../../shared/ownership/words.ts";
 import type { UnownedField } from "./unownedFields.ts";
 
-/** Summarizes what a new object created from the file would lack once the ticked fields are removed. */
+/** Summarizes what a new object created from the file would lack once the fields selected for removal are removed. */
 export function describeNewCluster(fields: readonly Pick<UnownedField, "state" | "lack">[]): string {
-  const lacks = new Set(fields.flatMap(({ state, lack }) => (state === "ticked" ? (lack ?? []) : [])));
-  return `A new cluster would lack ${lacks.size === 0 ? "nothing" : formatList([...lacks], 8)}`;
+  const missingFields = new Set(fields.flatMap(({ state, lack }) => (state === "ticked" ? (lack ?? []) : [])));
+  return `A new cluster would lack ${missingFields.size === 0 ? "nothing" : formatList([...missingFields], 8)}`;
 }

@@ -1,6 +1,7 @@
 /**
- * "Remove Fields I Don't Own": which fields of a manifest can go, which of them are ticked, and what removing each one costs.
- * Invariant: without the ticked fields the manifest still creates the object, and its apply leaves their live values as they are.
+ * Implements "Remove Fields I Don't Own": decides which fields of a manifest can be removed, which are preselected (ticked), and the effect
+ * of removing each.
+ * Invariant: without the ticked fields the manifest still creates the object, and applying it leaves their live values unchanged.
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -16,14 +17,14 @@ import { withoutFields } from "../../../shared/ownership/predict.ts";
 import { getCurrentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRequired } from "../../../shared/ownership/withoutField.ts";
 import { nameOwners, shortenPath, shortenValue } from "../../../shared/ownership/words.ts";
-import { listParts, type Part, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { listValueChildren, typeAtPath, type ValueChild, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { breaksCreation } from "../simulate.ts";
-import { type Candidate, findCandidates, findLastSent, isAtomic, isExport, isUsersEntry } from "./candidates.ts";
+import { findCandidates, findLastSentManifest, isAtomic, isExport, isUsersEntry, type UnownedCandidate } from "./candidates.ts";
 
-export interface UnownedField extends Pick<Candidate, "path" | "cause"> {
-  /** `unticked`: removed only if the user chooses to. `locked`: cannot be removed. */
+export interface UnownedField extends Pick<UnownedCandidate, "path" | "cause"> {
+  /** The field's checkbox. `ticked`: removed by default. `unticked`: removed only if the user selects it. `locked`: cannot be removed. */
   readonly state: "ticked" | "unticked" | "locked";
-  /** Who set it and, unless it is ticked, why it stays. Empty for what the server sets. */
+  /** Who set the field and, unless it is ticked, why it is kept. Empty for server-set fields. */
   readonly reason: string;
   /** What an object created without the field would lack: "replicas (defaults to 1)". Undefined if nothing. */
   readonly lack: string | undefined;
@@ -33,29 +34,32 @@ export interface UnownedField extends Pick<Candidate, "path" | "cause"> {
 export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] = memoize((snapshot) => {
   const candidates = findCandidates(snapshot);
   if (candidates.length === 0) return [];
-  const risks = new Map(candidates.map((candidate) => [candidate, assessRisk(snapshot, candidate)]));
-  const safe = candidates.filter((candidate) => risks.get(candidate) === undefined);
-  const locks = findLocks(snapshot, candidates, safe);
-  const changes = findLiveChanges(
+  const risksByCandidate = new Map(candidates.map((candidate) => [candidate, assessRisk(snapshot, candidate)]));
+  const safeCandidates = candidates.filter((candidate) => risksByCandidate.get(candidate) === undefined);
+  const lockReasons = findLockReasons(snapshot, candidates, safeCandidates);
+  const liveChangeReasons = findLiveChanges(
     snapshot,
-    candidates.filter(({ path }) => !locks.has(path)),
+    candidates.filter(({ path }) => !lockReasons.has(path)),
   );
   return candidates.map((candidate) => {
     const { path, cause, owners } = candidate;
-    const objection = locks.get(path) ?? changes.get(path) ?? risks.get(candidate);
-    const setBy = owners.length === 0 ? undefined : `set by ${nameOwners(snapshot, owners)}`;
+    const reasonToKeep = lockReasons.get(path) ?? liveChangeReasons.get(path) ?? risksByCandidate.get(candidate);
+    const ownerText = owners.length === 0 ? undefined : `set by ${nameOwners(snapshot, owners)}`;
     return {
       path,
       cause,
-      state: locks.has(path) ? "locked" : objection === undefined ? "ticked" : "unticked",
-      reason: [setBy, objection].filter((part) => part !== undefined).join("; "),
-      lack: describeLack(snapshot, candidate),
+      state: lockReasons.has(path) ? "locked" : reasonToKeep === undefined ? "ticked" : "unticked",
+      reason: [ownerText, reasonToKeep].filter((part) => part !== undefined).join("; "),
+      lack: describeMissingField(snapshot, candidate),
     };
   });
 });
 
-/** Why the field may be the user's own content although they do not own it; undefined if it is safe to remove. */
-function assessRisk(snapshot: Snapshot, candidate: Candidate): string | undefined {
+/**
+ * Explains why the field may be the user's own content although another manager or nobody owns it. Returns undefined if it is safe to
+ * remove.
+ */
+function assessRisk(snapshot: Snapshot, candidate: UnownedCandidate): string | undefined {
   const { live, kind } = snapshot;
   const { path, value, cause, owners } = candidate;
   if (cause === "noManager") return "no manager owns it, but it is not a known default";
@@ -76,85 +80,90 @@ function assessRisk(snapshot: Snapshot, candidate: Candidate): string | undefine
 }
 
 /** Whether the field may express the user's intent. False for what every cluster fills in, and for bookkeeping such as a restart time. */
-function carriesIntent(snapshot: Snapshot, { path, cause, owners }: Candidate): boolean {
+function carriesIntent(snapshot: Snapshot, { path, cause, owners }: UnownedCandidate): boolean {
   if (cause === "serverSet" || cause === "default") return false;
-  return !isFilledAnyway(snapshot, path, owners) && !bookkeeping.test(printPath(path));
+  return !isFilledAnyway(snapshot, path, owners) && !bookkeepingPathPattern.test(printPath(path));
 }
 
-const bookkeeping =
+const bookkeepingPathPattern =
   /^\.status\b|^\.metadata\.ownerReferences|\.annotations\.(?:kubectl\.kubernetes\.io\/restartedAt|deprecated\.daemonset\.template\.generation|pv\.kubernetes\.io\/)/;
 
-function containsAtomic(node: Pick<Part, "value" | "type">): boolean {
-  return isAtomic(node) || listParts(node.value, node.type).some(containsAtomic);
+function containsAtomic(node: Pick<ValueChild, "value" | "type">): boolean {
+  return isAtomic(node) || listValueChildren(node.value, node.type).some(containsAtomic);
 }
 
-/** Whether its owner added the field, as opposed to changing one of the user's. */
-function wasAddedByOwner(snapshot: Snapshot, { path, owners }: Candidate): boolean {
-  const lastSent = findLastSent(snapshot);
+/** Whether the field's current owner added it, as opposed to changing a field that the user wrote. */
+function wasAddedByOwner(snapshot: Snapshot, { path, owners }: UnownedCandidate): boolean {
+  const lastSent = findLastSentManifest(snapshot);
   if (lastSent !== undefined) return valueAtPath(lastSent, path, snapshot.kind.type) === undefined;
-  // These commands refuse to change an existing key unless they are told to overwrite it.
+  // `kubectl label` and `kubectl annotate` refuse to change an existing key without `--overwrite`.
   if (owners.every(({ manager }) => manager === "kubectl-label" || manager === "kubectl-annotate")) return true;
-  // An entry lists a map or list item itself only if its manager created it.
+  // A managedFields entry lists a map or list item itself only if that manager created it.
   return path.at(-1)?.kind !== "field" || owners.every(({ fields }) => has(fields, path.slice(0, -1)));
 }
 
-/** Each trial validates the whole object. */
-const maxTrials = 100;
+/** Limits how many candidates are tried one by one, because each trial validates the whole object. */
+const maxValidations = 100;
 
-/** The fields that cannot be removed, with the reason. `safe`: the candidates that will be removed together unless they are locked. */
-function findLocks(snapshot: Snapshot, candidates: readonly Candidate[], safe: readonly Candidate[]): ReadonlyMap<FieldPath, string> {
+/** Maps each field that cannot be removed to the reason. `safeCandidates` will be removed together unless they are locked. */
+function findLockReasons(
+  snapshot: Snapshot,
+  candidates: readonly UnownedCandidate[],
+  safeCandidates: readonly UnownedCandidate[],
+): ReadonlyMap<FieldPath, string> {
   const { object, kind } = snapshot;
-  const required = "the object cannot be created without it";
+  const requiredReason = "the object cannot be created without it";
   const { refused } = dropFields(object, listPaths(candidates), kind.type);
-  const locks = new Map(refused.map(({ path, reason }) => [path, reason]));
-  const content = new Set([...safe, ...candidates].filter((candidate) => carriesIntent(snapshot, candidate)));
-  for (const { path } of content) if (isRequired(object, path)) locks.set(path, required);
-  const removable = (subset: Iterable<Candidate>): readonly Candidate[] =>
-    [...subset].filter((field) => content.has(field) && !locks.has(field.path));
-  const breaks = (removed: readonly Candidate[]): boolean =>
-    removed.length > 0 && breaksCreation(snapshot, removeFromSnapshot(snapshot, removed));
-  if (!breaks(removable(safe)) && !breaks(removable(content))) return locks;
-  const removed: Candidate[] = [];
-  for (const [trial, candidate] of removable(content).entries()) {
-    if (trial >= maxTrials) locks.set(candidate.path, "the object may need it");
-    else if (breaks([...removed, candidate])) locks.set(candidate.path, required);
+  const lockReasons = new Map(refused.map(({ path, reason }) => [path, reason]));
+  const intentionalFields = new Set([...safeCandidates, ...candidates].filter((candidate) => carriesIntent(snapshot, candidate)));
+  for (const { path } of intentionalFields) if (isRequired(object, path)) lockReasons.set(path, requiredReason);
+  const filterRemovable = (subset: Iterable<UnownedCandidate>): readonly UnownedCandidate[] =>
+    [...subset].filter((field) => intentionalFields.has(field) && !lockReasons.has(field.path));
+  const breaksIfRemoved = (removedFields: readonly UnownedCandidate[]): boolean =>
+    removedFields.length > 0 && breaksCreation(snapshot, removeFromSnapshot(snapshot, removedFields));
+  if (!breaksIfRemoved(filterRemovable(safeCandidates)) && !breaksIfRemoved(filterRemovable(intentionalFields))) return lockReasons;
+  const removed: UnownedCandidate[] = [];
+  for (const [trialIndex, candidate] of filterRemovable(intentionalFields).entries()) {
+    if (trialIndex >= maxValidations) lockReasons.set(candidate.path, "the object may need it");
+    else if (breaksIfRemoved([...removed, candidate])) lockReasons.set(candidate.path, requiredReason);
     else removed.push(candidate);
   }
-  return locks;
+  return lockReasons;
 }
 
 /**
- * Finds the fields whose live value would change if the file dropped them: a client-side apply deletes what it sent before, and Flux what
- * kubectl set.
+ * Finds the fields whose live value would change if they were removed from the file: a client-side apply deletes fields that it sent
+ * before, and Flux deletes fields that kubectl set.
  */
-function findLiveChanges(snapshot: Snapshot, candidates: readonly Candidate[]): ReadonlyMap<FieldPath, string> {
+function findLiveChanges(snapshot: Snapshot, candidates: readonly UnownedCandidate[]): ReadonlyMap<FieldPath, string> {
   const { applier, kind, live, released } = snapshot;
-  const changes = new Map<FieldPath, string>();
-  const [before, applied] = [getCurrentObject(live), predictObjectAfter(removeFromSnapshot(snapshot, candidates))];
-  if (before === undefined || applied === undefined) return changes;
-  const after = withDefaults(snapshot, [], applied, before).value;
+  const reasonsByPath = new Map<FieldPath, string>();
+  const [liveObject, predictedObject] = [getCurrentObject(live), predictObjectAfter(removeFromSnapshot(snapshot, candidates))];
+  if (liveObject === undefined || predictedObject === undefined) return reasonsByPath;
+  const defaultedObject = withDefaults(snapshot, [], predictedObject, liveObject).value;
   const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExport(snapshot);
   for (const { path, cause } of candidates) {
-    const [current, next] = [before, after].map((object) => valueAtPath(object, path, kind.type));
-    if (cause === "serverSet" || current === undefined) continue;
-    if (next === undefined) changes.set(path, "without it the next apply deletes it from the cluster");
-    else if (!equalValues(current, next)) changes.set(path, `without it the next apply resets it to ${shortenValue(next, 20)}`);
-    else if (isReleaseUnknown) changes.set(path, "without it Helm 3 resets it, if the last release set it");
+    const [liveValue, predictedValue] = [liveObject, defaultedObject].map((object) => valueAtPath(object, path, kind.type));
+    if (cause === "serverSet" || liveValue === undefined) continue;
+    if (predictedValue === undefined) reasonsByPath.set(path, "without it the next apply deletes it from the cluster");
+    else if (!equalValues(liveValue, predictedValue))
+      reasonsByPath.set(path, `without it the next apply resets it to ${shortenValue(predictedValue, 20)}`);
+    else if (isReleaseUnknown) reasonsByPath.set(path, "without it Helm 3 resets it, if the last release set it");
   }
-  return changes;
+  return reasonsByPath;
 }
 
-function removeFromSnapshot(snapshot: Snapshot, removed: readonly Candidate[]): Snapshot {
+function removeFromSnapshot(snapshot: Snapshot, removedFields: readonly UnownedCandidate[]): Snapshot {
   const { object, kind } = snapshot;
-  return { ...snapshot, object: { ...object, value: withoutFields(object.value, listPaths(removed), kind.type) } };
+  return { ...snapshot, object: { ...object, value: withoutFields(object.value, listPaths(removedFields), kind.type) } };
 }
 
-function listPaths(candidates: readonly Candidate[]): readonly FieldPath[] {
+function listPaths(candidates: readonly UnownedCandidate[]): readonly FieldPath[] {
   return candidates.map(({ path }) => path);
 }
 
-function describeLack(snapshot: Snapshot, candidate: Candidate): string | undefined {
+function describeMissingField(snapshot: Snapshot, candidate: UnownedCandidate): string | undefined {
   if (!carriesIntent(snapshot, candidate)) return undefined;
-  const fallback = findDefaultOfLiveField(snapshot, candidate.path);
-  return `${shortenPath(candidate.path)}${typeof fallback === "string" ? "" : ` (defaults to ${shortenValue(fallback.value, 20)})`}`;
+  const fieldDefault = findDefaultOfLiveField(snapshot, candidate.path);
+  return `${shortenPath(candidate.path)}${typeof fieldDefault === "string" ? "" : ` (defaults to ${shortenValue(fieldDefault.value, 20)})`}`;
 }

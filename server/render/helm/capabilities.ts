@@ -6,7 +6,7 @@ import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, getText } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 
-/** Asks the cluster only where the chart depends on it. */
+/** Resolves the `.Capabilities` to render with. Queries the cluster only if the chart uses them or declares a `kubeVersion`. */
 export async function resolveCapabilities(
   inputs: Omit<HelmInputs, "capabilities">,
   fetchCapabilities: RenderContext["capabilities"],
@@ -16,42 +16,50 @@ export async function resolveCapabilities(
   const isMentioned = (word: string): boolean => texts.some((text) => text.includes(word));
   if (!isMentioned("Capabilities") && !chart.files.get("Chart.yaml")?.content.includes("kubeVersion")) return {};
   const { kubeVersion, apiVersions } = { ...(await fetchCapabilities?.()), ...release.capabilities };
-  // A cluster can serve more kinds than fit on a command line.
+  // Pass only the API groups that the chart mentions, since a cluster can serve more kinds than fit on a command line.
   const getGroup = (name: string): string => name.split("/")[0] ?? "";
-  const groups = new Set([...new Set(apiVersions?.map(getGroup))].filter(isMentioned));
+  const mentionedGroups = new Set([...new Set(apiVersions?.map(getGroup))].filter(isMentioned));
   return {
     ...(kubeVersion !== undefined && { kubeVersion }),
-    ...(apiVersions !== undefined && { apiVersions: apiVersions.filter((name) => groups.has(getGroup(name)) && /^[\w./-]+$/.test(name)) }),
+    ...(apiVersions !== undefined && {
+      apiVersions: apiVersions.filter((name) => mentionedGroups.has(getGroup(name)) && /^[\w./-]+$/.test(name)),
+    }),
   };
 }
 
-/** Where the cluster is unknown, the best guess is the bundled version with its built-in kinds. */
+/**
+ * Builds Helm's `--kube-version` and `--api-versions` flags. If the cluster is unknown, assumes the bundled Kubernetes version and its
+ * built-in kinds.
+ */
 export function createCapabilityFlags({ capabilities, templates }: HelmInputs): readonly string[] {
   const isBuiltIn = (name: string): boolean =>
     findBundledKind(name.slice(0, name.lastIndexOf("/")), name.slice(name.lastIndexOf("/") + 1)) !== undefined;
-  const names =
+  const apiVersions =
     capabilities.apiVersions ??
     [...templates.values()]
-      .flatMap(findQueries)
+      .flatMap(findApiVersionChecks)
       .map(({ api }) => api)
       .filter(isBuiltIn);
   return [
     `--kube-version=${capabilities.kubeVersion ?? bundledVersion}`,
-    ...(names.length > 0 ? [`--api-versions=${[...new Set(names)].join(",")}`] : []),
+    ...(apiVersions.length > 0 ? [`--api-versions=${[...new Set(apiVersions)].join(",")}`] : []),
   ];
 }
 
-/** `--api-versions` only adds to Helm's own list, which includes removed versions such as policy/v1beta1. An upgrade does not use that list. */
+/**
+ * Edits templates so that `.APIVersions.Has` is false for versions that the cluster does not serve. `--api-versions` only adds to Helm's
+ * built-in list, which includes removed versions such as policy/v1beta1 and which a real upgrade does not use.
+ */
 export function hideUnservedVersions({ release, capabilities: { apiVersions }, templates }: HelmInputs): TemplateEdits {
   if (apiVersions === undefined || release.operation === "template") return [];
-  // A list without the core group is one that a user added to Helm's, not the cluster's own.
+  // A list without the core group "v1" is not the cluster's full list, but a user's addition to Helm's built-in one.
   if (!apiVersions.includes("v1")) return [];
   return [...templates].flatMap(([name, file]) =>
-    findQueries(file).flatMap(({ api, end }) => (apiVersions.includes(api) ? [] : { name, start: end, end, text: "/unserved" })),
+    findApiVersionChecks(file).flatMap(({ api, end }) => (apiVersions.includes(api) ? [] : { name, start: end, end, text: "/unserved" })),
   );
 }
 
-const findQueries: (file: ChartFile) => readonly { readonly api: string; readonly end: number }[] = memoize((file) =>
+const findApiVersionChecks: (file: ChartFile) => readonly { readonly api: string; readonly end: number }[] = memoize((file) =>
   [...getText(file).matchAll(/\.APIVersions\.Has +"([\w./-]+)/g)].map(({ 0: match, 1: api = "", index }) => ({
     api,
     end: index + match.length,

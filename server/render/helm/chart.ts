@@ -12,9 +12,9 @@ import type { Declaration, Release } from "./release.ts";
 
 export interface Chart {
   readonly files: ChartFiles;
-  /** The chart itself and its subcharts, parents first. A subchart has one for each of its aliases. */
+  /** The chart itself and its subcharts, parents first. A subchart has one scope per alias. */
   readonly scopes: readonly ChartScope[];
-  /** Where it was read, and the folder that its links and relative paths may not leave. */
+  /** `location` is the path that the chart was read from. Its symlinks and relative paths may not lead outside of `root`. */
   readonly location: string;
   readonly root: string;
   readonly declaredAt: Declaration;
@@ -26,7 +26,7 @@ export interface Chart {
 export interface ChartScope {
   /** The chart's folder within `files`: empty, or ending with a slash. */
   readonly folder: string;
-  /** The keys under which its values are in those of the release. */
+  /** The key path of this chart's values within the release's values; empty for the root chart. */
   readonly valuesPath: readonly string[];
   /** True if the chart is packed or fetched, so that findings are shown at `declaredAt` instead. */
   readonly isReadOnly: boolean;
@@ -38,127 +38,142 @@ export interface LoadOptions extends Pick<RenderContext, "sources" | "signal"> {
   /** The repository's root. */
   readonly top: string;
   readonly reader: ChartReader;
-  /** Fetched charts do not change, so all releases of one share its files. */
-  readonly fetched: LruCache<string, Promise<ChartFiles>>;
+  /** Caches the files of fetched charts. They do not change, so all releases of a chart share them. */
+  readonly fetchedChartCache: LruCache<string, Promise<ChartFiles>>;
 }
 
 interface ChartContents extends Pick<Chart, "files" | "location" | "root"> {
-  /** For a fetched chart, the user's line that names it. */
-  readonly fetchedFor: Declaration | undefined;
+  /** For a fetched chart, the line in the user's files that declares it. */
+  readonly remoteDeclaration: Declaration | undefined;
 }
 
-const maxCharts = 500;
-const maxDepth = 10;
-const updateDependencies = 'Run "helm dependency update"';
+const maxSubcharts = 500;
+const maxDependencyDepth = 10;
+const updateDependenciesStep = 'Run "helm dependency update"';
 
-/** Throws `Refused`. */
-export async function loadChart({ chart, remote }: Release, { top, reader, fetched, sources, signal }: LoadOptions): Promise<Chart> {
+/** Loads a release's chart with all its dependencies. Throws `Refused` if that is not possible. */
+export async function loadChart(
+  { chart, remote }: Release,
+  { top, reader, fetchedChartCache, sources, signal }: LoadOptions,
+): Promise<Chart> {
   const files = new Map<string, ChartFile>();
   const fetchedFolders = new Set<string>();
   const notes: string[] = [];
   const leftOut: Refusal[] = [];
-  let charts = 0;
+  let dependencyCount = 0;
 
-  async function readRemote(source: RemoteSource, folder: string, at: Declaration): Promise<ChartContents> {
+  async function readRemoteChart(source: RemoteSource, folder: string, declaration: Declaration): Promise<ChartContents> {
     const name = source.kind === "chart" ? source.chart : folder || "the chart";
-    const found = await sources?.resolve(source, signal);
-    if (found === undefined) refuse(at, `${name} is not in the repository, and nothing is fetched`);
-    if (found.state === "missing") refuse(at, found.reason, found.nextStep);
-    if (found.note !== undefined) notes.push(found.note);
-    const location = path.join(found.path, folder);
-    const key = `${location}\n${found.fetchedAt}`;
-    const reading = fetched.get(key) ?? createChartReader().readChart(location, found.path);
-    fetched.set(key, reading);
-    reading.catch(() => fetched.delete(key));
-    return { files: await reportAt(at, reading), location, root: found.path, fetchedFor: at };
+    const resolvedSource = await sources?.resolve(source, signal);
+    if (resolvedSource === undefined) throwRemoteRefusal(declaration, `${name} is not in the repository, and nothing is fetched`);
+    if (resolvedSource.state === "missing") throwRemoteRefusal(declaration, resolvedSource.reason, resolvedSource.nextStep);
+    if (resolvedSource.note !== undefined) notes.push(resolvedSource.note);
+    const location = path.join(resolvedSource.path, folder);
+    const key = `${location}\n${resolvedSource.fetchedAt}`;
+    const filesPromise = fetchedChartCache.get(key) ?? createChartReader().readChart(location, resolvedSource.path);
+    fetchedChartCache.set(key, filesPromise);
+    filesPromise.catch(() => fetchedChartCache.delete(key));
+    return { files: await reportRefusalAt(declaration, filesPromise), location, root: resolvedSource.path, remoteDeclaration: declaration };
   }
 
   async function readDependency({ name, repository, version, declaredAt }: Dependency, parent: ChartContents): Promise<ChartContents> {
-    const at = parent.fetchedFor ?? declaredAt;
+    const declaration = parent.remoteDeclaration ?? declaredAt;
     if (repository.startsWith("file://")) {
       const location = path.resolve(parent.location, repository.slice("file://".length));
-      const local = await reportAt(at, reader.readChart(location, parent.root));
-      const found = readMetadata(local, "")?.version ?? "";
-      if (isRange(version) && !isInRange(found, version))
-        addGap(at, `${repository} has ${name} ${found}, but the chart asks for ${version}`);
-      return { ...parent, location, files: local };
+      const localFiles = await reportRefusalAt(declaration, reader.readChart(location, parent.root));
+      const localVersion = readMetadata(localFiles, "")?.version ?? "";
+      if (isRange(version) && !isInRange(localVersion, version))
+        addGap(declaration, `${repository} has ${name} ${localVersion}, but the chart asks for ${version}`);
+      return { ...parent, location, files: localFiles };
     }
     if (repository === "" || sources === undefined)
-      refuse(at, `charts/ lacks ${name}, and nothing is fetched`, 'Run "helm dependency build" first');
-    return readRemote(
+      throwRemoteRefusal(declaration, `charts/ lacks ${name}, and nothing is fetched`, 'Run "helm dependency build" first');
+    return readRemoteChart(
       { kind: "chart", repository: repository.replace(/^(?:@|alias:)/, ""), chart: name, ...(version && { version }) },
       "",
-      at,
+      declaration,
     );
   }
 
   /** The dependencies that `charts/` lacks, each with the version to fetch. */
-  function listMissing({ files: own, fetchedFor }: ChartContents, dependencies: readonly Dependency[]): readonly Dependency[] {
-    const vendored = findSubcharts(own, "").flatMap((one) => readMetadata(own, one) ?? []);
+  function listMissingDependencies(
+    { files: chartFiles, remoteDeclaration }: ChartContents,
+    dependencies: readonly Dependency[],
+  ): readonly Dependency[] {
+    const vendoredCharts = findSubcharts(chartFiles, "").flatMap((subchartFolder) => readMetadata(chartFiles, subchartFolder) ?? []);
     const lock = readLock(
-      own,
+      chartFiles,
       dependencies.map(({ entry }) => entry),
     );
     // Nobody updates the dependencies of a published chart before installing it.
-    const isEditable = fetchedFor === undefined && own.get("Chart.yaml")?.isPacked !== true;
-    const missing = new Map<string, Dependency>();
+    const isEditable = remoteDeclaration === undefined && chartFiles.get("Chart.yaml")?.isPacked !== true;
+    const missingDependencies = new Map<string, Dependency>();
     for (const [index, dependency] of dependencies.entries()) {
       const version = lock?.versions?.[index] ?? dependency.version;
-      const versions = vendored.filter(({ name }) => name === dependency.name).map((one) => one.version);
-      if (versions.length === 0) missing.set(`${dependency.name} ${version}`, { ...dependency, version });
-      else if (isEditable) checkVendored(dependency, version, versions);
+      const vendoredVersions = vendoredCharts.filter(({ name }) => name === dependency.name).map((vendoredChart) => vendoredChart.version);
+      if (vendoredVersions.length === 0) missingDependencies.set(`${dependency.name} ${version}`, { ...dependency, version });
+      else if (isEditable) checkVendoredVersion(dependency, version, vendoredVersions);
     }
-    // Helm reads the lock only to fill charts/.
-    const [first] = missing.values();
-    if (first !== undefined && lock !== undefined && lock.versions === undefined)
-      addGap(fetchedFor ?? first.declaredAt, `${lock.name} does not match the chart's dependencies, so it was ignored`);
-    return [...missing.values()];
+    // Helm reads the lock file only to download what charts/ lacks, so an outdated lock matters only if a dependency is missing.
+    const [firstMissing] = missingDependencies.values();
+    if (firstMissing !== undefined && lock !== undefined && lock.versions === undefined)
+      addGap(remoteDeclaration ?? firstMissing.declaredAt, `${lock.name} does not match the chart's dependencies, so it was ignored`);
+    return [...missingDependencies.values()];
   }
 
-  /** Helm uses a subchart that is out of range as it is, but drops its alias: that renders neither the old nor the intended release. */
-  function checkVendored(dependency: Dependency, locked: string, versions: readonly string[]): void {
+  /**
+   * Checks a subchart in charts/ against its declared range and locked version. Helm uses an out-of-range subchart anyway but drops its
+   * alias, which renders neither the old nor the intended release.
+   */
+  function checkVendoredVersion(dependency: Dependency, lockedVersion: string, vendoredVersions: readonly string[]): void {
     const { name, alias, repository, version: range, declaredAt } = dependency;
-    const has = (wanted: string): boolean => !isRange(wanted) || versions.some((version) => isInRange(version, wanted));
-    if (repository !== "" && !has(range)) {
-      const mismatch = `charts/ has ${name} ${versions[0]}, but the chart asks for ${range}`;
-      if (alias && alias !== name) refuse(declaredAt, mismatch, updateDependencies);
+    const hasVersionIn = (wantedRange: string): boolean =>
+      !isRange(wantedRange) || vendoredVersions.some((version) => isInRange(version, wantedRange));
+    if (repository !== "" && !hasVersionIn(range)) {
+      const mismatch = `charts/ has ${name} ${vendoredVersions[0]}, but the chart asks for ${range}`;
+      if (alias && alias !== name) throwRemoteRefusal(declaredAt, mismatch, updateDependenciesStep);
       addGap(declaredAt, mismatch);
-    } else if (!has(locked))
-      notes.push(`Helm uses ${name} ${versions[0]} from charts/, not ${locked}${repository && ': run "helm dependency build"'}`);
+    } else if (!hasVersionIn(lockedVersion))
+      notes.push(
+        `Helm uses ${name} ${vendoredVersions[0]} from charts/, not ${lockedVersion}${repository && ': run "helm dependency build"'}`,
+      );
   }
 
   function addGap({ file, range }: Declaration, message: string): void {
-    leftOut.push({ code: "helm", message, file, range, nextStep: updateDependencies, kinds: [] });
+    leftOut.push({ code: "helm", message, file, range, nextStep: updateDependenciesStep, kinds: [] });
   }
 
-  /** `depth` is undefined for a published dependency, which brings its own dependencies. */
-  async function add(contents: ChartContents, folder: string, depth: number | undefined): Promise<void> {
+  /**
+   * Adds a chart's files under `folder`, then its missing dependencies. `depth` is undefined for a published dependency, which already
+   * includes its own.
+   */
+  async function addChart(contents: ChartContents, folder: string, depth: number | undefined): Promise<void> {
     for (const [name, file] of contents.files) files.set(folder + name, file);
-    if (contents.fetchedFor !== undefined) fetchedFolders.add(folder);
+    if (contents.remoteDeclaration !== undefined) fetchedFolders.add(folder);
     if (depth === undefined) return;
     const dependencies = readMetadata(contents.files, "")?.dependencies ?? [];
-    charts += dependencies.length;
-    const [first] = dependencies;
-    if (first === undefined) return;
-    if (charts > maxCharts || depth > maxDepth)
-      refuse(contents.fetchedFor ?? first.declaredAt, "the chart has too many or circular dependencies");
-    const missing = listMissing(contents, dependencies);
+    dependencyCount += dependencies.length;
+    const [firstDependency] = dependencies;
+    if (firstDependency === undefined) return;
+    if (dependencyCount > maxSubcharts || depth > maxDependencyDepth)
+      throwRemoteRefusal(contents.remoteDeclaration ?? firstDependency.declaredAt, "the chart has too many or circular dependencies");
+    const missingDependencies = listMissingDependencies(contents, dependencies);
     // Read all at once, so that one consent prompt covers all their hosts.
-    const read = await Promise.all(missing.map((one) => readDependency(one, contents)));
-    for (const [index, one] of read.entries())
-      await add(one, `${folder}charts/dependency${index}.tgz/`, one.root === contents.root ? depth + 1 : undefined);
+    const subcharts = await Promise.all(missingDependencies.map((dependency) => readDependency(dependency, contents)));
+    for (const [index, subchart] of subcharts.entries())
+      await addChart(subchart, `${folder}charts/dependency${index}.tgz/`, subchart.root === contents.root ? depth + 1 : undefined);
   }
 
-  const main =
+  const rootChart =
     remote === undefined
-      ? { files: await reader.readChart(chart, top), location: chart, root: top, fetchedFor: undefined }
-      : await readRemote(remote.source, chart, remote.declaredAt);
-  await add(main, "", 0);
+      ? { files: await reader.readChart(chart, top), location: chart, root: top, remoteDeclaration: undefined }
+      : await readRemoteChart(remote.source, chart, remote.declaredAt);
+  await addChart(rootChart, "", 0);
   const isReadOnly = (folder: string): boolean => fetchedFolders.has(folder) || files.get(`${folder}Chart.yaml`)?.isPacked === true;
-  const own = isReadOnly("") ? remote?.declaredAt : readMetadata(files, "")?.declaredAt;
-  const declaredAt = own ?? { file: chart, text: "", range: { start: 0, end: 0 } };
+  const chartDeclaration = isReadOnly("") ? remote?.declaredAt : readMetadata(files, "")?.declaredAt;
+  const declaredAt = chartDeclaration ?? { file: chart, text: "", range: { start: 0, end: 0 } };
   const scopes = listScopes(files, { folder: "", valuesPath: [], isReadOnly: isReadOnly(""), isOptional: false, declaredAt }, isReadOnly);
-  return { files, scopes, location: main.location, root: main.root, declaredAt, notes, leftOut };
+  return { files, scopes, location: rootChart.location, root: rootChart.root, declaredAt, notes, leftOut };
 }
 
 function listScopes(files: ChartFiles, root: ChartScope, isReadOnly: (folder: string) => boolean): readonly ChartScope[] {
@@ -167,9 +182,9 @@ function listScopes(files: ChartFiles, root: ChartScope, isReadOnly: (folder: st
     const metadata = readMetadata(files, parent.folder);
     for (const folder of findSubcharts(files, parent.folder)) {
       const name = readMetadata(files, folder)?.name ?? "";
-      const declared = metadata?.dependencies.filter((one) => one.name === name) ?? [];
-      for (const dependency of declared.length === 0 ? [undefined] : declared) {
-        if (scopes.length > maxCharts) refuse(root.declaredAt, "the chart has too many subcharts");
+      const declaredDependencies = metadata?.dependencies.filter((candidate) => candidate.name === name) ?? [];
+      for (const dependency of declaredDependencies.length === 0 ? [undefined] : declaredDependencies) {
+        if (scopes.length > maxSubcharts) throwRemoteRefusal(root.declaredAt, "the chart has too many subcharts");
         scopes.push({
           folder,
           valuesPath: [...parent.valuesPath, dependency?.alias ?? name],
@@ -189,19 +204,22 @@ function findSubcharts(files: ChartFiles, folder: string): readonly string[] {
     .map((name) => name.slice(0, -"Chart.yaml".length));
 }
 
-/** The scopes that a file belongs to: several where its chart has several aliases. */
+/** Finds the scopes that a chart file belongs to. There are several if its subchart has several aliases. */
 export function findScopes({ scopes }: Chart, name: string): readonly ChartScope[] {
   const folder = scopes.findLast((scope) => name.startsWith(scope.folder))?.folder;
   return scopes.filter((scope) => scope.folder === folder);
 }
 
 /** Finds a file by the name that Helm prints for it, such as "shop/charts/ALIAS/templates/web.yaml". */
-export function findTemplate({ scopes, files }: Chart, printed: string): { readonly name: string; readonly scope: ChartScope } | undefined {
-  const inChart = printed.slice(printed.indexOf("/") + 1);
+export function findTemplate(
+  { scopes, files }: Chart,
+  printedName: string,
+): { readonly name: string; readonly scope: ChartScope } | undefined {
+  const pathInChart = printedName.slice(printedName.indexOf("/") + 1);
   for (const scope of scopes.toReversed()) {
     const prefix = scope.valuesPath.map((key) => `charts/${key}/`).join("");
-    const name = scope.folder + inChart.slice(prefix.length);
-    if (inChart.startsWith(prefix) && files.has(name)) return { name, scope };
+    const name = scope.folder + pathInChart.slice(prefix.length);
+    if (pathInChart.startsWith(prefix) && files.has(name)) return { name, scope };
   }
   return undefined;
 }
@@ -211,12 +229,12 @@ export function listFiles(chart: Chart, folder: string): ChartFiles {
   return new Map([...chart.files].filter(([name]) => chart.scopes.some((scope) => name.startsWith(scope.folder + folder))));
 }
 
-function reportAt<T>({ file, range }: Declaration, reading: Promise<T>): Promise<T> {
-  return reading.catch((error: unknown) => {
+function reportRefusalAt<T>({ file, range }: Declaration, readPromise: Promise<T>): Promise<T> {
+  return readPromise.catch((error: unknown) => {
     throw error instanceof Refused ? new Refused(error.refusal.code, error.message, file, range) : error;
   });
 }
 
-function refuse({ file, range }: Declaration, reason: string, nextStep?: string): never {
+function throwRemoteRefusal({ file, range }: Declaration, reason: string, nextStep?: string): never {
   throw new Refused("remote", reason, file, range, nextStep);
 }

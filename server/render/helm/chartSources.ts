@@ -20,121 +20,135 @@ export interface Tracers {
 
 /** A field as it appears in the plain run and in each traced run. */
 interface Field {
-  /** Its JSON pointer. */
-  readonly at: string;
-  /** Empty for a list item. */
+  /** The field's JSON pointer. */
+  readonly pointer: string;
+  /** The field's key in its parent map; empty for a list item. */
   readonly name: string;
   readonly value: Value;
-  readonly withLine: LocatedValue | undefined;
-  readonly withValues: readonly Value[];
+  readonly lineTracedValue: LocatedValue | undefined;
+  readonly valueTracedValues: readonly Value[];
 }
 
 export function locateFields(
-  { part }: HelmObject,
-  lineTwin: HelmObject | undefined,
-  valueTwins: readonly HelmObject[],
+  { locatedValue }: HelmObject,
+  lineTracedObject: HelmObject | undefined,
+  valueTracedObjects: readonly HelmObject[],
   { lines, values, search, locator }: Tracers,
 ): ReadonlyMap<string, Source> {
   const sources = new Map<string, Source>();
-  const isSecret = stringAt(part.value, "kind") === "Secret";
+  const isSecret = stringAt(locatedValue.value, "kind") === "Secret";
 
-  function findSentinel({ value, withValues, at }: Field): FoundValue | undefined {
-    const isEncoded = isSecret && at.startsWith("/data/");
-    const all = withValues.flatMap((traced) => (isEncoded ? values.find(decode(traced), decode(value)) : values.find(traced, value)) ?? []);
-    const [first] = all;
+  function findValueBySentinel({ value, valueTracedValues, pointer }: Field): FoundValue | undefined {
+    const isEncoded = isSecret && pointer.startsWith("/data/");
+    const matches = valueTracedValues.flatMap(
+      (tracedValue) => (isEncoded ? values.find(decodeBase64(tracedValue), decodeBase64(value)) : values.find(tracedValue, value)) ?? [],
+    );
+    const [firstMatch] = matches;
     // In "repository:tag" an empty tag is still the value to change.
-    const found =
-      (first?.around?.after ? all.find(({ written, around }) => isEmpty(written.part.value) && around?.before) : first) ?? first;
-    if (found === undefined) return undefined;
-    const isSameType = isEmpty(found.written.part.value) || typeof found.written.part.value === typeof value;
-    return isEncoded || !isSameType ? { ...found, around: undefined } : found;
+    const bestMatch =
+      (firstMatch?.around?.after
+        ? matches.find(({ written, around }) => isEmpty(written.locatedValue.value) && around?.before)
+        : firstMatch) ?? firstMatch;
+    if (bestMatch === undefined) return undefined;
+    const isSameType = isEmpty(bestMatch.written.locatedValue.value) || typeof bestMatch.written.locatedValue.value === typeof value;
+    return isEncoded || !isSameType ? { ...bestMatch, around: undefined } : bestMatch;
   }
 
-  /** `sibling`: the value of the same name in the map that the field's parent was made of. */
-  function findScalar(field: Field, line: TemplateLine | undefined, sibling: WrittenValue | undefined): FoundValue | undefined {
+  /**
+   * Finds the chart value that a scalar field came from. `sibling` is the value with the same key in the values map that the field's parent
+   * came from.
+   */
+  function findScalarSource(field: Field, line: TemplateLine | undefined, sibling: WrittenValue | undefined): FoundValue | undefined {
     const { value, name } = field;
-    const traced = findSentinel(field);
-    if (traced !== undefined) return traced;
-    if (line !== undefined) return asFound(search.findOnLine(line, name, value, locator.scope), value);
-    const written = sibling ?? (isTraceable(value) && typeof value === "string" ? undefined : search.findByName(name, locator.scope));
-    return written !== undefined && equalValues(written.part.value, value) ? asFound(written, value) : undefined;
+    const sentinelMatch = findValueBySentinel(field);
+    if (sentinelMatch !== undefined) return sentinelMatch;
+    if (line !== undefined) return toFoundValue(search.findOnLine(line, name, value, locator.scope), value);
+    const writtenValue = sibling ?? (isTraceable(value) && typeof value === "string" ? undefined : search.findByName(name, locator.scope));
+    return writtenValue !== undefined && equalValues(writtenValue.locatedValue.value, value)
+      ? toFoundValue(writtenValue, value)
+      : undefined;
   }
 
-  /** The written map or list that a rendered one was made of, as far as its contents kept their names. */
+  /** Finds the map or list in the chart values that a rendered one came from, by looking for a child that kept its key. */
   function findOrigin(field: Field): WrittenValue | undefined {
-    for (const child of field.withValues.length === 0 ? [] : listFields({ ...field, withLine: undefined })) {
-      const found = isCollection(child.value) ? findOrigin(child) : findSentinel(child)?.written;
-      if (found?.name === child.name) return found.parent;
+    for (const child of field.valueTracedValues.length === 0 ? [] : listFields({ ...field, lineTracedValue: undefined })) {
+      const childOrigin = isCollection(child.value) ? findOrigin(child) : findValueBySentinel(child)?.written;
+      if (childOrigin?.name === child.name) return childOrigin.parent;
     }
     return undefined;
   }
 
-  function visit(field: Field, parentLine: TemplateLine | undefined, sibling: WrittenValue | undefined): void {
-    const { value, withLine, at } = field;
-    const ownLine = withLine && lineTwin && lines.find(readLineEnd(lineTwin.text, withLine));
+  function locateFieldTree(field: Field, parentLine: TemplateLine | undefined, sibling: WrittenValue | undefined): void {
+    const { value, lineTracedValue, pointer } = field;
+    const ownLine = lineTracedValue && lineTracedObject && lines.find(readLineEnd(lineTracedObject.text, lineTracedValue));
     const line = ownLine ?? parentLine;
     const origin = isCollection(value) ? findOrigin(field) : undefined;
-    const isCopy = origin?.parent !== undefined && equalValues(origin.part.value, value);
-    const found = isCollection(value) ? asFound(isCopy ? origin : undefined, value) : findScalar(field, ownLine, sibling);
-    const enabling = found === undefined && isCollection(value) && ownLine ? search.findSwitch(ownLine, locator.scope) : undefined;
-    if (found !== undefined) {
-      sources.set(at, locator.locateValue(found, value, line));
-    } else if (enabling !== undefined) {
+    const isCopy = origin?.parent !== undefined && equalValues(origin.locatedValue.value, value);
+    const foundValue = isCollection(value) ? toFoundValue(isCopy ? origin : undefined, value) : findScalarSource(field, ownLine, sibling);
+    const enablingValue =
+      foundValue === undefined && isCollection(value) && ownLine ? search.findEnablingValue(ownLine, locator.scope) : undefined;
+    if (foundValue !== undefined) {
+      sources.set(pointer, locator.locateValue(foundValue, value, line));
+    } else if (enablingValue !== undefined) {
       // The value only turns the field on, so no fix may write the field's contents there.
-      const { chartValue: _, ...source } = locator.locateValue({ written: enabling, around: undefined }, value, line);
-      sources.set(at, { ...source, isDeclaration: true });
+      const { chartValue: _, ...source } = locator.locateValue({ written: enablingValue, around: undefined }, value, line);
+      sources.set(pointer, { ...source, isDeclaration: true });
     } else {
-      const path = ownLine && !isCollection(value) ? search.findDefaulted(ownLine, locator.scope) : undefined;
-      const written =
+      const path = ownLine && !isCollection(value) ? search.findDefaultedKeys(ownLine, locator.scope) : undefined;
+      const argumentValue =
         line && !isCollection(value) && (ownLine !== undefined || line.isBlock) ? search.findArgument(line, locator.scope) : undefined;
-      sources.set(at, {
-        ...(written === undefined || isCollection(written.part.value)
+      sources.set(pointer, {
+        ...(argumentValue === undefined || isCollection(argumentValue.locatedValue.value)
           ? locator.locateLine(line)
-          : locator.locateValue({ written, around: undefined }, value, line)),
+          : locator.locateValue({ written: argumentValue, around: undefined }, value, line)),
         ...(path && { chartValue: { path, around: { before: "", after: "" }, isDefault: true } }),
       });
     }
     const parent = origin ?? (ownLine?.isBlock ? search.findArgument(ownLine, locator.scope) : sibling);
-    for (const child of listFields(field)) visit(child, line, parent && listChildren(parent).get(child.name));
+    for (const child of listFields(field)) locateFieldTree(child, line, parent && listChildren(parent).get(child.name));
   }
 
-  const withValues = valueTwins.map((twin) => twin.part.value);
-  visit({ at: "", name: "", value: part.value, withLine: lineTwin?.part, withValues }, undefined, undefined);
+  const valueTracedValues = valueTracedObjects.map((tracedObject) => tracedObject.locatedValue.value);
+  locateFieldTree(
+    { pointer: "", name: "", value: locatedValue.value, lineTracedValue: lineTracedObject?.locatedValue, valueTracedValues },
+    undefined,
+    undefined,
+  );
   return sources;
 }
 
-function listFields({ at, value, withLine, withValues }: Field): readonly Field[] {
+function listFields({ pointer, value, lineTracedValue, valueTracedValues }: Field): readonly Field[] {
   if (isMap(value)) {
-    const fields = withLine && getFields(withLine);
-    const maps = withValues.filter(isMap);
+    const fields = lineTracedValue && getFields(lineTracedValue);
+    const maps = valueTracedValues.filter(isMap);
     return [...value].map(([name, child]) => ({
-      at: appendToPointer(at, name),
+      pointer: appendToPointer(pointer, name),
       name,
       value: child,
-      withLine: fields?.get(name),
-      withValues: maps.map((map) => map.get(name)).filter((one) => one !== undefined),
+      lineTracedValue: fields?.get(name),
+      valueTracedValues: maps.map((map) => map.get(name)).filter((tracedValue) => tracedValue !== undefined),
     }));
   }
   if (!isList(value)) return [];
-  const items = withLine && listItems(withLine);
-  const lists = withValues.filter(isList).filter(({ length }) => length === value.length);
+  const items = lineTracedValue && listItems(lineTracedValue);
+  const lists = valueTracedValues.filter(isList).filter(({ length }) => length === value.length);
   return value.map((child, index) => ({
-    at: `${at}/${index}`,
+    pointer: `${pointer}/${index}`,
     name: "",
     value: child,
-    withLine: items?.[index],
-    withValues: lists.map((list) => list[index] ?? null),
+    lineTracedValue: items?.[index],
+    valueTracedValues: lists.map((list) => list[index] ?? null),
   }));
 }
 
-function asFound(written: WrittenValue | undefined, rendered: Value): FoundValue | undefined {
-  return written && { written, around: toValueSource(written.part, rendered).around };
+function toFoundValue(writtenValue: WrittenValue | undefined, renderedValue: Value): FoundValue | undefined {
+  return writtenValue && { written: writtenValue, around: toValueSource(writtenValue.locatedValue, renderedValue).around };
 }
 
 function isCollection(value: Value): boolean {
   return isMap(value) || isList(value);
 }
 
-function decode(value: Value): Value {
+function decodeBase64(value: Value): Value {
   return typeof value === "string" ? Buffer.from(value, "base64").toString("utf8") : value;
 }

@@ -1,21 +1,27 @@
-/** Takes the files of `crds/` out of Helm's output. Only Helm knows which subcharts are enabled, and parsing the files can take seconds. */
+/**
+ * Separates the files of `crds/` from Helm's output. They are taken from the output because only Helm knows which subcharts are enabled,
+ * and are not parsed because that can take seconds.
+ */
 import { type Chart, findTemplate } from "./chart.ts";
 import { getText } from "./chartFiles.ts";
 import type { HelmResult } from "./model.ts";
 
 const byteOrderMark = Buffer.from("\uFEFF");
 
-/** Helm prints these files first and verbatim. They are skipped by their length, since they may hold Source comments of their own. */
+/**
+ * Splits off the `crds/` files, which Helm prints first and verbatim. Each is skipped by its byte length, since it may contain `# Source:`
+ * comments of its own.
+ */
 export function separateCrdFiles(output: Buffer, chart: Chart): HelmResult {
   const crds = new Set<string>();
-  let rest = output;
+  let remainingOutput = output;
   for (;;) {
-    const [header = "", printed = ""] = /^---\n# Source: (.*)\n/.exec(rest.toString("utf8", 0, 4096)) ?? [];
-    const found = findTemplate(chart, printed.replaceAll("\\", "/"));
-    const file = found?.name.startsWith(`${found.scope.folder}crds/`) ? chart.files.get(found.name) : undefined;
-    if (file === undefined) return { output: rest.toString("utf8"), crds: [...crds] };
+    const [header = "", printedName = ""] = /^---\n# Source: (.*)\n/.exec(remainingOutput.toString("utf8", 0, 4096)) ?? [];
+    const sourceFile = findTemplate(chart, printedName.replaceAll("\\", "/"));
+    const file = sourceFile?.name.startsWith(`${sourceFile.scope.folder}crds/`) ? chart.files.get(sourceFile.name) : undefined;
+    if (file === undefined) return { output: remainingOutput.toString("utf8"), crds: [...crds] };
     crds.add(getText(file));
-    const skipped = file.content.subarray(0, byteOrderMark.length).equals(byteOrderMark) ? byteOrderMark.length : 0;
-    rest = rest.subarray(Buffer.byteLength(header) + file.content.length - skipped + 1);
+    const bomLength = file.content.subarray(0, byteOrderMark.length).equals(byteOrderMark) ? byteOrderMark.length : 0;
+    remainingOutput = remainingOutput.subarray(Buffer.byteLength(header) + file.content.length - bomLength + 1);
   }
 }

@@ -1,4 +1,4 @@
-/** What Chart.yaml declares. */
+/** Reads a chart's name, version and dependencies from Chart.yaml. */
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { type ChartFile, type ChartFiles, getText } from "./chartFiles.ts";
@@ -18,19 +18,19 @@ export interface Dependency {
   readonly repository: string;
   /** A version or a range. */
   readonly version: string;
-  /** Values can switch it off. */
+  /** True if the dependency has a `condition` or `tags`, so that values can disable it. */
   readonly isOptional: boolean;
-  /** The whole list item. */
+  /** The dependency's unmodified item in the `dependencies` list. */
   readonly entry: Value;
   readonly declaredAt: Declaration;
 }
 
-/** `folder` is empty or ends with a slash. */
+/** Reads the metadata of the chart in `folder`, which is empty or ends with a slash. */
 export function readMetadata(files: ChartFiles, folder: string): ChartMetadata | undefined {
-  const chart = files.get(`${folder}Chart.yaml`);
-  if (chart === undefined) return undefined;
-  const list = files.get(`${folder}requirements.yaml`) ?? chart;
-  const items = parseFile(list)
+  const chartYaml = files.get(`${folder}Chart.yaml`);
+  if (chartYaml === undefined) return undefined;
+  const dependenciesFile = files.get(`${folder}requirements.yaml`) ?? chartYaml;
+  const items = parseFile(dependenciesFile)
     .flatMap((root) => getFields(root).get("dependencies") ?? [])
     .flatMap(listItems);
   const dependencies = items.map(
@@ -41,21 +41,21 @@ export function readMetadata(files: ChartFiles, folder: string): ChartMetadata |
       repository: readField(item.value, "repository"),
       version: readField(item.value, "version"),
       isOptional: ["condition", "tags"].some((key) => valueAt(item.value, key) !== undefined),
-      declaredAt: declare(list, getFields(item).get("version") ?? item),
+      declaredAt: toDeclaration(dependenciesFile, getFields(item).get("version") ?? item),
     }),
   );
-  const [root] = parseFile(chart);
+  const [root] = parseFile(chartYaml);
   const value = root?.value ?? null;
-  const declaredAt = declare(chart, root && getFields(root).get("name"));
+  const declaredAt = toDeclaration(chartYaml, root && getFields(root).get("name"));
   return { name: readField(value, "name"), version: readField(value, "version"), declaredAt, dependencies };
 }
 
-/** Like Helm, this reads an unquoted `1.10` as "1.1". */
+/** Reads a scalar field as a string. Like Helm, it turns an unquoted `1.10` into "1.1". */
 function readField(value: Value, key: string): string {
   return String(valueAt(value, key) ?? "");
 }
 
-function declare(file: ChartFile, part: LocatedValue | undefined): Declaration {
-  const location = part && locateValue(part);
+function toDeclaration(file: ChartFile, locatedValue: LocatedValue | undefined): Declaration {
+  const location = locatedValue && locateValue(locatedValue);
   return { file: file.file, text: getText(file), range: location?.key ?? location?.value ?? { start: 0, end: 0 } };
 }

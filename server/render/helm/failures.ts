@@ -9,25 +9,25 @@ import type { HelmFailure, HelmInputs } from "./model.ts";
 import type { Declaration } from "./release.ts";
 import { listPublicTexts, listSecretValues } from "./secretValues.ts";
 
-const maxLength = 400;
-const maxRead = 4_000;
+const maxMessageLength = 400;
+const maxErrorTextLength = 4_000;
 
-export function createRefusal({ stderr, notRun }: HelmFailure, inputs: HelmInputs): Refused {
+export function createRefusal({ stderr, notRunReason }: HelmFailure, inputs: HelmInputs): Refused {
   const { file, range } = locateFailure(stderr, inputs);
-  if (notRun !== undefined) return new Refused("kubectl", notRun, file, range);
-  const isGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
-  const nextStep = isGuessed ? "Connect to the cluster, or pass --kube-version" : undefined;
+  if (notRunReason !== undefined) return new Refused("kubectl", notRunReason, file, range);
+  const isKubeVersionGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
+  const nextStep = isKubeVersionGuessed ? "Connect to the cluster, or pass --kube-version" : undefined;
   return new Refused("failed", describeFailure(stderr, inputs), file, range, nextStep);
 }
 
 export function describeFailure(stderr: string, inputs: HelmInputs): string {
   const { layers } = inputs;
-  const [, missing] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
-  if (missing !== undefined) return `charts/ lacks ${missing}, and nothing is fetched: run "helm dependency build" first`;
+  const [, missingSubcharts] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
+  if (missingSubcharts !== undefined) return `charts/ lacks ${missingSubcharts}, and nothing is fetched: run "helm dependency build" first`;
   if (stderr.includes("unknown flag: --skip-schema-validation")) return "this needs Helm 3.16 or newer";
-  if (layers.some(({ storedIn }) => storedIn !== undefined) && !stderr.includes("Error: chart requires kubeVersion"))
+  if (layers.some(({ storedRelease }) => storedRelease !== undefined) && !stderr.includes("Error: chart requires kubeVersion"))
     return `helm fails with the stored values: ${describeWithoutValues(stderr)}`;
-  // The warnings before the error can quote values.
+  // Drop everything before "Error:", since Helm's warnings can quote values.
   const start = stderr.search(/^Error: /m);
   const text = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))
     .replace("Use --debug flag to render out invalid YAML", "")
@@ -39,21 +39,26 @@ export function describeFailure(stderr: string, inputs: HelmInputs): string {
     .replace(/(?:\.\/)?\bchart\.tgz|\.\/chart\b/g, "the chart")
     .trim();
   const message = maskError(
-    text.length > maxRead ? text.slice(0, text.lastIndexOf(" ", maxRead) + 1) : text,
+    text.length > maxErrorTextLength ? text.slice(0, text.lastIndexOf(" ", maxErrorTextLength) + 1) : text,
     listSecretValues(inputs),
     listPublicTexts(inputs),
   );
   if (message === "") return "helm failed without a message";
-  return `helm says: ${message.length > maxLength ? `${message.slice(0, maxLength / 2)} … ${message.slice(-maxLength / 2)}` : message}`;
+  return `helm says: ${message.length > maxMessageLength ? `${message.slice(0, maxMessageLength / 2)} … ${message.slice(-maxMessageLength / 2)}` : message}`;
 }
 
-/** Describes a failure without quoting Helm. With `--reuse-values` the usual cause is a value that only the new chart version defines. */
+/**
+ * Describes a failure without quoting Helm's message, which may contain stored values. With `--reuse-values`, the usual cause is a value
+ * that only the new chart version defines.
+ */
 function describeWithoutValues(stderr: string): string {
-  const [, missing] = /at <\$?\.Values\.([.\w]{1,200})>:\s{1,20}nil pointer/.exec(stderr) ?? [];
-  return missing === undefined ? "its message may quote them, so see it with helm upgrade --dry-run=server" : `they lack ${missing}`;
+  const [, missingValueKey] = /at <\$?\.Values\.([.\w]{1,200})>:\s{1,20}nil pointer/.exec(stderr) ?? [];
+  return missingValueKey === undefined
+    ? "its message may quote them, so see it with helm upgrade --dry-run=server"
+    : `they lack ${missingValueKey}`;
 }
 
-/** The templates that an error names, with a line where it has one. */
+/** Finds the templates that Helm's error message names, each with its line number, or 1 if none is given. */
 export function findNamedTemplates(stderr: string): readonly { readonly printed: string; readonly line: number }[] {
   return stderr.split(/[\s()"]/).flatMap((word) => {
     const [printed = "", line] = word.split(":");
@@ -64,11 +69,11 @@ export function findNamedTemplates(stderr: string): readonly { readonly printed:
 function locateFailure(stderr: string, { chart, layers }: HelmInputs): Omit<Declaration, "text"> {
   const layer = layers.find(({ name, file, scope }) => scope === undefined && file !== "" && stderr.includes(name));
   if (layer !== undefined) return { file: layer.file, range: { start: 0, end: 0 } };
-  const [named] = findNamedTemplates(stderr);
-  const template = named && findTemplate(chart, named.printed);
+  const [namedTemplate] = findNamedTemplates(stderr);
+  const template = namedTemplate && findTemplate(chart, namedTemplate.printed);
   const file = template && chart.files.get(template.name);
-  if (named === undefined || file === undefined || template?.scope.isReadOnly) return (template?.scope ?? chart).declaredAt;
+  if (namedTemplate === undefined || file === undefined || template?.scope.isReadOnly) return (template?.scope ?? chart).declaredAt;
   const lines = createLineIndex(getText(file));
-  const start = lines.offsetAt({ line: named.line - 1, column: 0 });
-  return { file: file.file, range: { start, end: start + lines.lineText(named.line - 1).length } };
+  const start = lines.offsetAt({ line: namedTemplate.line - 1, column: 0 });
+  return { file: file.file, range: { start, end: start + lines.lineText(namedTemplate.line - 1).length } };
 }

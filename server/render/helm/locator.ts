@@ -1,4 +1,7 @@
-/** Turns template lines and values into sources. What is written in a packed or fetched chart is located at the line that declares it. */
+/**
+ * Converts template lines and chart values to source locations. Anything in a packed or fetched chart is located at the line that declares
+ * that chart.
+ */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { toValueSource } from "../kustomize/sources.ts";
 import type { Source } from "../model.ts";
@@ -8,49 +11,55 @@ import type { HelmInputs } from "./model.ts";
 import type { Declaration } from "./release.ts";
 import type { TemplateLine } from "./templateLines.ts";
 import type { FoundValue } from "./valueSentinels.ts";
-import { listKeys, qualifyKeys, startsWith } from "./values.ts";
+import { listKeys, qualifyKeys, startsWithKeys } from "./values.ts";
 
-/** For the objects of one template. */
+/** Finds the source locations for the objects that one template renders. */
 export interface Locator {
   readonly scope: ChartScope | undefined;
-  /** Without a line, the beginning of the template. */
+  /** Returns the source location of a template line, or of the template's start if no line is given. */
   locateLine(line?: TemplateLine): Source;
-  locateValue(found: FoundValue, rendered: Value, line: TemplateLine | undefined): Source;
+  locateValue(foundValue: FoundValue, renderedValue: Value, line: TemplateLine | undefined): Source;
 }
 
-/** Returns a function that takes the name that Helm prints for a template. */
+/** Returns a function that gives the `Locator` for a template, by the name that Helm prints for it. */
 export function createLocator({ chart }: HelmInputs): (template: string) => Locator {
-  const files = new Map(
+  const flagsByFile = new Map(
     [...chart.files].map(([name, { file, isPacked }]) => [file, { isPacked, isReadOnly: findScopes(chart, name)[0]?.isReadOnly }]),
   );
-  const relate = (line: TemplateLine | undefined): Pick<Source, "writtenBy"> =>
-    line === undefined || files.get(line.file)?.isPacked ? {} : { writtenBy: line };
+  const toWrittenBy = (line: TemplateLine | undefined): Pick<Source, "writtenBy"> =>
+    line === undefined || flagsByFile.get(line.file)?.isPacked ? {} : { writtenBy: line };
 
   return (template) => {
     const { name = "", scope } = findTemplate(chart, template) ?? {};
     const file = chart.files.get(name);
-    const start = file && findStart(file);
-    const locateLine: Locator["locateLine"] = (line = start) => {
-      if (line !== undefined && !files.get(line.file)?.isReadOnly) return { ...line, isText: false, around: undefined };
+    const templateStart = file && findTemplateStart(file);
+    const locateLine: Locator["locateLine"] = (line = templateStart) => {
+      if (line !== undefined && !flagsByFile.get(line.file)?.isReadOnly) return { ...line, isText: false, around: undefined };
       // The user's own template may include a read-only library.
-      if (start !== undefined && !scope?.isReadOnly)
-        return { ...start, isText: false, around: undefined, isDeclaration: true, ...relate(line) };
-      return { ...locateDeclaration((scope ?? chart).declaredAt), ...relate(line) };
+      if (templateStart !== undefined && !scope?.isReadOnly)
+        return { ...templateStart, isText: false, around: undefined, isDeclaration: true, ...toWrittenBy(line) };
+      return { ...locateDeclaration((scope ?? chart).declaredAt), ...toWrittenBy(line) };
     };
     return {
       scope,
       locateLine,
-      locateValue({ written, around }, rendered, line = start) {
-        // A stored value is in no file, and it would win over an edit of the chart's default.
-        if (written.layer.storedIn !== undefined) return { ...locateLine(line), isDeclaration: true };
-        const { scope: own } = written.layer;
-        // Aliases share their chart's values.yaml: the template tells which of them is meant.
-        const owner = chart.scopes.find((one) => one.folder === own?.folder && startsWith(scope?.valuesPath ?? [], one.valuesPath)) ?? own;
-        const path = qualifyKeys(owner, listKeys(written));
+      locateValue({ written, around }, renderedValue, line = templateStart) {
+        // A value stored in the release has no source file. Do not point at the chart's default either: the stored value would override an
+        // edit there.
+        if (written.layer.storedRelease !== undefined) return { ...locateLine(line), isDeclaration: true };
+        const { scope: layerScope } = written.layer;
+        // All aliases of a subchart share one values.yaml, so use the template's scope to tell which alias the value belongs to.
+        const ownerScope =
+          chart.scopes.find(
+            (candidate) => candidate.folder === layerScope?.folder && startsWithKeys(scope?.valuesPath ?? [], candidate.valuesPath),
+          ) ?? layerScope;
+        const path = qualifyKeys(ownerScope, listKeys(written));
         return {
-          ...(owner?.isReadOnly ? locateDeclaration(owner.declaredAt) : { ...toValueSource(written.part, rendered), around }),
-          ...relate(line),
-          ...(!path.includes("") && { chartValue: { path, around, isDefault: owner !== undefined } }),
+          ...(ownerScope?.isReadOnly
+            ? locateDeclaration(ownerScope.declaredAt)
+            : { ...toValueSource(written.locatedValue, renderedValue), around }),
+          ...toWrittenBy(line),
+          ...(!path.includes("") && { chartValue: { path, around, isDefault: ownerScope !== undefined } }),
         };
       },
     };
@@ -61,8 +70,8 @@ function locateDeclaration({ file, range }: Declaration): Source {
   return { file, key: range, value: range, isText: false, around: undefined, isDeclaration: true };
 }
 
-/** The first `apiVersion` or `kind`, or else the first line that is not a comment. */
-function findStart(file: ChartFile): TemplateLine | undefined {
+/** Finds a template's first `apiVersion` or `kind` line, or else its first line that is not a comment. */
+function findTemplateStart(file: ChartFile): TemplateLine | undefined {
   const line = /^(?:apiVersion|kind):.*$/m.exec(getText(file)) ?? /^[ \t]*(?!\{\{-? ?\/\*)\S.*$/m.exec(getText(file));
   const range = line && { start: line.index, end: line.index + line[0].length };
   return range ? { file: file.file, key: range, value: range } : undefined;

@@ -17,25 +17,25 @@ export interface HelmInputs {
   readonly capabilities: Capabilities;
 }
 
-/** Each edit has the name of its file in the chart, and offsets in the original text. */
+/** Text replacements in a chart's templates. Each has the file's name within the chart, and offsets into the original text. */
 export type TemplateEdits = readonly (Replacement & { readonly name: string })[];
 
-/** How the copies for one run differ from the inputs. */
+/** The changes made to the temporary copy of the chart and its values for one run of Helm. */
 export interface RunChanges {
   readonly edits?: TemplateEdits;
-  /** Contents by the name of their layer. */
+  /** Replacement contents for values files, keyed by the name of their layer. */
   readonly values?: ReadonlyMap<string, string>;
   /** Whether Helm checks the values against the charts' schemas. */
   readonly validate?: boolean;
 }
 
-/** `crds`: the texts in the `crds/` folders of the enabled charts, unless they are a part of the output. */
+/** Helm's output, or its failure. `crds` holds the `crds/` files of the enabled charts, unless they are left in `output`. */
 export type HelmResult = { readonly output: string; readonly crds?: readonly string[] } | HelmFailure;
 
 export interface HelmFailure {
   readonly stderr: string;
   /** Why Helm did not start or did not finish. */
-  readonly notRun?: string;
+  readonly notRunReason?: string;
 }
 
 export type HelmRun = (changes: RunChanges) => Promise<HelmResult>;

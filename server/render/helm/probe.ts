@@ -1,6 +1,6 @@
 /**
- * Finds the fields that the real apply may render differently, with a second run of Helm. Random values differ between the two runs, and
- * the template lines that depend on an unknown input carry a comment in the second.
+ * Runs Helm a second time to find the fields that the real apply may render differently. Random values differ between the two runs, and in
+ * the second run each template line that depends on an unknown input gets a marker comment.
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -11,64 +11,66 @@ import { findTemplate } from "./chart.ts";
 import { getText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { listActions } from "./templateSyntax.ts";
-import { findDemandingBodies, findTemplatedValues, type TaintedInput } from "./unknownInputs.ts";
-import { unknownValue } from "./values.ts";
+import { findBodiesWithLookupChecks, findTemplatedValues, type TaintedInput } from "./unknownInputs.ts";
+import { unknownValuePlaceholder } from "./values.ts";
 import { type HelmObject, matchObjects, parseOutput, readLineEnd } from "./yaml.ts";
 
 export type ProbedObject = Pick<RenderedObject, "value" | "unknownInputs">;
 
-const randomCall = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;
-const markerComment = /[#+_]own(value|children)(\d+)/g;
+const randomCallPattern = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;
+const markerCommentPattern = /[#+_]own(value|children)(\d+)/g;
 const identityPointers: ReadonlySet<string> = new Set(["/kind", "/metadata", "/metadata/name", "/metadata/namespace"]);
 
 export async function probeObjects(
   objects: readonly HelmObject[],
-  unknown: readonly TaintedInput[],
+  taintedInputs: readonly TaintedInput[],
   inputs: HelmInputs,
   run: HelmRun,
 ): Promise<readonly ProbedObject[]> {
   const templates = objects.map(({ template }) => findTemplate(inputs.chart, template));
-  const topLevels = unknown.map(({ bodies }) => new Map(bodies.filter((body) => body.isTopLevel).map((body) => [body.name, body])));
-  const edits = unknown.flatMap(({ bodies }, index) =>
-    bodies.flatMap(({ name, lines, isTopLevel }) =>
-      isTopLevel && !templates.some((one) => one?.name === name)
+  const topLevelBodiesPerInput = taintedInputs.map(
+    ({ bodies }) => new Map(bodies.filter((body) => body.isTopLevel).map((body) => [body.name, body])),
+  );
+  const edits = taintedInputs.flatMap(({ bodies }, index) =>
+    bodies.flatMap(({ name, taintedLines, isTopLevel }) =>
+      isTopLevel && !templates.some((template) => template?.name === name)
         ? []
-        : [...lines].map(([{ commentAt }, extent]) => ({ name, start: commentAt, end: commentAt, text: ` #own${extent}${index};` })),
+        : [...taintedLines].map(([{ commentAt }, extent]) => ({ name, start: commentAt, end: commentAt, text: ` #own${extent}${index};` })),
     ),
   );
-  edits.push(...markChartVersion(inputs, unknown));
+  edits.push(...markChartVersion(inputs, taintedInputs));
   const isRandom = usesRandomValues(inputs);
-  const instrumented = edits.length > 0 ? await run({ edits }) : undefined;
-  const hasComments = instrumented === undefined || "output" in instrumented;
-  const second = isRandom && (instrumented === undefined || !hasComments) ? await run({}) : instrumented;
+  const instrumentedRun = edits.length > 0 ? await run({ edits }) : undefined;
+  const areMarkersUsable = instrumentedRun === undefined || "output" in instrumentedRun;
+  const secondRun = isRandom && (instrumentedRun === undefined || !areMarkersUsable) ? await run({}) : instrumentedRun;
   const counterparts =
-    second !== undefined && "output" in second ? matchObjects(objects, parseOutput(second.output, objects).objects) : objects;
+    secondRun !== undefined && "output" in secondRun ? matchObjects(objects, parseOutput(secondRun.output, objects).objects) : objects;
   const hasOpaqueValues = inputs.layers.some((layer) => layer.unknown !== undefined && layer.unknown.paths === undefined);
 
-  const demanding = findDemandingBodies(unknown);
+  const bodiesWithLookupChecks = findBodiesWithLookupChecks(taintedInputs);
 
   return objects.map((object, index) => {
     const [counterpart, template] = [counterparts[index], templates[index]];
-    const found = unknown.map(({ name, kind }, input): Dependents => {
-      const body = topLevels[input]?.get(template?.name ?? "");
-      const isUntraced = body?.prints === true && (!hasComments || counterpart === undefined);
+    const dependentsPerInput = taintedInputs.map(({ name, kind }, inputIndex): DependentFields => {
+      const body = topLevelBodiesPerInput[inputIndex]?.get(template?.name ?? "");
+      const isUntraced = body?.hasTaintedOutput === true && (!areMarkersUsable || counterpart === undefined);
       const mayBeDisabled = kind === "values" && hasOpaqueValues && template?.scope.isOptional === true;
-      const isWholeObject = isUntraced || mayBeDisabled || body?.outside === "value";
-      return { name, fields: isWholeObject ? [""] : [], incomplete: body?.outside === "children" ? [""] : [] };
+      const isWholeObject = isUntraced || mayBeDisabled || body?.outerExtent === "value";
+      return { name, fields: isWholeObject ? [""] : [], incomplete: body?.outerExtent === "children" ? [""] : [] };
     });
-    const random: Dependents = { name: "a random value", fields: [], incomplete: [] };
+    const randomDependents: DependentFields = { name: "a random value", fields: [], incomplete: [] };
     const value =
       counterpart === undefined || counterpart === object
-        ? object.part.value
-        : compareRuns(object.part.value, counterpart, found, isRandom ? random : undefined);
-    const unknownInputs = [...found, random]
-      .map((input, at): UnknownInput => {
-        const body = topLevels[at]?.get(template?.name ?? "");
-        const demandedKeys = body && demanding.has(body) ? listSecretKeys(value, input.fields) : [];
+        ? object.locatedValue.value
+        : compareRuns(object.locatedValue.value, counterpart, dependentsPerInput, isRandom ? randomDependents : undefined);
+    const unknownInputs = [...dependentsPerInput, randomDependents]
+      .map((input, inputIndex): UnknownInput => {
+        const body = topLevelBodiesPerInput[inputIndex]?.get(template?.name ?? "");
+        const demandedKeys = body && bodiesWithLookupChecks.has(body) ? listSecretKeys(value, input.fields) : [];
         return {
           ...input,
           ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && { fields: [""], incomplete: [] }),
-          ...(input.fields.includes("/kind") && unknown[at]?.kind === "lookup" && { decidesExistence: true }),
+          ...(input.fields.includes("/kind") && taintedInputs[inputIndex]?.kind === "lookup" && { decidesExistence: true }),
           ...(demandedKeys.length > 0 && { demandedKeys }),
         };
       })
@@ -82,15 +84,18 @@ function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<U
   return ["data", "stringData"].flatMap((section) =>
     [...([valueAt(object, section)].find(isMap) ?? [])].flatMap(([key, value]) =>
       fields.includes(appendToPointer(`/${section}`, key))
-        ? { key, isGenerated: value === unknownValue || value === btoa(unknownValue) }
+        ? { key, isGenerated: value === unknownValuePlaceholder || value === btoa(unknownValuePlaceholder) }
         : [],
     ),
   );
 }
 
-/** Appends build metadata to the chart's version, which is found again like a comment. */
-function markChartVersion({ chart }: HelmInputs, unknown: readonly TaintedInput[]): TemplateEdits {
-  const index = unknown.findIndex(({ kind }) => kind === "chartVersion");
+/**
+ * Appends a marker to the chart's version as SemVer build metadata, so that the fields that print the version are found like those with a
+ * marker comment.
+ */
+function markChartVersion({ chart }: HelmInputs, taintedInputs: readonly TaintedInput[]): TemplateEdits {
+  const index = taintedInputs.findIndex(({ kind }) => kind === "chartVersion");
   const file = index < 0 ? undefined : chart.files.get("Chart.yaml");
   const match = file && /^(version: *["']?[\w.-]+)(?:\+[\w.-]*)?/m.exec(getText(file));
   return match
@@ -98,46 +103,55 @@ function markChartVersion({ chart }: HelmInputs, unknown: readonly TaintedInput[
     : [];
 }
 
-interface Dependents extends UnknownInput {
+interface DependentFields extends UnknownInput {
   readonly fields: string[];
   readonly incomplete: string[];
 }
 
-/** Returns the value with a placeholder for each random part, and adds the commented fields to `found` and the other random ones to `random`. */
-function compareRuns(object: Value, counterpart: HelmObject, found: readonly Dependents[], random: Dependents | undefined): Value {
-  function collect(text: string, at: string): boolean {
-    const matches = [...text.matchAll(markerComment)];
-    for (const [, extent, input] of matches) found[Number(input)]?.[extent === "value" ? "fields" : "incomplete"].push(at);
+/**
+ * Compares an object from the two runs and returns it with a placeholder for each random value. Adds fields with a marker comment to
+ * `dependentsPerInput`, and other random fields to `randomDependents`.
+ */
+function compareRuns(
+  object: Value,
+  counterpart: HelmObject,
+  dependentsPerInput: readonly DependentFields[],
+  randomDependents: DependentFields | undefined,
+): Value {
+  function recordMarkers(text: string, pointer: string): boolean {
+    const matches = [...text.matchAll(markerCommentPattern)];
+    for (const [, extent, inputIndex] of matches)
+      dependentsPerInput[Number(inputIndex)]?.[extent === "value" ? "fields" : "incomplete"].push(pointer);
     return matches.length > 0;
   }
 
-  function visit(value: Value, other: LocatedValue | undefined, at: string): Value {
-    if (other === undefined) return value;
-    const isCommented = at !== "" && collect(readLineEnd(counterpart.text, other), at);
-    if (isMap(value) && isMap(other.value)) {
-      const fields = getFields(other);
-      return new Map([...value].map(([key, child]) => [key, visit(child, fields.get(key), appendToPointer(at, key))]));
+  function compareValue(value: Value, secondRunValue: LocatedValue | undefined, pointer: string): Value {
+    if (secondRunValue === undefined) return value;
+    const hasMarker = pointer !== "" && recordMarkers(readLineEnd(counterpart.text, secondRunValue), pointer);
+    if (isMap(value) && isMap(secondRunValue.value)) {
+      const fields = getFields(secondRunValue);
+      return new Map([...value].map(([key, child]) => [key, compareValue(child, fields.get(key), appendToPointer(pointer, key))]));
     }
-    if (isList(value) && isList(other.value)) {
-      const items = listItems(other);
-      return value.map((item, index) => visit(item, items[index], `${at}/${index}`));
+    if (isList(value) && isList(secondRunValue.value)) {
+      const items = listItems(secondRunValue);
+      return value.map((item, index) => compareValue(item, items[index], `${pointer}/${index}`));
     }
-    if (equalValues(value, other.value) || collect(String(other.value), at)) return value;
-    if (random !== undefined) {
-      if (!isCommented) random.fields.push(at);
-      return unknownValue;
+    if (equalValues(value, secondRunValue.value) || recordMarkers(String(secondRunValue.value), pointer)) return value;
+    if (randomDependents !== undefined) {
+      if (!hasMarker) randomDependents.fields.push(pointer);
+      return unknownValuePlaceholder;
     }
     // The value differs because a marker comment went into a checksum or an encoding.
-    found[0]?.fields.push(at);
+    dependentsPerInput[0]?.fields.push(pointer);
     return value;
   }
-  return visit(object, counterpart.part, "");
+  return compareValue(object, counterpart.locatedValue, "");
 }
 
 function usesRandomValues(inputs: HelmInputs): boolean {
-  const matches = (text: string): boolean => randomCall.test(text);
-  const inTemplates = [...inputs.templates.values()].some(
-    (file) => matches(getText(file)) && listActions(file).some(({ code }) => matches(code)),
+  const hasRandomCall = (text: string): boolean => randomCallPattern.test(text);
+  const isUsedInTemplates = [...inputs.templates.values()].some(
+    (file) => hasRandomCall(getText(file)) && listActions(file).some(({ code }) => hasRandomCall(code)),
   );
-  return inTemplates || findTemplatedValues(inputs, matches).length > 0;
+  return isUsedInTemplates || findTemplatedValues(inputs, hasRandomCall).length > 0;
 }

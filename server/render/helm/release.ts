@@ -10,20 +10,26 @@ export interface Release {
   /** The absolute path of the chart's folder or `.tgz`. With `remote`, its folder within that source: "" unless it is a Git repository. */
   readonly chart: string;
   readonly remote?: RemoteChart;
-  /** Later entries win. */
+  /** The sources of values, in the order of Helm's `--values` flags: later entries override earlier ones. */
   readonly values: readonly ValuesSource[];
   /** `--set` and similar flags, passed to Helm unchanged. They win over `values`. */
   readonly flags: readonly string[];
-  /** Helm's `--reset-values`, `--reuse-values` or `--reset-then-reuse-values`. By default, only an upgrade without values reuses the last. */
+  /**
+   * Helm's `--reset-values`, `--reuse-values` or `--reset-then-reuse-values`. By default, the last release's values are reused only if the
+   * upgrade has no values.
+   */
   readonly valuesPolicy?: "reset" | "reuse" | "reset-then-reuse";
   readonly upgradeFlags?: UpgradeFlags;
   readonly name: string;
   readonly namespace: string;
-  /** The default is `upgrade`. Argo CD and kustomize run `template`, where `.Release.IsInstall` holds and `lookup` finds nothing. */
+  /**
+   * The Helm command to simulate; `upgrade` by default. Argo CD and kustomize run `template`, where `.Release.IsInstall` is true and
+   * `lookup` finds nothing.
+   */
   readonly operation?: "upgrade" | "install" | "template";
-  /** The objects in `crds/` are applied too. */
+  /** True if the objects in `crds/` are applied along with the templates. */
   readonly includeCrds?: boolean;
-  /** What an upgrade does with `crds/`. Helm itself skips them, and Flux has an option. */
+  /** What an upgrade does with `crds/`, as set by Flux's option. Helm itself skips them. */
   readonly upgradesCrds?: "create" | "replace";
   /** A first install leaves `crds/` out, as with `--skip-crds`. */
   readonly skipsCrds?: boolean;
@@ -35,7 +41,9 @@ export interface Release {
   readonly hasUnknownVersion?: boolean;
   /** Overrides the cluster's capabilities. */
   readonly capabilities?: Capabilities;
-  /** For a release from `.field-ownership.yaml`, what that file configures for it. Releases of one chart may differ in this. */
+  /**
+   * For a release declared in `.field-ownership.yaml`, the settings that the file gives it. They may differ between releases of one chart.
+   */
   readonly rules?: FileRules;
   /** The Flux or Argo CD object that declares the release. */
   readonly deployer?: DeployerObject;
@@ -55,7 +63,7 @@ export interface UpgradeFlags {
 
 export interface RemoteChart {
   readonly source: RemoteSource;
-  /** The version line, or else the chart line. What the chart alone decides is reported here. */
+  /** The line that declares the chart's version, or else its name. Findings caused only by the chart's own content are reported here. */
   readonly declaredAt: Declaration;
 }
 
@@ -67,7 +75,7 @@ export interface Declaration {
   readonly text: string;
 }
 
-/** A string is the absolute path of a values file. */
+/** One source of a release's values. A string is the absolute path of a values file. */
 export type ValuesSource = string | ChartValuesFile | InlineValues | UnknownValues;
 
 /** A values file that comes with the chart. */
@@ -80,16 +88,16 @@ interface ChartValuesFile {
 /** Values that are a part of another file, such as a HelmRelease. */
 export interface InlineValues {
   readonly part: LocatedValue;
-  /** The whole text of that file. */
+  /** The whole text of the file that contains the values. */
   readonly text: string;
 }
 
 /** Values that exist at apply time but are not read here. */
 export interface UnknownValues {
-  /** Their origin, as in "values from the Secret db". */
+  /** Where the values come from, as in "values from the Secret db". */
   readonly unknown: string;
-  /** The keys that they set; absent where they may set any. */
+  /** The key paths that these values set; absent if they may set any key. */
   readonly paths?: readonly (readonly string[])[];
-  /** How to make them known. */
+  /** Advice to the user on how to make the values available to the check. */
   readonly nextStep?: string;
 }

@@ -10,7 +10,7 @@ import { resolveCapabilities } from "./capabilities.ts";
 import { findScopes, type LoadOptions, listFiles, loadChart } from "./chart.ts";
 import { type ChartFile, createChartReader, getText } from "./chartFiles.ts";
 import { createLocator } from "./locator.ts";
-import { listUsualEdits, type Manifest, renderManifest, withEdits } from "./manifest.ts";
+import { listInitialEdits, type Manifest, renderManifest, withEdits } from "./manifest.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import type { Release } from "./release.ts";
 import { runHelm } from "./runHelm.ts";
@@ -25,25 +25,25 @@ export interface ChartOptions extends RenderContext, Omit<IsolationOptions, "sig
   readonly trusted: boolean;
 }
 
-const maxReleases = 64;
+const maxCachedReleases = 64;
 const maxFetchedCharts = 16;
 
 export function createChartRenderer(): Renderer<Release, ChartOptions> {
-  const fetched: LoadOptions["fetched"] = createLruCache(maxFetchedCharts);
-  const manifests = createLruCache<string, CachedResult<Manifest>>(maxReleases);
-  const traces = createLruCache<string, CachedResult<readonly RenderedObject[]>>(maxReleases);
+  const fetchedChartCache: LoadOptions["fetchedChartCache"] = createLruCache(maxFetchedCharts);
+  const manifestCache = createLruCache<string, CachedResult<Manifest>>(maxCachedReleases);
+  const traceCache = createLruCache<string, CachedResult<readonly RenderedObject[]>>(maxCachedReleases);
 
   async function renderInputs(inputs: HelmInputs, options: ChartOptions): Promise<Omit<Rendering, "files">> {
     const { release, chart, layers } = inputs;
     const run: HelmRun = (changes) => runHelm(inputs, changes, options);
     const key = JSON.stringify([chart.location, release.namespace, release.name, layers.map(({ file }) => file)]);
     const digest = digestInputs(inputs);
-    const rendering = reuse(manifests, key, digest, () => renderManifest(inputs, run));
-    const locating =
+    const manifestPromise = getOrComputeByDigest(manifestCache, key, digest, () => renderManifest(inputs, run));
+    const objectsPromise =
       options.trace === "objects"
-        ? rendering.then((manifest) => locateObjects(manifest, inputs, []))
-        : reuse(traces, key, digest, () => traceObjects(rendering, inputs, run));
-    const [manifest, objects] = await Promise.all([rendering, locating]);
+        ? manifestPromise.then((manifest) => locateObjects(manifest, inputs, []))
+        : getOrComputeByDigest(traceCache, key, digest, () => traceObjects(manifestPromise, inputs, run));
+    const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
     const { errors, crds = [] } = manifest;
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
     const notes = [...chart.notes, ...manifest.notes];
@@ -58,18 +58,25 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
 
   return {
     async render(release, options) {
-      const declared = release.remote?.declaredAt;
-      let files: Rendering["files"] = new Map(declared && [[declared.file, declared.text]]);
+      const remoteDeclaration = release.remote?.declaredAt;
+      let files: Rendering["files"] = new Map(remoteDeclaration && [[remoteDeclaration.file, remoteDeclaration.text]]);
       try {
-        const loading = { ...options, fetched, reader: createChartReader(options.open) };
-        const chart = await loadChart(release, loading);
-        const { layers, storedValues } = await addStoredValues(release, await readValues(release, chart, loading), options.readLastRelease);
-        const read = { release, chart, templates: listFiles(chart, "templates/"), layers };
-        files = collectTexts(read);
+        const loadOptions = { ...options, fetchedChartCache, reader: createChartReader(options.open) };
+        const chart = await loadChart(release, loadOptions);
+        const { layers, storedValues } = await addStoredValues(
+          release,
+          await readValues(release, chart, loadOptions),
+          options.readLastRelease,
+        );
+        const loadedInputs = { release, chart, templates: listFiles(chart, "templates/"), layers };
+        files = collectTexts(loadedInputs);
         const { file, range } = chart.declaredAt;
         if (!options.trusted) throw new Refused("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
         return {
-          ...(await renderInputs({ ...read, capabilities: await resolveCapabilities(read, options.capabilities) }, options)),
+          ...(await renderInputs(
+            { ...loadedInputs, capabilities: await resolveCapabilities(loadedInputs, options.capabilities) },
+            options,
+          )),
           files,
           ...(storedValues && { storedValues }),
         };
@@ -83,21 +90,32 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
   };
 }
 
-/** The traced runs do not wait for the manifest: they assume that it needs only the usual edits, and are repeated if it needs more. */
-async function traceObjects(rendering: Promise<Manifest>, inputs: HelmInputs, run: HelmRun): Promise<readonly RenderedObject[]> {
-  const usualEdits = listUsualEdits(inputs);
-  const output = rendering.then(({ output }) => output);
-  const trace = (edits: TemplateEdits): ReturnType<typeof traceFields> => traceFields(output, inputs, withEdits(run, edits));
-  const [manifest, traced] = await Promise.all([rendering, trace(usualEdits)]);
-  return locateObjects(manifest, inputs, manifest.edits.length === usualEdits.length ? traced : await trace(manifest.edits));
+/**
+ * Finds the source of every field. For speed, tracing starts before the manifest is rendered, using the initial template edits, and is
+ * repeated if the manifest needed more edits.
+ */
+async function traceObjects(manifestPromise: Promise<Manifest>, inputs: HelmInputs, run: HelmRun): Promise<readonly RenderedObject[]> {
+  const initialEdits = listInitialEdits(inputs);
+  const output = manifestPromise.then(({ output }) => output);
+  const traceWithEdits = (edits: TemplateEdits): ReturnType<typeof traceFields> => traceFields(output, inputs, withEdits(run, edits));
+  const [manifest, tracedSources] = await Promise.all([manifestPromise, traceWithEdits(initialEdits)]);
+  return locateObjects(
+    manifest,
+    inputs,
+    manifest.edits.length === initialEdits.length ? tracedSources : await traceWithEdits(manifest.edits),
+  );
 }
 
-/** An object that was not traced is located at its template. */
-function locateObjects(manifest: Manifest, inputs: HelmInputs, traced: readonly RenderedObject["sources"][]): readonly RenderedObject[] {
+/** Attaches source locations to the objects. An object that was not traced is located at the start of its template. */
+function locateObjects(
+  manifest: Manifest,
+  inputs: HelmInputs,
+  tracedSources: readonly RenderedObject["sources"][],
+): readonly RenderedObject[] {
   const getLocator = createLocator(inputs);
   return manifest.objects.map(({ template, ...object }, index) => ({
     ...object,
-    sources: traced[index] ?? new Map([["", getLocator(template).locateLine()]]),
+    sources: tracedSources[index] ?? new Map([["", getLocator(template).locateLine()]]),
   }));
 }
 
@@ -106,18 +124,26 @@ interface CachedResult<T> {
   readonly result: Promise<T>;
 }
 
-/** A failure is not shared: it may be another caller's abort. */
-async function reuse<T>(cache: LruCache<string, CachedResult<T>>, key: string, digest: string, compute: () => Promise<T>): Promise<T> {
-  const start = (): Promise<T> => {
+/**
+ * Returns the cached result if its digest matches, and otherwise computes it. A cached failure is retried, since it may come from another
+ * caller's abort.
+ */
+async function getOrComputeByDigest<T>(
+  cache: LruCache<string, CachedResult<T>>,
+  key: string,
+  digest: string,
+  compute: () => Promise<T>,
+): Promise<T> {
+  const computeAndCache = (): Promise<T> => {
     const result = compute();
     cache.set(key, { digest, result });
     return result;
   };
-  const cached = cache.get(key);
-  return cached?.digest === digest ? cached.result.catch(start) : start();
+  const cachedEntry = cache.get(key);
+  return cachedEntry?.digest === digest ? cachedEntry.result.catch(computeAndCache) : computeAndCache();
 }
 
-/** The texts that sources can refer to. */
+/** Collects the texts of the files that source locations can refer to. */
 function collectTexts({ chart, templates, layers }: Omit<HelmInputs, "capabilities">): Rendering["files"] {
   const texts = new Map([[chart.declaredAt.file, chart.declaredAt.text]]);
   for (const [name, file] of chart.files)
@@ -130,16 +156,18 @@ const digestFile: (file: ChartFile) => Buffer = memoize(({ file, content }) =>
   createHash("sha256").update(`${file}\0`).update(content).digest(),
 );
 
-/** Covers the positions of inline values too, since sources hold offsets. */
+/** Hashes everything that a rendering depends on. That includes the positions of inline values, since source locations hold offsets. */
 function digestInputs({ release, chart, layers, capabilities }: HelmInputs): string {
   const { deployer: _deployer, values, ...settings } = release;
-  const inline = values.map((source) => (typeof source !== "string" && "part" in source ? listPositions(source.part) : source));
-  const hash = createHash("sha256").update(JSON.stringify([settings, inline, capabilities]));
+  const valuesWithPositions = values.map((source) =>
+    typeof source !== "string" && "part" in source ? listPositions(source.part) : source,
+  );
+  const hash = createHash("sha256").update(JSON.stringify([settings, valuesWithPositions, capabilities]));
   for (const [name, file] of chart.files) hash.update(name).update(digestFile(file));
   for (const { name, content } of layers) if (!name.startsWith("chart/")) hash.update(`${content}\0`);
   return hash.digest("base64");
 }
 
-function listPositions(part: LocatedValue): readonly unknown[] {
-  return [locateValue(part), ...[...getFields(part).values(), ...listItems(part)].map(listPositions)];
+function listPositions(locatedValue: LocatedValue): readonly unknown[] {
+  return [locateValue(locatedValue), ...[...getFields(locatedValue).values(), ...listItems(locatedValue)].map(listPositions)];
 }

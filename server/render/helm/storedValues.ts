@@ -1,6 +1,6 @@
 /**
- * The values that `helm upgrade` takes from the last release. Counterpart in Go: `Upgrade.reuseValues`.
- * Invariant: they may be secret, so they reach Helm through stdin, and no rendered field shows one that only a Secret had.
+ * Adds the stored values that `helm upgrade` reuses from the last release. Counterpart in Go: `Upgrade.reuseValues`.
+ * Invariant: stored values may be secret, so they reach Helm through stdin, and no rendered field reveals one that was only in a Secret.
  */
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -11,38 +11,43 @@ import { appendToPointer, type Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
 import type { ProbedObject } from "./probe.ts";
 import type { Release } from "./release.ts";
-import { unknownValue, type ValuesLayer } from "./values.ts";
+import { unknownValuePlaceholder, type ValuesLayer } from "./values.ts";
 import { parseFile, parseOutput } from "./yaml.ts";
 
-/** Helm's name for stdin. */
-export const stdinLayer = "-";
+/** The name of the values layer that is passed on stdin, as in `--values=-`. */
+export const stdinLayerName = "-";
 
 /** Adds the stored values between the charts' defaults and the user's values, if the upgrade reuses them. */
 export async function addStoredValues(
   release: Release,
   layers: readonly ValuesLayer[],
-  read: RenderContext["readLastRelease"],
+  readLastRelease: RenderContext["readLastRelease"],
 ): Promise<{ readonly layers: readonly ValuesLayer[] } & Pick<Rendering, "storedValues">> {
   const { valuesPolicy: policy, flags } = release;
-  const defaults = layers.filter(({ name }) => name.startsWith("chart/"));
-  const given = layers.slice(defaults.length);
+  const defaultLayers = layers.filter(({ name }) => name.startsWith("chart/"));
+  const userLayers = layers.slice(defaultLayers.length);
   const isEmpty = (layer: ValuesLayer): boolean => !layer.unknown && layer.documents().every(({ value }) => isMap(value) && !value.size);
-  if (policy === "reset" || (policy === undefined && (flags.length > 0 || !given.every(isEmpty)))) return { layers };
+  if (policy === "reset" || (policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty)))) return { layers };
 
-  const last = await read?.(release);
-  if (last?.values === undefined) {
+  const lastRelease = await readLastRelease?.(release);
+  if (lastRelease?.values === undefined) {
     // `null` and `{}` are what "helm get values" prints for a release that has no values.
     if (policy === undefined)
-      return given.some(({ text }) => /^(?:null|\{\})\s*$/.test(text)) ? { layers } : { layers, storedValues: "unread" };
-    const unknown = { unknown: "the last release", nextStep: "Read them with --read-release" };
-    return { layers: [...defaults, { ...createLayer("stored.yaml", new Map()), unknown }, ...given] };
+      return userLayers.some(({ text }) => /^(?:null|\{\})\s*$/.test(text)) ? { layers } : { layers, storedValues: "unread" };
+    const unknownValues = { unknown: "the last release", nextStep: "Read them with --read-release" };
+    return { layers: [...defaultLayers, { ...createLayer("stored.yaml", new Map()), unknown: unknownValues }, ...userLayers] };
   }
-  const { supplied, chartDefaults } = last.values;
+  const { supplied, chartDefaults } = lastRelease.values;
   if (policy !== "reuse" && supplied.size === 0) return { layers };
-  const stored = { ...createLayer(stdinLayer, policy === "reuse" ? mergeValues(chartDefaults, supplied) : supplied), storedIn: last };
+  const storedLayer = {
+    ...createLayer(stdinLayerName, policy === "reuse" ? mergeValues(chartDefaults, supplied) : supplied),
+    storedRelease: lastRelease,
+  };
   // With --reuse-values, the last chart's values.yaml replaces that of the new one.
-  const kept = defaults.map((layer) => (policy === "reuse" && layer.scope?.folder === "" ? createLayer(layer.name, new Map()) : layer));
-  return { layers: [...kept, stored, ...given], storedValues: "read" };
+  const keptDefaultLayers = defaultLayers.map((layer) =>
+    policy === "reuse" && layer.scope?.folder === "" ? createLayer(layer.name, new Map()) : layer,
+  );
+  return { layers: [...keptDefaultLayers, storedLayer, ...userLayers], storedValues: "read" };
 }
 
 function createLayer(name: string, values: Value): ValuesLayer {
@@ -56,49 +61,61 @@ function mergeValues(base: Value | undefined, override: Value): Value {
   return new Map([...base, ...[...override].map(([key, value]) => [key, mergeValues(base.get(key), value)] as const)]);
 }
 
-/** Shorter texts occur everywhere by chance. */
+/** Shorter values are not treated as secret, since they match other text by chance. */
 const minSecretLength = 4;
-/** The number of characters to search. After that, every new text counts as secret. */
-const maxSearched = 1_000_000_000;
+/** The limit on the characters searched for stored values. Beyond it, every text that the last release did not show counts as secret. */
+const maxSearchedCharacters = 1_000_000_000;
 
-/** Makes the fields unknown in which a changed chart would show a stored value that the last release showed only in Secrets, or nowhere. */
+/**
+ * Replaces a rendered field with a placeholder if it would reveal a stored value that the last release had only in Secrets, or did not
+ * render at all.
+ */
 export function hideStoredValues(objects: readonly ProbedObject[], layers: readonly ValuesLayer[]): readonly ProbedObject[] {
-  const last = layers.find(({ storedIn }) => storedIn !== undefined)?.storedIn;
-  if (last === undefined) return objects;
-  const revealsSecret = createSecretTest(last);
+  const lastRelease = layers.find(({ storedRelease }) => storedRelease !== undefined)?.storedRelease;
+  if (lastRelease === undefined) return objects;
+  const revealsSecret = createSecretTest(lastRelease);
   return objects.map((object) => {
-    const fields: string[] = [];
-    function visit(value: Value, at: string): Value {
-      if (isMap(value)) return new Map([...value].map(([key, child]) => [key, visit(child, appendToPointer(at, key))]));
-      if (isList(value)) return value.map((item, index) => visit(item, `${at}/${index}`));
-      if (!listTexts(value).some(revealsSecret)) return value;
-      fields.push(at);
-      return unknownValue;
+    const hiddenPointers: string[] = [];
+    function hideSecrets(value: Value, pointer: string): Value {
+      if (isMap(value)) return new Map([...value].map(([key, child]) => [key, hideSecrets(child, appendToPointer(pointer, key))]));
+      if (isList(value)) return value.map((item, index) => hideSecrets(item, `${pointer}/${index}`));
+      if (!listScalarTexts(value).some(revealsSecret)) return value;
+      hiddenPointers.push(pointer);
+      return unknownValuePlaceholder;
     }
-    const value = hasSecretKind(object.value) ? object.value : visit(object.value, "");
-    const input = { name: "a stored value that may be secret", fields, incomplete: [] };
-    return fields.length === 0 ? object : { value, unknownInputs: [...(object.unknownInputs ?? []), input] };
+    const value = hasSecretKind(object.value) ? object.value : hideSecrets(object.value, "");
+    const input = { name: "a stored value that may be secret", fields: hiddenPointers, incomplete: [] };
+    return hiddenPointers.length === 0 ? object : { value, unknownInputs: [...(object.unknownInputs ?? []), input] };
   });
 }
 
 function createSecretTest({ manifest, values }: StoredRelease): (text: string) => boolean {
-  const shown = new Set(parseOutput(manifest).objects.flatMap(({ part }) => (hasSecretKind(part.value) ? [] : listTexts(part.value))));
-  const allShown = [...shown].join("\n");
-  // Templates indent, quote and encode values.
-  const forms = listTexts(values?.supplied ?? null).flatMap((text) =>
+  const publicTexts = new Set(
+    parseOutput(manifest).objects.flatMap(({ locatedValue }) =>
+      hasSecretKind(locatedValue.value) ? [] : listScalarTexts(locatedValue.value),
+    ),
+  );
+  const joinedPublicTexts = [...publicTexts].join("\n");
+  // Also search for each value's lines, JSON escape and base64 form, since templates indent, quote and encode values.
+  const encodedForms = listScalarTexts(values?.supplied ?? null).flatMap((text) =>
     text.length < minSecretLength ? [] : [...text.split("\n"), JSON.stringify(text).slice(1, -1), Buffer.from(text).toString("base64")],
   );
-  const candidates = [...new Set(forms.map((form) => form.trim()))].filter((form) => form.length >= minSecretLength && !shown.has(form));
-  let searched = 0;
+  const candidates = [...new Set(encodedForms.map((form) => form.trim()))].filter(
+    (form) => form.length >= minSecretLength && !publicTexts.has(form),
+  );
+  let searchedCharacters = 0;
   const isOverLimit = (text: string): boolean => {
-    searched += text.length;
-    return searched > maxSearched;
+    searchedCharacters += text.length;
+    return searchedCharacters > maxSearchedCharacters;
   };
   return (text) =>
-    !shown.has(text) &&
-    candidates.some((one) => isOverLimit(text) || (text.includes(one) && (isOverLimit(allShown) || !allShown.includes(one))));
+    !publicTexts.has(text) &&
+    candidates.some(
+      (candidate) =>
+        isOverLimit(text) || (text.includes(candidate) && (isOverLimit(joinedPublicTexts) || !joinedPublicTexts.includes(candidate))),
+    );
 }
 
-function listTexts(value: Value): readonly string[] {
+function listScalarTexts(value: Value): readonly string[] {
   return listScalars(value).flatMap((scalar) => (typeof scalar === "boolean" ? [] : String(scalar)));
 }

@@ -1,7 +1,7 @@
 /**
- * Line sentinels: a comment after each template line that writes a YAML key or a list item. Helm prints them with those lines, which
- * shows the line that wrote each field.
- * Invariant: a line whose end may become a part of another value gets no sentinel. Its field counts as written by its parent's line.
+ * Line sentinels are comments added after each template line that writes a YAML key or list item. Helm prints them, which shows the line
+ * that wrote each field.
+ * Invariant: a line gets no sentinel if the comment could become part of a value. Its field is attributed to the parent's line.
  */
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
@@ -10,11 +10,11 @@ import { type Line, parseTemplate, type Replacement } from "./templateSyntax.ts"
 
 export interface TemplateLine {
   readonly file: string;
-  /** What is written before the colon; for an item without a key, the whole line. */
+  /** The range of the key before the colon; for a list item without a key, the whole line. */
   readonly key: Range;
-  /** The rest of the line. */
+  /** The range of the rest of the line after the key. */
   readonly value: Range;
-  /** Its value is an action that prints the lines below it. */
+  /** True if the line's value is an action, such as one with `nindent`, whose output goes on the following lines. */
   readonly isBlock?: boolean;
 }
 
@@ -25,18 +25,18 @@ export interface KeyLine extends TemplateLine {
 
 export interface LineSentinels {
   insert(file: ChartFile): readonly Replacement[];
-  /** The line of the first sentinel in a text. */
+  /** Returns the template line that the first sentinel in `text` stands for. */
   find(text: string): TemplateLine | undefined;
 }
 
-const maxLines = 500_000;
+const maxSentinelLines = 500_000;
 
 export function createLineSentinels(): LineSentinels {
   const lines: TemplateLine[] = [];
   return {
     insert: (file) =>
       [...findKeyLines(file).values()]
-        .slice(0, maxLines - lines.length)
+        .slice(0, maxSentinelLines - lines.length)
         .map(({ commentAt, ...line }) => ({ start: commentAt, end: commentAt, text: ` #ownline${lines.push(line) - 1};` })),
     find(text) {
       const id = /#ownline(\d+);/.exec(text)?.[1];
@@ -45,42 +45,50 @@ export function createLineSentinels(): LineSentinels {
   };
 }
 
-/** The lines that can carry a comment. */
+/** Finds the template lines that write a YAML key or list item and can safely take a trailing comment. */
 export const findKeyLines: (file: ChartFile) => ReadonlyMap<Line, KeyLine> = memoize((file) => {
-  const found = new Map<Line, KeyLine>();
+  const keyLines = new Map<Line, KeyLine>();
   let followsJson = false;
   for (const line of parseTemplate(file)) {
-    const isJson = /[,{[]$/.test(line.written.trimEnd());
+    const isJson = /[,{[]$/.test(line.blankedText.trimEnd());
     // JSON has no comments, and its last line looks like YAML.
     const keyLine = isJson || followsJson ? undefined : parseKeyLine(file, line);
-    if (keyLine !== undefined) found.set(line, keyLine);
+    if (keyLine !== undefined) keyLines.set(line, keyLine);
     followsJson = isJson;
   }
-  return found;
+  return keyLines;
 });
 
-const keyOrItem = /^(\s*(?:- +)*)(?:([\w./$-]+|"[^"\n]+"|'[^'\n]+')\s*:(?=\s|$)|- |-$)/;
+const keyOrItemPattern = /^(\s*(?:- +)*)(?:([\w./$-]+|"[^"\n]+"|'[^'\n]+')\s*:(?=\s|$)|- |-$)/;
 
-function parseKeyLine(file: ChartFile, { start, end, written, actions }: Line): KeyLine | undefined {
-  const found = keyOrItem.exec(written);
-  if (found === null || absorbsComment(getText(file), start, end)) return undefined;
-  const [whole, before = "", key] = found;
-  const rest = written.slice(whole.length);
-  const to = start + written.trimEnd().length;
-  const value = { start: Math.min(start + whole.length + (rest.length - rest.trimStart().length), to), end: to };
-  const from = start + before.length;
-  // A value that is printed on lines of its own gets the comment before it.
-  const isBelow = actions.some((one) => one.start === value.start && one.end === value.end && /\bnindent\b/.test(one.code));
+function parseKeyLine(file: ChartFile, { start, end, blankedText, actions }: Line): KeyLine | undefined {
+  const match = keyOrItemPattern.exec(blankedText);
+  if (match === null || absorbsComment(getText(file), start, end)) return undefined;
+  const [matchedText, indentAndDashes = "", key] = match;
+  const valueText = blankedText.slice(matchedText.length);
+  const contentEnd = start + blankedText.trimEnd().length;
+  const value = {
+    start: Math.min(start + matchedText.length + (valueText.length - valueText.trimStart().length), contentEnd),
+    end: contentEnd,
+  };
+  const keyStart = start + indentAndDashes.length;
+  // If the value is printed on the following lines, insert the comment before the value's action.
+  const isValueBelow = actions.some(
+    (action) => action.start === value.start && action.end === value.end && /\bnindent\b/.test(action.code),
+  );
   return {
     file: file.file,
-    key: { start: from, end: key === undefined ? to : from + key.length },
+    key: { start: keyStart, end: key === undefined ? contentEnd : keyStart + key.length },
     value,
-    isBlock: isBelow,
-    commentAt: isBelow ? value.start : end,
+    isBlock: isValueBelow,
+    commentAt: isValueBelow ? value.start : end,
   };
 }
 
-/** A trimming action joins the comment to the value, and a comment ends a scalar that continues on the next line. */
+/**
+ * Whether a trailing comment would corrupt the line's value: `-}}` joins the comment to the value, and a comment cuts off a scalar that
+ * continues on the next line.
+ */
 function absorbsComment(text: string, start: number, end: number): boolean {
   if (/-\}\}\s*$/.test(text.slice(Math.max(start, end - 20), end))) return true;
   const line = text.slice(start, end);

@@ -14,77 +14,89 @@ import type { WrittenValue } from "./values.ts";
 import { findValueUsage } from "./valueUsage.ts";
 import { type HelmObject, matchObjects, parseOutput } from "./yaml.ts";
 
-const maxAttempts = 8;
+const maxTraceAttempts = 8;
 
-/** The sources of each object in `output`. The first traced runs start at once, beside the run that makes `output`. */
+/**
+ * Finds the source of each field of each object in `output`. The first traced runs start immediately, in parallel with the run that
+ * produces `output`.
+ */
 export async function traceFields(
   output: Promise<string>,
   inputs: HelmInputs,
   run: HelmRun,
 ): Promise<readonly RenderedObject["sources"][]> {
   const { chart, templates, layers } = inputs;
-  const parsing = output.then((text) => parseOutput(text).objects);
+  const plainObjectsPromise = output.then((text) => parseOutput(text).objects);
 
-  /** A sentinel can make a template fail. The next attempt leaves out those that Helm's error names. */
+  /** Runs Helm with sentinels. A sentinel can make a template fail, so each retry omits the sentinels that Helm's error points to. */
   async function runTraced<T>(
-    instrument: (rejected: ReadonlySet<T>) => RunChanges | undefined,
+    instrument: (rejectedTargets: ReadonlySet<T>) => RunChanges | undefined,
     findRejected: (stderr: string) => readonly T[],
   ): Promise<readonly (HelmObject | undefined)[]> {
     const rejected = new Set<T>();
-    for (let attempt = 0; attempt < maxAttempts; attempt++) {
+    for (let attempt = 0; attempt < maxTraceAttempts; attempt++) {
       const changes = instrument(rejected);
       if (changes === undefined) break;
-      const [result, objects] = await Promise.all([run(changes), parsing]);
+      const [result, objects] = await Promise.all([run(changes), plainObjectsPromise]);
       if ("output" in result) return matchObjects(objects, parseOutput(result.output, objects).objects);
-      const before = rejected.size;
-      for (const one of findRejected(result.stderr)) rejected.add(one);
-      if (rejected.size === before) break;
+      const previousCount = rejected.size;
+      for (const rejectedTarget of findRejected(result.stderr)) rejected.add(rejectedTarget);
+      if (rejected.size === previousCount) break;
     }
     return [];
   }
 
-  const lines = createLineSentinels();
-  const edits = [...templates].flatMap(([name, file]) => lines.insert(file).map((edit) => ({ name, ...edit })));
-  const tracingLines = runTraced<string>(
-    (rejected) => ({ edits: edits.filter(({ name }) => !rejected.has(name)) }),
+  const lineSentinels = createLineSentinels();
+  const edits = [...templates].flatMap(([name, file]) => lineSentinels.insert(file).map((edit) => ({ name, ...edit })));
+  const lineTraceRun = runTraced<string>(
+    (rejectedTemplates) => ({ edits: edits.filter(({ name }) => !rejectedTemplates.has(name)) }),
     (stderr) => findNamedTemplates(stderr).flatMap(({ printed }) => findTemplate(chart, printed)?.name ?? []),
   );
 
-  const lenient = disableFailCalls(inputs);
-  const values = createValueSentinels();
-  const tracingValues = selectValues(inputs).map((select) =>
+  const disableFailEdits = disableFailCalls(inputs);
+  const valueSentinels = createValueSentinels();
+  const valueTraceRuns = listValueSelectors(inputs).map((select) =>
     runTraced<YamlNode>(
-      (rejected) => {
-        const contents = new Map<string, string>();
+      (rejectedNodes) => {
+        const contentByLayer = new Map<string, string>();
         for (const layer of layers) {
-          const content = values.insert(layer, (value) => select(value) && !rejected.has(value.part.node));
-          if (content !== undefined) contents.set(layer.name, content);
+          const content = valueSentinels.insert(layer, (value) => select(value) && !rejectedNodes.has(value.locatedValue.node));
+          if (content !== undefined) contentByLayer.set(layer.name, content);
         }
-        return contents.size === 0 ? undefined : { values: contents, edits: lenient };
+        return contentByLayer.size === 0 ? undefined : { values: contentByLayer, edits: disableFailEdits };
       },
-      (stderr) => values.findAll(stderr).map(({ part }) => part.node),
+      (stderr) => valueSentinels.findAll(stderr).map(({ locatedValue }) => locatedValue.node),
     ),
   );
 
-  const [objects, withLines, ...withValues] = await Promise.all([parsing, tracingLines, ...tracingValues]);
+  const [objects, lineTracedObjects, ...objectsPerValueRun] = await Promise.all([plainObjectsPromise, lineTraceRun, ...valueTraceRuns]);
   const [getLocator, search] = [createLocator(inputs), createValueSearch(inputs)];
   return objects.map((object, index) => {
-    const twins = withValues.flatMap((all) => all[index] ?? []).filter((twin) => twin !== object);
-    return locateFields(object, withLines[index], twins, { lines, values, search, locator: getLocator(object.template) });
+    const valueTracedObjects = objectsPerValueRun
+      .flatMap((runObjects) => runObjects[index] ?? [])
+      .filter((tracedObject) => tracedObject !== object);
+    return locateFields(object, lineTracedObjects[index], valueTracedObjects, {
+      lines: lineSentinels,
+      values: valueSentinels,
+      search,
+      locator: getLocator(object.template),
+    });
   });
 }
 
-/** The values that get a sentinel, for each run. */
-function selectValues({ templates }: HelmInputs): readonly ((value: WrittenValue) => boolean)[] {
-  const { compared, counts, defaulted } = findValueUsage(templates);
-  const isCount = ({ name, parent, part }: WrittenValue): boolean =>
-    typeof part.value === "number" && (counts.has(name) || (parent !== undefined && counts.has(parent.name)));
-  // Whole objects among the values are matched by their kind.
-  const isSafe = (value: WrittenValue): boolean =>
-    isTraceable(value.part.value) && !["apiVersion", "kind"].includes(value.name) && !isCount(value);
+/** Returns one predicate per traced run, which selects the values that get a sentinel in that run. */
+function listValueSelectors({ templates }: HelmInputs): readonly ((value: WrittenValue) => boolean)[] {
+  const { comparedKeys, countKeys, defaultedKeys } = findValueUsage(templates);
+  const isCount = ({ name, parent, locatedValue }: WrittenValue): boolean =>
+    typeof locatedValue.value === "number" && (countKeys.has(name) || (parent !== undefined && countKeys.has(parent.name)));
+  // Values can hold whole Kubernetes objects. Those are matched between runs by kind, so `apiVersion` and `kind` get no sentinel.
+  const canTakeSentinel = (value: WrittenValue): boolean =>
+    isTraceable(value.locatedValue.value) && !["apiVersion", "kind"].includes(value.name) && !isCount(value);
   return [
-    isSafe,
-    ...(compared.size > 0 ? [(value: WrittenValue): boolean => isSafe(value) && (isVersion(value) || !compared.has(value.name))] : []),
-    ({ name, part }) => isEmpty(part.value) && defaulted.has(name),
+    canTakeSentinel,
+    ...(comparedKeys.size > 0
+      ? [(value: WrittenValue): boolean => canTakeSentinel(value) && (isVersion(value) || !comparedKeys.has(value.name))]
+      : []),
+    ({ name, locatedValue }) => isEmpty(locatedValue.value) && defaultedKeys.has(name),
   ];
 }

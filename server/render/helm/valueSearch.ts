@@ -7,107 +7,130 @@ import { type ChartFile, getText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 import type { TemplateLine } from "./templateLines.ts";
 import { findValueReferences, listActions, readKeyword } from "./templateSyntax.ts";
-import { findValue, listChildren, listKeys, listRoots, mayBeSetByFlag, qualifyKeys, startsWith, type WrittenValue } from "./values.ts";
+import {
+  findValue,
+  listChildren,
+  listKeys,
+  listRootValues,
+  mayBeSetByFlag,
+  qualifyKeys,
+  startsWithKeys,
+  type WrittenValue,
+} from "./values.ts";
 
 export interface ValueSearch {
-  /** The value that a line names and that equals what it rendered. If the line computes its key, the field's name counts too. */
-  findOnLine(line: TemplateLine, name: string, rendered: Value, scope: ChartScope | undefined): WrittenValue | undefined;
+  /**
+   * Finds the value that a template line refers to and that equals the rendered value. If the line computes its key, a value named like the
+   * field also qualifies.
+   */
+  findOnLine(line: TemplateLine, name: string, renderedValue: Value, scope: ChartScope | undefined): WrittenValue | undefined;
   /** The only value that a line computes its output from, such as the name of a resources preset. */
   findArgument(line: TemplateLine, scope: ChartScope | undefined): WrittenValue | undefined;
   /** The keys of the value that a line prints with a fallback, as in `.Values.replicas | default 1`. */
-  findDefaulted(line: TemplateLine, scope: ChartScope | undefined): readonly string[] | undefined;
-  /** For the first line of a conditional block, the user's value that the condition tests, such as `persistence.enabled`. */
-  findSwitch(line: TemplateLine, scope: ChartScope | undefined): WrittenValue | undefined;
-  /** The effective value with this last key, where there is only one. */
+  findDefaultedKeys(line: TemplateLine, scope: ChartScope | undefined): readonly string[] | undefined;
+  /** If the line starts a conditional block, finds the user's value that the condition tests, such as `persistence.enabled`. */
+  findEnablingValue(line: TemplateLine, scope: ChartScope | undefined): WrittenValue | undefined;
+  /** Finds the effective value whose last key is `name`; undefined unless there is exactly one. */
   findByName(name: string, scope: ChartScope | undefined): WrittenValue | undefined;
 }
 
 export function createValueSearch({ templates, layers, release }: HelmInputs): ValueSearch {
-  const files = new Map([...templates.values()].map((file) => [file.file, file]));
-  const byName = groupBy(layers.flatMap(listRoots).flatMap(listScalars), ({ name }) => name);
+  const templatesByFile = new Map([...templates.values()].map((file) => [file.file, file]));
+  const scalarsByName = groupBy(layers.flatMap(listRootValues).flatMap(listScalars), ({ name }) => name);
   const getQualifiedKeys = (value: WrittenValue): readonly string[] => qualifyKeys(value.layer.scope, listKeys(value));
 
-  function findEffective(name: string, scope: ChartScope | undefined): readonly WrittenValue[] {
-    const visible = (byName.get(name) ?? [])
+  function findEffectiveValues(name: string, scope: ChartScope | undefined): readonly WrittenValue[] {
+    const valuesInScope = (scalarsByName.get(name) ?? [])
       .slice(-maxCandidates)
-      .filter((value) => startsWith(getQualifiedKeys(value), scope?.valuesPath ?? []));
-    return [...new Map(visible.map((value) => [JSON.stringify(getQualifiedKeys(value)), value])).values()];
+      .filter((value) => startsWithKeys(getQualifiedKeys(value), scope?.valuesPath ?? []));
+    return [...new Map(valuesInScope.map((value) => [JSON.stringify(getQualifiedKeys(value)), value])).values()];
   }
 
-  /** The actions of a line, and for a variable or a dot in them the action that last set it. */
-  function readCode({ file, value }: TemplateLine): readonly string[] {
-    const template = files.get(file);
+  /** Returns the code of a line's actions, followed by the action that last set each variable or `.` that they use. */
+  function readLineActions({ file, value }: TemplateLine): readonly string[] {
+    const template = templatesByFile.get(file);
     const actions = template === undefined ? [] : listActions(template);
-    const own = actions.filter(({ start, end, prints }) => prints && start >= value.start && end <= value.end).map(({ code }) => code);
-    const setters = own.flatMap((code) => [
+    const lineActions = actions
+      .filter(({ start, end, hasOutput }) => hasOutput && start >= value.start && end <= value.end)
+      .map(({ code }) => code);
+    const setterMarkers = lineActions.flatMap((code) => [
       ...(code.match(/\$\w+(?![\w.])/g) ?? []).map((name) => `${name} :=`),
       ...(/[ {]\.[ }|]/.test(code) ? ["with "] : []),
     ]);
     return [
-      ...own,
-      ...setters.flatMap((text) => actions.findLast(({ end, code }) => end <= value.start && code.includes(text))?.code ?? []),
+      ...lineActions,
+      ...setterMarkers.flatMap((text) => actions.findLast(({ end, code }) => end <= value.start && code.includes(text))?.code ?? []),
     ];
   }
 
   function hasComputedKey({ file, key }: TemplateLine): boolean {
-    const template = files.get(file);
+    const template = templatesByFile.get(file);
     return template !== undefined && listActions(template).some(({ start, end }) => start === key.start && end === key.end);
   }
 
   return {
-    findOnLine(line, name, rendered, scope) {
-      const code = readCode(line).join(" ");
-      const isEqual = ({ part }: WrittenValue): boolean => !isList(part.value) && String(part.value) === String(rendered);
-      const named = findValueReferences(code)
+    findOnLine(line, name, renderedValue, scope) {
+      const code = readLineActions(line).join(" ");
+      const isEqual = ({ locatedValue }: WrittenValue): boolean =>
+        !isList(locatedValue.value) && String(locatedValue.value) === String(renderedValue);
+      const referencedValue = findValueReferences(code)
         .flatMap((keys) => findValue(layers, qualifyKeys(scope, keys)) ?? [])
         .find(isEqual);
-      if (named !== undefined) return named;
-      const relative = (code.match(/[$.][\w.]*/g) ?? []).filter((chain) => !/\.[A-Z]/.test(chain) && chain.includes("."));
-      const names = relative.map((chain) => chain.slice(chain.lastIndexOf(".") + 1));
+      if (referencedValue !== undefined) return referencedValue;
+      const relativeReferences = (code.match(/[$.][\w.]*/g) ?? []).filter((chain) => !/\.[A-Z]/.test(chain) && chain.includes("."));
+      const names = relativeReferences.map((chain) => chain.slice(chain.lastIndexOf(".") + 1));
       const candidates = [...names, ...(name !== "" && hasComputedKey(line) ? [name] : [])]
-        .flatMap((one) => findEffective(one, scope))
+        .flatMap((candidateName) => findEffectiveValues(candidateName, scope))
         .filter(isEqual);
       return candidates.length === 1 ? candidates[0] : undefined;
     },
     findArgument(line, scope) {
-      const [keys, other] = findValueReferences(readCode(line).join(" "));
-      return keys && other === undefined ? findValue(layers, qualifyKeys(scope, keys)) : undefined;
+      const [keys, secondReference] = findValueReferences(readLineActions(line).join(" "));
+      return keys && secondReference === undefined ? findValue(layers, qualifyKeys(scope, keys)) : undefined;
     },
-    findDefaulted(line, scope) {
-      const [code = "", other] = readCode(line);
-      const isPlain =
+    findDefaultedKeys(line, scope) {
+      const [code = "", secondAction] = readLineActions(line);
+      const isSimpleDefault =
         /^\{\{-? *(?:\$?\.Values[.\w]+ *\| *default (?:[\w.]+|" *")|default (?:[\w.]+|" *") \$?\.Values[.\w]+) *(?:\| *quote *)?\}\}$/.test(
           code,
         );
-      const [keys, second] = findValueReferences(code);
-      const isWhole = other === undefined && code.length === line.value.end - line.value.start;
-      if (!isPlain || !isWhole || keys === undefined || second !== undefined) return undefined;
-      // A flag or a stored value would win over an edit of the files.
-      const qualified = qualifyKeys(scope, keys);
-      return mayBeSetByFlag(release, qualified) || findValue(layers, qualified)?.layer.storedIn ? undefined : qualified;
+      const [keys, secondReference] = findValueReferences(code);
+      const isWholeValue = secondAction === undefined && code.length === line.value.end - line.value.start;
+      if (!isSimpleDefault || !isWholeValue || keys === undefined || secondReference !== undefined) return undefined;
+      // A `--set` flag or a stored value would override an edit of the values files, so return no keys to edit.
+      const qualifiedKeys = qualifyKeys(scope, keys);
+      return mayBeSetByFlag(release, qualifiedKeys) || findValue(layers, qualifiedKeys)?.layer.storedRelease ? undefined : qualifiedKeys;
     },
-    findSwitch({ file, key }, scope) {
-      const template = files.get(file);
-      const tested = template === undefined ? [] : readConditionsBefore(template, key.start).flatMap(findValueReferences);
-      return tested
+    findEnablingValue({ file, key }, scope) {
+      const template = templatesByFile.get(file);
+      const testedKeyPaths = template === undefined ? [] : readConditionsBefore(template, key.start).flatMap(findValueReferences);
+      return testedKeyPaths
         .flatMap((keys) => findValue(layers, qualifyKeys(scope, keys)) ?? [])
-        .find((one) => !isMap(one.part.value) && (one.layer.scope === undefined || mayBeSetByFlag(release, getQualifiedKeys(one))));
+        .find(
+          (testedValue) =>
+            !isMap(testedValue.locatedValue.value) &&
+            (testedValue.layer.scope === undefined || mayBeSetByFlag(release, getQualifiedKeys(testedValue))),
+        );
     },
     findByName(name, scope) {
-      const [only, other] = name === "" ? [] : findEffective(name, scope);
-      return other === undefined ? only : undefined;
+      const [firstMatch, secondMatch] = name === "" ? [] : findEffectiveValues(name, scope);
+      return secondMatch === undefined ? firstMatch : undefined;
     },
   };
 }
 
 const maxCandidates = 200;
 
-/** If a branch of an `if` begins right before the offset, its condition and those of the branches before it. */
+/** If a branch of an `if` begins right before the offset, returns its condition and the conditions of the earlier branches. */
 function readConditionsBefore(template: ChartFile, offset: number): readonly string[] {
   const actions = listActions(template);
   const index = actions.findLastIndex(({ end }) => end <= offset);
-  const last = actions[index];
-  if (last === undefined || !["if", "else"].includes(readKeyword(last) ?? "") || getText(template).slice(last.end, offset).trim() !== "")
+  const precedingAction = actions[index];
+  if (
+    precedingAction === undefined ||
+    !["if", "else"].includes(readKeyword(precedingAction) ?? "") ||
+    getText(template).slice(precedingAction.end, offset).trim() !== ""
+  )
     return [];
   const conditions: string[] = [];
   let depth = 0;
@@ -122,7 +145,9 @@ function readConditionsBefore(template: ChartFile, offset: number): readonly str
 }
 
 function listScalars(parent: WrittenValue): readonly WrittenValue[] {
-  const { part, layer } = parent;
-  if (isMap(part.value)) return [...listChildren(parent).values()].flatMap(listScalars);
-  return isList(part.value) ? listItems(part).flatMap((item) => listScalars({ part: item, name: "", parent, layer })) : [parent];
+  const { locatedValue, layer } = parent;
+  if (isMap(locatedValue.value)) return [...listChildren(parent).values()].flatMap(listScalars);
+  return isList(locatedValue.value)
+    ? listItems(locatedValue).flatMap((item) => listScalars({ locatedValue: item, name: "", parent, layer }))
+    : [parent];
 }

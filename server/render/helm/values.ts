@@ -1,4 +1,4 @@
-/** The values of a release as layers, and where the effective value of a key is written. */
+/** Represents a release's values as layers, one per values file, and finds where the effective value of a key is written. */
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
@@ -12,35 +12,38 @@ import type { Release, UnknownValues } from "./release.ts";
 import { parseFile } from "./yaml.ts";
 
 export interface ValuesLayer {
-  /** Its path in Helm's working folder. */
+  /** The layer's file path in Helm's temporary working folder. */
   readonly name: string;
-  /** What Helm reads. */
+  /** The text that is passed to Helm for this layer. */
   readonly content: string;
-  /** The file that it is written in, and that file's text. Both are empty for unknown and stored values. */
+  /** The source file that defines these values, and that file's text. Both are empty for unknown and stored values. */
   readonly file: string;
   readonly text: string;
-  /** The chart that it comes with; undefined for the user's values. */
+  /** The chart or subchart that these values ship with; undefined for the user's values. */
   readonly scope?: ChartScope | undefined;
   readonly unknown?: UnknownValues;
   /** For stored values, the release that they come from. */
-  readonly storedIn?: StoredRelease;
-  /** Parsed on demand: a check without findings does not need them. */
+  readonly storedRelease?: StoredRelease;
+  /** The layer's YAML documents. Parsed on demand, since a check without findings does not need them. */
   documents(): readonly LocatedValue[];
 }
 
-/** A value with the maps and lists around it. */
+/** A value in a values layer, linked to the map or list that contains it. */
 export interface WrittenValue {
-  readonly part: LocatedValue;
-  /** Empty for a list item and for a document. */
+  readonly locatedValue: LocatedValue;
+  /** The value's key in its parent map; empty for a list item and for a document's root. */
   readonly name: string;
   readonly parent: WrittenValue | undefined;
   readonly layer: ValuesLayer;
 }
 
-/** Rules treat a value in angle brackets as a placeholder. */
-export const unknownValue = "<made by Helm>";
+/** Stands in for a value that is unknown offline. Rules treat any value in angle brackets as a placeholder. */
+export const unknownValuePlaceholder = "<made by Helm>";
 
-/** Later layers win: the defaults of subcharts, those of the chart, then the release's values. Throws `Refused`. */
+/**
+ * Reads a release's values layers in increasing precedence: the subcharts' defaults, the chart's defaults, then the release's values.
+ * Throws `Refused`.
+ */
 export async function readValues(release: Release, chart: Chart, { reader, top }: LoadOptions): Promise<readonly ValuesLayer[]> {
   const layers = chart.scopes.toReversed().flatMap((scope) => {
     const file = chart.files.get(`${scope.folder}values.yaml`);
@@ -55,8 +58,8 @@ export async function readValues(release: Release, chart: Chart, { reader, top }
       const { part, text } = source;
       layers.push({ name, content: printJson(part.value), file: part.text.file, text, documents: () => [part] });
     } else if ("unknown" in source) {
-      const strings = (source.paths ?? []).filter((keys) => typeof (findValue(layers, keys)?.part.value ?? "") === "string");
-      const content = printJson(strings.reduce<Value>(setPlaceholder, new Map()));
+      const stringKeyPaths = (source.paths ?? []).filter((keys) => typeof (findValue(layers, keys)?.locatedValue.value ?? "") === "string");
+      const content = printJson(stringKeyPaths.reduce<Value>(setPlaceholder, new Map()));
       layers.push({ name, content, file: "", text: "", unknown: source, documents: () => [] });
     } else {
       try {
@@ -76,48 +79,51 @@ function createLayer(name: string, file: ChartFile, scope?: ChartScope): ValuesL
   return { name, content: getText(file), file: file.file, text: getText(file), scope, documents: () => parseFile(file) };
 }
 
-function setPlaceholder(value: Value, [key, ...rest]: readonly string[]): Value {
-  if (key === undefined) return unknownValue;
+function setPlaceholder(value: Value, [key, ...remainingKeys]: readonly string[]): Value {
+  if (key === undefined) return unknownValuePlaceholder;
   const map = new Map(isMap(value) ? value : []);
-  return map.set(key, setPlaceholder(map.get(key) ?? null, rest));
+  return map.set(key, setPlaceholder(map.get(key) ?? null, remainingKeys));
 }
 
-export const listRoots: (layer: ValuesLayer) => readonly WrittenValue[] = memoize((layer) =>
-  layer.documents().map((part) => ({ part, name: "", parent: undefined, layer })),
+export const listRootValues: (layer: ValuesLayer) => readonly WrittenValue[] = memoize((layer) =>
+  layer.documents().map((part) => ({ locatedValue: part, name: "", parent: undefined, layer })),
 );
 
 export const listChildren: (parent: WrittenValue) => ReadonlyMap<string, WrittenValue> = memoize(
-  (parent) => new Map([...getFields(parent.part)].map(([name, part]) => [name, { part, name, parent, layer: parent.layer }])),
+  (parent) =>
+    new Map([...getFields(parent.locatedValue)].map(([name, part]) => [name, { locatedValue: part, name, parent, layer: parent.layer }])),
 );
 
 /** The value at these keys of the release's values, in the last layer that sets it. */
 export function findValue(layers: readonly ValuesLayer[], keys: readonly string[]): WrittenValue | undefined {
   for (const layer of layers.toReversed()) {
     const prefix = layer.scope?.valuesPath ?? [];
-    if (!startsWith(keys, prefix)) continue;
-    for (const root of listRoots(layer).toReversed()) {
-      const found = keys.slice(prefix.length).reduce<WrittenValue | undefined>((at, key) => at && listChildren(at).get(key), root);
-      if (found !== undefined) return found;
+    if (!startsWithKeys(keys, prefix)) continue;
+    for (const root of listRootValues(layer).toReversed()) {
+      const writtenValue = keys
+        .slice(prefix.length)
+        .reduce<WrittenValue | undefined>((parentValue, key) => parentValue && listChildren(parentValue).get(key), root);
+      if (writtenValue !== undefined) return writtenValue;
     }
   }
   return undefined;
 }
 
-/** The keys that lead to a value within its own layer; an empty one stands for a list item. */
+/** Returns the key path of a value within its own layer. An empty key stands for a list item. */
 export function listKeys({ parent, name }: WrittenValue): readonly string[] {
   return parent === undefined ? [] : [...listKeys(parent), name];
 }
 
-/** The keys in the release's values of what a template of this scope calls `.Values.KEYS`. */
+/** Converts a key path under `.Values` in a subchart's template to the key path in the release's values. */
 export function qualifyKeys(scope: ChartScope | undefined, keys: readonly string[]): readonly string[] {
   return scope === undefined || keys[0] === "global" ? keys : [...scope.valuesPath, ...keys];
 }
 
-/** Flags such as `--set` are not parsed, but one that sets a value has to spell its keys. */
+/** Whether a flag such as `--set` may set the value at `keys`. Flags are not parsed, so any flag that contains all the keys counts. */
 export function mayBeSetByFlag({ flags }: Release, keys: readonly string[]): boolean {
   return flags.some((flag) => keys.every((key) => flag.includes(key)));
 }
 
-export function startsWith(keys: readonly string[], prefix: readonly string[]): boolean {
+export function startsWithKeys(keys: readonly string[], prefix: readonly string[]): boolean {
   return prefix.every((key, index) => key === keys[index]);
 }

@@ -7,29 +7,36 @@ import type { HelmInputs } from "./model.ts";
 import { findValue } from "./values.ts";
 
 export interface OfflineSchema {
-  /** Accepts at least what the original does. */
+  /** The schema without external references. It accepts every value that the original schema accepts. */
   readonly text: string;
   readonly isComplete: boolean;
 }
 
-/** Case-insensitive, as some file systems are. */
+/** Whether the file is a values.schema.json. The match is case-insensitive, as some file systems are. */
 export function isSchemaFile(name: string): boolean {
   return /(?:^|\/)values\.schema\.json$/i.test(name);
 }
 
-const builtInDraft = /^https?:\/\/json-schema\.org\/(?:draft-0[467]\/|draft\/(?:2019-09|2020-12)\/)?schema#?$/;
-const references: ReadonlySet<string> = new Set(["$ref", "$dynamicRef", "$recursiveRef"]);
-/** Below these, a subschema that accepts more can make the whole accept less. */
-const nonMonotonic: ReadonlySet<string> = new Set(["not", "oneOf", "if", "maxContains", "unevaluatedProperties", "unevaluatedItems"]);
+const builtInDraftPattern = /^https?:\/\/json-schema\.org\/(?:draft-0[467]\/|draft\/(?:2019-09|2020-12)\/)?schema#?$/;
+const referenceKeywords: ReadonlySet<string> = new Set(["$ref", "$dynamicRef", "$recursiveRef"]);
+/** Under these keywords, loosening a subschema can make the whole schema stricter, so removing a reference is not safe. */
+const nonMonotonicKeywords: ReadonlySet<string> = new Set([
+  "not",
+  "oneOf",
+  "if",
+  "maxContains",
+  "unevaluatedProperties",
+  "unevaluatedItems",
+]);
 
 export const makeOfflineSchema: (file: ChartFile) => OfflineSchema = memoize(({ content }) => {
   let [isComplete, isMonotonic] = [true, true];
   const sanitize = (key: string, value: unknown): unknown => {
-    if (nonMonotonic.has(key)) isMonotonic = false;
+    if (nonMonotonicKeywords.has(key)) isMonotonic = false;
     if (typeof value !== "string") return value;
-    const isExternal = (references.has(key) && !value.startsWith("#")) || (key === "$schema" && !builtInDraft.test(value));
+    const isExternal = (referenceKeywords.has(key) && !value.startsWith("#")) || (key === "$schema" && !builtInDraftPattern.test(value));
     if (isExternal) isComplete = false;
-    // An id changes the address against which local references are resolved.
+    // Remove `$id` and `id` too, since they change the base URL against which local references are resolved.
     return isExternal || key === "$id" || key === "id" ? undefined : value;
   };
   try {
@@ -44,36 +51,43 @@ export function isSchemaFailure(stderr: string): boolean {
   return stderr.includes("values don't meet the specifications") || /^- at '/m.test(stderr);
 }
 
-/** The violations that Helm printed, each at the user's value. */
+/** Parses the schema violations that Helm printed, and locates each at the value in the user's files. */
 export function parseViolations(stderr: string, { chart, layers }: HelmInputs): NonNullable<Rendering["errors"]> {
-  let prefix: readonly string[] = [];
+  let subchartKeys: readonly string[] = [];
   return stderr.split("\n").flatMap((line) => {
-    if (/^[\w.-]+:$/.test(line)) prefix = chart.scopes.find(({ valuesPath }) => `${valuesPath.at(-1)}:` === line)?.valuesPath ?? [];
+    if (/^[\w.-]+:$/.test(line)) subchartKeys = chart.scopes.find(({ valuesPath }) => `${valuesPath.at(-1)}:` === line)?.valuesPath ?? [];
     // Before 3.18.5, Helm prints dotted paths.
-    const [, jsonPointer, dotted, problem] = /^- (?:at '([^']*)'|([^\s:]+)): (.*)$/.exec(line) ?? [];
+    const [, jsonPointer, dottedPath, problem] = /^- (?:at '([^']*)'|([^\s:]+)): (.*)$/.exec(line) ?? [];
     if (problem === undefined) return [];
-    const inChart =
+    const keysInChart =
       jsonPointer
         ?.split("/")
         .slice(1)
-        .map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~")) ?? (dotted ?? "").split(".");
-    const extra = /^additional propert(?:y|ies) '?([^' ]+)/i.exec(problem)?.[1];
-    const keys = [...prefix, ...inChart.filter((key) => key !== "(root)"), ...(extra === undefined ? [] : [extra])];
-    const editable = layers.filter(({ scope }) => scope?.isReadOnly !== true);
-    const nearest = keys.flatMap((_, index) => findValue(editable, keys.slice(0, index + 1)) ?? []).at(-1);
-    const location = nearest === undefined || nearest.layer.storedIn ? undefined : locateValue(nearest.part);
+        .map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~")) ?? (dottedPath ?? "").split(".");
+    const unexpectedKey = /^additional propert(?:y|ies) '?([^' ]+)/i.exec(problem)?.[1];
+    const keys = [
+      ...subchartKeys,
+      ...keysInChart.filter((key) => key !== "(root)"),
+      ...(unexpectedKey === undefined ? [] : [unexpectedKey]),
+    ];
+    const editableLayers = layers.filter(({ scope }) => scope?.isReadOnly !== true);
+    const nearestValue = keys.flatMap((_, index) => findValue(editableLayers, keys.slice(0, index + 1)) ?? []).at(-1);
+    const location = nearestValue === undefined || nearestValue.layer.storedRelease ? undefined : locateValue(nearestValue.locatedValue);
     const { file, range } = location === undefined ? chart.declaredAt : { file: location.file, range: location.key ?? location.value };
     const subject = keys.length === 0 ? "the values" : keys.join(".");
     return {
       keys,
-      message: `values.schema.json rejects ${subject} (${extra === undefined ? describeProblem(problem) : "no such value"})`,
+      message: `values.schema.json rejects ${subject} (${unexpectedKey === undefined ? describeProblem(problem) : "no such value"})`,
       file,
       range,
     };
   });
 }
 
-/** Only messages that never quote the value are passed on: it may be a password. */
+/**
+ * Describes a schema violation without the offending value, which may be a password. Only messages that never quote the value are passed on
+ * unchanged.
+ */
 function describeProblem(problem: string): string {
   if (/^(?:got \w+, want |missing propert|value must be |Invalid type\.|\S+ is required$|\S+ must be one of)/.test(problem))
     return problem.slice(0, 200);

@@ -1,9 +1,9 @@
-/** Parses the YAML that Helm reads and prints. Helm reports invalid input itself, and accepts duplicate keys. */
+/** Parses the YAML that Helm reads and prints. Like Helm, it accepts duplicate keys. Invalid input is left for Helm to report. */
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { readTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
+import { parseDocumentTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { evaluate } from "../../../shared/yaml/evaluate.ts";
+import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems, locateWholeFile, type TextLocation } from "../locatedValues.ts";
@@ -11,8 +11,8 @@ import { type ChartFile, getText } from "./chartFiles.ts";
 
 /** An object as Helm prints it. */
 export interface HelmObject {
-  readonly part: LocatedValue;
-  /** The document that the part's offsets refer to. */
+  readonly locatedValue: LocatedValue;
+  /** The text of the YAML document that the offsets in `locatedValue` refer to. */
   readonly text: string;
   /** The source template, such as "shop/templates/deployment.yaml". */
   readonly template: string;
@@ -21,7 +21,7 @@ export interface HelmObject {
 export interface HelmOutput {
   readonly objects: readonly HelmObject[];
   /** The templates whose output could not be parsed. */
-  readonly unreadable: readonly string[];
+  readonly unparsableTemplates: readonly string[];
 }
 
 /** The valid, non-empty documents of a file. */
@@ -33,65 +33,73 @@ export const parseFile: (file: ChartFile) => readonly LocatedValue[] = memoize((
   });
 });
 
-/** Documents that are also in `previous` are not parsed again. */
-export function parseOutput(output: string, previous: readonly HelmObject[] = []): HelmOutput {
-  const parsed = groupBy(previous, ({ text }) => text);
-  const unreadable: string[] = [];
+/** Parses Helm's output into objects. Documents that are identical in `previousObjects` are not parsed again. */
+export function parseOutput(output: string, previousObjects: readonly HelmObject[] = []): HelmOutput {
+  const previousByText = groupBy(previousObjects, ({ text }) => text);
+  const unparsableTemplates: string[] = [];
   let template = "";
   const objects = splitDocuments(output).flatMap(({ text }) => {
-    // A file in crds/ has one such comment for all its documents.
+    // A file in crds/ has one `# Source:` comment for all its documents, so a document without one keeps the previous template.
     template = /^# Source: (.*)$/m.exec(text)?.[1] ?? template;
-    const same = parsed.get(text);
-    if (same?.length === 1) return same;
+    const previousMatches = previousByText.get(text);
+    if (previousMatches?.length === 1) return previousMatches;
     const roots = parseDocument(text, locateWholeFile("", text));
-    if (roots === undefined) unreadable.push(template);
-    return (roots ?? []).flatMap(flattenList).map((part) => ({ part, text, template }));
+    if (roots === undefined) unparsableTemplates.push(template);
+    return (roots ?? []).flatMap(flattenList).map((part) => ({ locatedValue: part, text, template }));
   });
-  return { objects, unreadable };
+  return { objects, unparsableTemplates };
 }
 
-/** For each object, the same one in another run's output. */
-export function matchObjects(objects: readonly HelmObject[], others: readonly HelmObject[]): readonly (HelmObject | undefined)[] {
-  const kindKey = ({ part, template }: HelmObject): string => `${template} ${stringAt(part.value, "kind")}`;
-  const nameKey = (one: HelmObject): string =>
-    [kindKey(one), ...["namespace", "name"].map((key) => stringAt(one.part.value, "metadata", key))].join(" ");
-  const [ownByKind, othersByKind, othersByName] = [groupBy(objects, kindKey), groupBy(others, kindKey), groupBy(others, nameKey)];
-  return objects.map((one) => {
-    const [own = [], theirs = []]: readonly (readonly HelmObject[] | undefined)[] = [
-      ownByKind.get(kindKey(one)),
-      othersByKind.get(kindKey(one)),
+/** Finds each object's counterpart in the output of another run of Helm. */
+export function matchObjects(objects: readonly HelmObject[], otherRunObjects: readonly HelmObject[]): readonly (HelmObject | undefined)[] {
+  const getKindKey = ({ locatedValue, template }: HelmObject): string => `${template} ${stringAt(locatedValue.value, "kind")}`;
+  const getNameKey = (object: HelmObject): string =>
+    [getKindKey(object), ...["namespace", "name"].map((key) => stringAt(object.locatedValue.value, "metadata", key))].join(" ");
+  const [objectsByKind, othersByKind, othersByName] = [
+    groupBy(objects, getKindKey),
+    groupBy(otherRunObjects, getKindKey),
+    groupBy(otherRunObjects, getNameKey),
+  ];
+  return objects.map((object) => {
+    const [sameKindObjects = [], sameKindInOtherRun = []]: readonly (readonly HelmObject[] | undefined)[] = [
+      objectsByKind.get(getKindKey(object)),
+      othersByKind.get(getKindKey(object)),
     ];
-    const named = othersByName.get(nameKey(one));
-    // A sentinel or a random value may be a part of the name.
-    return named?.length === 1 ? named[0] : own.length === theirs.length ? theirs[own.indexOf(one)] : undefined;
+    const sameNameInOtherRun = othersByName.get(getNameKey(object));
+    // If the name does not identify one object, match by position, since a sentinel or a random value may be part of the name.
+    return sameNameInOtherRun?.length === 1
+      ? sameNameInOtherRun[0]
+      : sameKindObjects.length === sameKindInOtherRun.length
+        ? sameKindInOtherRun[sameKindObjects.indexOf(object)]
+        : undefined;
   });
 }
 
-/** The rest of the line on which a field begins, where the comments of an instrumented template are. */
+/** Returns the rest of the line on which a field begins, which is where an instrumented template prints its marker comments. */
 export function readLineEnd(text: string, { key, node }: LocatedValue): string {
-  const from = key?.end ?? node.start;
-  const feed = text.indexOf("\n", from);
-  const end = feed < 0 ? text.length : feed;
-  return text.slice(node.kind === "scalar" && node.end <= end ? node.end : from, end);
+  const keyEnd = key?.end ?? node.start;
+  const newlineOffset = text.indexOf("\n", keyEnd);
+  const end = newlineOffset < 0 ? text.length : newlineOffset;
+  return text.slice(node.kind === "scalar" && node.end <= end ? node.end : keyEnd, end);
 }
 
-function flattenList(part: LocatedValue): readonly LocatedValue[] {
-  const value: Value = part.value;
+function flattenList(locatedValue: LocatedValue): readonly LocatedValue[] {
+  const value: Value = locatedValue.value;
   if (!isMap(value)) return [];
-  if (!isList(value.get("items")) && value.get("kind") !== "List") return [part];
-  const items = getFields(part).get("items");
+  if (!isList(value.get("items")) && value.get("kind") !== "List") return [locatedValue];
+  const items = getFields(locatedValue).get("items");
   return items === undefined ? [] : listItems(items).flatMap(flattenList);
 }
 
 function parseDocument(text: string, location: TextLocation): readonly LocatedValue[] | undefined {
-  const { roots, error } = readTrees(text);
+  const { roots, error } = parseDocumentTrees(text);
   if (error !== undefined) return undefined;
   try {
     return roots
-      .map((node) => ({ value: evaluate(node).value, node, key: undefined, text: location }))
+      .map((node) => ({ value: evaluateYaml(node).value, node, key: undefined, text: location }))
       .filter(({ value }) => value !== null);
-  } catch (thrown) {
-    if (thrown instanceof YamlError) return undefined;
-    throw thrown;
+  } catch (thrownError) {
+    if (thrownError instanceof YamlError) return undefined;
+    throw thrownError;
   }
 }

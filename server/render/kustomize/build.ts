@@ -12,12 +12,14 @@ import { createSentinels } from "./sentinels.ts";
 import { attachSources, type NamespaceSetting } from "./sources.ts";
 
 export interface KustomizeBuild {
-  /** Rejects with `Refused`, whose message names files relative to `repositoryRoot`. */
+  /** Runs kustomize without sentinels. Rejects with `Refused`, whose message names files relative to `repositoryRoot`. */
   runPlain(repositoryRoot: string): Promise<readonly Value[]>;
-  /** Finds where each object begins without another run; undefined where their names do not tell. */
-  locateObjects(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[] | undefined>;
-  /** Finds where each field is written, by a copy with sentinels that is built beside the plain one. */
-  locateFields(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
+  /**
+   * Finds where each object begins in the source files, without another run of kustomize. Undefined if the objects' names are ambiguous.
+   */
+  locateObjects(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[] | undefined>;
+  /** Finds where each field is written, by building a copy with sentinels in parallel with the plain build. */
+  locateFields(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
 }
 
 export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
@@ -25,65 +27,68 @@ export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
   const crds = renderCrdFiles(root, layers);
   const isLeftOut = crds === undefined ? (): boolean => false : containsOnlyCrds;
 
-  async function runWithSentinels(keys: boolean) {
-    const sentinels = createSentinels({ keys, ...collectComparedFields(layers) });
+  async function runWithSentinels(addsSentinelKeys: boolean) {
+    const sentinels = createSentinels({ keys: addsSentinelKeys, ...collectComparedFields(layers) });
     return { sentinels, ...(await kustomize.build(createCopy(root, isLeftOut, sentinels))) };
   }
 
   async function locateByAnnotations(objects: readonly Value[]): Promise<readonly RenderedObject[]> {
     const copy = createCopy(root, isLeftOut, "origins");
-    const built = await kustomize.build(copy);
-    return attachOrigins(objects, "objects" in built ? built.objects : [], copy.findOriginal, root);
+    const buildOutput = await kustomize.build(copy);
+    return attachOrigins(objects, "objects" in buildOutput ? buildOutput.objects : [], copy.findOriginal, root);
   }
 
-  async function locateFields(plain: Promise<readonly Value[]>): Promise<readonly RenderedObject[]> {
-    const [objects, first] = await Promise.all([plain, runWithSentinels(true)]);
-    // Some transformers reject the extra keys.
-    const traced = "objects" in first ? first : await runWithSentinels(false);
-    const located =
-      "objects" in traced
-        ? attachSources(objects, traced.objects, traced.sentinels, namespacesIn(layers))
+  async function locateFields(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[]> {
+    const [objects, firstAttempt] = await Promise.all([plainObjects, runWithSentinels(true)]);
+    // Some transformers reject the sentinel keys added to maps, so retry without them.
+    const tracedBuild = "objects" in firstAttempt ? firstAttempt : await runWithSentinels(false);
+    const locatedObjects =
+      "objects" in tracedBuild
+        ? attachSources(objects, tracedBuild.objects, tracedBuild.sentinels, listNamespaceSettings(layers))
         : await locateByAnnotations(objects);
-    return [...(crds ?? []), ...located];
+    return [...(crds ?? []), ...locatedObjects];
   }
 
   return {
     async runPlain(repositoryRoot) {
-      const plain = await kustomize.build(createCopy(root, isLeftOut));
-      if ("objects" in plain) return plain.objects;
-      // The plain copy joins files, so only the copy with origins shows which file is broken.
-      const unjoined = /object\d+\.yaml/.test(plain.problem) ? await kustomize.build(createCopy(root, isLeftOut, "origins")) : plain;
-      const masked = maskError(
-        ("problem" in unjoined ? unjoined : plain).problem,
-        plain.isMissing ? [] : listSecretTexts(layers),
+      const plainOutput = await kustomize.build(createCopy(root, isLeftOut));
+      if ("objects" in plainOutput) return plainOutput.objects;
+      // The plain copy concatenates files, so build the copy with origin annotations, which keeps them separate, to learn which file is
+      // broken.
+      const perFileOutput = /object\d+\.yaml/.test(plainOutput.problem)
+        ? await kustomize.build(createCopy(root, isLeftOut, "origins"))
+        : plainOutput;
+      const maskedError = maskError(
+        ("problem" in perFileOutput ? perFileOutput : plainOutput).problem,
+        plainOutput.isToolUnavailable ? [] : listSecretTexts(layers),
         listPublicNames(layers),
       );
-      const cause = restoreFileNames(masked, layers, repositoryRoot);
-      const problem = root.isComponent && !plain.isMissing ? "no kustomization uses this component" : cause;
-      throw new Refused(plain.isMissing ? "kubectl" : "failed", problem, root.file);
+      const cause = restoreFileNames(maskedError, layers, repositoryRoot);
+      const problem = root.isComponent && !plainOutput.isToolUnavailable ? "no kustomization uses this component" : cause;
+      throw new Refused(plainOutput.isToolUnavailable ? "kubectl" : "failed", problem, root.file);
     },
-    async locateObjects(plain) {
-      const matched = matchOrigins(await plain, layers);
-      return matched && [...(crds ?? []), ...matched];
+    async locateObjects(plainObjects) {
+      const matchedObjects = matchOrigins(await plainObjects, layers);
+      return matchedObjects && [...(crds ?? []), ...matchedObjects];
     },
     locateFields,
   };
 }
 
-function namespacesIn(layers: readonly Layer[]): readonly NamespaceSetting[] {
+function listNamespaceSettings(layers: readonly Layer[]): readonly NamespaceSetting[] {
   return layers.flatMap((layer) => {
-    const part = layer.fields.get("namespace");
-    if (part === undefined) return [];
-    const below = [...listLayers(layer)].flatMap(({ file, resources }) => [file, ...resources.map((one) => one.file)]);
-    const files = new Set(below);
+    const namespaceField = layer.fields.get("namespace");
+    if (namespaceField === undefined) return [];
+    const descendantFiles = [...listLayers(layer)].flatMap(({ file, resources }) => [file, ...resources.map((resource) => resource.file)]);
+    const files = new Set(descendantFiles);
     // A component also modifies resources that other layers list.
-    return [{ part, reaches: (file: string) => layer.isComponent || files.has(file) }];
+    return [{ namespaceField, appliesTo: (file: string) => layer.isComponent || files.has(file) }];
   });
 }
 
 /** All layers, each once, the outermost first. */
 export function listLayers(root: Layer): ReadonlySet<Layer> {
-  const all = new Set([root]);
-  for (const layer of all) for (const below of [...layer.resources, ...layer.components]) if (isLayer(below)) all.add(below);
-  return all;
+  const layers = new Set([root]);
+  for (const layer of layers) for (const child of [...layer.resources, ...layer.components]) if (isLayer(child)) layers.add(child);
+  return layers;
 }

@@ -7,29 +7,29 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { extractEmbeddedText, getFields, type LocatedValue, listItems, parseLocatedDocuments } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
-import { isInline, parseFileSource } from "./kustomizationFields.ts";
-import { isLayer, type Layer, type NamedFile } from "./layerModel.ts";
+import { isInlinePatch, parseFileSource } from "./kustomizationFields.ts";
+import { isLayer, type Layer, type ReferencedFile } from "./layerModel.ts";
 import type { Sentinels } from "./sentinels.ts";
 
-const maxCopies = 12;
+const maxCopyOperations = 12;
 
-/** File contents by path, and the folder to build. */
-export interface Copy {
+/** A sanitized copy of a kustomization tree: its file contents by path, and the folder to build. */
+export interface SanitizedCopy {
   readonly folder: string;
   readonly files: ReadonlyMap<string, string | Buffer>;
   /** Returns the original of a copied path, given relative to `folder`. */
-  findOriginal(path: string): Layer | NamedFile | undefined;
+  findOriginal(path: string): Layer | ReferencedFile | undefined;
 }
 
 /**
- * `isLeftOut`: files to omit from the copy. `sentinels`: replaces values with sentinels that identify their source;
- * with "origins", objects get origin annotations instead.
+ * Creates the sanitized copy. Files for which `isLeftOut` holds are omitted. If `sentinels` is given, values are replaced with sentinels
+ * that identify their source; with "origins", objects get origin annotations instead.
  */
 export function createCopy(
   root: Layer,
   isLeftOut: (documents: readonly LocatedValue[]) => boolean,
   sentinels?: Sentinels | "origins",
-): Copy {
+): SanitizedCopy {
   return buildCopy(root, isLeftOut, sentinels === "origins" ? undefined : sentinels, sentinels === "origins");
 }
 
@@ -38,106 +38,119 @@ function buildCopy(
   isLeftOut: (documents: readonly LocatedValue[]) => boolean,
   sentinels: Sentinels | undefined,
   addsOrigins: boolean,
-): Copy {
+): SanitizedCopy {
   const files = new Map<string, string | Buffer>();
-  const origins = new Map<string, Layer | NamedFile>();
-  const done = new Set<Layer>();
-  let copies = 0;
+  const originalsByPath = new Map<string, Layer | ReferencedFile>();
+  const writtenLayers = new Set<Layer>();
+  let copyOperationCount = 0;
 
   /** Counts JSON patch `copy` operations, each of which can double an object's size. */
-  function countCopies(patches: readonly LocatedValue[]): void {
-    copies += patches.flatMap(listItems).filter(({ value }) => stringAt(value, "op") === "copy").length;
-    if (copies > maxCopies) throw new Refused("tooLarge", `its patches copy more than ${maxCopies} times`, root.file);
+  function countCopyOperations(patches: readonly LocatedValue[]): void {
+    copyOperationCount += patches.flatMap(listItems).filter(({ value }) => stringAt(value, "op") === "copy").length;
+    if (copyOperationCount > maxCopyOperations)
+      throw new Refused("tooLarge", `its patches copy more than ${maxCopyOperations} times`, root.file);
   }
 
-  function write(layer: Layer): void {
-    if (done.has(layer)) return;
-    done.add(layer);
+  function writeLayer(layer: Layer): void {
+    if (writtenLayers.has(layer)) return;
+    writtenLayers.add(layer);
     // Write outer layers last, so that their sentinels get the higher numbers.
-    for (const below of [...layer.resources, ...layer.components]) if (isLayer(below)) write(below);
-    const at = `${getFolderName(layer)}/kustomization.yaml`;
-    origins.set(at, layer);
-    files.set(at, `${printJson(regenerate(layer))}\n`);
+    for (const child of [...layer.resources, ...layer.components]) if (isLayer(child)) writeLayer(child);
+    const copyPath = `${getFolderName(layer)}/kustomization.yaml`;
+    originalsByPath.set(copyPath, layer);
+    files.set(copyPath, `${printJson(regenerateKustomization(layer))}\n`);
   }
 
-  function regenerate(layer: Layer): Value {
-    const put = (file: NamedFile, kind: string, marked: ((sentinels: Sentinels) => string) | undefined): string => {
+  function regenerateKustomization(layer: Layer): Value {
+    const addFile = (file: ReferencedFile, kind: string, addSentinels: ((sentinels: Sentinels) => string) | undefined): string => {
       const name = `${kind}${file.id}.yaml`;
-      const at = `${getFolderName(layer)}/${name}`;
-      origins.set(at, file);
-      if (!files.has(at)) files.set(at, sentinels === undefined || marked === undefined ? file.content : marked(sentinels));
+      const copyPath = `${getFolderName(layer)}/${name}`;
+      originalsByPath.set(copyPath, file);
+      if (!files.has(copyPath))
+        files.set(copyPath, sentinels === undefined || addSentinels === undefined ? file.content : addSentinels(sentinels));
       return `./${name}`;
     };
-    const input = (name: Value, kind: string, marked?: (sentinels: Sentinels, file: NamedFile) => string): Value => {
+    const copyInput = (name: Value, kind: string, addSentinels?: (sentinels: Sentinels, file: ReferencedFile) => string): Value => {
       const file = typeof name === "string" ? layer.inputs.get(name) : undefined;
-      return file === undefined ? name : put(file, kind, marked && ((marker) => marked(marker, file)));
+      return file === undefined ? name : addFile(file, kind, addSentinels && ((activeSentinels) => addSentinels(activeSentinels, file)));
     };
-    const patchFile = (name: Value): Value => {
-      countCopies((typeof name === "string" && layer.inputs.get(name)?.documents) || []);
-      return input(name, "patch", (marker, { documents }) => marker.documents(documents, "patches"));
+    const copyPatchFile = (name: Value): Value => {
+      countCopyOperations((typeof name === "string" && layer.inputs.get(name)?.documents) || []);
+      return copyInput(name, "patch", (activeSentinels, { documents }) => activeSentinels.markDocuments(documents, "patches"));
     };
-    const patchText = (part: LocatedValue): Value => {
-      const { text, location } = extractEmbeddedText(part);
+    const copyInlinePatch = (inlinePatch: LocatedValue): Value => {
+      const { text, location } = extractEmbeddedText(inlinePatch);
       const documents = parseLocatedDocuments(text, location);
-      countCopies(documents);
-      return sentinels === undefined ? part.value : sentinels.documents(documents, "patches");
+      countCopyOperations(documents);
+      return sentinels === undefined ? inlinePatch.value : sentinels.markDocuments(documents, "patches");
     };
-    const marked = (part: LocatedValue): Value => sentinels?.value(part) ?? part.value;
-    const markedFields = (part: LocatedValue): Value => mapFieldValues(part, marked);
-    const patch = (entry: LocatedValue): Value =>
-      mapFieldValues(entry, (part, name) => (name === "path" ? patchFile(part.value) : name === "patch" ? patchText(part) : part.value));
-    const options = (part: LocatedValue): Value =>
-      mapFieldValues(part, (below, name) => (name === "labels" || name === "annotations" ? markedFields(below) : below.value));
+    const markValue = (field: LocatedValue): Value => sentinels?.markValue(field) ?? field.value;
+    const markFields = (locatedMap: LocatedValue): Value => mapFieldValues(locatedMap, markValue);
+    const copyPatchEntry = (entry: LocatedValue): Value =>
+      mapFieldValues(entry, (field, name) =>
+        name === "path" ? copyPatchFile(field.value) : name === "patch" ? copyInlinePatch(field) : field.value,
+      );
+    const copyGeneratorOptions = (generatorOptions: LocatedValue): Value =>
+      mapFieldValues(generatorOptions, (field, name) => (name === "labels" || name === "annotations" ? markFields(field) : field.value));
 
-    const literal = (part: LocatedValue): Value => {
-      const [key = ""] = String(part.value).split("=", 1);
-      return sentinels === undefined ? part.value : `${key}=${sentinels.literal(part)}`;
+    const copyLiteral = (entry: LocatedValue): Value => {
+      const [key = ""] = String(entry.value).split("=", 1);
+      return sentinels === undefined ? entry.value : `${key}=${sentinels.markLiteral(entry)}`;
     };
-    const content = (part: LocatedValue): Value => {
-      const { key, path } = parseFileSource(String(part.value));
-      return `${key}=${String(input(path, "content", (marker, file) => marker.content(file)))}`;
+    const copyFileSource = (entry: LocatedValue): Value => {
+      const { key, path } = parseFileSource(String(entry.value));
+      return `${key}=${String(copyInput(path, "content", (activeSentinels, file) => activeSentinels.markFileContent(file)))}`;
     };
-    const variables = (part: LocatedValue): Value => input(part.value, "variables", (marker, file) => marker.variables(file));
-    const generator = (entry: LocatedValue): Value => {
-      const written = mapFieldValues(entry, (part, name) => {
-        if (name === "literals") return listItems(part).map(literal);
-        if (name === "files") return listItems(part).map(content);
-        if (name === "envs") return listItems(part).map(variables);
-        if (name === "env") return variables(part);
-        return name === "options" ? options(part) : part.value;
+    const copyEnvFile = (entry: LocatedValue): Value =>
+      copyInput(entry.value, "variables", (activeSentinels, file) => activeSentinels.markEnvFile(file));
+    const copyGenerator = (entry: LocatedValue): Value => {
+      const copiedGenerator = mapFieldValues(entry, (field, name) => {
+        if (name === "literals") return listItems(field).map(copyLiteral);
+        if (name === "files") return listItems(field).map(copyFileSource);
+        if (name === "envs") return listItems(field).map(copyEnvFile);
+        if (name === "env") return copyEnvFile(field);
+        return name === "options" ? copyGeneratorOptions(field) : field.value;
       });
-      if (sentinels === undefined || !isMap(written)) return written;
-      const literals = written.get("literals");
-      return new Map([...written, ["literals", [...(Array.isArray(literals) ? (literals as Value[]) : []), `${sentinels.key(entry)}=`]]]);
+      if (sentinels === undefined || !isMap(copiedGenerator)) return copiedGenerator;
+      const literals = copiedGenerator.get("literals");
+      return new Map([
+        ...copiedGenerator,
+        ["literals", [...(Array.isArray(literals) ? (literals as Value[]) : []), `${sentinels.createKey(entry)}=`]],
+      ]);
     };
-    const image = (entry: LocatedValue): Value =>
-      mapFieldValues(entry, (part, name) => (name === "newTag" || name === "digest" || name === "tagSuffix" ? marked(part) : part.value));
-    const count = (entry: LocatedValue): Value => mapFieldValues(entry, (part, name) => (name === "count" ? marked(part) : part.value));
-    const inTransformer = (part: LocatedValue, name: string): Value => {
-      if (name === "labels" || name === "annotations") return markedFields(part);
-      return name === "imageTag" ? image(part) : name === "replica" ? count(part) : part.value;
+    const copyImageEntry = (entry: LocatedValue): Value =>
+      mapFieldValues(entry, (field, name) =>
+        name === "newTag" || name === "digest" || name === "tagSuffix" ? markValue(field) : field.value,
+      );
+    const copyReplicasEntry = (entry: LocatedValue): Value =>
+      mapFieldValues(entry, (field, name) => (name === "count" ? markValue(field) : field.value));
+    const copyTransformerField = (field: LocatedValue, name: string): Value => {
+      if (name === "labels" || name === "annotations") return markFields(field);
+      return name === "imageTag" ? copyImageEntry(field) : name === "replica" ? copyReplicasEntry(field) : field.value;
     };
     /** Regenerate transformers too, so that kustomize sees only what we parsed. */
-    const transformer = ({ value }: LocatedValue): Value => {
+    const copyTransformer = ({ value }: LocatedValue): Value => {
       const { id, documents = [] } = layer.inputs.get(String(value)) ?? {};
       const name = `transformer${id}.yaml`;
       files.set(
         `${getFolderName(layer)}/${name}`,
-        documents.map((one) => `${printJson(mapFieldValues(one, inTransformer))}\n`).join("---\n"),
+        documents.map((document) => `${printJson(mapFieldValues(document, copyTransformerField))}\n`).join("---\n"),
       );
       return `./${name}`;
     };
 
-    const resource = (one: Layer | NamedFile): string =>
-      isLayer(one) ? `../${getFolderName(one)}` : put(one, "object", (marker) => marker.documents(one.documents, "objects"));
-    const resources = layer.resources.filter((one) => isLayer(one) || !isLeftOut(one.documents));
-    const written = new Map<string, Value>([
-      ["resources", (addsOrigins ? resources : joinConsecutiveFiles(resources)).map(resource)],
-      ["components", layer.components.map((one) => `../${getFolderName(one)}`)],
+    const copyResource = (resource: Layer | ReferencedFile): string =>
+      isLayer(resource)
+        ? `../${getFolderName(resource)}`
+        : addFile(resource, "object", (activeSentinels) => activeSentinels.markDocuments(resource.documents, "objects"));
+    const resources = layer.resources.filter((resource) => isLayer(resource) || !isLeftOut(resource.documents));
+    const kustomization = new Map<string, Value>([
+      ["resources", (addsOrigins ? resources : joinConsecutiveFiles(resources)).map(copyResource)],
+      ["components", layer.components.map((component) => `../${getFolderName(component)}`)],
     ]);
-    for (const [name, part] of layer.fields) {
-      const entries = (write: (entry: LocatedValue) => Value): Value => listItems(part).map(write);
-      if (part.value === null) continue;
+    for (const [name, field] of layer.fields) {
+      const mapEntries = (copyEntry: (entry: LocatedValue) => Value): Value => listItems(field).map(copyEntry);
+      if (field.value === null) continue;
       switch (name) {
         case "resources":
         case "bases":
@@ -145,80 +158,82 @@ function buildCopy(
           break;
         case "crds":
         case "configurations":
-          written.set(
+          kustomization.set(
             name,
-            entries(({ value }) => input(value, "other")),
+            mapEntries(({ value }) => copyInput(value, "other")),
           );
           break;
         case "openapi":
-          written.set(
+          kustomization.set(
             name,
-            mapFieldValues(part, ({ value }, key) => (key === "path" ? input(value, "other") : value)),
+            mapFieldValues(field, ({ value }, key) => (key === "path" ? copyInput(value, "other") : value)),
           );
           break;
         case "patches":
         case "patchesJson6902":
-          written.set(name, entries(patch));
+          kustomization.set(name, mapEntries(copyPatchEntry));
           break;
         case "patchesStrategicMerge":
-          written.set(
+          kustomization.set(
             name,
-            entries((entry) => (isInline(entry.value) ? patchText(entry) : patchFile(entry.value))),
+            mapEntries((entry) => (isInlinePatch(entry.value) ? copyInlinePatch(entry) : copyPatchFile(entry.value))),
           );
           break;
         case "replacements":
-          written.set(
+          kustomization.set(
             name,
-            entries((entry) => mapFieldValues(entry, ({ value }, key) => (key === "path" ? input(value, "other") : value))),
+            mapEntries((entry) => mapFieldValues(entry, ({ value }, key) => (key === "path" ? copyInput(value, "other") : value))),
           );
           break;
         case "configMapGenerator":
         case "secretGenerator":
-          written.set(name, entries(generator));
+          kustomization.set(name, mapEntries(copyGenerator));
           break;
         case "generatorOptions":
-          written.set(name, options(part));
+          kustomization.set(name, copyGeneratorOptions(field));
           break;
         case "images":
         case "imageTags":
-          written.set(name, entries(image));
+          kustomization.set(name, mapEntries(copyImageEntry));
           break;
         case "replicas":
-          written.set(name, entries(count));
+          kustomization.set(name, mapEntries(copyReplicasEntry));
           break;
         case "transformers":
-          written.set(name, entries(transformer));
+          kustomization.set(name, mapEntries(copyTransformer));
           break;
         case "labels":
-          written.set(
+          kustomization.set(
             name,
-            entries((entry) => mapFieldValues(entry, (below, key) => (key === "pairs" ? markedFields(below) : below.value))),
+            mapEntries((entry) =>
+              mapFieldValues(entry, (entryField, key) => (key === "pairs" ? markFields(entryField) : entryField.value)),
+            ),
           );
           break;
         case "commonLabels":
         case "commonAnnotations":
-          written.set(name, markedFields(part));
+          kustomization.set(name, markFields(field));
           break;
         default:
-          written.set(name, part.value);
+          kustomization.set(name, field.value);
       }
     }
-    if (addsOrigins && layer === root) written.set("buildMetadata", ["originAnnotations"]);
-    return written;
+    if (addsOrigins && layer === root) kustomization.set("buildMetadata", ["originAnnotations"]);
+    return kustomization;
   }
 
-  write(root);
-  return { folder: getFolderName(root), files, findOriginal: (name) => origins.get(path.posix.join(getFolderName(root), name)) };
+  writeLayer(root);
+  return { folder: getFolderName(root), files, findOriginal: (name) => originalsByPath.get(path.posix.join(getFolderName(root), name)) };
 }
 
 /** Concatenates consecutive files, since many small files are slow to write, read and delete. */
 function joinConsecutiveFiles(resources: Layer["resources"]): Layer["resources"] {
-  const groups: (Layer | NamedFile | [NamedFile, ...NamedFile[]])[] = [];
-  for (const one of resources) {
-    const last = groups.at(-1);
-    if (isLayer(one) || !canConcatenate(one)) groups.push(one);
-    else if (Array.isArray(last)) last.push(one);
-    else groups.push([one]);
+  const groups: (Layer | ReferencedFile | [ReferencedFile, ...ReferencedFile[]])[] = [];
+  for (const resource of resources) {
+    const lastGroup = groups.at(-1);
+    if (isLayer(resource) || !canConcatenate(resource)) groups.push(resource);
+    else if (Array.isArray(lastGroup)) lastGroup.push(resource);
+    else groups.push([resource]);
   }
   return groups.map((group) => {
     if (!Array.isArray(group)) return group;
@@ -231,15 +246,15 @@ function joinConsecutiveFiles(resources: Layer["resources"]): Layer["resources"]
  * Whether concatenation preserves a file's meaning. It doesn't if a trailing newline would join a value or the bytes differ from
  * the decoded text. kustomize also treats a lone List, and content after `---` on the first line, differently.
  */
-function canConcatenate({ text, documents }: NamedFile): boolean {
+function canConcatenate({ text, documents }: ReferencedFile): boolean {
   const areObjects = documents.every(({ value }) => stringAt(value, "kind")?.endsWith("List") === false);
   return documents.length > 0 && areObjects && text.endsWith("\n") && !/^--- |[\uFEFF\uFFFD]/.test(text);
 }
 
 /** Transforms each field value of a map. */
-function mapFieldValues(part: LocatedValue, change: (field: LocatedValue, name: string) => Value): Value {
-  if (!isMap(part.value)) return part.value;
-  return new Map([...getFields(part)].map(([name, field]) => [name, change(field, name)]));
+function mapFieldValues(locatedMap: LocatedValue, transform: (field: LocatedValue, name: string) => Value): Value {
+  if (!isMap(locatedMap.value)) return locatedMap.value;
+  return new Map([...getFields(locatedMap)].map(([name, field]) => [name, transform(field, name)]));
 }
 
 function getFolderName({ id }: Layer): string {
@@ -251,22 +266,23 @@ export function collectComparedFields(layers: Iterable<Layer>): {
   readonly kept: ReadonlySet<string>;
   readonly delimiters: readonly string[];
 } {
-  const kept = new Set<string>();
+  const keptFields = new Set<string>();
   const delimiters = new Set<string>();
-  const scan = (value: Value): void => {
-    const visit = (name: string, found: Value): void => {
-      if (name === "labelSelector" && found !== "") kept.add("labels");
-      if (name === "annotationSelector" && found !== "") kept.add("annotations");
-      if (name === "delimiter" && typeof found === "string" && found !== "") delimiters.add(found);
-      if (typeof found === "string") for (const [, key = ""] of found.matchAll(/\[([\w./-]+)=/g)) kept.add(key);
-      scan(found);
+  const scanValue = (value: Value): void => {
+    const scanField = (name: string, fieldValue: Value): void => {
+      if (name === "labelSelector" && fieldValue !== "") keptFields.add("labels");
+      if (name === "annotationSelector" && fieldValue !== "") keptFields.add("annotations");
+      if (name === "delimiter" && typeof fieldValue === "string" && fieldValue !== "") delimiters.add(fieldValue);
+      if (typeof fieldValue === "string") for (const [, key = ""] of fieldValue.matchAll(/\[([\w./-]+)=/g)) keptFields.add(key);
+      scanValue(fieldValue);
     };
-    if (isMap(value)) for (const [name, below] of value) visit(name, below);
-    else if (Array.isArray(value)) for (const item of value as readonly Value[]) visit("", item);
+    if (isMap(value)) for (const [name, child] of value) scanField(name, child);
+    else if (Array.isArray(value)) for (const item of value as readonly Value[]) scanField("", item);
   };
   for (const { fields, inputs } of layers) {
-    for (const name of ["patches", "patchesJson6902", "replacements"]) scan(fields.get(name)?.value ?? null);
-    for (const { documents } of inputs.values()) for (const { value } of documents) if (stringAt(value, "kind") === undefined) scan(value);
+    for (const name of ["patches", "patchesJson6902", "replacements"]) scanValue(fields.get(name)?.value ?? null);
+    for (const { documents } of inputs.values())
+      for (const { value } of documents) if (stringAt(value, "kind") === undefined) scanValue(value);
   }
-  return { kept, delimiters: [...delimiters] };
+  return { kept: keptFields, delimiters: [...delimiters] };
 }

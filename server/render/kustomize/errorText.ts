@@ -3,21 +3,24 @@ import path from "node:path";
 import { toSlashes } from "../../files/findFiles.ts";
 import type { Layer } from "./layerModel.ts";
 
-const copiedName =
+const copiedNamePattern =
   /(?:\.\.?[\\/])?(?:layer\d+[\\/])?\b(?:object|patch|other|content|variables|transformer)(\d+)\.yaml|(?:\.\.[\\/])?\blayer(\d+)\b/g;
 
-/** kustomize wraps the cause once for each layer, and tries each file as a folder too. */
+/**
+ * Extracts the root cause from kustomize's error. kustomize wraps the cause once per layer, and adds a second error from trying each file
+ * as a folder.
+ */
 export function findRootCause(stderr: string): string {
-  const innermost =
+  const innermostError =
     stderr
       .trim()
       .split(/recursed (?:accumulation of|merging from) path '[^']{0,500}': /)
       .at(-1) ?? "";
-  const [cause = ""] = innermost.split("': must build at directory", 1);
+  const [cause = ""] = innermostError.split("': must build at directory", 1);
   return dropQuotedInputs(cause.replace("accumulating resources: accumulation err='", ""));
 }
 
-/** A quoted input may hold Secret values, and several lines of it would hide the cause. */
+/** Removes the inputs that an error quotes. They may hold Secret values, and a long quotation would bury the cause. */
 function dropQuotedInputs(error: string): string {
   if (error.includes("invalid literal source ")) return "a generator's literal is not of the form key=value";
   const withoutDumps = dropBetween(dropBetween(error, "literal sources [", "]: "), " with config: `", "`");
@@ -35,14 +38,14 @@ function dropBetween(text: string, start: string, end: string): string {
   return from < 0 ? text : text.slice(0, from) + (to < from + start.length ? "" : text.slice(to + end.length));
 }
 
-export function restoreFileNames(message: string, layers: readonly Layer[], top: string): string {
+export function restoreFileNames(message: string, layers: readonly Layer[], repositoryRoot: string): string {
   const files = layers.flatMap(({ resources, inputs }) => [...resources, ...inputs.values()]);
-  const paths = new Map([
+  const pathsById = new Map([
     ...files.map(({ id, file }) => [id, file] as const),
     ...layers.map(({ id, file }) => [id, path.dirname(file)] as const),
   ]);
-  return message.replace(copiedName, (name, fileId: string | undefined, layerId: string | undefined) => {
-    const original = paths.get(Number(fileId ?? layerId));
-    return original === undefined ? name : toSlashes(path.relative(top, original)) || ".";
+  return message.replace(copiedNamePattern, (name, fileId: string | undefined, layerId: string | undefined) => {
+    const originalPath = pathsById.get(Number(fileId ?? layerId));
+    return originalPath === undefined ? name : toSlashes(path.relative(repositoryRoot, originalPath)) || ".";
   });
 }

@@ -7,56 +7,56 @@ import { locateFields } from "./sources.ts";
 export interface GeneratedFile {
   readonly file: string;
   readonly text: string;
-  /** Replaces the sources that point into this file. */
-  restore(built: RenderedObject): RenderedObject;
+  /** Maps a built object's sources that point into this in-memory file back to the original files. */
+  restore(builtObject: RenderedObject): RenderedObject;
 }
 
-/** A field of an object before the build. */
-interface Origin {
+/** Identifies a field of an object as it was before kustomize ran. */
+interface FieldOrigin {
   readonly object: RenderedObject | undefined;
-  readonly field: string;
+  readonly pointer: string;
 }
 
 export function createGeneratedFile(file: string, objects: readonly RenderedObject[]): GeneratedFile {
   const text = objects.map(({ value }) => `${printJson(value)}\n`).join("---\n");
-  // In JSON no two values start at the same offset.
-  const origins = new Map<number, Origin>();
+  // The text is JSON, in which no two values start at the same offset, so the offset identifies a field.
+  const originsByOffset = new Map<number, FieldOrigin>();
   for (const [index, document] of parseLocatedDocuments(text, locateWholeFile(file, text)).entries()) {
-    for (const [field, { value }] of locateFields(document)) origins.set(value.start, { object: objects[index], field });
+    for (const [field, { value }] of locateFields(document)) originsByOffset.set(value.start, { object: objects[index], pointer: field });
   }
-  return { file, text, restore: (built) => restoreSources(built, file, origins) };
+  return { file, text, restore: (builtObject) => restoreSources(builtObject, file, originsByOffset) };
 }
 
-function restoreSources(built: RenderedObject, file: string, origins: ReadonlyMap<number, Origin>): RenderedObject {
+function restoreSources(builtObject: RenderedObject, file: string, originsByOffset: ReadonlyMap<number, FieldOrigin>): RenderedObject {
   const sources = new Map<string, Source>();
-  const movedTo = new Map<string, string>();
-  const transformed: string[] = [];
-  let original: RenderedObject | undefined;
-  for (const [field, source] of built.sources) {
-    const origin = source.file === file ? origins.get(source.value.start) : undefined;
-    const before = source.file === file ? origin?.object?.sources.get(origin.field) : source;
+  const newPointerByOld = new Map<string, string>();
+  const transformedPointers: string[] = [];
+  let originalObject: RenderedObject | undefined;
+  for (const [field, source] of builtObject.sources) {
+    const origin = source.file === file ? originsByOffset.get(source.value.start) : undefined;
+    const originalSource = source.file === file ? origin?.object?.sources.get(origin.pointer) : source;
     const isChanged = origin !== undefined && (source.around?.before !== "" || source.around.after !== "");
-    if (before !== undefined) sources.set(field, isChanged ? { ...before, around: undefined } : before);
-    if (isChanged || source.file !== file) transformed.push(field);
-    if (origin !== undefined) movedTo.set(origin.field, field);
-    if (field === "") original = origin?.object;
+    if (originalSource !== undefined) sources.set(field, isChanged ? { ...originalSource, around: undefined } : originalSource);
+    if (isChanged || source.file !== file) transformedPointers.push(field);
+    if (origin !== undefined) newPointerByOld.set(origin.pointer, field);
+    if (field === "") originalObject = origin?.object;
   }
-  if (original !== undefined) markTransformed(sources, transformed);
-  const move = (field: string): string => movedTo.get(field) ?? field;
-  const unknownInputs = original?.unknownInputs?.map((input) => ({
+  if (originalObject !== undefined) markTransformed(sources, transformedPointers);
+  const toNewPointer = (field: string): string => newPointerByOld.get(field) ?? field;
+  const unknownInputs = originalObject?.unknownInputs?.map((input) => ({
     ...input,
-    fields: input.fields.map(move),
-    incomplete: input.incomplete.map(move),
+    fields: input.fields.map(toNewPointer),
+    incomplete: input.incomplete.map(toNewPointer),
   }));
-  return { ...original, ...built, sources, ...(unknownInputs && { unknownInputs }) };
+  return { ...originalObject, ...builtObject, sources, ...(unknownInputs && { unknownInputs }) };
 }
 
-/** Marks the chart values behind these fields, and behind the maps and lists around them. */
+/** Sets `isTransformed` on the chart values of these fields and of the maps and lists that contain them. */
 function markTransformed(sources: Map<string, Source>, fields: readonly string[]): void {
   for (const field of fields) {
-    for (let at = field; at !== ""; at = at.slice(0, at.lastIndexOf("/"))) {
-      const source = sources.get(at);
-      if (source?.chartValue !== undefined) sources.set(at, { ...source, chartValue: { ...source.chartValue, isTransformed: true } });
+    for (let pointer = field; pointer !== ""; pointer = pointer.slice(0, pointer.lastIndexOf("/"))) {
+      const source = sources.get(pointer);
+      if (source?.chartValue !== undefined) sources.set(pointer, { ...source, chartValue: { ...source.chartValue, isTransformed: true } });
     }
   }
 }

@@ -1,6 +1,6 @@
 /** Renders `helmCharts` with our own Helm renderer; kustomize gets only the objects. Counterpart in Go: `HelmChartInflationGenerator`. */
 import path from "node:path";
-import { isMap, stringAt, textsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isMap, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { pathExists } from "../../files/repository.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
@@ -16,20 +16,20 @@ import { relocatePulledChart } from "./pulledChart.ts";
 /** One entry of `helmCharts`. */
 export interface ChartEntry {
   readonly entry: LocatedValue;
-  /** The text of its kustomization. */
+  /** The text of the kustomization that contains the entry. */
   readonly text: string;
   /** The folder that holds local charts. */
   readonly chartHome: string;
-  /** The repository or checkout that it lies in. */
+  /** The root of the repository or fetched checkout that contains the kustomization. */
   readonly top: string;
-  /** The namespace of its kustomization, or of the nearest one above that has any. */
+  /** The `namespace` of the entry's kustomization, or of the nearest including kustomization that sets one. */
   readonly namespace: string | undefined;
   /** Returns the path of a values file, after checking that kustomize may read it. */
-  locate(name: LocatedValue): Promise<string>;
+  resolveValuesFile(name: LocatedValue): Promise<string>;
 }
 
 export interface ChartInflater {
-  /** Throws `Refused`. */
+  /** Renders a chart into an in-memory file of objects for kustomize. Throws `Refused`. */
   inflate(entry: ChartEntry): Promise<GeneratedFile>;
   /** Maps the built objects back to the charts' files, and adds what the charts left out. */
   restore(rendering: Rendering): Rendering;
@@ -37,21 +37,22 @@ export interface ChartInflater {
 
 /** Since kustomize 5.8, `namespace` leaves objects with this annotation alone. */
 const generatedAnnotation = "internal.config.kubernetes.io/helm-generated";
-const maxCharts = 100;
+const maxHelmCharts = 100;
 
 export function createChartInflater(
   helm: Renderer<Release, ChartOptions>,
   options: ChartOptions & { readonly overrides?: BuildOverrides },
 ): ChartInflater {
   const { overrides, ...helmOptions } = options;
-  const charts: InflatedChart[] = [];
-  let count = 0;
+  const inflatedCharts: InflatedChart[] = [];
+  let chartCount = 0;
   return {
     async inflate(chart) {
       const { entry, top } = chart;
       if (overrides !== undefined && !overrides.inflatesCharts)
         refuseAt(entry, "its deployer does not support helmCharts", "Deploy the chart as a release of its own", "helm");
-      if (++count > maxCharts) refuseAt(entry, `it has more than ${maxCharts} helmCharts`, "Check its bases one by one", "tooLarge");
+      if (++chartCount > maxHelmCharts)
+        refuseAt(entry, `it has more than ${maxHelmCharts} helmCharts`, "Check its bases one by one", "tooLarge");
       const release = await toRelease(chart, overrides);
       const rendering = await helm.render(release, { ...helmOptions, top });
       if (rendering.refusal !== undefined) throwRefusal(rendering.refusal);
@@ -59,37 +60,49 @@ export function createChartInflater(
         valueAt(entry.value, "skipTests") === true && /\btest\b/.test(stringAt(value, "metadata", "annotations", "helm.sh/hook") ?? "");
       const chartEntry = { file: entry.text.file, value: entry.value };
       const objects = rendering.objects
-        .filter((one) => !isSkipped(one))
-        .map((one) => ({ ...relocatePulledChart(one, release, entry), chartEntry, value: markGenerated(one.value, true) }));
-      const line = entry.text.lines().positionAt(locateValue(entry).value.start);
-      const generated = createGeneratedFile(`${entry.text.file}:${line.line + 1}:${line.column + 1}`, objects);
-      charts.push({ rendering, generated });
-      return generated;
+        .filter((object) => !isSkipped(object))
+        .map((object) => ({
+          ...relocatePulledChart(object, release, entry),
+          chartEntry,
+          value: setGeneratedAnnotation(object.value, true),
+        }));
+      const entryPosition = entry.text.lines().positionAt(locateValue(entry).value.start);
+      const generatedFile = createGeneratedFile(`${entry.text.file}:${entryPosition.line + 1}:${entryPosition.column + 1}`, objects);
+      inflatedCharts.push({ rendering, generatedFile });
+      return generatedFile;
     },
-    restore: (built) => charts.reduce(restoreChart, built),
+    restore: (builtRendering) => inflatedCharts.reduce(restoreChart, builtRendering),
   };
 }
 
 interface InflatedChart {
   readonly rendering: Rendering;
-  readonly generated: GeneratedFile;
+  readonly generatedFile: GeneratedFile;
 }
 
-function restoreChart(built: Rendering, { rendering: { files, leftOut, errors, notes }, generated }: InflatedChart): Rendering {
+function restoreChart(
+  builtRendering: Rendering,
+  { rendering: { files, leftOut, errors, notes }, generatedFile }: InflatedChart,
+): Rendering {
   return {
-    ...built,
-    objects: built.objects.map((one) => generated.restore({ ...one, value: markGenerated(one.value, false) })),
-    files: new Map([...built.files, ...files].filter(([file]) => file !== generated.file)),
-    ...(leftOut && { leftOut: [...(built.leftOut ?? []), ...leftOut] }),
-    ...(errors && { errors: [...(built.errors ?? []), ...errors] }),
-    ...(notes && { notes: [...(built.notes ?? []), ...notes] }),
+    ...builtRendering,
+    objects: builtRendering.objects.map((object) =>
+      generatedFile.restore({ ...object, value: setGeneratedAnnotation(object.value, false) }),
+    ),
+    files: new Map([...builtRendering.files, ...files].filter(([file]) => file !== generatedFile.file)),
+    ...(leftOut && { leftOut: [...(builtRendering.leftOut ?? []), ...leftOut] }),
+    ...(errors && { errors: [...(builtRendering.errors ?? []), ...errors] }),
+    ...(notes && { notes: [...(builtRendering.notes ?? []), ...notes] }),
   };
 }
 
-/** `overrides`: those of the deployer, which runs hooks itself. */
+/**
+ * Converts a `helmCharts` entry to a release. `overrides` is set if a deployer runs the build. Hooks are then left out, since the deployer
+ * runs them itself.
+ */
 async function toRelease(chart: ChartEntry, overrides: BuildOverrides | undefined): Promise<Release> {
   const { value } = chart.entry;
-  const [kubeVersion, apiVersions] = [stringAt(value, "kubeVersion"), textsAt(value, "apiVersions")];
+  const [kubeVersion, apiVersions] = [stringAt(value, "kubeVersion"), stringsAt(value, "apiVersions")];
   const name = stringAt(value, "releaseName") || stringAt(value, "nameTemplate") || "release-name";
   if (name.includes("{{") || valueAt(value, "devel") === true)
     refuseAt(chart.entry, "nameTemplate and devel are not modelled", "Set releaseName and version", "helm");
@@ -107,7 +120,10 @@ async function toRelease(chart: ChartEntry, overrides: BuildOverrides | undefine
   };
 }
 
-/** A chart that kustomize has pulled into `chartHome` before is read from there. */
+/**
+ * Locates an entry's chart: in `chartHome` if it is there, for example from an earlier pull by kustomize, and otherwise in its remote
+ * repository.
+ */
 async function locateChart({ entry, text, chartHome }: ChartEntry): Promise<Pick<Release, "chart" | "remote">> {
   const fields = getFields(entry);
   const [chart = "", repository] = ["name", "repo"].map((key) => String(fields.get(key)?.value ?? ""));
@@ -128,32 +144,36 @@ async function locateChart({ entry, text, chartHome }: ChartEntry): Promise<Pick
   };
 }
 
-async function listValues({ entry, text, locate }: ChartEntry): Promise<readonly ValuesSource[]> {
+async function listValues({ entry, text, resolveValuesFile }: ChartEntry): Promise<readonly ValuesSource[]> {
   const fields = getFields(entry);
-  const [named, inline, additional] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map((key) => fields.get(key));
-  const main = named?.value ? [await locate(named)] : [];
-  const more = await Promise.all((additional === undefined ? [] : listItems(additional)).map(locate));
-  if (inline === undefined || getFields(inline).size === 0) return [...main, ...more];
-  const mode = stringAt(entry.value, "valuesMerge");
-  if (mode === "replace") return [{ part: inline, text }, ...more];
-  const merged = { part: withoutNulls(inline), text };
-  return mode === "merge" ? [merged, main[0] ?? { inChart: "values.yaml" }, ...more] : [...main, merged, ...more];
+  const [valuesFile, valuesInline, additionalFiles] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map((key) => fields.get(key));
+  const mainValuesPaths = valuesFile?.value ? [await resolveValuesFile(valuesFile)] : [];
+  const additionalPaths = await Promise.all((additionalFiles === undefined ? [] : listItems(additionalFiles)).map(resolveValuesFile));
+  if (valuesInline === undefined || getFields(valuesInline).size === 0) return [...mainValuesPaths, ...additionalPaths];
+  const mergeMode = stringAt(entry.value, "valuesMerge");
+  if (mergeMode === "replace") return [{ part: valuesInline, text }, ...additionalPaths];
+  const inlineSource = { part: withoutNulls(valuesInline), text };
+  return mergeMode === "merge"
+    ? [inlineSource, mainValuesPaths[0] ?? { inChart: "values.yaml" }, ...additionalPaths]
+    : [...mainValuesPaths, inlineSource, ...additionalPaths];
 }
 
-/** kustomize's merge consumes a null, so that it never removes a default of the chart. */
-function withoutNulls(part: LocatedValue): LocatedValue {
-  const fields = [...getFields(part)].filter(([, { value }]) => value !== null);
-  return isMap(part.value) ? assembleMap(new Map(fields.map(([key, field]) => [key, withoutNulls(field)])), part) : part;
+/** Removes null values. kustomize drops them when it merges `valuesInline`, so they never unset a default of the chart. */
+function withoutNulls(locatedValue: LocatedValue): LocatedValue {
+  const fields = [...getFields(locatedValue)].filter(([, { value }]) => value !== null);
+  return isMap(locatedValue.value)
+    ? assembleMap(new Map(fields.map(([key, field]) => [key, withoutNulls(field)])), locatedValue)
+    : locatedValue;
 }
 
-/** Older versions of kustomize do not remove the annotation themselves. */
-function markGenerated(object: Value, isMarked: boolean): Value {
-  const [before, written] = [valueAt(object, "metadata"), valueAt(object, "metadata", "annotations")];
-  const annotations = new Map(isMap(written) ? written : []);
-  if (!isMap(object) || !isMap(before) || annotations.has(generatedAnnotation) === isMarked) return object;
+/** Adds or removes the `helm-generated` annotation. Removal is needed because older versions of kustomize leave it on the object. */
+function setGeneratedAnnotation(object: Value, isMarked: boolean): Value {
+  const [originalMetadata, originalAnnotations] = [valueAt(object, "metadata"), valueAt(object, "metadata", "annotations")];
+  const annotations = new Map(isMap(originalAnnotations) ? originalAnnotations : []);
+  if (!isMap(object) || !isMap(originalMetadata) || annotations.has(generatedAnnotation) === isMarked) return object;
   if (isMarked) annotations.set(generatedAnnotation, "true");
   else annotations.delete(generatedAnnotation);
-  const metadata = new Map(before).set("annotations", annotations);
+  const metadata = new Map(originalMetadata).set("annotations", annotations);
   if (annotations.size === 0) metadata.delete("annotations");
   return new Map(object).set("metadata", metadata);
 }

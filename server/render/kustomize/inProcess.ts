@@ -10,10 +10,10 @@ import { resolveAlias } from "../../../shared/yaml/node.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { appendToPointer, Refused, type RenderedObject, type Source } from "../model.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
-import { imageName } from "./sentinels.ts";
+import { getImageName } from "./sentinels.ts";
 import { toValueSource } from "./sources.ts";
 
-/** Fields that change no object. */
+/** Kustomization fields that do not modify any object. */
 const nonModifyingFields: ReadonlySet<string> = new Set([
   ...["apiVersion", "kind", "metadata", "resources", "bases", "components", "sortOptions", "crds", "openapi", "generatorOptions"],
 ]);
@@ -33,10 +33,10 @@ export interface TransformedObject {
   readonly sources: Map<string, Source>;
 }
 
-/** Thrown where kustomize is needed. */
-const needsKustomize = new Error("kustomize is needed");
+/** Thrown to abandon in-process rendering and fall back to running kustomize. */
+const needsKustomizeError = new Error("kustomize is needed");
 
-/** The objects, or undefined where kustomize is needed. */
+/** Renders the objects without running kustomize; undefined if the kustomization needs kustomize. */
 export function renderInProcess(root: Layer): readonly RenderedObject[] | undefined {
   return tryRender(() => renderLayer(root, [], false));
 }
@@ -62,17 +62,17 @@ function isCrd(object: Value): boolean {
 function mayTargetCrds({ fields, inputs }: Layer): boolean {
   const mayMatchCrd = (target: Value | undefined): boolean => /^$|Custom|[^A-Za-z]/.test(stringAt(target, "kind") ?? "");
   const documents = [...inputs.values()].flatMap((file) => file.documents.map(({ value }) => value));
-  const entries = ["patches", "patchesJson6902"].flatMap((name) => listAt(fields, name));
-  const texts = [...listAt(fields, "patchesStrategicMerge"), ...entries.map((entry) => valueAt(entry, "patch"))];
+  const patchEntries = ["patches", "patchesJson6902"].flatMap((name) => listAt(fields, name));
+  const inlinePatches = [...listAt(fields, "patchesStrategicMerge"), ...patchEntries.map((entry) => valueAt(entry, "patch"))];
   const replacements = [...listAt(fields, "replacements"), ...documents.flat()];
-  const targets = replacements.flatMap((one) => {
-    const listed = valueAt(one, "targets");
-    return isList(listed) ? listed.map((target) => valueAt(target, "select")) : [];
+  const targets = replacements.flatMap((replacement) => {
+    const replacementTargets = valueAt(replacement, "targets");
+    return isList(replacementTargets) ? replacementTargets.map((target) => valueAt(target, "select")) : [];
   });
   return (
     documents.some(isCrd) ||
-    texts.some((text) => typeof text === "string" && text.includes("CustomResourceDefinition")) ||
-    entries.some((entry) => isMap(valueAt(entry, "target")) && mayMatchCrd(valueAt(entry, "target"))) ||
+    inlinePatches.some((text) => typeof text === "string" && text.includes("CustomResourceDefinition")) ||
+    patchEntries.some((entry) => isMap(valueAt(entry, "target")) && mayMatchCrd(valueAt(entry, "target"))) ||
     targets.some(mayMatchCrd)
   );
 }
@@ -82,52 +82,53 @@ function listAt(fields: ReadonlyMap<string, LocatedValue>, name: string): readon
   return isList(value) ? value : [];
 }
 
-function tryRender(work: () => readonly TransformedObject[]): readonly RenderedObject[] | undefined {
+function tryRender(renderObjects: () => readonly TransformedObject[]): readonly RenderedObject[] | undefined {
   try {
-    const objects = work();
+    const objects = renderObjects();
     refuseDuplicates(objects);
     return objects;
   } catch (error) {
-    if (error === needsKustomize) return undefined;
+    if (error === needsKustomizeError) return undefined;
     throw error;
   }
 }
 
 /** Rejects duplicate objects here, since kustomize's own error would name our temporary copies. */
 function refuseDuplicates(objects: readonly TransformedObject[]): void {
-  const files = new Map<string, string>();
+  const filesByObjectId = new Map<string, string>();
   for (const { value, sources } of objects) {
     const { file = "" } = sources.get("") ?? {};
-    const [id, name] = [getId(value), `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`];
-    const other = files.get(id);
-    if (other !== undefined) {
-      const where = other === file ? `twice in ${path.basename(file)}` : `in ${path.basename(other)} and ${path.basename(file)}`;
-      throw new Refused("failed", `${name} stands ${where}, which kustomize refuses`, file);
+    const [id, name] = [getObjectId(value), `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`];
+    const earlierFile = filesByObjectId.get(id);
+    if (earlierFile !== undefined) {
+      const locationText =
+        earlierFile === file ? `twice in ${path.basename(file)}` : `in ${path.basename(earlierFile)} and ${path.basename(file)}`;
+      throw new Refused("failed", `${name} stands ${locationText}, which kustomize refuses`, file);
     }
-    files.set(id, file);
+    filesByObjectId.set(id, file);
   }
 }
 
-function getId(object: Value): string {
+function getObjectId(object: Value): string {
   const group = stringAt(object, "apiVersion")?.replace(/\/?[^/]*$/, "");
   return [group, stringAt(object, "kind"), stringAt(object, "metadata", "namespace"), stringAt(object, "metadata", "name")].join(" ");
 }
 
-/** Renders a layer. `before`: for a component, the including layer's objects, which it also modifies. */
-function renderLayer(layer: Layer, before: readonly TransformedObject[], onlyCrds: boolean): readonly TransformedObject[] {
+/** Renders one kustomization. For a component, `parentObjects` are the including layer's objects, which the component also modifies. */
+function renderLayer(layer: Layer, parentObjects: readonly TransformedObject[], onlyCrds: boolean): readonly TransformedObject[] {
   const hasNoEffect = (name: string): boolean => nonModifyingFields.has(name) || (onlyCrds && fieldsNotAffectingCrds.has(name));
-  const changes = [...layer.fields].filter(([name, { value }]) => !hasNoEffect(name) && !isEmpty(value));
-  if (changes.some(([name]) => !implementedFields.has(name))) throw needsKustomize;
-  const own = layer.resources.flatMap((one) => {
-    if (isLayer(one)) return renderLayer(one, [], onlyCrds);
-    return onlyCrds && !containsOnlyCrds(one.documents) ? [] : one.documents.map(toTransformedObject);
+  const modifyingFields = [...layer.fields].filter(([name, { value }]) => !hasNoEffect(name) && !isEmpty(value));
+  if (modifyingFields.some(([name]) => !implementedFields.has(name))) throw needsKustomizeError;
+  const ownObjects = layer.resources.flatMap((resource) => {
+    if (isLayer(resource)) return renderLayer(resource, [], onlyCrds);
+    return onlyCrds && !containsOnlyCrds(resource.documents) ? [] : resource.documents.map(toTransformedObject);
   });
-  let objects: readonly TransformedObject[] = [...before, ...own];
+  let objects: readonly TransformedObject[] = [...parentObjects, ...ownObjects];
   for (const component of layer.components) objects = renderLayer(component, objects, onlyCrds);
-  for (const [name, part] of changes) {
-    if (name === "namespace") for (const object of objects) setNamespace(object, part);
-    if (name === "labels") for (const entry of listItems(part)) setLabels(objects, entry, onlyCrds);
-    if (name === "images") for (const entry of listItems(part)) for (const object of objects) setImage(object, entry);
+  for (const [name, field] of modifyingFields) {
+    if (name === "namespace") for (const object of objects) setNamespace(object, field);
+    if (name === "labels") for (const entry of listItems(field)) setLabels(objects, entry, onlyCrds);
+    if (name === "images") for (const entry of listItems(field)) for (const object of objects) setImage(object, entry);
   }
   return objects;
 }
@@ -136,31 +137,34 @@ function isEmpty(value: Value): boolean {
   return value === null || value === "" || (isList(value) && value.length === 0) || (isMap(value) && value.size === 0);
 }
 
-function toTransformedObject(part: LocatedValue): TransformedObject {
-  const { value } = part;
+function toTransformedObject(document: LocatedValue): TransformedObject {
+  const { value } = document;
   const [kind, name] = [stringAt(value, "kind") ?? "", stringAt(value, "metadata", "name") ?? ""];
   // kustomize flattens Lists, which is not implemented here.
-  if (name === "" || kind === "" || (stringAt(value, "apiVersion") ?? "") === "" || kind.endsWith("List")) throw needsKustomize;
+  if (name === "" || kind === "" || (stringAt(value, "apiVersion") ?? "") === "" || kind.endsWith("List")) throw needsKustomizeError;
   const annotations = valueAt(value, "metadata", "annotations");
   // These annotations have special meaning to kustomize.
-  if (isMap(annotations) && [...annotations.keys()].some((one) => /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(one)))
-    throw needsKustomize;
+  if (
+    isMap(annotations) &&
+    [...annotations.keys()].some((annotationKey) => /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(annotationKey))
+  )
+    throw needsKustomizeError;
   const sources = new Map<string, Source>();
-  addSources(part, "", sources);
+  addSources(document, "", sources);
   return { value, sources };
 }
 
-function addSources(part: LocatedValue, at: string, sources: Map<string, Source>): void {
-  const node = resolveAlias(part.node);
+function addSources(locatedValue: LocatedValue, pointer: string, sources: Map<string, Source>): void {
+  const node = resolveAlias(locatedValue.node);
   // kustomize parses some scalars differently: `yes` is a string, a date is a timestamp, and folded text gains line breaks.
   if (node.kind === "scalar" && node.style === "plain" && /^(?:y|n|yes|no|on|off|[\d-]+-\d+.*|0\d.*)$/i.test(node.text))
-    throw needsKustomize;
-  if (node.kind === "scalar" && node.style === "folded" && /\n\s/.test(node.text)) throw needsKustomize;
-  sources.set(at, toValueSource(part, part.value));
-  for (const [name, field] of getFields(part)) addSources(field, appendToPointer(at, name), sources);
-  for (const [index, item] of listItems(part).entries()) {
-    if (item.value === null) throw needsKustomize;
-    addSources(item, `${at}/${index}`, sources);
+    throw needsKustomizeError;
+  if (node.kind === "scalar" && node.style === "folded" && /\n\s/.test(node.text)) throw needsKustomizeError;
+  sources.set(pointer, toValueSource(locatedValue, locatedValue.value));
+  for (const [name, field] of getFields(locatedValue)) addSources(field, appendToPointer(pointer, name), sources);
+  for (const [index, item] of listItems(locatedValue).entries()) {
+    if (item.value === null) throw needsKustomizeError;
+    addSources(item, `${pointer}/${index}`, sources);
   }
 }
 
@@ -168,28 +172,28 @@ function addSources(part: LocatedValue, at: string, sources: Map<string, Source>
 const kindsWithNamespaceReferences =
   /^(?:(?:Cluster)?RoleBinding|\w+WebhookConfiguration|APIService|CustomResourceDefinition|PersistentVolume)$/;
 
-function setNamespace(object: TransformedObject, part: LocatedValue): void {
+function setNamespace(object: TransformedObject, namespaceField: LocatedValue): void {
   const [apiVersion, kind] = [stringAt(object.value, "apiVersion") ?? "", stringAt(object.value, "kind") ?? ""];
-  const namespace = part.value;
-  if (apiVersion === "v1" && kind === "Namespace") setAt(object, ["metadata", "name"], namespace, toValueSource(part, namespace));
-  if (kindsWithNamespaceReferences.test(kind) && refersToOtherNamespace(object.value, namespace)) throw needsKustomize;
+  const namespace = namespaceField.value;
+  if (apiVersion === "v1" && kind === "Namespace") setAt(object, ["metadata", "name"], namespace, toValueSource(namespaceField, namespace));
+  if (kindsWithNamespaceReferences.test(kind) && refersToOtherNamespace(object.value, namespace)) throw needsKustomizeError;
   if (findBundledKind(apiVersion, kind)?.namespaced !== false)
-    setAt(object, ["metadata", "namespace"], namespace, toValueSource(part, namespace));
+    setAt(object, ["metadata", "namespace"], namespace, toValueSource(namespaceField, namespace));
 }
 
-/** Whether a value references an object in another or an unspecified namespace. `name`: the value's key. */
+/** Whether a value references an object in another or an unspecified namespace. `name` is the value's key in its parent map. */
 function refersToOtherNamespace(value: Value, namespace: Value, name = ""): boolean {
   if (isList(value)) return value.some((item) => refersToOtherNamespace(item, namespace, name));
   if (!isMap(value) || name === "schema") return false;
-  const refers = name === "service" || name === "claimRef" || (name === "subjects" && value.get("kind") === "ServiceAccount");
-  if (refers && value.get("namespace") !== namespace) return true;
-  return [...value].some(([key, below]) => refersToOtherNamespace(below, namespace, key));
+  const isReference = name === "service" || name === "claimRef" || (name === "subjects" && value.get("kind") === "ServiceAccount");
+  if (isReference && value.get("namespace") !== namespace) return true;
+  return [...value].some(([key, child]) => refersToOtherNamespace(child, namespace, key));
 }
 
 function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, onlyCrds: boolean): void {
   const fields = getFields(entry);
-  const isPlain = [...fields].every(([name, { value }]) => name === "pairs" || isEmpty(value) || value === false);
-  if (!isPlain && !(onlyCrds && !fields.has("fields"))) throw needsKustomize;
+  const setsOnlyPairs = [...fields].every(([name, { value }]) => name === "pairs" || isEmpty(value) || value === false);
+  if (!setsOnlyPairs && !(onlyCrds && !fields.has("fields"))) throw needsKustomizeError;
   const pairs = fields.get("pairs");
   if (pairs === undefined) return;
   for (const [name, label] of getFields(pairs))
@@ -199,26 +203,31 @@ function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, o
 function setImage(object: TransformedObject, entry: LocatedValue): void {
   if (isCrd(object.value)) return;
   const fields = getFields(entry);
-  const text = (name: string): string => {
+  const readStringField = (name: string): string => {
     const value = fields.get(name)?.value ?? "";
-    if (typeof value !== "string") throw needsKustomize;
+    if (typeof value !== "string") throw needsKustomizeError;
     return value;
   };
-  const [name, newName, newTag, digest] = [text("name"), text("newName"), text("newTag"), text("digest")];
+  const [name, newName, newTag, digest] = [
+    readStringField("name"),
+    readStringField("newName"),
+    readStringField("newTag"),
+    readStringField("digest"),
+  ];
   // kustomize treats the image name as a regular expression.
-  if (fields.has("tagSuffix") || name === "" || !/^[\w./:-]+$/.test(name)) throw needsKustomize;
+  if (fields.has("tagSuffix") || name === "" || !/^[\w./:-]+$/.test(name)) throw needsKustomizeError;
   for (const { path, image } of listImages(object.value, [], "")) {
-    const own = imageName(image);
-    if (own !== name) continue;
-    const version = newTag + digest === "" ? image.slice(own.length) : `${newTag && ":"}${newTag}${digest && "@"}${digest}`;
-    const renamed = newName || own;
-    const part = fields.get(newTag !== "" ? "newTag" : digest !== "" ? "digest" : "newName");
-    const value = renamed + version;
-    if (part !== undefined && value !== image) setAt(object, path, value, toValueSource(part, value));
+    const currentName = getImageName(image);
+    if (currentName !== name) continue;
+    const version = newTag + digest === "" ? image.slice(currentName.length) : `${newTag && ":"}${newTag}${digest && "@"}${digest}`;
+    const finalName = newName || currentName;
+    const sourceField = fields.get(newTag !== "" ? "newTag" : digest !== "" ? "digest" : "newName");
+    const value = finalName + version;
+    if (sourceField !== undefined && value !== image) setAt(object, path, value, toValueSource(sourceField, value));
   }
 }
 
-/** Yields the images of all containers at any depth. `name`: the value's key. */
+/** Yields the images of all containers at any depth. `name` is the value's key in its parent map. */
 function* listImages(
   value: Value,
   path: readonly string[],
@@ -226,27 +235,28 @@ function* listImages(
 ): Generator<{ readonly path: readonly string[]; readonly image: string }> {
   const isContainers = isList(value) && (name === "containers" || name === "initContainers");
   if (!isMap(value) && !isList(value)) return;
-  for (const [key, below] of value.entries()) {
-    const image = isContainers ? valueAt(below, "image") : undefined;
-    if (isContainers && isMap(below) && typeof image !== "string") throw needsKustomize;
+  for (const [key, child] of value.entries()) {
+    const image = isContainers ? valueAt(child, "image") : undefined;
+    if (isContainers && isMap(child) && typeof image !== "string") throw needsKustomizeError;
     if (typeof image === "string") yield { path: [...path, String(key), "image"], image };
-    // A volume can be an image too.
-    if (key === "reference" && name === "image") throw needsKustomize;
-    yield* listImages(below, [...path, String(key)], typeof key === "string" ? key : "");
+    // kustomize also rewrites the `reference` of an image volume, which is not implemented here.
+    if (key === "reference" && name === "image") throw needsKustomizeError;
+    yield* listImages(child, [...path, String(key)], typeof key === "string" ? key : "");
   }
 }
 
 /** Sets a value, creating missing parent maps. */
 export function setAt(object: TransformedObject, path: readonly string[], value: Value, source: Source): void {
-  const write = (at: Value | undefined, depth: number, above: string): Value => {
+  const writeInto = (parentValue: Value | undefined, depth: number, pointer: string): Value => {
     const name = path[depth];
-    if (!object.sources.has(above)) object.sources.set(above, source);
+    if (!object.sources.has(pointer)) object.sources.set(pointer, source);
     if (name === undefined) return value;
-    const below = appendToPointer(above, name);
-    if (isList(at)) return at.map((item, index) => (String(index) === name ? write(item, depth + 1, below) : item));
-    if (at !== undefined && at !== null && !isMap(at)) throw needsKustomize;
-    return new Map([...(at ?? []), [name, write(at?.get(name), depth + 1, below)]]);
+    const childPointer = appendToPointer(pointer, name);
+    if (isList(parentValue))
+      return parentValue.map((item, index) => (String(index) === name ? writeInto(item, depth + 1, childPointer) : item));
+    if (parentValue !== undefined && parentValue !== null && !isMap(parentValue)) throw needsKustomizeError;
+    return new Map([...(parentValue ?? []), [name, writeInto(parentValue?.get(name), depth + 1, childPointer)]]);
   };
-  object.value = write(object.value, 0, "");
+  object.value = writeInto(object.value, 0, "");
   object.sources.set(path.reduce(appendToPointer, ""), source);
 }

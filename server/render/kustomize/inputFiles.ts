@@ -1,4 +1,7 @@
-/** Reads the files that kustomizations name. Invariant: only regular files whose real path lies in the repository, and of bounded size. */
+/**
+ * Reads the files that kustomizations reference. Invariant: only regular files of bounded size are read, and only if their real path is
+ * inside the repository.
+ */
 import { realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
@@ -9,80 +12,96 @@ import { getErrorCode, readRegularFile, withDiskTimeout } from "../../files/regu
 import { decodeText } from "../../files/textEncoding.ts";
 import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments } from "../locatedValues.ts";
 import { type Refusal, Refused } from "../model.ts";
-import type { NamedFile, ReadOptions } from "./layerModel.ts";
+import type { ReadOptions, ReferencedFile } from "./layerModel.ts";
 
 export interface InputFiles {
   /** The texts of all files that were read. */
   readonly texts: ReadonlyMap<string, string>;
-  /** `referrer`: the entry that names the file. Throws `Refused`. */
-  read(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<NamedFile>;
+  /** Reads a file. `referrer` is the kustomization entry that references it, where errors are reported. Throws `Refused`. */
+  read(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile>;
   /** Adds a file that exists only in memory. */
-  add(file: string, text: string): NamedFile;
+  addInMemoryFile(file: string, text: string): ReferencedFile;
   nextId(): number;
-  /** Where a linked folder of the repository really is, since kustomize resolves `..` from there. */
+  /** Resolves symlinks in the path of a folder in the repository, since kustomize resolves `..` from the real location. */
   resolveLinks(folder: string): Promise<string>;
 }
 
-const maxFiles = 10_000;
-export const maxBytes: number = 32 * 1024 * 1024;
-const maxValues = 1_000_000;
+const maxInputFiles = 10_000;
+export const maxInputBytes: number = 32 * 1024 * 1024;
+const maxExpandedValues = 1_000_000;
 
-/** `findFetchedRoot` returns the checkout that a fetched file must not leave. */
+/** Creates the reader for one build. `findFetchedRoot` returns the checkout that a fetched file must stay inside. */
 export async function createInputFiles(
   { top, open = new Map<string, string>() }: ReadOptions,
   findFetchedRoot: (file: string) => string | undefined,
 ): Promise<InputFiles> {
-  const realTop = await withDiskTimeout(() => realpath(top)).catch(() => top);
+  const realRepositoryRoot = await withDiskTimeout(() => realpath(top)).catch(() => top);
   const texts = new Map<string, string>();
-  const cache = new Map<string, Promise<NamedFile>>();
-  // Time in this queue does not count against the timeout for the disk.
-  const reads = createSemaphore(8);
-  let [ids, bytes, values] = [0, 0, 0];
+  const readCache = new Map<string, Promise<ReferencedFile>>();
+  // Limits concurrent reads. Time spent waiting here does not count against the disk timeout.
+  const readSemaphore = createSemaphore(8);
+  let [idCounter, totalBytes, totalValues] = [0, 0, 0];
 
-  async function read(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<NamedFile> {
+  async function readInputFile(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile> {
     const name = path.basename(file);
-    const unsaved = open.get(file);
+    const unsavedText = open.get(file);
     // A file that was never saved has no real path.
-    const resolving = withDiskTimeout(() => realpath(file)).catch((error: unknown) =>
-      unsaved === undefined ? Promise.reject(error) : resolveNearestFolder(file),
+    const realPathPromise = withDiskTimeout(() => realpath(file)).catch((error: unknown) =>
+      unsavedText === undefined ? Promise.reject(error) : resolveNearestFolder(file),
     );
-    const real = await resolving.catch((error: unknown) => refuse("broken", `${name} ${describeReadError(error)}`, referrer, file));
-    const root = findFetchedRoot(file);
-    if (!isWithin(real, root === undefined ? realTop : await withDiskTimeout(() => realpath(root)).catch(() => root)))
-      refuse("outside", `${name} lies outside of the repository`, referrer, file);
+    const realPath = await realPathPromise.catch((error: unknown) =>
+      refuseInput("broken", `${name} ${describeReadError(error)}`, referrer, file),
+    );
+    const fetchedRoot = findFetchedRoot(file);
+    if (
+      !isWithin(
+        realPath,
+        fetchedRoot === undefined ? realRepositoryRoot : await withDiskTimeout(() => realpath(fetchedRoot)).catch(() => fetchedRoot),
+      )
+    )
+      refuseInput("outside", `${name} lies outside of the repository`, referrer, file);
     const content =
-      unsaved === undefined
-        ? await readRegularFile(file, maxBytes).catch((error: unknown) =>
-            refuse("broken", `${name} ${describeReadError(error)}`, referrer, file),
+      unsavedText === undefined
+        ? await readRegularFile(file, maxInputBytes).catch((error: unknown) =>
+            refuseInput("broken", `${name} ${describeReadError(error)}`, referrer, file),
           )
-        : Buffer.from(unsaved);
-    bytes += content.length;
-    if (bytes > maxBytes || cache.size > maxFiles)
-      refuse("tooLarge", "the files of this kustomization are too many or too large", referrer, file);
-    const text = unsaved ?? decodeText(content);
+        : Buffer.from(unsavedText);
+    totalBytes += content.length;
+    if (totalBytes > maxInputBytes || readCache.size > maxInputFiles)
+      refuseInput("tooLarge", "the files of this kustomization are too many or too large", referrer, file);
+    const text = unsavedText ?? decodeText(content);
     texts.set(file, text);
     const documents = isYaml ? parseLocatedDocuments(text, locateWholeFile(file, text)) : [];
-    for (const { value } of documents) values += countValues(value, maxValues - values);
-    if (values >= maxValues) refuse("tooLarge", "with its aliases this file is too large", undefined, file);
-    return { file, id: ids++, content, text, documents };
+    for (const { value } of documents) totalValues += countValues(value, maxExpandedValues - totalValues);
+    if (totalValues >= maxExpandedValues) refuseInput("tooLarge", "with its aliases this file is too large", undefined, file);
+    return { file, id: idCounter++, content, text, documents };
   }
 
   return {
     texts,
-    read: (file, isYaml, referrer) => getOrCompute(cache, `${isYaml} ${file}`, () => reads.run(() => read(file, isYaml, referrer))),
-    add(file, text) {
+    read: (file, isYaml, referrer) =>
+      getOrCompute(readCache, `${isYaml} ${file}`, () => readSemaphore.run(() => readInputFile(file, isYaml, referrer))),
+    addInMemoryFile(file, text) {
       texts.set(file, text);
-      return { file, id: ids++, content: Buffer.from(text), text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
+      return {
+        file,
+        id: idCounter++,
+        content: Buffer.from(text),
+        text,
+        documents: parseLocatedDocuments(text, locateWholeFile(file, text)),
+      };
     },
-    nextId: () => ids++,
+    nextId: () => idCounter++,
     async resolveLinks(folder) {
-      const real = isWithin(folder, top) ? await withDiskTimeout(() => realpath(folder)).catch(() => undefined) : undefined;
-      return real !== undefined && isWithin(real, realTop) ? path.join(top, path.relative(realTop, real)) : folder;
+      const realPath = isWithin(folder, top) ? await withDiskTimeout(() => realpath(folder)).catch(() => undefined) : undefined;
+      return realPath !== undefined && isWithin(realPath, realRepositoryRoot)
+        ? path.join(top, path.relative(realRepositoryRoot, realPath))
+        : folder;
     },
   };
 }
 
-export function refuse(code: Refusal["code"], message: string, referrer: LocatedValue | undefined, file?: string): never {
+export function refuseInput(code: Refusal["code"], message: string, referrer: LocatedValue | undefined, file?: string): never {
   const location = referrer && locateValue(referrer);
   throw new Refused(code, message, location?.file ?? file ?? "", location?.value);
 }
@@ -97,8 +116,8 @@ export function describeReadError(error: unknown): string {
 /** Resolves symlinks for an unsaved file, whose folder may not exist yet either. */
 async function resolveNearestFolder(file: string): Promise<string> {
   for (const folder of listFolderAndAncestors(path.dirname(file))) {
-    const real = await withDiskTimeout(() => realpath(folder)).catch(() => undefined);
-    if (real !== undefined) return real;
+    const realPath = await withDiskTimeout(() => realpath(folder)).catch(() => undefined);
+    if (realPath !== undefined) return realPath;
   }
   return file;
 }

@@ -6,15 +6,15 @@ import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import type { Refusal } from "../model.ts";
-import { refuse } from "./inputFiles.ts";
+import { refuseInput } from "./inputFiles.ts";
 
 /** A path that a kustomization references. */
 export interface PathReference {
   /** The path as written in the kustomization. */
   readonly path: string;
-  /** `yaml`: a patch or the like. `raw`: what a generator reads. */
+  /** What the path is used as. `yaml`: a patch or other YAML input. `raw`: a file that is not parsed, such as a generator's input. */
   readonly role: "resource" | "component" | "yaml" | "raw";
-  readonly part: LocatedValue;
+  readonly entry: LocatedValue;
 }
 
 /** Whether kustomize would fetch this path. It also recognizes repositories by host name. */
@@ -35,12 +35,12 @@ export function isHarmlessTransformer(value: Value): boolean {
   return (
     stringAt(value, "apiVersion") === "builtin" &&
     /^(?:Label|Annotations|Namespace|Prefix|Suffix|PrefixSuffix|ImageTag|ReplicaCount)Transformer$/.test(stringAt(value, "kind") ?? "") &&
-    hasOnly(value, transformerKeys) &&
-    hasOnly(metadata, ["name", "namespace"])
+    hasOnlyKeys(value, transformerKeys) &&
+    hasOnlyKeys(metadata, ["name", "namespace"])
   );
 }
 
-function hasOnly(value: Value | undefined, keys: readonly string[]): boolean {
+function hasOnlyKeys(value: Value | undefined, keys: readonly string[]): boolean {
   return isMap(value) && [...value.keys()].every((key) => keys.includes(key));
 }
 
@@ -60,9 +60,9 @@ const patchKeys: readonly string[] = ["path", "patch", "target", "options"];
  * case-insensitively (`Path` is a path too), so any key not spelled exactly as here refuses the build.
  */
 const knownKeys: ReadonlyMap<string, readonly string[] | undefined> = new Map([
-  ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions", "buildMetadata"].map(plain),
-  ...["resources", "bases", "components", "crds", "configurations", "patchesStrategicMerge", "transformers"].map(plain),
-  ...["commonLabels", "commonAnnotations", "labels", "images", "imageTags", "replicas", "vars", "generatorOptions"].map(plain),
+  ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions", "buildMetadata"].map(withoutSubKeys),
+  ...["resources", "bases", "components", "crds", "configurations", "patchesStrategicMerge", "transformers"].map(withoutSubKeys),
+  ...["commonLabels", "commonAnnotations", "labels", "images", "imageTags", "replicas", "vars", "generatorOptions"].map(withoutSubKeys),
   ["helmGlobals", ["chartHome", "configHome"]],
   ["helmCharts", chartKeys],
   ["openapi", ["path", "version"]],
@@ -73,22 +73,23 @@ const knownKeys: ReadonlyMap<string, readonly string[] | undefined> = new Map([
   ["secretGenerator", generatorKeys],
 ]);
 
-function plain(name: string): [string, undefined] {
+function withoutSubKeys(name: string): [string, undefined] {
   return [name, undefined];
 }
 
-export function refuseUnknown(fields: ReadonlyMap<string, LocatedValue>): void {
-  for (const [name, part] of fields) {
-    const refused = refusedKeys.get(name);
-    if (refused !== undefined && !isEmpty(part.value)) refuse(...refused, part);
-    if (!knownKeys.has(name) && refused === undefined) refuse("broken", `"${name}" is not a key of a kustomization`, part);
+export function refuseUnknownKeys(fields: ReadonlyMap<string, LocatedValue>): void {
+  for (const [name, field] of fields) {
+    const refusal = refusedKeys.get(name);
+    if (refusal !== undefined && !isEmpty(field.value)) refuseInput(...refusal, field);
+    if (!knownKeys.has(name) && refusal === undefined) refuseInput("broken", `"${name}" is not a key of a kustomization`, field);
     // The other buildMetadata options would record paths of our temporary copy.
-    if (name === "buildMetadata" && isList(part.value) && part.value.some((one) => one !== "managedByLabel"))
-      refuse("broken", "its buildMetadata would write into each object where it comes from", part);
-    const keys = knownKeys.get(name);
-    if (keys === undefined) continue;
-    for (const entry of isMap(part.value) ? [part] : listItems(part)) {
-      for (const [key, at] of getFields(entry)) if (!keys.includes(key)) refuse("broken", `"${key}" is not a key of ${name}`, at);
+    if (name === "buildMetadata" && isList(field.value) && field.value.some((option) => option !== "managedByLabel"))
+      refuseInput("broken", "its buildMetadata would write into each object where it comes from", field);
+    const allowedSubKeys = knownKeys.get(name);
+    if (allowedSubKeys === undefined) continue;
+    for (const entry of isMap(field.value) ? [field] : listItems(field)) {
+      for (const [key, subField] of getFields(entry))
+        if (!allowedSubKeys.includes(key)) refuseInput("broken", `"${key}" is not a key of ${name}`, subField);
     }
   }
 }
@@ -98,46 +99,50 @@ function isEmpty(value: Value): boolean {
 }
 
 export function listReferences(fields: ReadonlyMap<string, LocatedValue>): readonly PathReference[] {
-  const entries = (...names: readonly string[]): readonly LocatedValue[] =>
+  const listEntries = (...names: readonly string[]): readonly LocatedValue[] =>
     names.flatMap((name) => {
-      const part = fields.get(name);
-      return part === undefined ? [] : listItems(part);
+      const field = fields.get(name);
+      return field === undefined ? [] : listItems(field);
     });
-  const named = (
+  const toReferences = (
     role: PathReference["role"],
-    parts: readonly (LocatedValue | undefined)[],
-    pathIn = (text: string): string => text,
+    entries: readonly (LocatedValue | undefined)[],
+    extractPath = (text: string): string => text,
   ): readonly PathReference[] =>
-    parts.flatMap((part) => (typeof part?.value === "string" && part.value !== "" ? { path: pathIn(part.value), role, part } : []));
-  const below = (name: string, parts: readonly LocatedValue[]): readonly (LocatedValue | undefined)[] =>
-    parts.map((part) => getFields(part).get(name));
-  const generators = entries("configMapGenerator", "secretGenerator");
-  const lists = (name: string): readonly LocatedValue[] =>
-    below(name, generators).flatMap((part) => (part === undefined ? [] : listItems(part)));
+    entries.flatMap((entry) =>
+      typeof entry?.value === "string" && entry.value !== "" ? { path: extractPath(entry.value), role, entry } : [],
+    );
+  const pickField = (name: string, entries: readonly LocatedValue[]): readonly (LocatedValue | undefined)[] =>
+    entries.map((entry) => getFields(entry).get(name));
+  const generators = listEntries("configMapGenerator", "secretGenerator");
+  const listGeneratorItems = (name: string): readonly LocatedValue[] =>
+    pickField(name, generators).flatMap((field) => (field === undefined ? [] : listItems(field)));
   const openapi = fields.get("openapi");
   return [
-    ...named("resource", entries("resources", "bases")),
-    ...named("component", entries("components")),
+    ...toReferences("resource", listEntries("resources", "bases")),
+    ...toReferences("component", listEntries("components")),
     // Raw inputs come first, so that a file that is also a patch is read as a patch.
-    ...named("raw", openapi === undefined ? [] : [getFields(openapi).get("path")]),
-    ...named("raw", [...lists("envs"), ...below("env", generators)]),
-    ...named("raw", lists("files"), (text) => parseFileSource(text).path),
-    ...named("yaml", entries("crds", "configurations", "transformers")),
-    ...named(
+    ...toReferences("raw", openapi === undefined ? [] : [getFields(openapi).get("path")]),
+    ...toReferences("raw", [...listGeneratorItems("envs"), ...pickField("env", generators)]),
+    ...toReferences("raw", listGeneratorItems("files"), (text) => parseFileSource(text).path),
+    ...toReferences("yaml", listEntries("crds", "configurations", "transformers")),
+    ...toReferences(
       "yaml",
-      entries("patchesStrategicMerge").filter(({ value }) => !isInline(value)),
+      listEntries("patchesStrategicMerge").filter(({ value }) => !isInlinePatch(value)),
     ),
-    ...named("yaml", below("path", entries("patches", "patchesJson6902", "replacements"))),
+    ...toReferences("yaml", pickField("path", listEntries("patches", "patchesJson6902", "replacements"))),
   ];
 }
 
 /** Whether an entry is an inline patch rather than a path. */
-export function isInline(value: Value): boolean {
+export function isInlinePatch(value: Value): boolean {
   return typeof value === "string" && /[\n{]/.test(value);
 }
 
-/** An entry of a generator's `files`: the path, and the key that its content gets. */
+/** Parses an entry of a generator's `files` into the path and the data key under which its content is stored. */
 export function parseFileSource(text: string): { readonly key: string; readonly path: string } {
-  const at = text.indexOf("=");
-  return at < 0 ? { key: path.posix.basename(text), path: text } : { key: text.slice(0, at), path: text.slice(at + 1) };
+  const equalsIndex = text.indexOf("=");
+  return equalsIndex < 0
+    ? { key: path.posix.basename(text), path: text }
+    : { key: text.slice(0, equalsIndex), path: text.slice(equalsIndex + 1) };
 }

@@ -3,24 +3,24 @@ import type { LocatedValue } from "../locatedValues.ts";
 
 export type KustomizationFields = ReadonlyMap<string, LocatedValue>;
 
-/** One kustomization. */
+/** One kustomization in the tree, such as an overlay, a base or a component. */
 export interface Layer {
   readonly file: string;
-  /** The layer's name in copies; unique among layers and files. */
+  /** The number that names the layer's folder in the sanitized copy; unique among layers and files. */
   readonly id: number;
   /** The kustomization's fields, with the deployer's edits. */
   readonly fields: KustomizationFields;
   /** True if the deployer's edits changed a field. */
   readonly isEdited: boolean;
   readonly isComponent: boolean;
-  /** In the order in which they are listed. */
-  readonly resources: readonly (Layer | NamedFile)[];
+  /** The nested kustomizations and manifest files, in the order in which the kustomization lists them. */
+  readonly resources: readonly (Layer | ReferencedFile)[];
   readonly components: readonly Layer[];
   /** Patches, generator sources and other inputs, keyed by the path as written. */
-  readonly inputs: ReadonlyMap<string, NamedFile>;
+  readonly inputs: ReadonlyMap<string, ReferencedFile>;
 }
 
-export interface NamedFile {
+export interface ReferencedFile {
   readonly file: string;
   readonly id: number;
   readonly content: Buffer;
@@ -41,18 +41,18 @@ export interface ReadOptions {
 
 /** How a deployer builds a folder differently from `kubectl kustomize`. */
 export interface BuildOverrides extends Pick<ReadOptions, "loadsOutsideRoot"> {
-  /** Where the deployer names the folder. */
-  readonly at: LocatedValue;
+  /** The field of the deployer's object that names the folder to build. */
+  readonly declaration: LocatedValue;
   /** Edits the folder's own kustomization. */
   edit(fields: KustomizationFields): KustomizationFields;
-  /** The resources of the kustomization that it generates where the folder has none. */
+  /** Lists the resources for the kustomization that the deployer generates if the folder has none. */
   listResources?(): Promise<readonly string[]>;
   /** True if the deployer can build with `--enable-helm`. */
   readonly inflatesCharts?: boolean;
-  /** True if the deployer passes the cluster's version and APIs to those charts. */
+  /** True if the deployer passes the cluster's Kubernetes version and API versions to the charts in `helmCharts`. */
   readonly passesCapabilities?: boolean;
 }
 
-export function isLayer(one: Layer | NamedFile): one is Layer {
-  return "inputs" in one;
+export function isLayer(resource: Layer | ReferencedFile): resource is Layer {
+  return "inputs" in resource;
 }

@@ -9,29 +9,36 @@ import { withDiskTimeout } from "../../files/regularFile.ts";
 import { getFields, type LocatedValue, listItems, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
 import type { ChartInflater } from "./helmCharts.ts";
-import { createInputFiles, describeReadError, isFile, maxBytes, refuse } from "./inputFiles.ts";
-import { isHarmlessTransformer, isInline, isRemote, listReferences, type PathReference, refuseUnknown } from "./kustomizationFields.ts";
-import { type BuildOverrides, isLayer, type Layer, type NamedFile, type ReadOptions } from "./layerModel.ts";
+import { createInputFiles, describeReadError, isFile, maxInputBytes, refuseInput } from "./inputFiles.ts";
+import {
+  isHarmlessTransformer,
+  isInlinePatch,
+  isRemote,
+  listReferences,
+  type PathReference,
+  refuseUnknownKeys,
+} from "./kustomizationFields.ts";
+import { type BuildOverrides, isLayer, type Layer, type ReadOptions, type ReferencedFile } from "./layerModel.ts";
 import { createRemoteEntries, type RemoteEntries } from "./remoteEntries.ts";
 
 const maxLayers = 1_000;
-/** The size charged for each layer in addition to its files. */
-const layerBytes = 1_000;
+/** The bytes that each layer counts against the size limit, in addition to its files. */
+const layerOverheadBytes = 1_000;
 
-/** A kustomization whose folders are not read yet. */
-interface ReadLayer extends Omit<Layer, "resources" | "components"> {
-  /** A string is a folder. */
-  readonly resources: readonly (string | NamedFile)[];
+/** A kustomization whose nested kustomizations are still folder paths rather than layers. */
+interface UnresolvedLayer extends Omit<Layer, "resources" | "components"> {
+  /** The listed resources. A string is the path of a nested kustomization's folder. */
+  readonly resources: readonly (string | ReferencedFile)[];
   readonly components: readonly string[];
 }
 
-/** Supplies what is not in the repository. */
+/** Supplies the inputs that are not plain files of the repository: remote entries and rendered Helm charts. */
 export interface ExternalInputs {
   readonly remotes: RemoteEntries;
   readonly charts?: ChartInflater;
 }
 
-/** Throws `Refused`. */
+/** Reads the kustomization in a folder and everything that it references. Throws `Refused` if the tree cannot be built. */
 export async function readLayers(
   folder: string,
   options: ReadOptions,
@@ -41,144 +48,159 @@ export async function readLayers(
   readonly files: ReadonlyMap<string, string>;
   readonly leftOut: Refused | undefined;
 }> {
-  const reader = await createReader(options, external);
-  const read = new Map<string, ReadLayer>();
-  for (let next = new Map<string, LocatedValue | undefined>([[folder, undefined]]); next.size > 0; ) {
-    const found = await Promise.all(
-      [...next].map(
-        async ([at, referrer]) => [at, await reader.layer(at, referrer, at === folder ? options.overrides : undefined)] as const,
+  const reader = await createLayerReader(options, external);
+  const unresolvedByFolder = new Map<string, UnresolvedLayer>();
+  for (let pendingFolders = new Map<string, LocatedValue | undefined>([[folder, undefined]]); pendingFolders.size > 0; ) {
+    const readResults = await Promise.all(
+      [...pendingFolders].map(
+        async ([layerFolder, referrer]) =>
+          [layerFolder, await reader.readLayer(layerFolder, referrer, layerFolder === folder ? options.overrides : undefined)] as const,
       ),
     );
-    next = new Map();
-    for (const [at, { layer, folders }] of found) {
-      read.set(at, layer);
-      for (const [below, referrer] of folders) next.set(below, referrer);
+    pendingFolders = new Map();
+    for (const [layerFolder, { layer, folders }] of readResults) {
+      unresolvedByFolder.set(layerFolder, layer);
+      for (const [childFolder, referrer] of folders) pendingFolders.set(childFolder, referrer);
     }
-    for (const at of read.keys()) next.delete(at);
-    const [referrer] = next.values();
-    if (referrer !== undefined && read.size + next.size > maxLayers)
-      refuse("tooLarge", `more than ${maxLayers} kustomizations belong to this one`, referrer);
+    for (const layerFolder of unresolvedByFolder.keys()) pendingFolders.delete(layerFolder);
+    const [referrer] = pendingFolders.values();
+    if (referrer !== undefined && unresolvedByFolder.size + pendingFolders.size > maxLayers)
+      refuseInput("tooLarge", `more than ${maxLayers} kustomizations belong to this one`, referrer);
   }
-  const layers = new Map<string, Layer>();
+  const layersByFolder = new Map<string, Layer>();
   /** The expanded size of each layer, counting shared layers once per use. Diamond-shaped includes grow exponentially. */
-  const sizes = new Map<Layer, number>();
-  const assemble = (at: string, above: readonly string[]): Layer => {
-    const cached = layers.get(at);
-    if (cached !== undefined) return cached;
-    const layer = read.get(at) as ReadLayer;
+  const expandedSizes = new Map<Layer, number>();
+  const assembleLayer = (layerFolder: string, includingFolders: readonly string[]): Layer => {
+    const cachedLayer = layersByFolder.get(layerFolder);
+    if (cachedLayer !== undefined) return cachedLayer;
+    const layer = unresolvedByFolder.get(layerFolder) as UnresolvedLayer;
     // Including an ancestor folder also counts as a cycle.
-    if (above.some((user) => isWithin(user, at)))
+    if (includingFolders.some((includingFolder) => isWithin(includingFolder, layerFolder)))
       throw new Refused("broken", "kustomize refuses a kustomization that uses itself or a folder around it", layer.file);
-    const users = [...above, at];
-    const resources = layer.resources.map((one) => (typeof one === "string" ? assemble(one, users) : one));
-    const components = layer.components.map((one) => assemble(one, users));
-    const assembled = { ...layer, resources, components };
-    const below = [...resources, ...components].map((one) => (isLayer(one) ? (sizes.get(one) ?? 0) : one.content.length));
-    const size = below.reduce((sum, one) => sum + one, layerBytes);
-    if (size > maxBytes) throw new Refused("tooLarge", "this kustomization uses others too many times over", layer.file);
-    sizes.set(assembled, size);
-    layers.set(at, assembled);
-    return assembled;
+    const includeChain = [...includingFolders, layerFolder];
+    const resources = layer.resources.map((resource) => (typeof resource === "string" ? assembleLayer(resource, includeChain) : resource));
+    const components = layer.components.map((componentFolder) => assembleLayer(componentFolder, includeChain));
+    const assembledLayer = { ...layer, resources, components };
+    const childSizes = [...resources, ...components].map((child) =>
+      isLayer(child) ? (expandedSizes.get(child) ?? 0) : child.content.length,
+    );
+    const size = childSizes.reduce((sum, childSize) => sum + childSize, layerOverheadBytes);
+    if (size > maxInputBytes) throw new Refused("tooLarge", "this kustomization uses others too many times over", layer.file);
+    expandedSizes.set(assembledLayer, size);
+    layersByFolder.set(layerFolder, assembledLayer);
+    return assembledLayer;
   };
-  return { root: assemble(folder, []), files: reader.texts, leftOut: reader.leftOut[0] };
+  return { root: assembleLayer(folder, []), files: reader.texts, leftOut: reader.leftOut[0] };
 }
 
-interface Reader {
+interface LayerReader {
   readonly texts: ReadonlyMap<string, string>;
   /** The reasons why remote resources were omitted. */
   readonly leftOut: readonly Refused[];
-  /** The kustomization in a folder, and the folders that it names. */
-  layer(
+  /** Reads the kustomization in a folder, and lists the folders that it references. */
+  readLayer(
     folder: string,
     referrer: LocatedValue | undefined,
     overrides: BuildOverrides | undefined,
-  ): Promise<{ readonly layer: ReadLayer; readonly folders: readonly (readonly [folder: string, by: LocatedValue])[] }>;
+  ): Promise<{ readonly layer: UnresolvedLayer; readonly folders: readonly (readonly [folder: string, by: LocatedValue])[] }>;
 }
 
-async function createReader(options: ReadOptions, { remotes, charts }: ExternalInputs): Promise<Reader> {
+async function createLayerReader(options: ReadOptions, { remotes, charts }: ExternalInputs): Promise<LayerReader> {
   const { open = new Map<string, string>() } = options;
-  const { texts, read: readOnce, add, nextId, resolveLinks } = await createInputFiles(options, remotes.findRoot);
-  /** By folder, the namespace that it inherits for its charts. */
-  const namespaces = new Map<string, string | undefined>();
-  const conflicting = new Set<string>();
+  const { texts, read: readOnce, addInMemoryFile, nextId, resolveLinks } = await createInputFiles(options, remotes.findFetchedRoot);
+  /** The namespace that each folder's `helmCharts` inherit from the including kustomization. */
+  const namespaceByFolder = new Map<string, string | undefined>();
+  const namespaceConflictFolders = new Set<string>();
   const leftOut: Refused[] = [];
 
-  async function locate({ path: name, part }: PathReference, folder: string): Promise<string> {
-    if (isRemote(name)) return remotes.resolve(name, part);
-    if (path.isAbsolute(name)) refuse("outside", `${name} is an absolute path`, part);
+  async function resolveReference({ path: name, entry }: PathReference, folder: string): Promise<string> {
+    if (isRemote(name)) return remotes.resolve(name, entry);
+    if (path.isAbsolute(name)) refuseInput("outside", `${name} is an absolute path`, entry);
     const target = path.resolve(name.includes("..") ? await resolveLinks(folder) : folder, name);
-    if (remotes.findRoot(target) !== remotes.findRoot(folder)) refuse("outside", `${name} lies outside of the repository`, part);
+    if (remotes.findFetchedRoot(target) !== remotes.findFetchedRoot(folder))
+      refuseInput("outside", `${name} lies outside of the repository`, entry);
     return target;
   }
 
-  /** A remote resource that is not available leaves the others to be checked. */
-  function leaveOut(error: unknown): undefined {
+  /** Records an unavailable remote resource as a gap, so that the other resources are still checked. Rethrows any other error. */
+  function recordMissingRemote(error: unknown): undefined {
     if (!(error instanceof Refused) || error.refusal.code !== "remote") throw error;
     leftOut.push(error);
   }
 
-  async function inflateCharts(fields: Layer["fields"], folder: string, namespace: string | undefined): Promise<readonly NamedFile[]> {
-    const list = fields.get("helmCharts");
-    const home = stringAt(fields.get("helmGlobals")?.value, "chartHome") || "charts";
-    const locateValues = async (part: LocatedValue): Promise<string> =>
-      (await readInput({ path: String(part.value), role: "raw", part }, folder))[1].file;
-    const files: NamedFile[] = [];
-    for (const entry of list === undefined ? [] : listItems(list)) {
-      if (charts === undefined) refuse("helm", "its Helm charts are not rendered", entry);
-      if (conflicting.has(folder) && !stringAt(entry.value, "namespace"))
-        refuse("helm", "the chart inherits several namespaces in one build", entry);
-      const chartHome = await locate({ path: home, role: "raw", part: entry }, folder);
-      const [text = "", top = options.top] = [texts.get(entry.text.file), remotes.findRoot(folder)];
-      const generated = await charts.inflate({ entry, text, chartHome, top, namespace, locate: locateValues }).catch(leaveOut);
-      if (generated !== undefined) files.push(add(generated.file, generated.text));
+  async function inflateCharts(fields: Layer["fields"], folder: string, namespace: string | undefined): Promise<readonly ReferencedFile[]> {
+    const helmChartsField = fields.get("helmCharts");
+    const chartHomePath = stringAt(fields.get("helmGlobals")?.value, "chartHome") || "charts";
+    const resolveValuesFile = async (valuesFileEntry: LocatedValue): Promise<string> =>
+      (await readInput({ path: String(valuesFileEntry.value), role: "raw", entry: valuesFileEntry }, folder))[1].file;
+    const files: ReferencedFile[] = [];
+    for (const entry of helmChartsField === undefined ? [] : listItems(helmChartsField)) {
+      if (charts === undefined) refuseInput("helm", "its Helm charts are not rendered", entry);
+      if (namespaceConflictFolders.has(folder) && !stringAt(entry.value, "namespace"))
+        refuseInput("helm", "the chart inherits several namespaces in one build", entry);
+      const chartHome = await resolveReference({ path: chartHomePath, role: "raw", entry }, folder);
+      const [text = "", top = options.top] = [texts.get(entry.text.file), remotes.findFetchedRoot(folder)];
+      const generatedFile = await charts.inflate({ entry, text, chartHome, top, namespace, resolveValuesFile }).catch(recordMissingRemote);
+      if (generatedFile !== undefined) files.push(addInMemoryFile(generatedFile.file, generatedFile.text));
     }
     return files;
   }
 
-  function passNamespace(from: string, to: string, namespace: string | undefined): void {
-    if (conflicting.has(from) || (namespaces.has(to) && namespaces.get(to) !== namespace)) conflicting.add(to);
-    namespaces.set(to, namespace);
+  function inheritNamespace(parentFolder: string, childFolder: string, namespace: string | undefined): void {
+    if (
+      namespaceConflictFolders.has(parentFolder) ||
+      (namespaceByFolder.has(childFolder) && namespaceByFolder.get(childFolder) !== namespace)
+    )
+      namespaceConflictFolders.add(childFolder);
+    namespaceByFolder.set(childFolder, namespace);
   }
 
-  async function readInput(one: PathReference, folder: string): Promise<readonly [string, NamedFile]> {
-    const file = await locate(one, folder);
-    if (!options.loadsOutsideRoot && !isRemote(one.path) && !isWithin(file, folder))
-      refuse("outside", `kubectl refuses ${one.path}, which lies outside of the kustomization's folder`, one.part);
-    return [one.path, await readOnce(file, one.role !== "raw", one.part)];
+  async function readInput(reference: PathReference, folder: string): Promise<readonly [string, ReferencedFile]> {
+    const file = await resolveReference(reference, folder);
+    if (!options.loadsOutsideRoot && !isRemote(reference.path) && !isWithin(file, folder))
+      refuseInput("outside", `kubectl refuses ${reference.path}, which lies outside of the kustomization's folder`, reference.entry);
+    return [reference.path, await readOnce(file, reference.role !== "raw", reference.entry)];
   }
 
-  async function refusePlugin(part: LocatedValue, folder: string): Promise<void> {
-    const one: PathReference = { path: String(part.value), role: "yaml", part };
-    const isOneFile = typeof part.value === "string" && !isInline(part.value) && (await isFile(await locate(one, folder)));
-    const [, file] = isOneFile ? await readInput(one, folder) : [];
+  async function refusePlugin(transformerEntry: LocatedValue, folder: string): Promise<void> {
+    const reference: PathReference = { path: String(transformerEntry.value), role: "yaml", entry: transformerEntry };
+    const isOneFile =
+      typeof transformerEntry.value === "string" &&
+      !isInlinePatch(transformerEntry.value) &&
+      (await isFile(await resolveReference(reference, folder)));
+    const [, file] = isOneFile ? await readInput(reference, folder) : [];
     if (file?.documents.every(({ value }) => isHarmlessTransformer(value)) !== true)
-      refuse("plugin", "of transformers only kustomize's own for labels, annotations, names, images and replicas are run", part);
+      refuseInput(
+        "plugin",
+        "of transformers only kustomize's own for labels, annotations, names, images and replicas are run",
+        transformerEntry,
+      );
   }
 
-  /** The fields of the kustomization in a folder, and its file. */
+  /** Reads the kustomization file in a folder, or generates a kustomization if there is none and the deployer would do so. */
   async function readKustomization(
     folder: string,
     referrer: LocatedValue | undefined,
     overrides: BuildOverrides | undefined,
   ): Promise<Pick<Layer, "file" | "id" | "fields">> {
-    const exists = await Promise.all(kustomizationNames.map((name) => isFile(path.join(folder, name))));
-    const [name, other] = kustomizationNames.filter((_, index) => exists[index]);
+    const existenceFlags = await Promise.all(kustomizationNames.map((name) => isFile(path.join(folder, name))));
+    const [name, secondName] = kustomizationNames.filter((_, index) => existenceFlags[index]);
     if (name === undefined) {
       if (overrides?.listResources === undefined) {
         const problem = await withDiskTimeout(() => stat(folder)).then(() => "has no kustomization.yaml", describeReadError);
-        refuse("broken", `${path.basename(folder)} ${problem}`, referrer ?? overrides?.at, folder);
+        refuseInput("broken", `${path.basename(folder)} ${problem}`, referrer ?? overrides?.declaration, folder);
       }
-      const [generated] = parseLocatedDocuments(
+      const [generatedDocument] = parseLocatedDocuments(
         printJson(new Map([["resources", await overrides.listResources()]])),
-        locateGeneratedText(overrides.at),
+        locateGeneratedText(overrides.declaration),
       );
       return {
         file: path.join(folder, "kustomization.yaml"),
         id: nextId(),
-        fields: generated === undefined ? new Map() : getFields(generated),
+        fields: generatedDocument === undefined ? new Map() : getFields(generatedDocument),
       };
     }
-    if (other !== undefined) refuse("broken", `${path.basename(folder)} has both ${name} and ${other}`, referrer, folder);
+    if (secondName !== undefined) refuseInput("broken", `${path.basename(folder)} has both ${name} and ${secondName}`, referrer, folder);
     const file = path.join(folder, name);
     const { id, documents } = await readOnce(file, true, referrer);
     const [document] = documents;
@@ -190,46 +212,46 @@ async function createReader(options: ReadOptions, { remotes, charts }: ExternalI
   return {
     texts,
     leftOut,
-    async layer(folder, referrer, overrides) {
-      const { fields: own, ...kustomization } = await readKustomization(folder, referrer, overrides);
-      const fields = overrides?.edit(own) ?? own;
-      refuseUnknown(fields);
+    async readLayer(folder, referrer, overrides) {
+      const { fields: originalFields, ...kustomization } = await readKustomization(folder, referrer, overrides);
+      const fields = overrides?.edit(originalFields) ?? originalFields;
+      refuseUnknownKeys(fields);
       const transformers = fields.get("transformers");
       for (const entry of transformers === undefined ? [] : listItems(transformers)) await refusePlugin(entry, folder);
-      const named = listReferences(fields);
+      const references = listReferences(fields);
       const folders: (readonly [string, LocatedValue])[] = [];
       const components: string[] = [];
-      for (const one of named.filter(({ role }) => role === "component")) {
-        const at = await locate(one, folder);
-        folders.push([at, one.part]);
-        components.push(at);
+      for (const reference of references.filter(({ role }) => role === "component")) {
+        const componentFolder = await resolveReference(reference, folder);
+        folders.push([componentFolder, reference.entry]);
+        components.push(componentFolder);
       }
-      const namespace = stringAt(fields.get("namespace")?.value) || namespaces.get(folder);
-      const inflated = await inflateCharts(fields, folder, namespace);
-      const resources = named
+      const namespace = stringAt(fields.get("namespace")?.value) || namespaceByFolder.get(folder);
+      const chartFiles = await inflateCharts(fields, folder, namespace);
+      const resources = references
         .filter(({ role }) => role === "resource")
-        .map(async (one) => {
-          const at = await locate(one, folder).catch(leaveOut);
-          if (at === undefined) return [];
-          if (open.has(at) || (await isFile(at))) return (await readInput(one, folder))[1];
-          folders.push([at, one.part]);
-          return at;
+        .map(async (reference) => {
+          const resourcePath = await resolveReference(reference, folder).catch(recordMissingRemote);
+          if (resourcePath === undefined) return [];
+          if (open.has(resourcePath) || (await isFile(resourcePath))) return (await readInput(reference, folder))[1];
+          folders.push([resourcePath, reference.entry]);
+          return resourcePath;
         });
-      const inputs = named.filter(({ role }) => role === "yaml" || role === "raw").map((one) => readInput(one, folder));
+      const inputs = references.filter(({ role }) => role === "yaml" || role === "raw").map((reference) => readInput(reference, folder));
       const isComponent = fields.get("kind")?.value === "Component";
       // Awaited together, so that no rejection goes unhandled.
-      const [listed, read] = await Promise.all([Promise.all(resources), Promise.all(inputs)]);
-      for (const [below] of folders) passNamespace(folder, below, namespace);
+      const [resolvedResources, inputEntries] = await Promise.all([Promise.all(resources), Promise.all(inputs)]);
+      for (const [childFolder] of folders) inheritNamespace(folder, childFolder, namespace);
       const withoutCharts = new Map([...fields].filter(([name]) => name !== "helmCharts" && name !== "helmGlobals"));
       return {
         layer: {
           ...kustomization,
           fields: withoutCharts,
-          isEdited: [...fields].some(([name, part]) => own.get(name) !== part),
+          isEdited: [...fields].some(([name, field]) => originalFields.get(name) !== field),
           isComponent,
-          resources: [...listed.flat(), ...inflated],
+          resources: [...resolvedResources.flat(), ...chartFiles],
           components,
-          inputs: new Map(read),
+          inputs: new Map(inputEntries),
         },
         folders,
       };

@@ -14,7 +14,7 @@ import {
   parseLocatedDocuments,
 } from "../locatedValues.ts";
 import type { Refusal } from "../model.ts";
-import { isInline } from "./kustomizationFields.ts";
+import { isInlinePatch } from "./kustomizationFields.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
 
 export interface LocalPart {
@@ -25,62 +25,64 @@ export interface LocalPart {
   findExternalReference(object: Value): string | undefined;
 }
 
-/** Fields that can rename any object or copy values from anywhere. */
+/** Kustomization fields that can rename any object or copy values from any object, including remote ones. */
 const globalFields: readonly string[] = ["namePrefix", "nameSuffix", "replacements", "vars", "configurations", "openapi", "transformers"];
 
-/** Returns undefined if all local objects may depend on remote ones. */
+/** Extracts the part of the tree that needs no remote resource. Returns undefined if every local object may depend on a remote one. */
 export function extractLocalPart(root: Layer, layers: readonly Layer[]): LocalPart | undefined {
   if (layers.some(({ fields }) => globalFields.some((name) => !isUnset(fields.get(name)?.value)))) return undefined;
   const localNames = new Set(layers.flatMap(listLocalNames));
   const isLocal = (object: Value): boolean => localNames.has(`${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`);
-  const names = new Set([...localNames].map((one) => one.replace(/^\S* /, "")));
-  const hasName = (name: Value | undefined): boolean => names.has(String(name));
+  const namesWithoutKind = new Set([...localNames].map((kindAndName) => kindAndName.replace(/^\S* /, "")));
+  const isLocalName = (name: Value | undefined): boolean => namesWithoutKind.has(String(name));
   const leftOut: Refusal[] = [];
-  let isMixed = false;
+  let hasMixedPatch = false;
 
   /** Whether to keep a patch: it matches a local object, or has a `target`, which may match nothing. */
-  function isWanted(layer: Layer, name: string, entry: LocatedValue): boolean {
-    if (name === "replicas") return hasName(valueAt(entry.value, "name"));
-    if (name.endsWith("Generator")) return isUnset(valueAt(entry.value, "behavior")) || hasName(valueAt(entry.value, "name"));
+  function shouldKeepEntry(layer: Layer, name: string, entry: LocatedValue): boolean {
+    if (name === "replicas") return isLocalName(valueAt(entry.value, "name"));
+    if (name.endsWith("Generator")) return isUnset(valueAt(entry.value, "behavior")) || isLocalName(valueAt(entry.value, "name"));
     if (isMap(valueAt(entry.value, "target"))) return true;
-    const patches = listPatches(layer, entry).map(({ value }) => isLocal(value));
-    if (patches.includes(true) && patches.includes(false)) isMixed = true;
-    return !patches.includes(false);
+    const patchLocalFlags = listPatches(layer, entry).map(({ value }) => isLocal(value));
+    if (patchLocalFlags.includes(true) && patchLocalFlags.includes(false)) hasMixedPatch = true;
+    return !patchLocalFlags.includes(false);
   }
 
   function filterFields(layer: Layer): Layer["fields"] {
     return new Map(
-      [...layer.fields].map(([name, part]) => {
-        if (!targetedFields.includes(name)) return [name, part];
-        const wanted = listItems(part).filter((entry) => {
-          const isKept = isWanted(layer, name, entry);
-          if (!isKept) leftOut.push(describeRemoteParts(entry, "it is for an object that lies elsewhere, which is not read"));
+      [...layer.fields].map(([name, field]) => {
+        if (!targetedFields.includes(name)) return [name, field];
+        const keptEntries = listItems(field).filter((entry) => {
+          const isKept = shouldKeepEntry(layer, name, entry);
+          if (!isKept) leftOut.push(createRemoteRefusal(entry, "it is for an object that lies elsewhere, which is not read"));
           return isKept;
         });
-        return [name, assembleList(wanted, part)];
+        return [name, assembleList(keptEntries, field)];
       }),
     );
   }
 
-  const cache = new Map<Layer, Layer>();
+  const localLayerCache = new Map<Layer, Layer>();
   const toLocalLayer = (layer: Layer): Layer => {
-    const result = cache.get(layer) ?? {
+    const localLayer = localLayerCache.get(layer) ?? {
       ...layer,
       fields: filterFields(layer),
-      resources: layer.resources.map((one) => (isLayer(one) ? toLocalLayer(one) : one)),
+      resources: layer.resources.map((resource) => (isLayer(resource) ? toLocalLayer(resource) : resource)),
       components: layer.components.map(toLocalLayer),
     };
-    cache.set(layer, result);
-    return result;
+    localLayerCache.set(layer, localLayer);
+    return localLayer;
   };
-  const local = toLocalLayer(root);
-  return isMixed ? undefined : { root: local, leftOut, findExternalReference: (object) => findRemoteReference(object, "", localNames) };
+  const localRoot = toLocalLayer(root);
+  return hasMixedPatch
+    ? undefined
+    : { root: localRoot, leftOut, findExternalReference: (object) => findRemoteReference(object, "", localNames) };
 }
 
 const targetedFields: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
 
-export function describeRemoteParts(part: LocatedValue, reason: string): Refusal {
-  const { file, value } = locateValue(part);
+export function createRemoteRefusal(entry: LocatedValue, reason: string): Refusal {
+  const { file, value } = locateValue(entry);
   return { code: "remote", message: reason, file, range: value };
 }
 
@@ -89,9 +91,9 @@ function isUnset(value: Value | undefined): boolean {
 }
 
 function listPatches({ inputs }: Layer, entry: LocatedValue): readonly LocatedValue[] {
-  const inline = isMap(entry.value) ? getFields(entry).get("patch") : isInline(entry.value) ? entry : undefined;
-  if (inline !== undefined) {
-    const { text, location } = extractEmbeddedText(inline);
+  const inlinePatch = isMap(entry.value) ? getFields(entry).get("patch") : isInlinePatch(entry.value) ? entry : undefined;
+  if (inlinePatch !== undefined) {
+    const { text, location } = extractEmbeddedText(inlinePatch);
     return parseLocatedDocuments(text, location);
   }
   const file = isMap(entry.value) ? stringAt(entry.value, "path") : entry.value;
@@ -100,47 +102,50 @@ function listPatches({ inputs }: Layer, entry: LocatedValue): readonly LocatedVa
 
 /** Names the objects that a layer itself lists or generates, such as "ConfigMap settings". */
 function listLocalNames({ resources, fields }: Layer): readonly string[] {
-  const listed = resources.flatMap((one) => (isLayer(one) ? [] : one.documents));
-  const generated = (name: string, kind: string): readonly string[] => {
-    const part = fields.get(name);
-    const entries = part === undefined ? [] : listItems(part).filter(({ value }) => isUnset(valueAt(value, "behavior")));
+  const listedDocuments = resources.flatMap((resource) => (isLayer(resource) ? [] : resource.documents));
+  const listGeneratedNames = (name: string, kind: string): readonly string[] => {
+    const generatorField = fields.get(name);
+    const entries =
+      generatorField === undefined ? [] : listItems(generatorField).filter(({ value }) => isUnset(valueAt(value, "behavior")));
     return entries.map(({ value }) => `${kind} ${stringAt(value, "name")}`);
   };
   return [
-    ...listed.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`),
-    ...generated("configMapGenerator", "ConfigMap"),
-    ...generated("secretGenerator", "Secret"),
+    ...listedDocuments.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`),
+    ...listGeneratedNames("configMapGenerator", "ConfigMap"),
+    ...listGeneratedNames("secretGenerator", "Secret"),
   ];
 }
 
 /** The kind that each reference key points to. Generated ConfigMaps and Secrets get a hash suffix. */
-const kindsByKey: ReadonlyMap<string, string> = new Map([
+const kindByReferenceKey: ReadonlyMap<string, string> = new Map([
   ...["configMap", "configMapRef", "configMapKeyRef"].map((key) => [key, "ConfigMap"] as const),
   ...["secret", "secretRef", "secretKeyRef", "imagePullSecrets", "secrets"].map((key) => [key, "Secret"] as const),
   // These references include a namespace, which kustomize rewrites along with the target's.
   ...[["service", "Service"] as const, ["claimRef", "PersistentVolumeClaim"] as const, ["subjects", "ServiceAccount"] as const],
 ]);
 
-/** Finds a reference to a non-local object. `key`: the value's key. */
+/** Finds a reference to an object that is not local. `key` is the value's key in its parent map. */
 function findRemoteReference(value: Value, key: string, localNames: ReadonlySet<string>): string | undefined {
   if (isList(value)) return findFirst(value, (item) => findRemoteReference(item, key, localNames));
   if (!isMap(value)) return undefined;
-  const [kind, name, secret] = [kindsByKey.get(key), stringAt(value, "name"), stringAt(value, "secretName")];
-  // An Ingress references a Service in its own namespace, and a subject may be a user.
+  const [kind, name, secretName] = [kindByReferenceKey.get(key), stringAt(value, "name"), stringAt(value, "secretName")];
+  // Only some of these keys are references that kustomize rewrites: not an Ingress's `service`, which has no namespace, nor a subject that
+  // is a user.
   const isReference = key === "service" ? value.has("namespace") : key !== "subjects" || stringAt(value, "kind") === "ServiceAccount";
-  const named = [
+  const referencedNames = [
     ...(kind === undefined || name === undefined || !isReference ? [] : [`${kind} ${name}`]),
-    ...(secret === undefined ? [] : [`Secret ${secret}`]),
+    ...(secretName === undefined ? [] : [`Secret ${secretName}`]),
   ];
   return (
-    named.find((one) => !localNames.has(one)) ?? findFirst([...value], ([below, field]) => findRemoteReference(field, below, localNames))
+    referencedNames.find((referencedName) => !localNames.has(referencedName)) ??
+    findFirst([...value], ([fieldKey, field]) => findRemoteReference(field, fieldKey, localNames))
   );
 }
 
-function findFirst<T>(all: readonly T[], find: (one: T) => string | undefined): string | undefined {
-  for (const one of all) {
-    const found = find(one);
-    if (found !== undefined) return found;
+function findFirst<T>(items: readonly T[], find: (item: T) => string | undefined): string | undefined {
+  for (const item of items) {
+    const match = find(item);
+    if (match !== undefined) return match;
   }
   return undefined;
 }

@@ -8,60 +8,71 @@ import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/v
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { appendToPointer, type RenderedObject, type Source } from "../model.ts";
-import { isLayer, type Layer, type NamedFile } from "./layerModel.ts";
+import { isLayer, type Layer, type ReferencedFile } from "./layerModel.ts";
 
-/** `annotated`: the same objects with origin annotations, empty if that build failed too. `findOriginal` resolves a copied path. */
+/**
+ * Locates objects by kustomize's origin annotations. `annotatedObjects` are the same objects built with those annotations; empty if that
+ * build failed too. `findOriginal` maps a path in the copy to its original.
+ */
 export function attachOrigins(
-  plain: readonly Value[],
-  annotated: readonly Value[],
-  findOriginal: (path: string) => Layer | NamedFile | undefined,
+  plainObjects: readonly Value[],
+  annotatedObjects: readonly Value[],
+  findOriginal: (path: string) => Layer | ReferencedFile | undefined,
   root: Layer,
 ): readonly RenderedObject[] {
-  return plain.map((value, index) => {
-    const text = stringAt(annotated[index], "metadata", "annotations", "config.kubernetes.io/origin") ?? "";
-    const [, path = ""] = /^(?:path|configuredIn): (.*)$/m.exec(text) ?? [];
+  return plainObjects.map((value, index) => {
+    const originAnnotation = stringAt(annotatedObjects[index], "metadata", "annotations", "config.kubernetes.io/origin") ?? "";
+    const [, path = ""] = /^(?:path|configuredIn): (.*)$/m.exec(originAnnotation) ?? [];
     const origin = findOriginal(path) ?? root;
     const sources = new Map<string, Source>([["", { ...unknownSource, file: origin.file }]]);
-    const part = isLayer(origin) ? undefined : findSourceDocument(value, origin.documents);
-    if (part !== undefined) addEqualFields(value, part, "", sources);
+    const sourceDocument = isLayer(origin) ? undefined : findSourceDocument(value, origin.documents);
+    if (sourceDocument !== undefined) addEqualFields(value, sourceDocument, "", sources);
     return { value, sources };
   });
 }
 
-/** Finds where each object begins by its kind and name, which costs no run of kustomize. Undefined where that is ambiguous. */
+/**
+ * Finds where each object begins by matching its kind and name, without another run of kustomize. Undefined if a match is missing or
+ * ambiguous.
+ */
 export function matchOrigins(objects: readonly Value[], layers: readonly Layer[]): readonly RenderedObject[] | undefined {
-  const byKind = groupBy(layers.flatMap(listDeclarations), ({ kind }) => kind);
-  const used = new Set<Declaration>();
-  const matched: RenderedObject[] = [];
+  const declarationsByKind = groupBy(layers.flatMap(listDeclarations), ({ kind }) => kind);
+  const usedDeclarations = new Set<ObjectDeclaration>();
+  const matchedObjects: RenderedObject[] = [];
   for (const value of objects) {
-    // Prefixes, suffixes and hashes keep the declared name inside the final one.
+    // Match by substring, since kustomize may add a prefix, a suffix or a hash to the declared name.
     const name = stringAt(value, "metadata", "name") ?? "";
-    const candidates = (byKind.get(stringAt(value, "kind")) ?? []).filter((one) => name.includes(one.name));
-    const [best, next] = candidates.sort((a, b) => b.name.length - a.name.length);
-    if (best === undefined || next?.name.length === best.name.length || used.has(best)) return undefined;
-    used.add(best);
-    matched.push({ value, sources: new Map([["", { ...locateValue(best.part), isText: false, around: undefined }]]) });
+    const candidates = (declarationsByKind.get(stringAt(value, "kind")) ?? []).filter((declaration) => name.includes(declaration.name));
+    const [bestMatch, secondBestMatch] = candidates.sort((a, b) => b.name.length - a.name.length);
+    if (bestMatch === undefined || secondBestMatch?.name.length === bestMatch.name.length || usedDeclarations.has(bestMatch))
+      return undefined;
+    usedDeclarations.add(bestMatch);
+    matchedObjects.push({ value, sources: new Map([["", { ...locateValue(bestMatch.locatedValue), isText: false, around: undefined }]]) });
   }
-  return matched;
+  return matchedObjects;
 }
 
-/** A manifest or a generator's entry. */
-interface Declaration {
+/** The place that declares an object: a manifest, or an entry of a ConfigMap or Secret generator. */
+interface ObjectDeclaration {
   readonly kind: string | undefined;
   readonly name: string;
-  readonly part: LocatedValue;
+  readonly locatedValue: LocatedValue;
 }
 
-function listDeclarations({ resources, fields }: Layer): readonly Declaration[] {
-  const generated = (field: string, kind: string): readonly Declaration[] =>
+function listDeclarations({ resources, fields }: Layer): readonly ObjectDeclaration[] {
+  const listGenerated = (field: string, kind: string): readonly ObjectDeclaration[] =>
     [fields.get(field) ?? []]
       .flat()
       .flatMap(listItems)
-      .map((part) => ({ kind, name: stringAt(part.value, "name") ?? "", part }));
-  const written = resources
-    .flatMap((one) => (isLayer(one) ? [] : one.documents))
-    .map((part) => ({ kind: stringAt(part.value, "kind"), name: stringAt(part.value, "metadata", "name") ?? "", part }));
-  return [...written, ...generated("configMapGenerator", "ConfigMap"), ...generated("secretGenerator", "Secret")];
+      .map((entry) => ({ kind, name: stringAt(entry.value, "name") ?? "", locatedValue: entry }));
+  const manifestDeclarations = resources
+    .flatMap((resource) => (isLayer(resource) ? [] : resource.documents))
+    .map((document) => ({
+      kind: stringAt(document.value, "kind"),
+      name: stringAt(document.value, "metadata", "name") ?? "",
+      locatedValue: document,
+    }));
+  return [...manifestDeclarations, ...listGenerated("configMapGenerator", "ConfigMap"), ...listGenerated("secretGenerator", "Secret")];
 }
 
 /** A non-editable source, for fields that a patch may also set. */
@@ -72,22 +83,22 @@ function findSourceDocument(object: Value, documents: readonly LocatedValue[]): 
   const name = stringAt(object, "metadata", "name") ?? "";
   const getName = ({ value }: LocatedValue): string => stringAt(value, "metadata", "name") ?? "";
   return documents
-    .filter((one) => stringAt(one.value, "kind") === stringAt(object, "kind") && name.includes(getName(one)))
+    .filter((document) => stringAt(document.value, "kind") === stringAt(object, "kind") && name.includes(getName(document)))
     .toSorted((a, b) => getName(b).length - getName(a).length)[0];
 }
 
-function addEqualFields(value: Value, part: LocatedValue, at: string, sources: Map<string, Source>): void {
+function addEqualFields(value: Value, locatedValue: LocatedValue, pointer: string, sources: Map<string, Source>): void {
   const isCollection = isMap(value) || isList(value);
-  if (!isCollection && !equalValues(value, part.value)) return;
-  sources.set(at, { ...locateValue(part), isText: false, around: undefined });
+  if (!isCollection && !equalValues(value, locatedValue.value)) return;
+  sources.set(pointer, { ...locateValue(locatedValue), isText: false, around: undefined });
   if (isMap(value)) {
-    for (const [name, field] of getFields(part)) {
-      const below = value.get(name);
-      if (below !== undefined) addEqualFields(below, field, appendToPointer(at, name), sources);
+    for (const [name, field] of getFields(locatedValue)) {
+      const childValue = value.get(name);
+      if (childValue !== undefined) addEqualFields(childValue, field, appendToPointer(pointer, name), sources);
     }
   }
   if (!isList(value)) return;
-  const items = listItems(part);
+  const items = listItems(locatedValue);
   if (items.length === value.length)
-    for (const [index, item] of items.entries()) addEqualFields(value[index] ?? null, item, `${at}/${index}`, sources);
+    for (const [index, item] of items.entries()) addEqualFields(value[index] ?? null, item, `${pointer}/${index}`, sources);
 }

@@ -5,16 +5,18 @@ import type { Release } from "../helm/release.ts";
 import { getFields, type LocatedValue, locateValue } from "../locatedValues.ts";
 import type { RenderedObject, Source } from "../model.ts";
 
-/** Moves what a pulled chart alone decides to the version of its entry in `helmCharts`, as for a fetched chart. */
+/**
+ * Relocates the fields that come only from a pulled chart to the `version` line of its `helmCharts` entry, as is done for a fetched chart.
+ */
 export function relocatePulledChart(object: RenderedObject, { chart, remote }: Release, entry: LocatedValue): RenderedObject {
   if (remote !== undefined || !stringAt(entry.value, "repo")) return object;
   const fields = getFields(entry);
   const { file, value } = locateValue(fields.get("version") ?? fields.get("name") ?? entry);
-  const move = (source: Source): Source => {
+  const relocateSource = (source: Source): Source => {
     const { chartValue, writtenBy = source } = source;
-    // The entry may name a file of the chart as its values file.
+    // Keep a source that counts as the user's values: the entry may name a file inside the chart as its values file.
     if (!isWithin(source.file, chart) || chartValue?.isDefault === false) return source;
     return { file, key: value, value, isText: false, around: undefined, isDeclaration: true, writtenBy, ...(chartValue && { chartValue }) };
   };
-  return { ...object, sources: new Map([...object.sources].map(([field, source]) => [field, move(source)])) };
+  return { ...object, sources: new Map([...object.sources].map(([field, source]) => [field, relocateSource(source)])) };
 }

@@ -1,4 +1,4 @@
-/** The remote entries of a kustomization. They are looked up in the source cache, so kustomize itself never sees one. */
+/** Resolves the remote entries of a kustomization from the download cache, so that kustomize itself never sees a remote address. */
 import { isWithin } from "../../files/findFiles.ts";
 import { joinWithin } from "../../files/repository.ts";
 import type { RemoteSource } from "../../sources/model.ts";
@@ -8,35 +8,38 @@ import { refuseAt } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
 
 export interface RemoteEntries {
-  /** The cached file or folder. Throws `Refused`. */
-  resolve(address: string, at: LocatedValue): Promise<string>;
-  /** The fetched checkout or file that a path lies in; undefined for the user's own. */
-  findRoot(file: string): string | undefined;
+  /** Returns the path of a remote address's file or folder in the download cache. Throws `Refused`. */
+  resolve(address: string, entry: LocatedValue): Promise<string>;
+  /** Returns the fetched checkout or file that contains a path; undefined for the user's own files. */
+  findFetchedRoot(file: string): string | undefined;
   /** Moves all locations in fetched files to the entries that name them. */
   relocate(rendering: Rendering): Rendering;
 }
 
 export function createRemoteEntries({ sources, signal }: RenderContext): RemoteEntries {
-  const entries = new Map<string, LocatedValue>();
+  const entriesByFetchedPath = new Map<string, LocatedValue>();
   const notes = new Set<string>();
   return {
-    async resolve(address, at) {
+    async resolve(address, entry) {
       const { source, folder } = parseRemoteEntry(address);
-      const found = await sources?.resolve(source, signal);
-      if (found === undefined) {
-        const { file, value } = locateValue(at);
+      const resolvedSource = await sources?.resolve(source, signal);
+      if (resolvedSource === undefined) {
+        const { file, value } = locateValue(entry);
         throw new Refused("remote", `${address} is elsewhere, and nothing is fetched. Copy it into the repository`, file, value);
       }
-      if (found.state === "missing") refuseAt(at, found.reason, found.nextStep, "remote");
-      if (found.note !== undefined) notes.add(found.note);
-      if (!entries.has(found.path)) entries.set(found.path, at);
-      return joinWithin(found.path, folder);
+      if (resolvedSource.state === "missing") refuseAt(entry, resolvedSource.reason, resolvedSource.nextStep, "remote");
+      if (resolvedSource.note !== undefined) notes.add(resolvedSource.note);
+      if (!entriesByFetchedPath.has(resolvedSource.path)) entriesByFetchedPath.set(resolvedSource.path, entry);
+      return joinWithin(resolvedSource.path, folder);
     },
-    findRoot: (file) => [...entries.keys()].find((root) => isWithin(file, root)),
+    findFetchedRoot: (file) => [...entriesByFetchedPath.keys()].find((root) => isWithin(file, root)),
     relocate(rendering) {
       // Relocate later entries first: one may be inside an earlier checkout.
-      const moved = [...entries].reduceRight((one, [root, at]) => relocateInto(one, root, at, true), rendering);
-      return notes.size === 0 ? moved : { ...moved, notes: [...(moved.notes ?? []), ...notes] };
+      const relocatedRendering = [...entriesByFetchedPath].reduceRight(
+        (partlyRelocated, [root, entry]) => relocateToEntry(partlyRelocated, root, entry, true),
+        rendering,
+      );
+      return notes.size === 0 ? relocatedRendering : { ...relocatedRendering, notes: [...(relocatedRendering.notes ?? []), ...notes] };
     },
   };
 }
@@ -45,11 +48,11 @@ export function createRemoteEntries({ sources, signal }: RenderContext): RemoteE
  * Moves locations below a fetched path to the line that names it, so that no finding or fix points into the cache. `isBase`: a
  * kustomization names the path, and can therefore patch its objects.
  */
-export function relocateInto(rendering: Rendering, root: string, at: LocatedValue, isBase = false): Rendering {
-  const location = locateValue(at);
-  const fetched = new Set([...rendering.files.keys()].filter((file) => isWithin(file, root)));
+export function relocateToEntry(rendering: Rendering, root: string, entry: LocatedValue, isBase = false): Rendering {
+  const location = locateValue(entry);
+  const fetchedFiles = new Set([...rendering.files.keys()].filter((file) => isWithin(file, root)));
   const moveSource = (source: Source): Source =>
-    fetched.has(source.file)
+    fetchedFiles.has(source.file)
       ? {
           ...location,
           isText: false,
@@ -66,7 +69,7 @@ export function relocateInto(rendering: Rendering, root: string, at: LocatedValu
     ...rendering,
     objects: objects.map((object) => ({
       ...object,
-      ...(object.chartEntry && fetched.has(object.chartEntry.file) && { chartEntry: { ...object.chartEntry, isFetched: true } }),
+      ...(object.chartEntry && fetchedFiles.has(object.chartEntry.file) && { chartEntry: { ...object.chartEntry, isFetched: true } }),
       sources: new Map([...object.sources].map(([field, source]) => [field, moveSource(source)])),
     })),
     ...(refusal && { refusal: moveRefusal(refusal) }),
@@ -74,17 +77,24 @@ export function relocateInto(rendering: Rendering, root: string, at: LocatedValu
   };
 }
 
-/** Counterpart in Go: `NewRepoSpecFromURL`. kustomize tries an address as a file and then as a repository; here its form decides. */
+/**
+ * Parses a remote address into its source and subfolder. kustomize tries an address as a file and then as a repository, whereas this
+ * decides by its syntax. Counterpart in Go: `NewRepoSpecFromURL`.
+ */
 export function parseRemoteEntry(address: string): { readonly source: RemoteSource; readonly folder: string } {
   const [base = "", query] = address.replace(/^git::/i, "").split("?", 2);
   const parameters = new URLSearchParams(query);
   const ref = parameters.get("ref") || parameters.get("version");
   const url = base.replace(/^(?:www\.)?github\.com[/:]/i, "https://github.com/");
   const [host = ""] = /^(?:[a-z]+:\/\/[^/]*\/|[\w.-]+@[^:/]*[:/])/i.exec(url) ?? [];
-  const rest = url.slice(host.length);
-  const marker = /_git\/[^/]+/.exec(rest) ?? /(?=\/\/)/.exec(rest) ?? /\.git(?=\/|$)/.exec(rest);
-  if (/^https?:/.test(base) && marker === null && !parameters.has("ref") && /\.(?:ya?ml|json)$/.test(rest))
+  const urlPath = url.slice(host.length);
+  const repositoryEndMatch = /_git\/[^/]+/.exec(urlPath) ?? /(?=\/\/)/.exec(urlPath) ?? /\.git(?=\/|$)/.exec(urlPath);
+  if (/^https?:/.test(base) && repositoryEndMatch === null && !parameters.has("ref") && /\.(?:ya?ml|json)$/.test(urlPath))
     return { source: { kind: "file", url: address }, folder: "" };
-  const end = marker === null ? rest.split("/", 2).join("/").length : marker.index + marker[0].length;
-  return { source: { kind: "git", url: host + rest.slice(0, end), ...(ref && { ref }) }, folder: rest.slice(end).replace(/^\/+/, "") };
+  const repositoryEnd =
+    repositoryEndMatch === null ? urlPath.split("/", 2).join("/").length : repositoryEndMatch.index + repositoryEndMatch[0].length;
+  return {
+    source: { kind: "git", url: host + urlPath.slice(0, repositoryEnd), ...(ref && { ref }) },
+    folder: urlPath.slice(repositoryEnd).replace(/^\/+/, ""),
+  };
 }

@@ -24,60 +24,62 @@ import { createRemoteEntries } from "./remoteEntries.ts";
 import { createKustomize } from "./runKustomize.ts";
 
 export interface RenderOptions extends ReadOptions, RenderContext, Omit<IsolationOptions, "signal"> {
-  /** Tells apart the builds of one folder with different overrides. */
+  /** Distinguishes cached builds of the same folder that use different overrides. */
   readonly cacheKey?: string;
-  /** Until the workspace is trusted nothing is run. */
+  /** Whether the workspace is trusted. No program is run until it is. */
   readonly trusted: boolean;
 }
 
-/** Its source is the folder of a kustomization. */
+/** Creates the kustomize renderer. The source that it renders is the path of a kustomization's folder. */
 export function createRenderer(): Renderer<string, RenderOptions> {
-  const plainBuilds = createLatestResultCache<readonly Value[]>();
-  const locatedBuilds = createLatestResultCache<readonly RenderedObject[]>();
+  const getPlainBuild = createLatestResultCache<readonly Value[]>();
+  const getLocatedBuild = createLatestResultCache<readonly RenderedObject[]>();
   const helm = createChartRenderer();
 
   async function renderTree(folder: string, options: RenderOptions, external: ExternalInputs): Promise<Rendering> {
     const { root, files, leftOut } = await readLayers(folder, options, external);
     const layers = [...listLayers(root)];
-    const asApplied = (objects: readonly RenderedObject[], more: readonly Refusal[] = []): Rendering => ({
+    const toRendering = (objects: readonly RenderedObject[], extraGaps: readonly Refusal[] = []): Rendering => ({
       objects,
       files,
-      // The next step that fetches the missing base also closes the gaps that follow from it.
-      ...(leftOut && { leftOut: [leftOut.refusal, ...more.map((gap) => ({ ...leftOut.refusal, ...gap }))] }),
+      // Gaps caused by a missing remote base inherit its next step, since fetching the base resolves them too.
+      ...(leftOut && { leftOut: [leftOut.refusal, ...extraGaps.map((gap) => ({ ...leftOut.refusal, ...gap }))] }),
     });
-    const inProcess = renderInProcess(root);
-    const local = leftOut === undefined || inProcess !== undefined ? undefined : extractLocalPart(root, layers);
-    if (leftOut !== undefined && (inProcess ?? []).length === 0 && local === undefined) throw leftOut;
-    if (inProcess !== undefined) return asApplied(inProcess);
+    const inProcessObjects = renderInProcess(root);
+    const localPart = leftOut === undefined || inProcessObjects !== undefined ? undefined : extractLocalPart(root, layers);
+    if (leftOut !== undefined && (inProcessObjects ?? []).length === 0 && localPart === undefined) throw leftOut;
+    if (inProcessObjects !== undefined) return toRendering(inProcessObjects);
     if (!options.trusted)
       throw new Refused("kubectl", "this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
-    const built = local?.root ?? root;
-    // Units that build a folder as it is written share one build.
-    const name = root.isEdited ? `${folder}\n${options.cacheKey}` : folder;
+    const rootToBuild = localPart?.root ?? root;
+    // Units that build a folder without deployer edits share one cached build.
+    const buildKey = root.isEdited ? `${folder}\n${options.cacheKey}` : folder;
     const { trace = "fields", top } = options;
     const digest = digestInputs(layers, files);
-    const locate = (depth: typeof trace): Promise<readonly RenderedObject[]> =>
-      locatedBuilds(`${name}\n${depth}`, digest, async () => {
-        const build = createBuild(built, createKustomize(options));
-        const plain = plainBuilds(name, digest, () => build.runPlain(top));
-        return depth === "fields" ? build.locateFields(plain) : ((await build.locateObjects(plain)) ?? locate("fields"));
+    const buildAndLocate = (depth: typeof trace): Promise<readonly RenderedObject[]> =>
+      getLocatedBuild(`${buildKey}\n${depth}`, digest, async () => {
+        const build = createBuild(rootToBuild, createKustomize(options));
+        const plainObjects = getPlainBuild(buildKey, digest, () => build.runPlain(top));
+        return depth === "fields"
+          ? build.locateFields(plainObjects)
+          : ((await build.locateObjects(plainObjects)) ?? buildAndLocate("fields"));
       });
-    const locating = locate(trace);
-    if (local === undefined) return asApplied(await locating);
-    const objects = await locating.catch((error: unknown) => {
+    const objectsPromise = buildAndLocate(trace);
+    if (localPart === undefined) return toRendering(await objectsPromise);
+    const objects = await objectsPromise.catch((error: unknown) => {
       throw error instanceof Refused && error.refusal.code === "failed" ? leftOut : error;
     });
-    const unsure = objects.flatMap((object) => explainUncertainty(object, local) ?? []);
-    const sure = objects.filter((object) => explainUncertainty(object, local) === undefined);
-    if (sure.length === 0) throw leftOut;
-    return asApplied(sure, [...local.leftOut, ...unsure]);
+    const uncertaintyGaps = objects.flatMap((object) => explainUncertainty(object, localPart) ?? []);
+    const certainObjects = objects.filter((object) => explainUncertainty(object, localPart) === undefined);
+    if (certainObjects.length === 0) throw leftOut;
+    return toRendering(certainObjects, [...localPart.leftOut, ...uncertaintyGaps]);
   }
 
   return {
     async render(folder, options) {
       const [remotes, charts] = [createRemoteEntries(options), createChartInflater(helm, options)];
-      const refused = (error: unknown): Rendering => ({ objects: [], files: new Map(), refusal: toRefusal(error) });
-      return remotes.relocate(await renderTree(folder, options, { remotes, charts }).then(charts.restore, refused));
+      const toRefusedRendering = (error: unknown): Rendering => ({ objects: [], files: new Map(), refusal: toRefusal(error) });
+      return remotes.relocate(await renderTree(folder, options, { remotes, charts }).then(charts.restore, toRefusedRendering));
     },
   };
 }
@@ -95,25 +97,27 @@ function explainUncertainty({ value, sources }: RenderedObject, { findExternalRe
   return { code: "remote", message, file: source?.file ?? "", range: source?.value ?? { start: 0, end: 0 } };
 }
 
-/** Equal for equal files, and equal edits of the deployer. */
+/** Hashes everything that a build depends on: the input files and the deployer's edits to the root kustomization. */
 function digestInputs(layers: readonly Layer[], files: ReadonlyMap<string, string>): string {
   const hash = createHash("sha256");
   for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(`${file}\0${text.length}\0${text}`);
   // Hash the raw bytes too, since inputs may be binary.
   for (const { inputs } of layers)
     for (const { file, content } of inputs.values()) hash.update(`${file}\0${content.length}\0`).update(content);
-  const add = (part: LocatedValue): void => {
-    const { file, value } = locateValue(part);
-    hash.update(`${file}\0${value.start}\0${isMap(part.value) || isList(part.value) ? "" : printJson(part.value)}\0`);
-    for (const [name, field] of getFields(part)) {
+  const hashLocatedValue = (locatedValue: LocatedValue): void => {
+    const { file, value } = locateValue(locatedValue);
+    hash.update(
+      `${file}\0${value.start}\0${isMap(locatedValue.value) || isList(locatedValue.value) ? "" : printJson(locatedValue.value)}\0`,
+    );
+    for (const [name, field] of getFields(locatedValue)) {
       hash.update(`${name}\0`);
-      add(field);
+      hashLocatedValue(field);
     }
-    for (const item of listItems(part)) add(item);
+    for (const item of listItems(locatedValue)) hashLocatedValue(item);
   };
-  for (const [name, part] of layers[0]?.fields ?? []) {
+  for (const [name, field] of layers[0]?.fields ?? []) {
     hash.update(`${name}\0`);
-    add(part);
+    hashLocatedValue(field);
   }
   return hash.digest("base64");
 }

@@ -3,49 +3,49 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { findTool, type ToolName, toolVariables } from "../../files/findTool.ts";
 import { describeLastError, describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
-import type { Copy } from "./copies.ts";
+import type { SanitizedCopy } from "./copies.ts";
 import { findRootCause } from "./errorText.ts";
 
 /** The objects as kustomize prints them, or why there are none. */
-export type KustomizeOutput = { readonly objects: readonly Value[] } | { readonly problem: string; readonly isMissing: boolean };
+export type KustomizeOutput = { readonly objects: readonly Value[] } | { readonly problem: string; readonly isToolUnavailable: boolean };
 
 export interface Kustomize {
-  build(copy: Copy): Promise<KustomizeOutput>;
+  build(copy: SanitizedCopy): Promise<KustomizeOutput>;
 }
 
 export function createKustomize(options: IsolationOptions): Kustomize {
   const { env = process.env, maxMs } = options;
-  const names: readonly ToolName[] = env[toolVariables.kustomize] ? ["kustomize"] : ["kubectl", "kustomize"];
+  const toolNames: readonly ToolName[] = env[toolVariables.kustomize] ? ["kustomize"] : ["kubectl", "kustomize"];
   return {
     async build(copy) {
-      const built = await withPrivateFolder(copy.files, (folder) => run(folder, copy.folder));
-      return "unusable" in built ? { problem: built.unusable, isMissing: true } : built;
+      const buildOutput = await withPrivateFolder(copy.files, (folder) => runFirstWorkingTool(folder, copy.folder));
+      return "unusable" in buildOutput ? { problem: buildOutput.unusable, isToolUnavailable: true } : buildOutput;
     },
   };
 
-  async function run(folder: string, layer: string): Promise<KustomizeOutput> {
+  async function runFirstWorkingTool(folder: string, layerFolder: string): Promise<KustomizeOutput> {
     const advice = `install one, or name it in ${toolVariables.kubectl} or the setting fieldOwnership.tools.kubectl`;
-    let last: KustomizeOutput = { problem: `neither kubectl nor kustomize was found in PATH: ${advice}`, isMissing: true };
-    for (const name of names) {
+    let lastFailure: KustomizeOutput = { problem: `neither kubectl nor kustomize was found in PATH: ${advice}`, isToolUnavailable: true };
+    for (const name of toolNames) {
       const tool = await findTool(name, options);
       if ("problem" in tool) {
-        if (tool.isConfigured) return { problem: tool.problem, isMissing: true };
+        if (tool.isConfigured) return { problem: tool.problem, isToolUnavailable: true };
         continue;
       }
       const { output, stderr, exitCode, failure } = await runIsolated(
         tool,
-        [name === "kubectl" ? "kustomize" : "build", layer],
+        [name === "kubectl" ? "kustomize" : "build", layerFolder],
         folder,
         options,
       );
       if (exitCode === 0 && failure === undefined) return { objects: readDocumentsAsKubectl(output.toString("utf8")).documents };
-      last = {
+      lastFailure = {
         problem: `${name} ${describeProgramFailure(failure, maxMs) ?? describeLastError(findRootCause(stderr))}`,
-        isMissing: failure !== undefined,
+        isToolUnavailable: failure !== undefined,
       };
-      // An error about the kustomization itself would be the same with the other program.
-      if (failure === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr)) return last;
+      // Do not try the next program after an error in the kustomization itself, since kubectl and kustomize would report the same.
+      if (failure === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr)) return lastFailure;
     }
-    return last;
+    return lastFailure;
   }
 }

@@ -5,21 +5,23 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
 
-const patchLists = ["patches", "patchesStrategicMerge", "patchesJson6902"];
+const patchFieldNames = ["patches", "patchesStrategicMerge", "patchesJson6902"];
 
 export function listSecretTexts(layers: readonly Layer[]): readonly string[] {
   return layers.flatMap(({ fields, resources, inputs }) => {
     const secrets = listDocuments(resources).filter(hasSecretKind);
-    const inline = patchLists
-      .flatMap((list) => listTexts(fields.get(list)?.value))
+    const inlinePatches = patchFieldNames
+      .flatMap((fieldName) => listScalarTexts(fields.get(fieldName)?.value))
       .flatMap((text) => readDocumentsAsKubectl(text).documents);
-    const patches = [...inline, ...listDocuments([...inputs.values()])];
+    const patches = [...inlinePatches, ...listDocuments([...inputs.values()])];
     const generators = listAt(fields.get("secretGenerator")?.value ?? null);
-    const namedFiles = generators.flatMap((generator) => ["files", "envs", "env"].flatMap((key) => listTexts(valueAt(generator, key))));
+    const generatorFiles = generators.flatMap((generator) =>
+      ["files", "envs", "env"].flatMap((key) => listScalarTexts(valueAt(generator, key))),
+    );
     return [
       ...[...secrets, ...patches].flatMap(listDataTexts),
-      ...generators.flatMap((generator) => listTexts(valueAt(generator, "literals")).map(dropKey)),
-      ...namedFiles.flatMap((name) => inputs.get(dropKey(name))?.text ?? []),
+      ...generators.flatMap((generator) => listScalarTexts(valueAt(generator, "literals")).map(dropKey)),
+      ...generatorFiles.flatMap((name) => inputs.get(dropKey(name))?.text ?? []),
     ];
   });
 }
@@ -39,17 +41,20 @@ function listDocuments(entries: Layer["resources"]): readonly Value[] {
   return entries.flatMap((entry) => (isLayer(entry) ? [] : entry.documents.map(({ value }) => value)));
 }
 
-/** The data of an object or a merge patch, or the values of a JSON patch. A patch need not say which kind it is for. */
+/**
+ * Lists the `data` and `stringData` values of an object or merge patch, or the values of a JSON patch. The kind is ignored, since a patch
+ * need not state it.
+ */
 function listDataTexts(document: Value): readonly string[] {
-  if (isList(document)) return document.flatMap((operation) => listTexts(valueAt(operation, "value")));
-  return ["data", "stringData"].flatMap((key) => listTexts(valueAt(document, key)));
+  if (isList(document)) return document.flatMap((operation) => listScalarTexts(valueAt(operation, "value")));
+  return ["data", "stringData"].flatMap((key) => listScalarTexts(valueAt(document, key)));
 }
 
-/** The part of `key=value` after the key. Without a key it is all value. */
+/** Returns the value of a `key=value` entry, or the whole entry if it has no key. */
 function dropKey(entry: string): string {
   return entry.slice(entry.indexOf("=") + 1);
 }
 
-function listTexts(value: Value | undefined): readonly string[] {
+function listScalarTexts(value: Value | undefined): readonly string[] {
   return listScalars(value).map(String);
 }

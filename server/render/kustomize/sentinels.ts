@@ -8,14 +8,14 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue, listItems, locateSuffix, locateValue, type ValueLocation } from "../locatedValues.ts";
 import { Refused } from "../model.ts";
-import type { NamedFile } from "./layerModel.ts";
+import type { ReferencedFile } from "./layerModel.ts";
 
-/** The source that a sentinel identifies. */
+/** The source location that a sentinel stands for. */
 export interface SentinelSource extends ValueLocation {
   /** The original value in the source. */
-  readonly written: Value;
-  /** Absent if the source is raw text rather than a YAML value. */
-  readonly part?: LocatedValue;
+  readonly originalValue: Value;
+  /** The YAML value that the sentinel replaced; absent if the source is raw text. */
+  readonly locatedValue?: LocatedValue;
   /** Set if the value comes from a strategic merge patch. */
   readonly isMerged?: true;
 }
@@ -31,29 +31,29 @@ export interface SentinelOptions {
 
 export interface Sentinels {
   /** Serializes objects or patches with sentinels. */
-  documents(documents: readonly LocatedValue[], what: "objects" | "patches"): string;
+  markDocuments(yamlDocuments: readonly LocatedValue[], documentRole: "objects" | "patches"): string;
   /** Creates a sentinel for a value in a kustomization. */
-  value(part: LocatedValue): Value;
+  markValue(locatedValue: LocatedValue): Value;
   /** Creates a sentinel key for a collection. */
-  key(part: LocatedValue): string;
+  createKey(collection: LocatedValue): string;
   /** Creates a sentinel for the value in a generator's `key=value` literal. */
-  literal(part: LocatedValue): string;
+  markLiteral(literalEntry: LocatedValue): string;
   /** Creates a sentinel for a file's whole content. */
-  content(file: NamedFile): string;
+  markFileContent(file: ReferencedFile): string;
   /** Rewrites an env file with a sentinel for each value. */
-  variables(file: NamedFile): string;
+  markEnvFile(file: ReferencedFile): string;
   /** Finds the sentinels in a value, in order. */
-  findIn(value: Value): readonly SentinelSource[];
+  findInValue(value: Value): readonly SentinelSource[];
   /** Returns the source of a key if it is a sentinel. */
   findByKey(name: string): SentinelSource | undefined;
 }
 
-const [before, after] = ["ownsource", "z"];
-const firstNumber = 7_000_000_000;
+const [sentinelPrefix, sentinelSuffix] = ["ownsource", "z"];
+const firstSentinelNumber = 7_000_000_000;
 const maxSentinels = 2_000_000;
 
 /** The merge keys by which kustomize identifies list items. */
-const itemKeys: ReadonlySet<string> = new Set([
+const mergeKeys: ReadonlySet<string> = new Set([
   ...[
     "name",
     "containerPort",
@@ -69,125 +69,130 @@ const itemKeys: ReadonlySet<string> = new Set([
     "uid",
   ],
 ]);
-const identities: ReadonlySet<string> = new Set(["apiVersion", "kind", "apiGroup"]);
-const names: ReadonlySet<string> = new Set(["name", "namespace", "generateName"]);
+const typeIdentityKeys: ReadonlySet<string> = new Set(["apiVersion", "kind", "apiGroup"]);
+const metadataNameKeys: ReadonlySet<string> = new Set(["name", "namespace", "generateName"]);
 
 /** A value's position in its object, as needed to decide whether it can be replaced. */
 interface ValuePosition {
   readonly name: string;
-  readonly parent: string;
-  readonly inItem: boolean;
+  readonly parentKey: string;
+  readonly isInListItem: boolean;
   readonly isMerged: boolean;
 }
 
 export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Sentinels {
   const sources: SentinelSource[] = [];
 
-  function add(one: SentinelSource): number {
-    if (sources.length >= maxSentinels) throw new Refused("tooLarge", "this kustomization is too large", one.file);
-    return sources.push(one) - 1;
+  function registerSource(source: SentinelSource): number {
+    if (sources.length >= maxSentinels) throw new Refused("tooLarge", "this kustomization is too large", source.file);
+    return sources.push(source) - 1;
   }
-  function addPart(part: LocatedValue, isMerged = false): number {
-    return add({ ...locateValue(part), written: part.value, part, ...(isMerged && { isMerged }) });
+  function registerLocatedValue(locatedValue: LocatedValue, isMerged = false): number {
+    return registerSource({ ...locateValue(locatedValue), originalValue: locatedValue.value, locatedValue, ...(isMerged && { isMerged }) });
   }
-  const formatSentinel = (id: number): string => `${before}${id}${after}`;
+  const formatSentinel = (id: number): string => `${sentinelPrefix}${id}${sentinelSuffix}`;
 
-  function isKept(value: Value, { name, parent, inItem }: ValuePosition): boolean {
-    if (value === null || name.startsWith("$") || identities.has(name) || kept.has(name) || kept.has(parent)) return true;
-    if (parent === "metadata" && names.has(name)) return true;
-    if (parent === "annotations" && /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(name)) return true;
-    return inItem && itemKeys.has(name);
+  function mustPreserve(value: Value, { name, parentKey, isInListItem }: ValuePosition): boolean {
+    if (value === null || name.startsWith("$") || typeIdentityKeys.has(name) || kept.has(name) || kept.has(parentKey)) return true;
+    if (parentKey === "metadata" && metadataNameKeys.has(name)) return true;
+    if (parentKey === "annotations" && /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(name)) return true;
+    return isInListItem && mergeKeys.has(name);
   }
 
-  function scalar(part: LocatedValue, name = "", isMerged = false): Value {
-    const { value } = part;
-    const id = addPart(part, isMerged);
-    if (typeof value === "number" || typeof value === "bigint") return firstNumber + id;
+  function markScalar(locatedValue: LocatedValue, name = "", isMerged = false): Value {
+    const { value } = locatedValue;
+    const id = registerLocatedValue(locatedValue, isMerged);
+    if (typeof value === "number" || typeof value === "bigint") return firstSentinelNumber + id;
     if (typeof value !== "string") return formatSentinel(id);
     // Keep the image name, since kustomize matches images by it.
-    if (name === "image") return `${imageName(value)}:${formatSentinel(id)}`;
-    const delimiter = delimiters.find((one) => value.includes(one));
+    if (name === "image") return `${getImageName(value)}:${formatSentinel(id)}`;
+    const delimiter = delimiters.find((candidate) => value.includes(candidate));
     return delimiter === undefined ? formatSentinel(id) : value.split(delimiter).fill(formatSentinel(id)).join(delimiter);
   }
 
-  function walk(part: LocatedValue, where: ValuePosition): Value {
-    const { value } = part;
-    const { name, isMerged } = where;
-    if (isList(value)) return listItems(part).map((item) => walk(item, { name: "", parent: name, inItem: true, isMerged }));
-    if (!isMap(value)) return isKept(value, where) ? value : scalar(part, name, isMerged);
+  function markTree(locatedValue: LocatedValue, position: ValuePosition): Value {
+    const { value } = locatedValue;
+    const { name, isMerged } = position;
+    if (isList(value))
+      return listItems(locatedValue).map((item) => markTree(item, { name: "", parentKey: name, isInListItem: true, isMerged }));
+    if (!isMap(value)) return mustPreserve(value, position) ? value : markScalar(locatedValue, name, isMerged);
     const map = new Map<string, Value>();
-    const below = { parent: name, inItem: name === "", isMerged };
-    for (const [key, field] of getFields(part)) map.set(key, walk(field, { name: key, ...below }));
-    if (keys && !value.has("$patch")) map.set(formatSentinel(addPart(part)), "");
+    const childPosition = { parentKey: name, isInListItem: name === "", isMerged };
+    for (const [key, field] of getFields(locatedValue)) map.set(key, markTree(field, { name: key, ...childPosition }));
+    if (keys && !value.has("$patch")) map.set(formatSentinel(registerLocatedValue(locatedValue)), "");
     return map;
   }
 
   /** Adds sentinels to a JSON patch operation. Drops `test` operations, which would fail against sentinels. */
-  function operation(part: LocatedValue): readonly Value[] {
-    const fields = getFields(part);
+  function markPatchOperation(operation: LocatedValue): readonly Value[] {
+    const fields = getFields(operation);
     const value = fields.get("value");
     if (fields.get("op")?.value === "test") return [];
-    if (value === undefined || !isMap(part.value)) return [part.value];
-    const steps = String(fields.get("path")?.value ?? "").split("/");
-    const [parent = "", name = ""] = steps.slice(-2).map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
+    if (value === undefined || !isMap(operation.value)) return [operation.value];
+    const pathSegments = String(fields.get("path")?.value ?? "").split("/");
+    const [parent = "", name = ""] = pathSegments.slice(-2).map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
     const isItem = /^(?:\d+|-)$/.test(name);
-    const where = { name: isItem ? "" : name, parent, inItem: /^\d+$/.test(parent), isMerged: false };
-    return [new Map([...part.value, ["value", walk(value, where)]])];
+    const position = { name: isItem ? "" : name, parentKey: parent, isInListItem: /^\d+$/.test(parent), isMerged: false };
+    return [new Map([...operation.value, ["value", markTree(value, position)]])];
   }
 
   return {
-    documents: (documents, what) =>
+    markDocuments: (documents, documentRole) =>
       documents
-        .map((part) => {
-          const isMerged = what === "patches";
-          return isList(part.value) ? listItems(part).flatMap(operation) : walk(part, { name: "", parent: "", inItem: false, isMerged });
+        .map((document) => {
+          const isMerged = documentRole === "patches";
+          return isList(document.value)
+            ? listItems(document).flatMap(markPatchOperation)
+            : markTree(document, { name: "", parentKey: "", isInListItem: false, isMerged });
         })
         .map((value) => `${printJson(value)}\n`)
         .join("---\n"),
-    value: (part) => scalar(part),
-    key: (part) => formatSentinel(addPart(part)),
-    literal(part) {
-      const text = String(part.value);
+    markValue: (locatedValue) => markScalar(locatedValue),
+    createKey: (collection) => formatSentinel(registerLocatedValue(collection)),
+    markLiteral(literalEntry) {
+      const text = String(literalEntry.value);
       const start = text.indexOf("=") + 1;
       const value = text.slice(start);
-      const location = locateSuffix(part, start);
+      const location = locateSuffix(literalEntry, start);
       // kustomize strips quotes around a literal's value.
-      if (location === undefined || /^(["']).*\1$/s.test(value)) return formatSentinel(addPart(part));
+      if (location === undefined || /^(["']).*\1$/s.test(value)) return formatSentinel(registerLocatedValue(literalEntry));
       return formatSentinel(
-        add({ ...location, key: { start: location.value.start - start, end: location.value.start - 1 }, written: value }),
+        registerSource({ ...location, key: { start: location.value.start - start, end: location.value.start - 1 }, originalValue: value }),
       );
     },
-    content: ({ file, text }) => formatSentinel(add({ file, value: { start: 0, end: text.length }, key: undefined, written: text })),
-    variables({ file, text }) {
-      let at = 0;
+    markFileContent: ({ file, text }) =>
+      formatSentinel(registerSource({ file, value: { start: 0, end: text.length }, key: undefined, originalValue: text })),
+    markEnvFile({ file, text }) {
+      let nextLineStart = 0;
       const lines = text.split("\n").map((line) => {
-        const [start, equals] = [at, line.indexOf("=")];
-        at += line.length + 1;
-        const name = line.slice(0, Math.max(equals, 0));
+        const [start, equalsIndex] = [nextLineStart, line.indexOf("=")];
+        nextLineStart += line.length + 1;
+        const name = line.slice(0, Math.max(equalsIndex, 0));
         if (name.trim() === "" || name.trimStart().startsWith("#")) return line;
-        const written = line.slice(equals + 1).replace(/\r$/, "");
-        const value = { start: start + equals + 1, end: start + equals + 1 + written.length };
+        const originalValue = line.slice(equalsIndex + 1).replace(/\r$/, "");
+        const value = { start: start + equalsIndex + 1, end: start + equalsIndex + 1 + originalValue.length };
         const key = { start: start + name.length - name.trimStart().length, end: start + name.length };
-        return `${name}=${formatSentinel(add({ file, value, key, written }))}${line.slice(equals + 1 + written.length)}`;
+        return `${name}=${formatSentinel(registerSource({ file, value, key, originalValue }))}${line.slice(equalsIndex + 1 + originalValue.length)}`;
       });
       return lines.join("\n");
     },
-    findIn(value) {
-      if (typeof value === "number") return value >= firstNumber ? [sources[value - firstNumber]].filter((one) => one !== undefined) : [];
+    findInValue(value) {
+      if (typeof value === "number")
+        return value >= firstSentinelNumber ? [sources[value - firstSentinelNumber]].filter((source) => source !== undefined) : [];
       if (typeof value !== "string") return [];
-      return [...value.matchAll(inText)].flatMap(([, id]) => sources[Number(id)] ?? []);
+      return [...value.matchAll(sentinelPattern)].flatMap(([, id]) => sources[Number(id)] ?? []);
     },
     findByKey(name) {
-      const id = name.startsWith(before) ? wholeKey.exec(name)?.[1] : undefined;
+      const id = name.startsWith(sentinelPrefix) ? sentinelKeyPattern.exec(name)?.[1] : undefined;
       return id === undefined ? undefined : sources[Number(id)];
     },
   };
 }
 
-const inText = new RegExp(`${before}(\\d+)${after}`, "g");
-const wholeKey = new RegExp(`^${before}(\\d+)${after}$`);
+const sentinelPattern = new RegExp(`${sentinelPrefix}(\\d+)${sentinelSuffix}`, "g");
+const sentinelKeyPattern = new RegExp(`^${sentinelPrefix}(\\d+)${sentinelSuffix}$`);
 
 /** An image without its tag and digest. */
-export function imageName(image: string): string {
+export function getImageName(image: string): string {
   return /^(?:[^/]*\/(?=.))?[^:@]*/.exec(image)?.[0] ?? image;
 }

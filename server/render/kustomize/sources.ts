@@ -19,25 +19,25 @@ import {
 import { appendToPointer, type RenderedObject, type Rendering, type Source } from "../model.ts";
 import type { SentinelSource, Sentinels } from "./sentinels.ts";
 
-/** A kustomization's `namespace`. It can't be a sentinel, since objects are matched by it. */
+/** A kustomization's `namespace` field. It cannot be replaced by a sentinel, since objects are matched by namespace. */
 export interface NamespaceSetting {
-  readonly part: LocatedValue;
+  readonly namespaceField: LocatedValue;
   /** Whether the namespace applies to a file's objects. */
-  reaches(file: string): boolean;
+  appliesTo(file: string): boolean;
 }
 
 export function attachSources(
-  plain: readonly Value[],
-  marked: readonly Value[],
+  plainObjects: readonly Value[],
+  tracedObjects: readonly Value[],
   sentinels: Sentinels,
-  /** The outermost first. */
+  /** The `namespace` settings of all layers, outermost first. */
   namespaces: readonly NamespaceSetting[],
 ): readonly RenderedObject[] {
-  const byName = new Map(marked.map((object) => [identifyAcrossBuilds(object, false), object]));
-  const withoutHash = new Map(marked.map((object) => [identifyAcrossBuilds(object, true), object]));
-  return plain.map((value) => {
-    const traced = byName.get(identifyAcrossBuilds(value, false)) ?? withoutHash.get(identifyAcrossBuilds(value, true));
-    return { value, sources: traced === undefined ? new Map() : collectSources(value, traced, sentinels, namespaces) };
+  const tracedById = new Map(tracedObjects.map((object) => [identifyAcrossBuilds(object, false), object]));
+  const tracedByUnhashedId = new Map(tracedObjects.map((object) => [identifyAcrossBuilds(object, true), object]));
+  return plainObjects.map((value) => {
+    const tracedObject = tracedById.get(identifyAcrossBuilds(value, false)) ?? tracedByUnhashedId.get(identifyAcrossBuilds(value, true));
+    return { value, sources: tracedObject === undefined ? new Map() : collectSources(value, tracedObject, sentinels, namespaces) };
   });
 }
 
@@ -50,164 +50,201 @@ function identifyAcrossBuilds(object: Value, withoutHash: boolean): string {
 
 function collectSources(
   object: Value,
-  traced: Value,
+  tracedObject: Value,
   sentinels: Sentinels,
   namespaces: readonly NamespaceSetting[],
 ): ReadonlyMap<string, Source> {
   const sources = new Map<string, Source>();
   const listSentinelKeys = (value: Value | undefined): readonly SentinelSource[] =>
     isMap(value) ? [...value.keys()].flatMap((name) => sentinels.findByKey(name) ?? []) : [];
-  // A generated object has sentinels only in its data.
-  const generated = listSentinelKeys(valueAt(traced, "data"));
+  // An object from a ConfigMap or Secret generator has sentinels only in its `data`.
+  const generatorSources = listSentinelKeys(valueAt(tracedObject, "data"));
   const isSecret = stringAt(object, "kind") === "Secret";
   // The `namespace` setting also renames a Namespace object.
   const isNamespace = stringAt(object, "kind") === "Namespace";
-  const origin = listSentinelKeys(traced)[0] ?? generated[0];
+  const origin = listSentinelKeys(tracedObject)[0] ?? generatorSources[0];
 
-  /** `around`: the sources of the enclosing map. */
-  function visit(value: Value, other: Value | undefined, at: string, name: string, around: readonly SentinelSource[]): Source | undefined {
-    const source = isMap(value) || isList(value) ? collection(value, other, at, name, around) : scalar(value, other, at, name, around);
-    if (source !== undefined) sources.set(at, source);
+  /** Records the source of a field and of its children. `parentSources` are the sources of the enclosing map. */
+  function recordSource(
+    value: Value,
+    tracedValue: Value | undefined,
+    pointer: string,
+    name: string,
+    parentSources: readonly SentinelSource[],
+  ): Source | undefined {
+    const source =
+      isMap(value) || isList(value)
+        ? findCollectionSource(value, tracedValue, pointer, name, parentSources)
+        : findScalarSource(value, tracedValue, pointer, name, parentSources);
+    if (source !== undefined) sources.set(pointer, source);
     return source;
   }
 
-  function collection(
+  function findCollectionSource(
     value: Exclude<Value, null | boolean | number | bigint | string>,
-    other: Value | undefined,
-    at: string,
+    tracedValue: Value | undefined,
+    pointer: string,
     name: string,
-    around: readonly SentinelSource[],
+    parentSources: readonly SentinelSource[],
   ): Source | undefined {
-    const own = listSentinelKeys(other);
-    let first: Source | undefined;
+    const ownSources = listSentinelKeys(tracedValue);
+    let firstChildSource: Source | undefined;
     if (isMap(value)) {
-      const creators = own.length > 0 ? own : at === "" || at === "/metadata" ? generated : [];
-      for (const [key, below] of value) {
-        const source = visit(below, isMap(other) ? other.get(key) : undefined, appendToPointer(at, key), key, creators);
-        first ??= source;
+      const mapSources = ownSources.length > 0 ? ownSources : pointer === "" || pointer === "/metadata" ? generatorSources : [];
+      for (const [key, child] of value) {
+        const source = recordSource(
+          child,
+          isMap(tracedValue) ? tracedValue.get(key) : undefined,
+          appendToPointer(pointer, key),
+          key,
+          mapSources,
+        );
+        firstChildSource ??= source;
       }
     } else {
-      const tracedItems = isList(other) && other.length === value.length ? other : [];
-      for (const [index, below] of value.entries()) {
-        const source = visit(below, tracedItems[index], `${at}/${index}`, "", []);
-        first ??= source;
+      const tracedItems = isList(tracedValue) && tracedValue.length === value.length ? tracedValue : [];
+      for (const [index, child] of value.entries()) {
+        const source = recordSource(child, tracedItems[index], `${pointer}/${index}`, "", []);
+        firstChildSource ??= source;
       }
     }
-    const [creator] = own;
-    if (creator !== undefined) return locateSentinel(creator);
-    const written = around.flatMap(({ part }) => {
-      const field = part && getFields(part).get(name);
+    const [definingSource] = ownSources;
+    if (definingSource !== undefined) return locateSentinel(definingSource);
+    const candidateSources = parentSources.flatMap(({ locatedValue }) => {
+      const field = locatedValue && getFields(locatedValue).get(name);
       return field === undefined ? [] : toValueSource(field, field.value);
     });
-    const holding = written.find(
-      (one) => first !== undefined && one.file === first.file && one.value.start <= first.value.start && first.value.end <= one.value.end,
+    const enclosingSource = candidateSources.find(
+      (candidate) =>
+        firstChildSource !== undefined &&
+        candidate.file === firstChildSource.file &&
+        candidate.value.start <= firstChildSource.value.start &&
+        firstChildSource.value.end <= candidate.value.end,
     );
-    return holding ?? written.at(-1) ?? first;
+    return enclosingSource ?? candidateSources.at(-1) ?? firstChildSource;
   }
 
-  function scalar(value: Value, other: Value | undefined, at: string, name: string, around: readonly SentinelSource[]): Source | undefined {
-    const isEncoded = isSecret && at.startsWith("/data/") && typeof other === "string";
-    const found = sentinels.findIn(isEncoded ? Buffer.from(other, "base64").toString("utf8") : (other ?? null));
-    const [sentinel] = found;
-    if ((name === "namespace" && sentinel?.written !== value) || (isNamespace && at === "/metadata/name")) {
-      const set = namespaces.find(({ part, reaches }) => part.value === value && origin !== undefined && reaches(origin.file));
-      if (set !== undefined) return toValueSource(set.part, value);
+  function findScalarSource(
+    value: Value,
+    tracedValue: Value | undefined,
+    pointer: string,
+    name: string,
+    parentSources: readonly SentinelSource[],
+  ): Source | undefined {
+    const isEncoded = isSecret && pointer.startsWith("/data/") && typeof tracedValue === "string";
+    const foundSentinels = sentinels.findInValue(isEncoded ? Buffer.from(tracedValue, "base64").toString("utf8") : (tracedValue ?? null));
+    const [sentinel] = foundSentinels;
+    if ((name === "namespace" && sentinel?.originalValue !== value) || (isNamespace && pointer === "/metadata/name")) {
+      const namespaceSetting = namespaces.find(
+        ({ namespaceField, appliesTo }) => namespaceField.value === value && origin !== undefined && appliesTo(origin.file),
+      );
+      if (namespaceSetting !== undefined) return toValueSource(namespaceSetting.namespaceField, value);
     }
     if (sentinel !== undefined)
-      return found.every((one) => one === sentinel) ? findValueSource(sentinel, value) : { ...locateSentinel(sentinel), around: undefined };
-    const written = around.flatMap(({ part }) => {
-      const field = part && getFields(part).get(name);
+      return foundSentinels.every((foundSentinel) => foundSentinel === sentinel)
+        ? findValueSource(sentinel, value)
+        : { ...locateSentinel(sentinel), around: undefined };
+    const candidateSources = parentSources.flatMap(({ locatedValue }) => {
+      const field = locatedValue && getFields(locatedValue).get(name);
       return field === undefined ? [] : toValueSource(field, value);
     });
-    const [creator] = generated.length > 0 ? around : [];
+    const [generatorSource] = generatorSources.length > 0 ? parentSources : [];
     return (
-      written.find((one) => one.around?.before === "" && one.around.after === "") ??
-      written.find((one) => one.around !== undefined) ??
+      candidateSources.find((candidate) => candidate.around?.before === "" && candidate.around.after === "") ??
+      candidateSources.find((candidate) => candidate.around !== undefined) ??
       // Attribute fields that a generator adds to the generator itself.
-      (creator && { ...locateSentinel(creator), around: undefined })
+      (generatorSource && { ...locateSentinel(generatorSource), around: undefined })
     );
   }
 
-  visit(object, traced, "", "", []);
+  recordSource(object, tracedObject, "", "", []);
   return sources;
 }
 
 /** Converts a rendered object to a located value that keeps the source of each field. */
 export function toLocatedValue({ value, sources }: RenderedObject, files: Rendering["files"]): LocatedValue {
   const locations = new Map([...files].map(([file, text]) => [file, locateWholeFile(file, text)]));
-  const partAt = (below: Value, at: string, around: LocatedValue): LocatedValue => {
-    const source = sources.get(at);
+  const buildLocatedValue = (fieldValue: Value, pointer: string, parent: LocatedValue): LocatedValue => {
+    const source = sources.get(pointer);
     const location = source && locations.get(source.file);
-    const here: LocatedValue =
+    const locatedField: LocatedValue =
       source === undefined || location === undefined
-        ? { ...around, value: below, text: locateGeneratedText(around) }
-        : partOfSource(below, source, location, files.get(source.file) ?? "");
-    if (isMap(below))
-      return assembleMap(new Map([...below].map(([name, field]) => [name, partAt(field, appendToPointer(at, name), here)])), here);
-    return isList(below)
+        ? { ...parent, value: fieldValue, text: locateGeneratedText(parent) }
+        : locateAtSource(fieldValue, source, location, files.get(source.file) ?? "");
+    if (isMap(fieldValue))
+      return assembleMap(
+        new Map([...fieldValue].map(([name, field]) => [name, buildLocatedValue(field, appendToPointer(pointer, name), locatedField)])),
+        locatedField,
+      );
+    return isList(fieldValue)
       ? assembleList(
-          [...below.entries()].map(([index, item]) => partAt(item, `${at}/${index}`, here)),
-          here,
+          [...fieldValue.entries()].map(([index, item]) => buildLocatedValue(item, `${pointer}/${index}`, locatedField)),
+          locatedField,
         )
-      : here;
+      : locatedField;
   };
-  return partAt(value, "", { value, node: scalarNode({ start: 0, end: 0 }), key: undefined, text: locateWholeFile("", "") });
+  return buildLocatedValue(value, "", {
+    value,
+    node: createScalarNode({ start: 0, end: 0 }),
+    key: undefined,
+    text: locateWholeFile("", ""),
+  });
 }
 
-function partOfSource(value: Value, { value: range, key, isText, around }: Source, text: TextLocation, content: string): LocatedValue {
-  const style = styles.get(content[range.start] ?? "") ?? "plain";
-  const part: LocatedValue = { value, node: scalarNode(range, style, value), key: key && scalarNode(key), text };
-  if (!isText && around?.before === "" && around.after === "") return part;
+function locateAtSource(value: Value, { value: range, key, isText, around }: Source, text: TextLocation, content: string): LocatedValue {
+  const style = scalarStyleByIndicator.get(content[range.start] ?? "") ?? "plain";
+  const locatedValue: LocatedValue = { value, node: createScalarNode(range, style, value), key: key && createScalarNode(key), text };
+  if (!isText && around?.before === "" && around.after === "") return locatedValue;
   const isWholeFile = isText && key === undefined && range.start === 0 && range.end === content.length;
-  return { ...part, text: { ...locateGeneratedText(part), ...(isWholeFile && { fileText: content }) } };
+  return { ...locatedValue, text: { ...locateGeneratedText(locatedValue), ...(isWholeFile && { fileText: content }) } };
 }
 
-const styles: ReadonlyMap<string, ScalarStyle> = new Map([
+const scalarStyleByIndicator: ReadonlyMap<string, ScalarStyle> = new Map([
   ["|", "literal"],
   [">", "folded"],
   ['"', "double"],
   ["'", "single"],
 ]);
 
-function scalarNode({ start, end }: Range, style: ScalarStyle = "plain", value: Value = ""): ScalarNode {
+function createScalarNode({ start, end }: Range, style: ScalarStyle = "plain", value: Value = ""): ScalarNode {
   return { kind: "scalar", style, text: typeof value === "string" ? value : "", start, end, anchor: undefined, tag: undefined, uses: [] };
 }
 
-const unchanged = { before: "", after: "" };
+const noAffixes = { before: "", after: "" };
 
 /** Returns a sentinel's source location, regardless of how the value was transformed. */
-function locateSentinel({ file, value, key, part, isMerged }: SentinelSource): Source {
-  const isText = part === undefined || part.text.isText === true;
-  const around = part?.text.isSingleRange === true ? undefined : unchanged;
+function locateSentinel({ file, value, key, locatedValue, isMerged }: SentinelSource): Source {
+  const isText = locatedValue === undefined || locatedValue.text.isText === true;
+  const around = locatedValue?.text.isSingleRange === true ? undefined : noAffixes;
   return { file, value, key, isText, around, ...(isMerged && { isMerged }) };
 }
 
-function findValueSource(sentinel: SentinelSource, rendered: Value): Source {
+function findValueSource(sentinel: SentinelSource, renderedValue: Value): Source {
   const source = locateSentinel(sentinel);
-  return { ...source, around: source.around && findAffixes(sentinel.written, rendered) };
+  return { ...source, around: source.around && findAffixes(sentinel.originalValue, renderedValue) };
 }
 
 /** Returns the source of a rendered value, given the located value that produced it. */
-export function toValueSource(part: LocatedValue, rendered: Value): Source {
-  return findValueSource({ ...locateValue(part), written: part.value, part }, rendered);
+export function toValueSource(locatedValue: LocatedValue, renderedValue: Value): Source {
+  return findValueSource({ ...locateValue(locatedValue), originalValue: locatedValue.value, locatedValue }, renderedValue);
 }
 
-/** The sources of an object that is applied as it is written. */
+/** Returns the source of each field of an object that is applied exactly as written. */
 export function locateFields(object: LocatedValue): ReadonlyMap<string, Source> {
   const sources = new Map<string, Source>();
-  const visit = (part: LocatedValue, at: string): void => {
-    sources.set(at, toValueSource(part, part.value));
-    for (const [name, field] of getFields(part)) visit(field, appendToPointer(at, name));
-    for (const [index, item] of listItems(part).entries()) visit(item, `${at}/${index}`);
+  const visit = (locatedValue: LocatedValue, pointer: string): void => {
+    sources.set(pointer, toValueSource(locatedValue, locatedValue.value));
+    for (const [name, field] of getFields(locatedValue)) visit(field, appendToPointer(pointer, name));
+    for (const [index, item] of listItems(locatedValue).entries()) visit(item, `${pointer}/${index}`);
   };
   visit(object, "");
   return sources;
 }
 
 /** Returns the prefix and suffix that rendering added to the source value. */
-function findAffixes(written: Value, rendered: Value): Source["around"] {
-  if (written === rendered) return unchanged;
-  if (typeof written !== "string" || typeof rendered !== "string" || written === "") return undefined;
-  const start = rendered.indexOf(written);
-  return start < 0 ? undefined : { before: rendered.slice(0, start), after: rendered.slice(start + written.length) };
+function findAffixes(sourceValue: Value, renderedValue: Value): Source["around"] {
+  if (sourceValue === renderedValue) return noAffixes;
+  if (typeof sourceValue !== "string" || typeof renderedValue !== "string" || sourceValue === "") return undefined;
+  const start = renderedValue.indexOf(sourceValue);
+  return start < 0 ? undefined : { before: renderedValue.slice(0, start), after: renderedValue.slice(start + sourceValue.length) };
 }

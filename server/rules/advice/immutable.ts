@@ -3,25 +3,26 @@ import { isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ImmutableChange } from "../../../shared/ownership/immutable.ts";
 import { getCurrentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import { quoteCommand } from "./tool.ts";
+import { formatKubectlPipeline } from "./tool.ts";
 
 export function adviseOnImmutable(snapshot: Snapshot, change: ImmutableChange): string {
   const { apiVersion, kind } = snapshot.object;
-  const risk = findBundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisks.get(kind);
-  if (risk !== undefined) return `Keep the live value, or create a new ${kind} under another name: deleting this one ${risk}`;
-  if (workloads.includes(kind)) return adviseOnWorkload(snapshot, change);
-  const goal = recreationGoals.get(kind) ?? "recreate the object";
-  return snapshot.policy?.advice?.recreate ?? `To ${goal}, ${describeDeletion(snapshot, [])}`;
+  const deletionRisk = findBundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisksByKind.get(kind);
+  if (deletionRisk !== undefined)
+    return `Keep the live value, or create a new ${kind} under another name: deleting this one ${deletionRisk}`;
+  if (workloadKinds.includes(kind)) return adviseOnWorkload(snapshot, change);
+  const recreationGoal = recreationGoalsByKind.get(kind) ?? "recreate the object";
+  return snapshot.policy?.advice?.recreate ?? `To ${recreationGoal}, ${describeDeleteAndReapply(snapshot, [])}`;
 }
 
-const deletionRisks: ReadonlyMap<string, string> = new Map([
+const deletionRisksByKind: ReadonlyMap<string, string> = new Map([
   ["PersistentVolumeClaim", "may delete its data"],
   ["PersistentVolume", "may delete its data"],
   ["Secret", "loses the keys that the file does not have"],
   ["CustomResourceDefinition", "deletes all objects of its kind"],
 ]);
 
-const recreationGoals: ReadonlyMap<string, string> = new Map([
+const recreationGoalsByKind: ReadonlyMap<string, string> = new Map([
   ["Job", "recreate the Job and run it again"],
   ["Service", "recreate the Service, which changes its addresses"],
   ["StorageClass", "recreate the class (existing volumes stay as they are)"],
@@ -29,38 +30,40 @@ const recreationGoals: ReadonlyMap<string, string> = new Map([
   ["ClusterRoleBinding", "recreate the binding, which briefly revokes its permissions"],
 ]);
 
-const workloads = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
+const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
 
 function adviseOnWorkload(snapshot: Snapshot, change: ImmutableChange): string {
   const label = findNewSelectorLabel(snapshot, change);
   if (label !== undefined && isCommonLabel(snapshot, label))
     return `If commonLabels adds ${label}, use labels without includeSelectors instead. commonLabels also changes the selectors of Services, which then match no pod`;
-  const recreate = snapshot.policy?.advice?.recreate;
+  const recreateAdvice = snapshot.policy?.advice?.recreate;
   return [
-    `To recreate it and keep the pods running, ${describeDeletion(snapshot, ["--cascade=orphan"])}`,
+    `To recreate it and keep the pods running, ${describeDeleteAndReapply(snapshot, ["--cascade=orphan"])}`,
     ...(change.immutablePath === ".spec.volumeClaimTemplates" ? ["Existing claims don't change"] : []),
     ...(label === undefined
       ? []
       : [`Then delete any old ${snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods"} that the new selector misses`]),
-    ...(recreate === undefined ? [] : [`${recreate} (this stops the pods)`]),
+    ...(recreateAdvice === undefined ? [] : [`${recreateAdvice} (this stops the pods)`]),
   ].join(". ");
 }
 
-function describeDeletion(snapshot: Snapshot, flags: readonly string[]): string {
-  const command = quoteCommand(snapshot, (resource) => [["delete", resource, ...flags]]);
+function describeDeleteAndReapply(snapshot: Snapshot, flags: readonly string[]): string {
+  const command = formatKubectlPipeline(snapshot, (resource) => [["delete", resource, ...flags]]);
   return `run ${command ?? ["kubectl delete", ...flags].join(" ")} and ${snapshot.policy === undefined ? "apply again" : `let ${snapshot.policy.tool} apply it again`}`;
 }
 
 /** The first label that this change adds to the selector or gives another value. */
 export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath }: ImmutableChange): string | undefined {
-  const [sent, current] = [object.value, getCurrentObject(live)].map((value) => valueAt(value, "spec", "selector", "matchLabels"));
-  if (immutablePath !== ".spec.selector" || !isMap(sent)) return undefined;
-  return [...sent].find(([key, value]) => valueAt(current, key) !== value)?.[0];
+  const [manifestLabels, liveLabels] = [object.value, getCurrentObject(live)].map((value) =>
+    valueAt(value, "spec", "selector", "matchLabels"),
+  );
+  if (immutablePath !== ".spec.selector" || !isMap(manifestLabels)) return undefined;
+  return [...manifestLabels].find(([key, value]) => valueAt(liveLabels, key) !== value)?.[0];
 }
 
-/** kustomize's commonLabels adds a label to the object and to its selector at once. */
+/** Whether the new selector label may come from kustomize's `commonLabels`, which adds a label to both the object and its selector. */
 function isCommonLabel({ object, live, rendered, applier }: Snapshot, label: string): boolean {
   if (rendered === undefined || (applier.decided && applier.manager.startsWith("helm"))) return false;
-  const isNew = valueAt(getCurrentObject(live), "spec", "selector", "matchLabels", label) === undefined;
-  return isNew && valueAt(object.value, "metadata", "labels", label) !== undefined;
+  const isNewInSelector = valueAt(getCurrentObject(live), "spec", "selector", "matchLabels", label) === undefined;
+  return isNewInSelector && valueAt(object.value, "metadata", "labels", label) !== undefined;
 }

@@ -2,20 +2,21 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { quoteCommand } from "./tool.ts";
+import { formatKubectlPipeline } from "./tool.ts";
 
 /**
- * Describes how to make a client-side apply forget that it sent a field, so that the next apply leaves it alone. `set-last-applied -f FILE`
- * would be shorter, but it also forgets every other field that the file has dropped, and those would then stay forever.
+ * Describes how to remove a field from the last-applied annotation, so that the next client-side apply leaves the field alone.
+ * `set-last-applied -f FILE` would be shorter, but it also removes every other field that the file has dropped, and no apply would then
+ * delete those.
  */
-export function describeForgetting(snapshot: Snapshot, path: FieldPath): string {
+export function describeLastAppliedEdit(snapshot: Snapshot, path: FieldPath): string {
   const instruction = "drop it from the last-applied annotation with";
-  const names = path.flatMap((step) => (step.kind === "field" ? [step.name] : []));
+  const fieldNames = path.flatMap((element) => (element.kind === "field" ? [element.name] : []));
   // A merge patch can't address a list item.
-  if (names.length < path.length)
-    return `${instruction} ${quoteCommand(snapshot, (resource) => [["apply", "edit-last-applied", resource]]) ?? editCommand}`;
-  const patch = names.reduceRight<Value>((value, name) => new Map([[name, value]]), null);
-  const pipeline = quoteCommand(snapshot, (resource) => [
+  if (fieldNames.length < path.length)
+    return `${instruction} ${formatKubectlPipeline(snapshot, (resource) => [["apply", "edit-last-applied", resource]]) ?? editCommand}`;
+  const patch = fieldNames.reduceRight<Value>((value, name) => new Map([[name, value]]), null);
+  const pipeline = formatKubectlPipeline(snapshot, (resource) => [
     ["apply", "view-last-applied", resource],
     ["patch", "--local", "-f-", "--type=merge", "-p", printJson(patch), "-ojson"],
     ["apply", "set-last-applied", "-f-"],

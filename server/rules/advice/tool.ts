@@ -1,4 +1,4 @@
-/** The flags and commands that advice quotes. A deployer's own options are in `ApplyPolicy.advice`. */
+/** Builds the flags and kubectl commands that appear in advice text. A deployer's own options are in `ApplyPolicy.advice`. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { composeCommandLine, composeKubectl, formatResourceArgument } from "../../../shared/ownership/kubectlCommands.ts";
 import { getForceMethod } from "../../../shared/ownership/managers.ts";
@@ -11,21 +11,25 @@ export function getForceOption({ applier }: Snapshot): string | undefined {
 }
 
 /** The arguments of one kubectl call. */
-type Arguments = readonly string[];
+type KubectlArgs = readonly string[];
 
 /**
- * A pipeline of kubectl calls about the live object, in backticks, with its kubeconfig, context and namespace. A saved object has no context, so
- * the text then reminds the user to choose it. Undefined where the line could not be copied safely.
+ * Formats a pipeline of kubectl commands for the live object, in backticks, with its kubeconfig, context and namespace. An object saved in
+ * a file has no context, so the text then reminds the user to choose the cluster. Returns undefined if the command line would not be safe
+ * to copy.
  */
-export function quoteCommand({ live, kind }: Snapshot, build: (resource: string) => readonly Arguments[]): string | undefined {
+export function formatKubectlPipeline(
+  { live, kind }: Snapshot,
+  buildArgs: (resource: string) => readonly KubectlArgs[],
+): string | undefined {
   if (live.state !== "live") return undefined;
   const target = { source: live.source, namespace: kind.namespaced ? stringAt(live.live.object, "metadata", "namespace") : undefined };
   const resource = formatResourceArgument(live);
-  const calls = build(resource).map((args) =>
+  const commands = buildArgs(resource).map((args) =>
     (args.includes("--local") ? composeCommandLine(["kubectl", ...args]) : composeKubectl(target, args))?.trimEnd(),
   );
-  const line = calls.join(" | ");
+  const commandLine = commands.join(" | ");
   // Messages are shown with their whitespace collapsed, and a backtick would end the quotation early.
-  if (resource.startsWith("-") || calls.includes(undefined) || /`|\s\s/.test(line)) return undefined;
-  return `\`${line}\`${live.source.from === "file" ? " against its cluster" : ""}`;
+  if (resource.startsWith("-") || commands.includes(undefined) || /`|\s\s/.test(commandLine)) return undefined;
+  return `\`${commandLine}\`${live.source.from === "file" ? " against its cluster" : ""}`;
 }

@@ -1,56 +1,66 @@
 /** Removes fields of a rendered object by editing one of the files that it is made from. */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { type DroppedFields, dropFields } from "../../../shared/manifest/dropFields.ts";
+import { dropFields, type FieldRemovalResult } from "../../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { listParts, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { shiftRange } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { findFieldSource, type RenderedObject, type Source } from "../../render/model.ts";
 import type { Build } from "../builds.ts";
 import { findDeclarationInFile } from "../sourceLocations.ts";
 
-/** In the object's own file the lines go. In a patch the value becomes null, since the base's value would come back otherwise. */
+/**
+ * Returns the edits that remove fields of a rendered object. In the object's own file, the lines are deleted. In a patch, the value is set
+ * to null, since deleting the line would restore the base's value.
+ */
 export function removeFromSource(
   build: Build,
   file: OpenFile,
   object: RenderedObject,
   paths: readonly FieldPath[],
   type: SchemaType,
-): DroppedFields {
+): FieldRemovalResult {
   if (paths.length === 0) return { edits: [], refused: [] };
   const { written, part } = findDeclarationInFile(file, object) ?? {};
   if (written !== undefined && part !== undefined && object.sources.get("")?.file === file.path) {
-    const shared = new Set(paths.filter((path) => !isOnlyWrittenIn(file, object, path, type)));
-    const own = paths.filter((path) => !shared.has(path));
-    const { edits, refused } = dropFields(written, own, type);
+    const multiSourcePaths = new Set(paths.filter((path) => !isOnlyWrittenIn(file, object, path, type)));
+    const singleSourcePaths = paths.filter((path) => !multiSourcePaths.has(path));
+    const { edits, refused } = dropFields(written, singleSourcePaths, type);
     return {
       edits: edits.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText })),
-      refused: [...refused, ...[...shared].map((path) => ({ path, reason: "another file sets a part of it" }))],
+      refused: [...refused, ...[...multiSourcePaths].map((path) => ({ path, reason: "another file sets a part of it" }))],
     };
   }
   const isForOneObject = ({ value: { start } }: Source): boolean =>
     build.rendering.objects.every(
-      (other) => other === object || ![...other.sources.values()].some((one) => one.file === file.path && one.value.start === start),
+      (otherObject) =>
+        otherObject === object ||
+        ![...otherObject.sources.values()].some((source) => source.file === file.path && source.value.start === start),
     );
-  const nulls = paths.map((path) => {
+  const nullEditsPerPath = paths.map((path) => {
     const source = findFieldSource(object, path, type);
-    return { path, edits: source?.isMerged && source.file === file.path && isForOneObject(source) ? writeNull(source) : undefined };
+    return { path, edits: source?.isMerged && source.file === file.path && isForOneObject(source) ? createNullEdit(source) : undefined };
   });
   return {
-    edits: nulls.flatMap(({ edits = [] }) => edits),
-    refused: nulls.flatMap(({ path, edits }) => (edits === undefined ? [{ path, reason: "no edit of this file removes it" }] : [])),
+    edits: nullEditsPerPath.flatMap(({ edits = [] }) => edits),
+    refused: nullEditsPerPath.flatMap(({ path, edits }) =>
+      edits === undefined ? [{ path, reason: "no edit of this file removes it" }] : [],
+    ),
   };
 }
 
-/** In a strategic merge patch null removes a field, whichever file sets it. A patch inside a quoted string has no known positions. */
-function writeNull({ key, value, around }: Source): readonly TextEdit[] | undefined {
+/**
+ * Sets a value in a strategic merge patch to null, which removes the field whichever file sets it. Returns undefined for a patch inside a
+ * quoted string, whose positions are unknown.
+ */
+function createNullEdit({ key, value, around }: Source): readonly TextEdit[] | undefined {
   return around && key && [{ range: { start: key.end, end: value.end }, newText: ": null" }];
 }
 
 function isOnlyWrittenIn(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): boolean {
   const source = findFieldSource(object, path, type);
   if (source !== undefined && (source.writtenBy ?? source).file !== file.path) return false;
-  const parts = listParts(valueAtPath(object.value, path, type), typeAtPath(type, path));
-  return parts.every(({ element }) => isOnlyWrittenIn(file, object, [...path, element], type));
+  const children = listValueChildren(valueAtPath(object.value, path, type), typeAtPath(type, path));
+  return children.every(({ element }) => isOnlyWrittenIn(file, object, [...path, element], type));
 }

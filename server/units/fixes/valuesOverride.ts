@@ -1,60 +1,68 @@
-/** Makes a fix of a chart's object in the user's values. Invariant: no file of a fetched or packed chart is edited. */
+/** Applies a fix for an object of a Helm chart by editing the user's values. Invariant: no file of a fetched or packed chart is edited. */
 import path from "node:path";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { getValue, type Keys, setValue } from "../../../shared/manifest/setValue.ts";
+import { getValue, type KeyPath, setValue } from "../../../shared/manifest/setValue.ts";
 import { formatCount, shortenValue } from "../../../shared/ownership/words.ts";
 import { fitTextIntoTitle } from "../../fixes/titles.ts";
 import type { RenderedObject, Source } from "../../render/model.ts";
-import { type Override, type RenderedFix, stripAround, suitsAllUses, toPointer, type ValueChange } from "./renderedFix.ts";
+import {
+  matchesLiveInAllUses,
+  type OverrideEdit,
+  type RenderedFix,
+  stripPrefixAndSuffix,
+  toPointer,
+  type ValueChange,
+} from "./renderedFix.ts";
 import { findChartEntryValues, findReleaseValues } from "./valuesLocation.ts";
 
-interface Setting {
-  readonly keys: Keys;
+interface ChartValueEdit {
+  readonly keys: KeyPath;
   readonly value: Value;
   readonly source: Source;
 }
 
-/** `texts`: the unit's files, with the overrides that were made before this one. */
-export function overrideValues(fix: RenderedFix, texts: ReadonlyMap<string, string>): Override | undefined {
+/** Writes the fix to the user's chart values. `textsByPath` holds the unit's files, including the overrides made before this one. */
+export function overrideValues(fix: RenderedFix, textsByPath: ReadonlyMap<string, string>): OverrideEdit | undefined {
   const { build, object } = fix;
-  const target = build.release === undefined ? findChartEntryValues(build, object) : findReleaseValues(build, build.release);
-  const settings = fix.changes.map((change) => toSetting(fix, change));
-  if (target === undefined || !settings.every((setting) => setting !== undefined)) return undefined;
+  const valuesLocation = build.release === undefined ? findChartEntryValues(build, object) : findReleaseValues(build, build.release);
+  const valueEdits = fix.changes.map((change) => toChartValueEdit(fix, change));
+  if (valuesLocation === undefined || !valueEdits.every((valueEdit) => valueEdit !== undefined)) return undefined;
   // A parameter or another file may take precedence over the target.
-  if (settings.some(({ source }) => source.isText || (!source.chartValue?.isDefault && source.file !== target.file))) return undefined;
-  let text = texts.get(target.file);
-  for (const { keys, value } of settings)
-    text = text === undefined ? undefined : setValue(text, target.offset, [...target.keys, ...keys], value);
-  const names = [...new Set(settings.map(describeSetting))];
-  const what = names.length === 1 ? names.join() : formatCount(names.length, "value");
-  const title = fitTextIntoTitle(`${what} in ${path.basename(target.file)}`, (shown) => `Set ${shown}`);
-  // A chart of a base is a part of every overlay of that base.
-  const alsoFor = object.chartEntry === undefined ? [] : build.findOtherUnits(target.file);
-  return text === undefined ? undefined : { title, file: target.file, text, alsoFor };
+  if (valueEdits.some(({ source }) => source.isText || (!source.chartValue?.isDefault && source.file !== valuesLocation.file)))
+    return undefined;
+  let text = textsByPath.get(valuesLocation.file);
+  for (const { keys, value } of valueEdits)
+    text = text === undefined ? undefined : setValue(text, valuesLocation.offset, [...valuesLocation.keys, ...keys], value);
+  const editLabels = [...new Set(valueEdits.map(describeValueEdit))];
+  const editSummary = editLabels.length === 1 ? editLabels.join() : formatCount(editLabels.length, "value");
+  const title = fitTextIntoTitle(`${editSummary} in ${path.basename(valuesLocation.file)}`, (fittedText) => `Set ${fittedText}`);
+  // A chart that a kustomize base inflates is shared by every overlay of that base.
+  const otherAffectedUnits = object.chartEntry === undefined ? [] : build.findOtherUnits(valuesLocation.file);
+  return text === undefined ? undefined : { title, file: valuesLocation.file, text, otherAffectedUnits };
 }
 
-function describeSetting({ keys, value }: Setting): string {
+function describeValueEdit({ keys, value }: ChartValueEdit): string {
   return isMap(value) || isList(value) ? `the live ${keys.join(".")}` : `${keys.join(".")}: ${shortenValue(value, 24)}`;
 }
 
-/** The chart value behind a change: the field's own, or that of a list or map around it that the template copies whole. */
-function toSetting(fix: RenderedFix, change: ValueChange): Setting | undefined {
-  const sourceAt = (depth: number): Source | undefined => fix.object.sources.get(toPointer(change.keys.slice(0, depth)));
-  const depth = change.keys.findLastIndex((_, index) => sourceAt(index + 1)?.chartValue !== undefined) + 1;
-  const source = sourceAt(depth);
-  // How a template renders a missing value is unknown.
+/** Finds the chart value to set for a change: the field's own value, or that of an enclosing list or map that the template copies whole. */
+function toChartValueEdit(fix: RenderedFix, change: ValueChange): ChartValueEdit | undefined {
+  const getSourceAtDepth = (depth: number): Source | undefined => fix.object.sources.get(toPointer(change.keys.slice(0, depth)));
+  const depth = change.keys.findLastIndex((_, index) => getSourceAtDepth(index + 1)?.chartValue !== undefined) + 1;
+  const source = getSourceAtDepth(depth);
+  // A removal can't be made through values, because it is unknown how the template renders a missing value.
   if (source?.chartValue === undefined || change.value === undefined) return undefined;
   if (source.chartValue.isTransformed) return undefined;
   const { path: keys, around } = source.chartValue;
-  const fixed = getValue(fix.fixed, change.keys.slice(0, depth)) ?? null;
-  const newValue = isMap(fixed) || isList(fixed) ? fixed : stripAround(fixed, around);
-  const isFed = (other: Source, { chartEntry }: RenderedObject): boolean =>
-    chartEntry === fix.object.chartEntry && toPointer(other.chartValue?.path ?? []) === toPointer(keys);
+  const fixedSubtree = getValue(fix.fixedValue, change.keys.slice(0, depth)) ?? null;
+  const newValue = isMap(fixedSubtree) || isList(fixedSubtree) ? fixedSubtree : stripPrefixAndSuffix(fixedSubtree, around);
+  const usesSameChartValue = (otherSource: Source, { chartEntry }: RenderedObject): boolean =>
+    chartEntry === fix.object.chartEntry && toPointer(otherSource.chartValue?.path ?? []) === toPointer(keys);
   // Helm's `default` and `with` treat 0, false and "" as not set.
-  if (!newValue || !suitsAllUses(fix, newValue, isFed)) return undefined;
-  // Helm merges maps and replaces lists.
-  const rest = change.keys.slice(depth);
-  const firstIndex = rest.findIndex((key) => typeof key === "number");
-  const inner = firstIndex < 0 ? rest : rest.slice(0, firstIndex);
-  return { keys: [...keys, ...inner], value: getValue(newValue, inner) ?? null, source };
+  if (!newValue || !matchesLiveInAllUses(fix, newValue, usesSameChartValue)) return undefined;
+  // Helm merges maps but replaces lists, so set the deepest key above the first list index.
+  const remainingKeys = change.keys.slice(depth);
+  const firstListIndexPosition = remainingKeys.findIndex((key) => typeof key === "number");
+  const nestedMapKeys = firstListIndexPosition < 0 ? remainingKeys : remainingKeys.slice(0, firstListIndexPosition);
+  return { keys: [...keys, ...nestedMapKeys], value: getValue(newValue, nestedMapKeys) ?? null, source };
 }

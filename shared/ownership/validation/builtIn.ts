@@ -1,27 +1,28 @@
 /**
- * The part of the API server's validation of built-in kinds that is modelled, by Go struct. Schemas describe little of it.
+ * Models part of the API server's validation of built-in kinds, organized by Go struct. The OpenAPI schemas describe little of this
+ * validation.
  * Invariant: every error was seen on a real server. The tables were recorded from one (test/cluster/tables).
  */
 
 import { parseJson } from "../../fieldpath/json.ts";
 import { field } from "../../fieldpath/pathElement.ts";
-import { quote } from "../../fieldpath/printPath.ts";
+import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isMap, type ValueMap } from "../../fieldpath/value.ts";
 import { isBase64 } from "../../schema/base64Fields.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import data from "../../schema/required.json" with { type: "json" };
-import { isPlainText } from "../secrets.ts";
-import { alternatives, validateExclusions } from "./exclusions.ts";
+import { isInvalidBase64 } from "../secrets.ts";
+import { unionFieldsByStruct, validateExclusions } from "./exclusions.ts";
 import { validateFormats } from "./formats.ts";
 import { validateDataKeys, validateMetadataKeys } from "./keys.ts";
 import {
+  createMissingFieldError,
   getStructName,
   type InvalidField,
-  type Node,
-  reportMissing,
   requireAnyOf,
   requireFields,
   requireUniqueNames,
+  type ValidationNode,
   type Validator,
 } from "./model.ts";
 import {
@@ -62,60 +63,60 @@ import {
  */
 export interface RequiredTable {
   readonly version: string;
-  readonly required: ByType;
-  readonly allowed: ByType;
+  readonly required: TextByTypeAndField;
+  readonly allowed: TextByTypeAndField;
 }
 
-type ByType = Readonly<Record<string, Readonly<Record<string, string>>>>;
+type TextByTypeAndField = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-const table: RequiredTable = data;
+const validationTable: RequiredTable = data;
 
-function getEntries(types: ByType, { type: { named = "" } }: SchemaType): Readonly<Record<string, string>> {
+function getEntriesForType(types: TextByTypeAndField, { type: { named = "" } }: SchemaType): Readonly<Record<string, string>> {
   return Object.hasOwn(types, named) ? (types[named] ?? {}) : {};
 }
 
 /** The required fields of a built-in struct, each with the server's error for omitting it. */
 export function listRequiredFields(type: SchemaType): Iterable<readonly [field: string, serverError: string]> {
-  return Object.entries(getEntries(table.required, type));
+  return Object.entries(getEntriesForType(validationTable.required, type));
 }
 
 /** Validates a built-in struct, except for required fields. */
-export function* validateStruct(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateStruct(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
   yield* validateEnums(node, value);
   yield* validateBase64(node, value);
   yield* validateFormats(node, value);
   yield* validateExclusions(node, value);
-  for (const rule of rules.get(getStructName(node.type)) ?? []) yield* rule(node, value);
+  for (const validator of validatorsByStruct.get(getStructName(node.type)) ?? []) yield* validator(node, value);
 }
 
 /** Reports unsupported enum values in a built-in kind. */
-function* validateEnums(node: Node, value: ValueMap): Iterable<InvalidField> {
-  for (const [key, list] of Object.entries(getEntries(table.allowed, node.type))) {
+function* validateEnums(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+  for (const [key, allowedValuesText] of Object.entries(getEntriesForType(validationTable.allowed, node.type))) {
     const text = value.get(key);
-    if (typeof text !== "string" || text === "" || list.split(", ").includes(quote(text))) continue;
+    if (typeof text !== "string" || text === "" || allowedValuesText.split(", ").includes(quoteAsGo(text))) continue;
     if (isMap(node.live) && node.live.get(key) === text) continue;
-    const problem = { kind: "notAllowed", value: text, keyword: "enum", bound: parseJson(`[${list}]`).value } as const;
-    const serverError = `Unsupported value: ${quote(text)}: supported values: ${list}`;
-    yield { ...reportMissing(node, key, serverError), problem: { ...problem, serverError } };
+    const problem = { kind: "notAllowed", value: text, keyword: "enum", bound: parseJson(`[${allowedValuesText}]`).value } as const;
+    const serverError = `Unsupported value: ${quoteAsGo(text)}: supported values: ${allowedValuesText}`;
+    yield { ...createMissingFieldError(node, key, serverError), problem: { ...problem, serverError } };
   }
 }
 
 /** Reports byte fields that are not valid base64. */
-function* validateBase64(node: Node, value: ValueMap): Iterable<InvalidField> {
+function* validateBase64(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
   const problem = { kind: "noBase64" } as const;
   for (const [key, bytes] of value) {
     if (!isBase64(node.type.type.named, key)) continue;
-    if (typeof bytes === "string" && isPlainText(bytes)) yield { ...reportMissing(node, key, ""), problem };
+    if (typeof bytes === "string" && isInvalidBase64(bytes)) yield { ...createMissingFieldError(node, key, ""), problem };
     for (const [name, text] of isMap(bytes) ? bytes : []) {
-      const found = reportMissing(node, key, "");
-      if (typeof text === "string" && isPlainText(text)) yield { ...found, path: [...found.path, field(name)], problem };
+      const fieldError = createMissingFieldError(node, key, "");
+      if (typeof text === "string" && isInvalidBase64(text)) yield { ...fieldError, path: [...fieldError.path, field(name)], problem };
     }
   }
 }
 
 /** Validators by unversioned type name. */
-const rules: ReadonlyMap<string, readonly Validator[]> = new Map<string, readonly Validator[]>([
-  ...Object.entries(alternatives).map(([type, fields]): [string, readonly Validator[]] => [
+const validatorsByStruct: ReadonlyMap<string, readonly Validator[]> = new Map<string, readonly Validator[]>([
+  ...Object.entries(unionFieldsByStruct).map(([type, fields]): [string, readonly Validator[]] => [
     type,
     [requireAnyOf(fields, type.endsWith("Source") ? "" : "Required value: must specify a handler type")],
   ]),
@@ -168,8 +169,8 @@ const rules: ReadonlyMap<string, readonly Validator[]> = new Map<string, readonl
   ["api.core.Namespace", [validatePodSecurityLabels]],
 ]);
 
-/** The checks of an ObjectMeta, whether an object's own or a template's. */
-export function* validateMetadata(node: Node, metadata: ValueMap): Iterable<InvalidField> {
+/** Validates the labels and annotation keys in the ObjectMeta of an object or template. */
+export function* validateMetadata(node: ValidationNode, metadata: ValueMap): Iterable<InvalidField> {
   yield* validateLabels(node, metadata);
   yield* validateMetadataKeys(node, metadata);
 }

@@ -2,10 +2,10 @@
 
 import { field } from "../../fieldpath/pathElement.ts";
 import type { ValueMap } from "../../fieldpath/value.ts";
-import { getStructName, type InvalidField, isUnset, type Node, reportMissing } from "./model.ts";
+import { createMissingFieldError, getStructName, type InvalidField, isUnset, type ValidationNode } from "./model.ts";
 
 /** The alternative fields of union structs, by unversioned type name. */
-export const alternatives: Readonly<Record<string, readonly string[]>> = {
+export const unionFieldsByStruct: Readonly<Record<string, readonly string[]>> = {
   "api.core.EnvVarSource": ["configMapKeyRef", "fieldRef", "fileKeyRef", "resourceFieldRef", "secretKeyRef"],
   "api.core.Probe": ["exec", "grpc", "httpGet", "tcpSocket"],
   "api.core.LifecycleHandler": ["exec", "httpGet", "sleep", "tcpSocket"],
@@ -22,7 +22,7 @@ export const exclusionRules: ReadonlyMap<string, ExclusionRule> = new Map<string
     "api.apps.DeploymentStrategy": { field: "type", is: "Recreate", excludes: "rollingUpdate" },
     "api.apps.StatefulSetUpdateStrategy": { field: "type", is: "OnDelete", excludes: "rollingUpdate" },
     "api.core.EnvVar": { oneOf: ["value", "valueFrom"] },
-    ...Object.fromEntries(Object.entries(alternatives).map(([type, oneOf]) => [type, { oneOf }])),
+    ...Object.fromEntries(Object.entries(unionFieldsByStruct).map(([type, oneOf]) => [type, { oneOf }])),
     "api.core.Volume": {
       oneOf: [
         "configMap",
@@ -41,11 +41,17 @@ export const exclusionRules: ReadonlyMap<string, ExclusionRule> = new Map<string
   }),
 );
 
-export function* validateExclusions(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateExclusions(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
   const rule = exclusionRules.get(getStructName(node.type));
   if (rule === undefined || ("field" in rule && value.get(rule.field) !== rule.is)) return;
-  const [first, second] = ("oneOf" in rule ? rule.oneOf : [rule.field, rule.excludes]).filter((key) => !isUnset(value.get(key)));
-  if (first === undefined || second === undefined) return;
-  const problem = { kind: "excluded", by: [...node.path, field(first)], label: "is" in rule ? `${first}: ${rule.is}` : first } as const;
-  yield { ...reportMissing(node, second, ""), problem };
+  const [excludingField, excludedField] = ("oneOf" in rule ? rule.oneOf : [rule.field, rule.excludes]).filter(
+    (key) => !isUnset(value.get(key)),
+  );
+  if (excludingField === undefined || excludedField === undefined) return;
+  const problem = {
+    kind: "excluded",
+    by: [...node.path, field(excludingField)],
+    label: "is" in rule ? `${excludingField}: ${rule.is}` : excludingField,
+  } as const;
+  yield { ...createMissingFieldError(node, excludedField, ""), problem };
 }

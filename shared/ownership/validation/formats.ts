@@ -6,16 +6,16 @@ import { fieldPath } from "../../fieldpath/pathElement.ts";
 import { type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import type { ManifestObject } from "../../manifest/model.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
-import { getStructName, type InvalidField, type Node, type Problem, reportMissing } from "./model.ts";
+import { createMissingFieldError, type FieldProblem, getStructName, type InvalidField, type ValidationNode } from "./model.ts";
 
-/** Undefined where the value is valid, unset, or of a type that the schema rejects anyway. */
-type Format = (value: Value) => Problem | undefined;
+/** Checks the format of a value. Returns undefined if the value is valid, unset, or of a type that the schema rejects anyway. */
+type FormatCheck = (value: Value) => FieldProblem | undefined;
 
-function defineName(maxLength: number, characters: string, isValid: (name: string) => boolean): Format {
+function defineNameFormat(maxLength: number, charactersDescription: string, isValid: (name: string) => boolean): FormatCheck {
   return (value) =>
     typeof value !== "string" || value === "" || (value.length <= maxLength && isValid(value))
       ? undefined
-      : { kind: "invalidName", value, format: `up to ${maxLength} ${characters}` };
+      : { kind: "invalidName", value, format: `up to ${maxLength} ${charactersDescription}` };
 }
 
 function isDnsLabel(name: string): boolean {
@@ -26,88 +26,101 @@ export function isSubdomain(name: string): boolean {
   return name.split(".").every(isDnsLabel);
 }
 
-function defineText(noun: string, format: string, isValid: (text: string) => boolean): Format {
+function defineTextFormat(noun: string, format: string, isValid: (text: string) => boolean): FormatCheck {
   return (value) =>
     typeof value !== "string" || value === "" || isValid(value) ? undefined : { kind: "invalidName", value, noun, format };
 }
 
-function defineSubdomain(maxLength: number): Format {
-  return defineName(maxLength, 'lower-case letters and digits, with "-" or "." between them', isSubdomain);
+function defineSubdomainFormat(maxLength: number): FormatCheck {
+  return defineNameFormat(maxLength, 'lower-case letters and digits, with "-" or "." between them', isSubdomain);
 }
 
-function defineRange(min: number, max: number): Format {
+function defineRangeFormat(min: number, max: number): FormatCheck {
   return (value) => {
-    // Zero means unset: the table of required fields decides about that.
+    // Zero means unset, which the check for required fields handles.
     if (typeof value !== "number" || value === 0 || (min <= value && value <= max)) return undefined;
     return { kind: "notAllowed", value, keyword: value < min ? "minimum" : "maximum", bound: value < min ? min : max, serverError: "" };
   };
 }
 
-const dnsLabel = defineName(63, 'lower-case letters and digits, with "-" between them', isDnsLabel);
-const subdomain = defineSubdomain(253);
-const portName = defineName(
+const checkDnsLabel = defineNameFormat(63, 'lower-case letters and digits, with "-" between them', isDnsLabel);
+const checkSubdomain = defineSubdomainFormat(253);
+const checkPortName = defineNameFormat(
   15,
   'lower-case letters and digits, not only digits, with single "-" between them',
   (name) => isDnsLabel(name) && /[a-z]/.test(name) && !name.includes("--"),
 );
-const portNumber = defineRange(1, 65_535);
-const port: Format = (value) => portNumber(value) ?? portName(value);
-const count = defineRange(0, Number.POSITIVE_INFINITY);
-const percentage = defineText("percentage", 'a number without quotes, or a percentage like "25%"', (text) => /^\d+%$/.test(text));
-const countOrPercentage: Format = (value) => count(value) ?? percentage(value);
-const host = defineText("host", "a lower-case DNS name, without a scheme or a port", (text) => isSubdomain(text.replace(/^\*\./, "")));
-const urlPath = defineText("path", 'a path that starts with "/"', (text) => text.startsWith("/"));
+const checkPortNumber = defineRangeFormat(1, 65_535);
+const checkPort: FormatCheck = (value) => checkPortNumber(value) ?? checkPortName(value);
+const checkCount = defineRangeFormat(0, Number.POSITIVE_INFINITY);
+const checkPercentage = defineTextFormat("percentage", 'a number without quotes, or a percentage like "25%"', (text) =>
+  /^\d+%$/.test(text),
+);
+const checkCountOrPercentage: FormatCheck = (value) => checkCount(value) ?? checkPercentage(value);
+const checkHost = defineTextFormat("host", "a lower-case DNS name, without a scheme or a port", (text) =>
+  isSubdomain(text.replace(/^\*\./, "")),
+);
+const checkUrlPath = defineTextFormat("path", 'a path that starts with "/"', (text) => text.startsWith("/"));
 
-const formatsByStruct: ReadonlyMap<string, Readonly<Record<string, Format>>> = new Map(
+const formatsByStruct: ReadonlyMap<string, Readonly<Record<string, FormatCheck>>> = new Map(
   Object.entries({
-    "api.core.Container": { name: dnsLabel },
-    "api.core.PodSpec": { serviceAccountName: subdomain },
-    "api.core.Volume": { name: dnsLabel },
-    "api.core.ContainerPort": { name: portName, containerPort: portNumber, hostPort: portNumber },
-    "api.core.ServicePort": { name: dnsLabel, port: portNumber, targetPort: port, nodePort: portNumber },
-    "api.core.HTTPGetAction": { port },
-    "api.core.TCPSocketAction": { port },
-    "api.core.GRPCAction": { port: portNumber },
+    "api.core.Container": { name: checkDnsLabel },
+    "api.core.PodSpec": { serviceAccountName: checkSubdomain },
+    "api.core.Volume": { name: checkDnsLabel },
+    "api.core.ContainerPort": { name: checkPortName, containerPort: checkPortNumber, hostPort: checkPortNumber },
+    "api.core.ServicePort": { name: checkDnsLabel, port: checkPortNumber, targetPort: checkPort, nodePort: checkPortNumber },
+    "api.core.HTTPGetAction": { port: checkPort },
+    "api.core.TCPSocketAction": { port: checkPort },
+    "api.core.GRPCAction": { port: checkPortNumber },
     "api.core.Probe": {
-      initialDelaySeconds: count,
-      timeoutSeconds: count,
-      periodSeconds: count,
-      successThreshold: count,
-      failureThreshold: count,
+      initialDelaySeconds: checkCount,
+      timeoutSeconds: checkCount,
+      periodSeconds: checkCount,
+      successThreshold: checkCount,
+      failureThreshold: checkCount,
     },
-    "api.networking.NetworkPolicyPort": { port, endPort: portNumber },
-    "api.networking.ServiceBackendPort": { name: portName, number: portNumber },
-    "api.networking.IngressRule": { host },
-    "api.networking.HTTPIngressPath": { path: urlPath },
-    "api.apps.DeploymentSpec": { replicas: count, minReadySeconds: count, revisionHistoryLimit: count, progressDeadlineSeconds: count },
-    "api.apps.RollingUpdateDeployment": { maxSurge: countOrPercentage, maxUnavailable: countOrPercentage },
-    "api.apps.StatefulSetSpec": { replicas: count, minReadySeconds: count },
-    "api.apps.ReplicaSetSpec": { replicas: count, minReadySeconds: count },
-    "api.apps.DaemonSetSpec": { minReadySeconds: count, revisionHistoryLimit: count },
+    "api.networking.NetworkPolicyPort": { port: checkPort, endPort: checkPortNumber },
+    "api.networking.ServiceBackendPort": { name: checkPortName, number: checkPortNumber },
+    "api.networking.IngressRule": { host: checkHost },
+    "api.networking.HTTPIngressPath": { path: checkUrlPath },
+    "api.apps.DeploymentSpec": {
+      replicas: checkCount,
+      minReadySeconds: checkCount,
+      revisionHistoryLimit: checkCount,
+      progressDeadlineSeconds: checkCount,
+    },
+    "api.apps.RollingUpdateDeployment": { maxSurge: checkCountOrPercentage, maxUnavailable: checkCountOrPercentage },
+    "api.apps.StatefulSetSpec": { replicas: checkCount, minReadySeconds: checkCount },
+    "api.apps.ReplicaSetSpec": { replicas: checkCount, minReadySeconds: checkCount },
+    "api.apps.DaemonSetSpec": { minReadySeconds: checkCount, revisionHistoryLimit: checkCount },
     "api.batch.JobSpec": {
-      parallelism: count,
-      completions: count,
-      backoffLimit: count,
-      activeDeadlineSeconds: count,
-      ttlSecondsAfterFinished: count,
+      parallelism: checkCount,
+      completions: checkCount,
+      backoffLimit: checkCount,
+      activeDeadlineSeconds: checkCount,
+      ttlSecondsAfterFinished: checkCount,
     },
-    "api.batch.CronJobSpec": { startingDeadlineSeconds: count, successfulJobsHistoryLimit: count, failedJobsHistoryLimit: count },
-    "api.policy.PodDisruptionBudgetSpec": { minAvailable: countOrPercentage, maxUnavailable: countOrPercentage },
-    "api.autoscaling.HorizontalPodAutoscalerSpec": { minReplicas: count },
+    "api.batch.CronJobSpec": {
+      startingDeadlineSeconds: checkCount,
+      successfulJobsHistoryLimit: checkCount,
+      failedJobsHistoryLimit: checkCount,
+    },
+    "api.policy.PodDisruptionBudgetSpec": { minAvailable: checkCountOrPercentage, maxUnavailable: checkCountOrPercentage },
+    "api.autoscaling.HorizontalPodAutoscalerSpec": { minReplicas: checkCount },
   }),
 );
 
-export function* validateFormats(node: Node, struct: ValueMap): Iterable<InvalidField> {
-  for (const [key, format] of Object.entries(formatsByStruct.get(getStructName(node.type)) ?? {})) {
+export function* validateFormats(node: ValidationNode, struct: ValueMap): Iterable<InvalidField> {
+  for (const [key, checkFormat] of Object.entries(formatsByStruct.get(getStructName(node.type)) ?? {})) {
     const value = struct.get(key);
-    const problem = value === undefined || value === valueAt(node.live, key) ? undefined : format(value);
-    if (problem !== undefined) yield { ...reportMissing(node, key, ""), problem };
+    const problem = value === undefined || value === valueAt(node.live, key) ? undefined : checkFormat(value);
+    if (problem !== undefined) yield { ...createMissingFieldError(node, key, ""), problem };
   }
 }
 
-/** Built-in kinds that are not listed, such as those of RBAC, take almost any name. */
-const nameFormatsByKind: ReadonlyMap<string, Format> = new Map([
-  ...["Namespace", "Service", "StatefulSet"].map((kind) => [kind, dnsLabel] as const),
+/** The format of `metadata.name` by kind. Built-in kinds that are not listed, such as the RBAC kinds, accept almost any name. */
+const nameFormatsByKind: ReadonlyMap<string, FormatCheck> = new Map([
+  ...["Namespace", "Service", "StatefulSet"].map((kind) => [kind, checkDnsLabel] as const),
   ...[
     "ConfigMap",
     "DaemonSet",
@@ -125,15 +138,15 @@ const nameFormatsByKind: ReadonlyMap<string, Format> = new Map([
     "Secret",
     "ServiceAccount",
     "StorageClass",
-  ].map((kind) => [kind, subdomain] as const),
-  ["CronJob", defineSubdomain(52)],
+  ].map((kind) => [kind, checkSubdomain] as const),
+  ["CronJob", defineSubdomainFormat(52)],
 ]);
 
 /** Validates the name of an object that does not exist yet. */
 export function validateObjectName({ apiVersion, kind, name = "" }: ManifestObject): readonly InvalidField[] {
   // Aggregated API servers have their own rules, and their kinds look like custom resources here.
   const mayBeAggregated = apiVersion.includes(".openshift.io/") || /[:@]/.test(name);
-  const customFormat = mayBeAggregated ? undefined : subdomain;
+  const customFormat = mayBeAggregated ? undefined : checkSubdomain;
   const problem = (findBundledKind(apiVersion, kind) === undefined ? customFormat : nameFormatsByKind.get(kind))?.(name);
   return problem === undefined ? [] : [{ path: fieldPath("metadata", "name"), name: "metadata.name", problem, serverError: "" }];
 }

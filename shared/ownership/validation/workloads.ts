@@ -4,163 +4,190 @@ import { compareQuantities } from "../../apply/quantity.ts";
 import { compareNames } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import { field } from "../../fieldpath/pathElement.ts";
-import { quote } from "../../fieldpath/printPath.ts";
+import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import { fieldType } from "../../schema/resolve.ts";
-import { getChild, getDescendant, type InvalidField, isUnset, listItemsAt, type Node, reportMissing, type Validator } from "./model.ts";
+import {
+  createChildNode,
+  createMissingFieldError,
+  findChildNode,
+  type InvalidField,
+  isUnset,
+  listItemsAt,
+  type ValidationNode,
+  type Validator,
+} from "./model.ts";
 
 /** A volume mount must refer to a pod volume or a StatefulSet claim template. */
-export function validateVolumeMounts(...toPod: readonly string[]): Validator {
-  return (node, value) => validateMountsIn(toPod.reduce<Node | undefined>(getDescendant, node), value);
+export function validateVolumeMounts(...keysToPodSpec: readonly string[]): Validator {
+  return (node, value) => validatePodMounts(keysToPodSpec.reduce<ValidationNode | undefined>(findChildNode, node), value);
 }
 
-function* validateMountsIn(pod: Node | undefined, value: ValueMap): Iterable<InvalidField> {
-  if (pod === undefined || !isMap(pod.value)) return;
-  const claims = value.get("volumeClaimTemplates");
+function* validatePodMounts(podSpec: ValidationNode | undefined, workload: ValueMap): Iterable<InvalidField> {
+  if (podSpec === undefined || !isMap(podSpec.value)) return;
+  const claimTemplates = workload.get("volumeClaimTemplates");
   const volumeNames = new Set([
-    ...listItemsAt(pod, pod.value, "volumes").map((volume) => valueAt(volume.value, "name")),
-    ...(isList(claims) ? claims.map((claim) => valueAt(claim, "metadata", "name")) : []),
+    ...listItemsAt(podSpec, podSpec.value, "volumes").map((volume) => valueAt(volume.value, "name")),
+    ...(isList(claimTemplates) ? claimTemplates.map((claim) => valueAt(claim, "metadata", "name")) : []),
   ]);
   for (const key of ["initContainers", "containers"]) {
-    for (const container of listItemsAt(pod, pod.value, key)) {
+    for (const container of listItemsAt(podSpec, podSpec.value, key)) {
       if (!isMap(container.value)) continue;
       for (const mount of listItemsAt(container, container.value, "volumeMounts")) {
         const name = valueAt(mount.value, "name");
         if (name === undefined || volumeNames.has(name)) continue;
-        yield { ...reportMissing(mount, "name", `Not found: ${quote(String(name))}`), problem: { kind: "noSuchVolume", value: name } };
+        yield {
+          ...createMissingFieldError(mount, "name", `Not found: ${quoteAsGo(String(name))}`),
+          problem: { kind: "noSuchVolume", value: name },
+        };
       }
     }
   }
 }
 
-/** A workload's selector must fit its own template. */
-export function* validateSelector(node: Node, value: ValueMap): Iterable<InvalidField> {
-  const wanted = valueAt(value, "selector", "matchLabels") ?? valueAt(value, "selector");
-  const labels = valueAt(value, "template", "metadata", "labels") ?? null;
-  for (const [label, own] of isMap(wanted) ? wanted : []) {
-    if (typeof own !== "string" || valueAt(labels, label) === own) continue;
-    const shown = isMap(labels) ? new Map([...labels].sort(([a], [b]) => compareNames(a, b))) : labels;
-    const serverError = `Invalid value: ${printJson(shown)}: \`selector\` does not match template \`labels\``;
+/** A workload's selector must match the labels of its pod template. */
+export function* validateSelector(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+  const selectorLabels = valueAt(value, "selector", "matchLabels") ?? valueAt(value, "selector");
+  const templateLabels = valueAt(value, "template", "metadata", "labels") ?? null;
+  for (const [label, selectorValue] of isMap(selectorLabels) ? selectorLabels : []) {
+    if (typeof selectorValue !== "string" || valueAt(templateLabels, label) === selectorValue) continue;
+    const sortedLabels = isMap(templateLabels) ? new Map([...templateLabels].sort(([a], [b]) => compareNames(a, b))) : templateLabels;
+    const serverError = `Invalid value: ${printJson(sortedLabels)}: \`selector\` does not match template \`labels\``;
     const path = [...node.path, ...["template", "metadata", "labels", label].map(field)];
-    yield { path, name: `${node.name}.template.metadata.labels`, problem: { kind: "selectsOthers", label, value: own }, serverError };
+    yield {
+      path,
+      name: `${node.name}.template.metadata.labels`,
+      problem: { kind: "selectsOthers", label, value: selectorValue },
+      serverError,
+    };
     return;
   }
 }
 
 /** A container's resource requests must not exceed its limits. */
-export function* validateRequests(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateRequests(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
   const [requests, limits] = [valueAt(value, "resources", "requests"), valueAt(value, "resources", "limits") ?? null];
   for (const [resource, quantity] of isMap(requests) ? requests : []) {
     const limit = valueAt(limits, resource);
     if (limit === undefined || (compareQuantities(String(quantity), String(limit)) ?? 0) <= 0) continue;
-    const serverError = `Invalid value: ${quote(String(quantity))}: must be less than or equal to ${resource} limit of ${limit}`;
+    const serverError = `Invalid value: ${quoteAsGo(String(quantity))}: must be less than or equal to ${resource} limit of ${limit}`;
     const path = [...node.path, ...["resources", "requests", resource].map(field)];
     const problem = { kind: "notAllowed", value: quantity, keyword: "limit", bound: limit, serverError } as const;
     yield { path, name: `${node.name}.resources.requests`, problem, serverError };
   }
 }
 
-export function* validateContainerNames(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateContainerNames(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
   const containers = listItemsAt(node, value, "containers");
-  for (const first of listItemsAt(node, value, "initContainers")) {
-    const name = valueAt(first.value, "name");
-    const other = containers.find((one) => valueAt(one.value, "name") === name);
-    if (name === undefined || other === undefined) continue;
-    const problem = { kind: "sameName", value: name, other: [...other.path, field("name")] } as const;
-    yield { ...reportMissing(first, "name", `Duplicate value: ${quote(String(name))}`), problem };
+  for (const initContainer of listItemsAt(node, value, "initContainers")) {
+    const name = valueAt(initContainer.value, "name");
+    const sameNamedContainer = containers.find((container) => valueAt(container.value, "name") === name);
+    if (name === undefined || sameNamedContainer === undefined) continue;
+    const problem = { kind: "sameName", value: name, other: [...sameNamedContainer.path, field("name")] } as const;
+    yield { ...createMissingFieldError(initContainer, "name", `Duplicate value: ${quoteAsGo(String(name))}`), problem };
   }
 }
 
 /** Host ports must be unique within a pod. */
-export function* validateHostPorts(node: Node, value: ValueMap): Iterable<InvalidField> {
-  const seen = new Set<string>();
+export function* validateHostPorts(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+  const seenPortKeys = new Set<string>();
   for (const container of listItemsAt(node, value, "containers")) {
     for (const port of isMap(container.value) ? listItemsAt(container, container.value, "ports") : []) {
-      const own = valueAt(port.value, "hostPort");
-      if (own === undefined || isUnset(own) || own === 0) continue;
-      const text = [valueAt(port.value, "protocol") ?? "TCP", valueAt(port.value, "hostIP") ?? "", own].join("/");
-      const serverError = `Duplicate value: ${quote(text)}`;
-      const problem = { kind: "notAllowed", value: own, keyword: "once", bound: own, serverError } as const;
-      if (seen.has(text)) yield { ...reportMissing(port, "hostPort", serverError), problem };
-      seen.add(text);
+      const hostPort = valueAt(port.value, "hostPort");
+      if (hostPort === undefined || isUnset(hostPort) || hostPort === 0) continue;
+      const portKey = [valueAt(port.value, "protocol") ?? "TCP", valueAt(port.value, "hostIP") ?? "", hostPort].join("/");
+      const serverError = `Duplicate value: ${quoteAsGo(portKey)}`;
+      const problem = { kind: "notAllowed", value: hostPort, keyword: "once", bound: hostPort, serverError } as const;
+      if (seenPortKeys.has(portKey)) yield { ...createMissingFieldError(port, "hostPort", serverError), problem };
+      seenPortKeys.add(portKey);
     }
   }
 }
 
 /** The allowed restart policies depend on the workload kind. */
-export function validateRestartPolicy(allowed: readonly string[]): Validator {
+export function validateRestartPolicy(allowedPolicies: readonly string[]): Validator {
   return function* (node, value) {
     const policy = valueAt(value, "template", "spec", "restartPolicy") ?? "Always";
-    if (!isMap(valueAt(value, "template", "spec")) || allowed.includes(String(policy))) return;
-    const list = allowed.map(quote).join(", ");
+    if (!isMap(valueAt(value, "template", "spec")) || allowedPolicies.includes(String(policy))) return;
+    const allowedPoliciesText = allowedPolicies.map(quoteAsGo).join(", ");
     const path = [...node.path, ...["template", "spec", "restartPolicy"].map(field)];
-    const unsupported = `Unsupported value: ${quote(String(policy))}: supported values: ${list}`;
+    const unsupportedMessage = `Unsupported value: ${quoteAsGo(String(policy))}: supported values: ${allowedPoliciesText}`;
     // For an unknown policy the server reports further errors.
-    const isKnown = ["OnFailure", "Never"].includes(String(policy));
-    const serverError = policy === "Always" ? `Required value: valid values: ${list}` : isKnown ? unsupported : "";
-    const problem = { kind: "notAllowed", value: policy, keyword: "enum", bound: allowed, serverError } as const;
+    const isKnownPolicy = ["OnFailure", "Never"].includes(String(policy));
+    const serverError =
+      policy === "Always" ? `Required value: valid values: ${allowedPoliciesText}` : isKnownPolicy ? unsupportedMessage : "";
+    const problem = { kind: "notAllowed", value: policy, keyword: "enum", bound: allowedPolicies, serverError } as const;
     yield { path, name: `${node.name}.template.spec.restartPolicy`, problem, serverError };
   };
 }
 
-export function* validateReplicaRange(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateReplicaRange(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
   const [min, max] = [value.get("minReplicas"), value.get("maxReplicas")];
   if (typeof min !== "number" || typeof max !== "number" || max === 0 || min <= max) return;
   const serverError = `Invalid value: ${max}: must be greater than or equal to \`minReplicas\``;
   yield {
-    ...reportMissing(node, "maxReplicas", serverError),
+    ...createMissingFieldError(node, "maxReplicas", serverError),
     problem: { kind: "notAllowed", value: max, keyword: "minimum", bound: min, serverError },
   };
 }
 
-export function* validateMetricTargetType(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateMetricTargetType(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
-  if (typeof type !== "string" || type === "" || targetTypes.includes(type)) return;
-  const serverError = `Invalid value: ${quote(type)}: must be either Utilization, Value, or AverageValue`;
+  if (typeof type !== "string" || type === "" || metricTargetTypes.includes(type)) return;
+  const serverError = `Invalid value: ${quoteAsGo(type)}: must be either Utilization, Value, or AverageValue`;
   yield {
-    ...reportMissing(node, "type", serverError),
-    problem: { kind: "notAllowed", value: type, keyword: "enum", bound: targetTypes, serverError },
+    ...createMissingFieldError(node, "type", serverError),
+    problem: { kind: "notAllowed", value: type, keyword: "enum", bound: metricTargetTypes, serverError },
   };
 }
 
-const targetTypes = ["Utilization", "Value", "AverageValue"];
+const metricTargetTypes = ["Utilization", "Value", "AverageValue"];
 
-export function* validateUtilization(node: Node, value: ValueMap): Iterable<InvalidField> {
+export function* validateUtilization(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
   const [target, type] = [value.get("target"), fieldType(node.type, "target")];
   if (!isMap(target) || type === undefined || target.has("averageValue") || target.has("averageUtilization")) return;
   const serverError = "Required value: must set either a target raw value or a target utilization";
-  yield reportMissing(getChild(node, "target", target, type), "averageUtilization", serverError);
+  yield createMissingFieldError(createChildNode(node, "target", target, type), "averageUtilization", serverError);
 }
 
 /** A Job's completions are immutable unless it is an Indexed Job. */
-export function* validateCompletions(node: Node, value: ValueMap): Iterable<InvalidField> {
-  const [now = null, before] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
-  if (isMap(now) || isList(now) || typeof before !== "number" || now === before || value.get("completionMode") === "Indexed") return;
-  const serverError = `Invalid value: ${now}: field is immutable`;
+export function* validateCompletions(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+  const [newCompletions = null, liveCompletions] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
+  if (
+    isMap(newCompletions) ||
+    isList(newCompletions) ||
+    typeof liveCompletions !== "number" ||
+    newCompletions === liveCompletions ||
+    value.get("completionMode") === "Indexed"
+  )
+    return;
+  const serverError = `Invalid value: ${newCompletions}: field is immutable`;
   yield {
-    ...reportMissing(node, "completions", serverError),
-    problem: { kind: "notAllowed", value: now, keyword: "immutable", bound: before, serverError },
+    ...createMissingFieldError(node, "completions", serverError),
+    problem: { kind: "notAllowed", value: newCompletions, keyword: "immutable", bound: liveCompletions, serverError },
   };
 }
 
 /** Validates a cron schedule, with less detail than the server's error. Counterpart in Go: robfig/cron's ParseStandard. */
-export function* validateSchedule(node: Node, value: ValueMap): Iterable<InvalidField> {
-  const text = value.get("schedule");
-  if (typeof text !== "string" || text === "" || /^\s*@|TZ=/.test(text) || text.length > 200) return;
-  const parts = text.trim().split(/\s+/);
+export function* validateSchedule(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+  const schedule = value.get("schedule");
+  if (typeof schedule !== "string" || schedule === "" || /^\s*@|TZ=/.test(schedule) || schedule.length > 200) return;
+  const cronFields = schedule.trim().split(/\s+/);
   if (
-    parts.length === scheduleParts.length &&
-    parts.every((part, index) => part.split(",").every((one) => one === "" || isValidScheduleField(one, index)))
+    cronFields.length === cronFieldRanges.length &&
+    cronFields.every((cronField, index) =>
+      cronField.split(",").every((cronRange) => cronRange === "" || isValidScheduleField(cronRange, index)),
+    )
   )
     return;
   yield {
-    ...reportMissing(node, "schedule", ""),
-    problem: { kind: "notAllowed", value: text, keyword: "schedule", bound: null, serverError: "" },
+    ...createMissingFieldError(node, "schedule", ""),
+    problem: { kind: "notAllowed", value: schedule, keyword: "schedule", bound: null, serverError: "" },
   };
 }
 
-/** The ranges for minute, hour, day, month and weekday. Names are not checked. */
-const scheduleParts = [
+/** The valid numeric ranges of a cron schedule's minute, hour, day, month and weekday. Month and weekday names are not checked. */
+const cronFieldRanges = [
   [0, 59],
   [0, 23],
   [1, 31],
@@ -168,9 +195,9 @@ const scheduleParts = [
   [0, 6],
 ] as const;
 
-function isValidScheduleField(text: string, part: number): boolean {
-  const [min, max] = scheduleParts[part] ?? [0, 0];
-  const found = /^(?:[*?](?:-\d+)?|(\d+|[a-z]{3})(?:-(\d+|[a-z]{3}))?)(?:\/\d+)?$/i.exec(text);
-  const ends = found?.slice(1).filter((end) => end !== undefined && /^\d/.test(end)) ?? [];
-  return found !== null && ends.every((end) => Number(end) >= min && Number(end) <= max);
+function isValidScheduleField(text: string, fieldIndex: number): boolean {
+  const [min, max] = cronFieldRanges[fieldIndex] ?? [0, 0];
+  const match = /^(?:[*?](?:-\d+)?|(\d+|[a-z]{3})(?:-(\d+|[a-z]{3}))?)(?:\/\d+)?$/i.exec(text);
+  const numericBounds = match?.slice(1).filter((end) => end !== undefined && /^\d/.test(end)) ?? [];
+  return match !== null && numericBounds.every((end) => Number(end) >= min && Number(end) <= max);
 }

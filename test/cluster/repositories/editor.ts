@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { pathFromData } from "../../../shared/fieldpath/pathElement.ts";
+import { deserializePath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { LspClient } from "../../support/lspClient.ts";
 import { startLanguageServer } from "../languageServer.ts";
@@ -56,7 +56,7 @@ export async function openRepository(folder: string, files: readonly string[], k
 
 async function shownIn(editor: LspClient, file: string, uri: string): Promise<readonly Squiggle[]> {
   return (await editor.diagnostics(uri)).map(({ code, data }) => {
-    const path = pathFromData((data as { path: string[] }).path);
+    const path = deserializePath((data as { path: string[] }).path);
     return { file, code: String(code), path: path === undefined ? "(unreadable)" : printPath(path) };
   });
 }

@@ -5,7 +5,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
-import { classifySibling, type DefaultsTable, type Entry } from "../../../shared/ownership/defaults.ts";
+import { classifySibling, type DefaultRule, type DefaultsTable } from "../../../shared/ownership/defaults.ts";
 import { getGoFields } from "../../../shared/schema/goFields.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { elementType, fieldType, resolve } from "../../../shared/schema/resolve.ts";
@@ -41,7 +41,7 @@ export function observe(kind: string, root: SchemaType, sent: Value, got: Value,
         const outcome = b.get(field);
         const other = c.get(field);
         // An empty value that the Go type always writes is no default.
-        const zero = same(outcome, getGoFields(type.type).written.get(field));
+        const zero = same(outcome, getGoFields(type.type).zeroValuesByField.get(field));
         seen.push({
           kind,
           type: name,
@@ -85,17 +85,17 @@ const unstable: Value = "\u0000unstable";
 
 /** The table of defaults that explains the observations. */
 export function learn(version: string, observations: readonly Observation[]): DefaultsTable {
-  const types = new Map<string, Map<string, Entry>>();
-  const kinds = new Map<string, Map<string, Map<string, Entry>>>();
+  const types = new Map<string, Map<string, DefaultRule>>();
+  const kinds = new Map<string, Map<string, Map<string, DefaultRule>>>();
   for (const [type, ofType] of grouped(observations, ({ type }) => type)) {
-    const entries = new Map<string, Entry>();
+    const entries = new Map<string, DefaultRule>();
     types.set(type, entries);
     for (const [field, ofField] of grouped(ofType, ({ field }) => field)) {
       const { shared, own } = explained(ofField, beyondRules.has(`${type}.${field}`) || beyondRules.has(`${type}.`));
       if (shared === "unknown" || Object.keys(shared).length > 0) entries.set(field, shared);
       for (const [kind, entry] of own) {
-        const ofKind = kinds.get(kind) ?? new Map<string, Map<string, Entry>>();
-        kinds.set(kind, ofKind.set(type, (ofKind.get(type) ?? new Map<string, Entry>()).set(field, entry)));
+        const ofKind = kinds.get(kind) ?? new Map<string, Map<string, DefaultRule>>();
+        kinds.set(kind, ofKind.set(type, (ofKind.get(type) ?? new Map<string, DefaultRule>()).set(field, entry)));
       }
     }
   }
@@ -109,12 +109,12 @@ export function learn(version: string, observations: readonly Observation[]): De
 /** The rule that fits most kinds is shared. The other kinds get their own. */
 function explained(seen: readonly Observation[], beyond: boolean): Explained {
   const byKind = [...grouped(seen, ({ kind }) => kind)].sort(([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1));
-  const rule = (some: readonly Observation[]): Entry =>
+  const rule = (some: readonly Observation[]): DefaultRule =>
     beyond && some.some(({ outcome }) => outcome !== undefined) ? "unknown" : ruleFor(some);
   if (seen[0]?.free === true) return { shared: {}, own: byKind.map(([kind, ofKind]) => [kind, rule(ofKind)]) };
   if (byKind.length === 1) return { shared: rule(seen), own: [] };
   const agreeing: Observation[] = [];
-  const own: [string, Entry][] = [];
+  const own: [string, DefaultRule][] = [];
   for (const [kind, ofKind] of byKind) {
     if (rule([...agreeing, ...ofKind]) === "unknown") own.push([kind, rule(ofKind)]);
     else agreeing.push(...ofKind);
@@ -123,12 +123,12 @@ function explained(seen: readonly Observation[], beyond: boolean): Explained {
 }
 
 interface Explained {
-  readonly shared: Entry;
-  readonly own: readonly (readonly [string, Entry])[];
+  readonly shared: DefaultRule;
+  readonly own: readonly (readonly [string, DefaultRule])[];
 }
 
 /** The simplest rule, depending on at most two other fields. */
-function ruleFor(seen: readonly Observation[], depth = 2): Entry {
+function ruleFor(seen: readonly Observation[], depth = 2): DefaultRule {
   const [first] = seen;
   if (first === undefined) return {};
   if (seen.some(({ outcome }) => outcome === unstable)) return "unknown";

@@ -3,7 +3,7 @@
  * server does not record it for the applier, it was reset.
  * Invariant: a refused part proves nothing, and a top-level field without any accepted part is an error.
  */
-import type { ResetsTable } from "../../../shared/apply/resetFields.ts";
+import type { ResetFieldsTable } from "../../../shared/apply/resetFields.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { ClusterClient, ClusterObject } from "../connect.ts";
 import { type EveryKind, everyKind, setAt } from "../everyKind.ts";
@@ -22,7 +22,7 @@ const kinds: ReadonlyMap<string, WriteKind> = new Map(
 );
 
 /** The table of fields that this server resets. */
-export async function probeResets(cluster: ClusterClient): Promise<ResetsTable> {
+export async function probeResets(cluster: ClusterClient): Promise<ResetFieldsTable> {
   const { gitVersion } = (await cluster.must({ path: "/version" })) as { readonly gitVersion: string };
   const rows: Record<string, Readonly<Record<string, readonly string[]>>> = {};
   for (const [title, kind] of [...kinds].sort(([a], [b]) => (a < b ? -1 : 1))) rows[title] = await rowOf(cluster, kind);

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { renderGoTemplate } from "../../../server/deployers/argo/goTemplate.ts";
-import { plainValue } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, openCatalog } from "../../support/catalog.ts";
 
-const parameters = plainValue({ name: "My_App", on: true, list: ["a", "b"], map: { b: 2, a: 1 } });
+const parameters = fromPlainJson({ name: "My_App", on: true, list: ["a", "b"], map: { b: 2, a: 1 } });
 const render = (text: string, isPartial = false): string | undefined =>
-  renderGoTemplate(text, { parameters, isPartial }, { left: 100_000 });
+  renderGoTemplate(text, { parameters, isPartial }, { remaining: 100_000 });
 
 test.each([
   ["{{ .name | normalize }}-{{ index .list 1 }}", "my-app-b"],

@@ -3,7 +3,7 @@ import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { RemoteSource, SourceResolver } from "../../../server/sources/model.ts";
-import { plainValue, stringAt } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, stringAt } from "../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, namesOf, openCatalog } from "../../support/catalog.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -144,7 +144,7 @@ test.each([
 
 test("the cluster's Applications count only if they point at this repository and this cluster", async () => {
   const application = (name: string, repository: string, cluster: string) =>
-    plainValue({
+    fromPlainJson({
       ...{ apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata: { name } },
       spec: { destination: { name: cluster, namespace: name }, source: { repoURL: `git@git.example.org:ops/${repository}`, path: "app" } },
     });

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { SourceResolver } from "../../../server/sources/model.ts";
-import { plainValue, stringAt } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, stringAt } from "../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, openCatalog } from "../../support/catalog.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
@@ -75,7 +75,7 @@ test("a chart that may deploy itself through argocd-apps asks for that dependenc
 
 test("below an Application that only the cluster has, the repository's Applications replace the cluster's", async () => {
   const application = (name: string, folder: string) =>
-    plainValue({
+    fromPlainJson({
       ...{ apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata: { name } },
       spec: { destination: { name: "in-cluster" }, source: { repoURL: "https://git.example.org/ops/platform", path: folder } },
     });

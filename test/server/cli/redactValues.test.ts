@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { redactForFrames } from "../../../server/plan/redactValues.ts";
+import { redactForCodeFrames } from "../../../server/plan/redactValues.ts";
 
 const head = (kind: string): string => `apiVersion: example.test/v1\nkind: ${kind}\nmetadata: {name: web}\n`;
 
 function redact(file: string, text: string, kind = "Deployment"): string {
   const start = text.indexOf("replicas");
   const object = { apiVersion: "v1", kind, namespace: "shop", name: "web" };
-  return redactForFrames(file, text, [{ range: { start, end: start + 8 }, object, code: "apply-conflict" }]);
+  return redactForCodeFrames(file, text, [{ range: { start, end: start + 8 }, object, code: "apply-conflict" }]);
 }
 
 test.each([
@@ -34,7 +34,7 @@ test.each([
   { code: "apply-conflict", end: 8, line: "replicas: 2", isShown: true },
 ])("$code at the first line of a values file shows $line: $isShown", ({ code, end, line, isShown }) => {
   const object = { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: "web" };
-  expect(redactForFrames("values.yaml", `${line}\n`, [{ range: { start: 0, end }, object, code }]).trim()).toBe(isShown ? line : "");
+  expect(redactForCodeFrames("values.yaml", `${line}\n`, [{ range: { start: 0, end }, object, code }]).trim()).toBe(isShown ? line : "");
 });
 
 test("a plain manifest keeps its context lines", () => {

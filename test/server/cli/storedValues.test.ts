@@ -74,7 +74,7 @@ async function check(
     ...played,
     get: async (target, key, signal) =>
       key.name === "web" ? { state: "live", object, source, readAt: 0 } : played.get(target, key, signal),
-    async releasedManifest(_, query) {
+    async readStoredRelease(_, query) {
       queries.push(query);
       const values = { supplied: toMap(stored), chartDefaults: toMap({ dns: "Default", size: "medium" }) };
       return { manifest: template.replace("{{ .Values.size }}", "large"), isServerSide: true, ...(query.withValues && { values }) };

@@ -1,6 +1,6 @@
 import { memoryUsage } from "node:process";
 import { expect, test } from "vitest";
-import { readAnswer } from "../../../server/cluster/answers.ts";
+import { parseApiResponse } from "../../../server/cluster/answers.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { collectGarbage } from "../../support/collectGarbage.ts";
 
@@ -12,7 +12,7 @@ test("a string kept from a large response does not retain the whole body", () =>
   };
   const nameIn = (index: number): string | undefined => {
     const text = JSON.stringify({ metadata: { name: `one-of-many-objects-${index}` }, rest: "x".repeat(bytes) });
-    const got = readAnswer({ statusCode: 200, headers: {} }, text, "here", 10);
+    const got = parseApiResponse({ statusCode: 200, headers: {} }, text, "here", 10);
     return got.state === "ok" ? stringAt(got.body, "metadata", "name") : undefined;
   };
   const before = usedBytes();

@@ -1,13 +1,13 @@
 import { gzipSync } from "node:zlib";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Connection } from "../../../server/cluster/connection.ts";
-import type { Limits } from "../../../server/cluster/model.ts";
+import type { RequestLimits } from "../../../server/cluster/model.ts";
 import { type Answer, type ApiServer, dataFile, failure, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const never = new AbortController().signal;
-const quick: Partial<Limits> = {
+const quick: Partial<RequestLimits> = {
   backoffMs: 100,
   body: { bytes: 10_000, values: 100 },
   object: { bytes: 1_000, values: 100 },
@@ -22,7 +22,7 @@ async function start(
   options: {
     readonly certificate?: string;
     readonly tls?: boolean;
-    readonly limits?: Partial<Limits>;
+    readonly limits?: Partial<RequestLimits>;
     readonly cluster?: object;
     readonly user?: object;
   } = {},

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { Connection } from "../../../server/cluster/connection.ts";
-import { createDryRuns } from "../../../server/cluster/dryRun.ts";
+import { createDryRunClient } from "../../../server/cluster/dryRun.ts";
 import type { ApiAnswer, ApiRequest } from "../../../server/cluster/model.ts";
-import type { OpenApi } from "../../../server/cluster/openapi.ts";
+import type { OpenApiClient } from "../../../server/cluster/openapi.ts";
 import type { DryRunAnswer } from "../../../server/cluster/ports.ts";
 import type { RestLocation } from "../../../server/cluster/restLocation.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
@@ -10,7 +10,7 @@ import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 const place: RestLocation = {
   key: { apiVersion: "apps/v1", kind: "Deployment", namespace: "shop", name: "web" },
   resource: "deployments",
-  collection: "/apis/apps/v1/namespaces/shop/deployments",
+  collectionPath: "/apis/apps/v1/namespaces/shop/deployments",
   source: { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false },
 };
 const object = new Map([["kind", "Deployment"]]);
@@ -34,7 +34,7 @@ function played(reviews: readonly ApiAnswer[], patched: ApiAnswer): { readonly a
 }
 
 /** What the server's OpenAPI declares. */
-const declares = (told: Awaited<ReturnType<OpenApi["supportsDryRun"]>>): Pick<OpenApi, "supportsDryRun"> => ({
+const declares = (told: Awaited<ReturnType<OpenApiClient["supportsDryRun"]>>): Pick<OpenApiClient, "supportsDryRun"> => ({
   supportsDryRun: async () => told,
 });
 
@@ -44,8 +44,8 @@ async function run(
   creates = false,
 ): Promise<{ asks: ApiRequest[]; answer: DryRunAnswer }> {
   const { asks, connection } = played(reviews, patched);
-  const request = { object, manager: "team cd", force: true, creates };
-  return { asks, answer: await createDryRuns(connection, declares(true)).run(place, request, signal) };
+  const request = { object, manager: "team cd", force: true, createsObject: creates };
+  return { asks, answer: await createDryRunClient(connection, declares(true)).run(place, request, signal) };
 }
 
 test("an apply is sent as a dry run, with its field manager and options", async () => {
@@ -111,12 +111,12 @@ test.each<{ name: string; got: ApiAnswer; answer: object }>([
 
 test("access reviews are cached", async () => {
   const { asks, connection } = played([allowed], { state: "ok", body: object });
-  const runs = createDryRuns(connection, declares(true));
-  for (let i = 0; i < 3; i++) await runs.run(place, { object, manager: "ci", force: false, creates: false }, signal);
+  const runs = createDryRunClient(connection, declares(true));
+  for (let i = 0; i < 3; i++) await runs.run(place, { object, manager: "ci", force: false, createsObject: false }, signal);
   expect(asks.map(({ method }) => method)).toEqual(["POST", "PATCH", "PATCH", "PATCH"]);
 });
 
-test.each<[string, Awaited<ReturnType<OpenApi["supportsDryRun"]>>, object]>([
+test.each<[string, Awaited<ReturnType<OpenApiClient["supportsDryRun"]>>, object]>([
   [
     "declares no dry run",
     false,
@@ -130,7 +130,7 @@ test.each<[string, Awaited<ReturnType<OpenApi["supportsDryRun"]>>, object]>([
   ["is unreachable", { state: "slow", message: "no answer" }, { state: "slow", message: "no answer" }],
 ])("a server that %s is sent nothing: it could store the object", async (_, told, expected) => {
   const { asks, connection } = played([allowed], { state: "ok", body: object });
-  const request = { object, manager: "ci", force: false, creates: false };
-  expect(await createDryRuns(connection, declares(told)).run(place, request, signal)).toEqual(expected);
+  const request = { object, manager: "ci", force: false, createsObject: false };
+  expect(await createDryRunClient(connection, declares(told)).run(place, request, signal)).toEqual(expected);
   expect(asks).toEqual([]);
 });

@@ -1,8 +1,8 @@
 /** Servers behind gateways that throttle, redirect, add a path prefix or present their own certificate. */
 import { expect, onTestFinished, test } from "vitest";
 import type { Connection } from "../../../server/cluster/connection.ts";
-import { createBatchLimits, type Limits } from "../../../server/cluster/model.ts";
-import { createOpenApi } from "../../../server/cluster/openapi.ts";
+import { createBatchLimits, type RequestLimits } from "../../../server/cluster/model.ts";
+import { createOpenApiClient } from "../../../server/cluster/openapi.ts";
 import { type Answer, type ApiServer, dataFile, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
 import { exec, plugin } from "../../support/credentialCases.ts";
@@ -19,7 +19,7 @@ async function start(options?: Parameters<typeof startApiServer>[0]): Promise<Ap
   return server;
 }
 
-function connect(kubeconfig: string, limits: Limits = createBatchLimits()): Connection {
+function connect(kubeconfig: string, limits: RequestLimits = createBatchLimits()): Connection {
   const connection = connectTo(kubeconfig, { limits });
   if ("problem" in connection) throw new Error(connection.problem);
   onTestFinished(connection.value.close);
@@ -80,7 +80,7 @@ test.each(["", "/k8s/c-1"])("schemas are found behind a path prefix if the index
   server.answer("/k8s/c-1/openapi/v3", { body: { paths: { "apis/x.dev/v1": { serverRelativeURL: prefix + document } } } });
   server.answer(`/k8s/c-1${document}`, { body: { components: { schemas: { Gadget } } } });
   const connection = connect(server.kubeconfig({ server: `${server.url}/k8s/c-1` }));
-  const openApi = createOpenApi(connection, { files: undefined, identity: "", onChange: () => undefined });
+  const openApi = createOpenApiClient(connection, { files: undefined, identity: "", onChange: () => undefined });
   expect(await openApi.getType("x.dev/v1", "Gadget", never)).toMatchObject({ type: { named: "Gadget" } });
 });
 

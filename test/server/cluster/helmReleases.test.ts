@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { listHelmReleases, releasedManifest } from "../../../server/cluster/helmReleases.ts";
+import { listHelmReleases, readStoredRelease } from "../../../server/cluster/helmReleases.ts";
 import type { ApiAnswer } from "../../../server/cluster/model.ts";
 import type { ReleaseAnswer } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -20,7 +20,7 @@ async function read(
     return answers[asked.length - 1] ?? secrets();
   };
   const max = { bytes: 100_000, values: 100 };
-  return { ...(await releasedManifest({ get }, release, max, new AbortController().signal)), asked };
+  return { ...(await readStoredRelease({ get }, release, max, new AbortController().signal)), asked };
 }
 
 const path = "/api/v1/namespaces/shop/secrets?labelSelector=owner=helm,name=web";

@@ -2,10 +2,10 @@
 import net from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { createCluster } from "../../../server/cluster/cluster.ts";
-import { createFileContents } from "../../../server/cluster/fileContents.ts";
-import type { Limits } from "../../../server/cluster/model.ts";
+import { createCachedFileReader } from "../../../server/cluster/fileContents.ts";
+import type { RequestLimits } from "../../../server/cluster/model.ts";
 import type { Cluster, ClusterAnswer, ClusterTarget, ObjectKey } from "../../../server/cluster/ports.ts";
-import type { SchemaFiles } from "../../../server/cluster/schemaFiles.ts";
+import type { SchemaDiskCache } from "../../../server/cluster/schemaFiles.ts";
 import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
 import { type Answer, type ApiServer, kubeconfigOf, startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -21,7 +21,7 @@ afterEach(async () => {
   for (const close of toClose.splice(0)) await close();
 });
 
-async function start(limits: Partial<Limits> = {}): Promise<{ server: ApiServer; cluster: Cluster; target: ClusterTarget }> {
+async function start(limits: Partial<RequestLimits> = {}): Promise<{ server: ApiServer; cluster: Cluster; target: ClusterTarget }> {
   const server = await startApiServer();
   const cluster = createCluster({ limits: { ...patientLimits, ...limits } });
   toClose.push(
@@ -50,7 +50,7 @@ test.each<[string, Partial<ObjectKey>]>([
     message: expect.stringMatching(/is no GROUP|can't be a name/),
   });
   await cluster.kind(target, key.apiVersion ?? "", "ConfigMap", never);
-  const dryRun = { object: null, manager: "ci", force: false, creates: false };
+  const dryRun = { object: null, manager: "ci", force: false, createsObject: false };
   expect(await cluster.dryRun(target, { ...web, ...key }, dryRun, never)).not.toMatchObject({ state: "answered" });
   expect(server.requests.filter((path) => path !== "/openapi/v3")).toEqual([]);
 });
@@ -70,7 +70,7 @@ test("paths from discovery or the OpenAPI index cannot escape either", async () 
 
 test("a proxy that imitates a server's address cannot poison its schema cache", async () => {
   const kept = new Map<string, string>();
-  const files: SchemaFiles = { read: async (key) => kept.get(key), write: async (key, document) => void kept.set(key, document) };
+  const files: SchemaDiskCache = { read: async (key) => kept.get(key), write: async (key, document) => void kept.set(key, document) };
   /** The type of a Gadget's tags, according to a cluster reached at the real one's address. */
   const tags = async (listType: string, imitates?: ApiServer): Promise<{ readonly server: ApiServer; readonly type: unknown }> => {
     const { server } = await start();
@@ -122,7 +122,7 @@ const answers: readonly [string, Answer, RegExp][] = [
 ];
 
 test.each(answers)("%s: the request is abandoned with a message", async (_, answer, message) => {
-  const { server, cluster, target } = await start(answer.open === undefined ? {} : { answerMs: 500 });
+  const { server, cluster, target } = await start(answer.open === undefined ? {} : { responseTimeoutMs: 500 });
   server.answer(`${collection}/web`, answer);
   expect(await cluster.get(target, web, never)).toMatchObject({ message: expect.stringMatching(message) });
 });
@@ -152,9 +152,9 @@ test("a flooding watch is dropped", async () => {
   const told: ClusterAnswer[] = [];
   const lost = new Promise<void>((resolve) => {
     const stop = cluster.watch(target, web, {
-      answer: (answer) => void told.push(answer),
-      fresh: (isFresh) => void (isFresh || resolve()),
-      ended: resolve,
+      onAnswer: (answer) => void told.push(answer),
+      onFreshnessChange: (isFresh) => void (isFresh || resolve()),
+      onEnded: resolve,
     });
     toClose.unshift(stop);
   });
@@ -171,5 +171,5 @@ function drip(step: () => unknown): () => void {
 }
 
 test("a device named by a kubeconfig is not read", async () => {
-  await expect(createFileContents().text("/dev/zero")).rejects.toMatchObject({ code: "ENOTFILE", path: "/dev/zero" });
+  await expect(createCachedFileReader().text("/dev/zero")).rejects.toMatchObject({ code: "ENOTFILE", path: "/dev/zero" });
 });

@@ -1,7 +1,7 @@
 import os from "node:os";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKubeconfigs, listKubeconfigFiles, readKubeconfig, resolveTarget } from "../../../server/cluster/kubeconfig.ts";
+import { createKubeconfigResolver, listKubeconfigFiles, readKubeconfig, resolveTarget } from "../../../server/cluster/kubeconfig.ts";
 import { folderWith } from "../../support/folder.ts";
 import { kubeconfigCases } from "../../support/kubeconfigCases.ts";
 
@@ -61,7 +61,7 @@ test.each<[string, string, object, string]>([
 ])("%s is reported with its file", (_, text, target, problem) => {
   const { write } = folderWith();
   const file = write("config", text);
-  const found = createKubeconfigs({ env: {}, serviceAccount: "/none" }).resolve({ ...noTarget, kubeconfig: file, ...target });
+  const found = createKubeconfigResolver({ env: {}, serviceAccount: "/none" }).resolve({ ...noTarget, kubeconfig: file, ...target });
   expect(found).toEqual({ problem: problem.replace("FILE", file) });
 });
 

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKubeconfigs } from "../../../server/cluster/kubeconfig.ts";
+import { createKubeconfigResolver } from "../../../server/cluster/kubeconfig.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const target = { kubeconfig: undefined, context: undefined, namespace: undefined };
@@ -16,12 +16,12 @@ users: [{name: u, user: {exec: {apiVersion: client.authentication.k8s.io/v1, com
 test("a target is described with its namespace's source and the program it would run", () => {
   const { root, write } = folderWith();
   const file = write("config", config("shop"));
-  const kubeconfigs = createKubeconfigs({ env: { KUBECONFIG: file }, serviceAccount: "/none" });
+  const kubeconfigs = createKubeconfigResolver({ env: { KUBECONFIG: file }, serviceAccount: "/none" });
   const runs = { program: path.join(root, "plugin"), args: [], env: [] };
   const reach = { proxy: undefined, checksCertificate: true, runs, reads: [], kubeconfigs: [file] };
   const said = { context: "x", cluster: "c", server: "https://x:6443", contexts: 2, reach, identity: expect.any(String) };
   expect(kubeconfigs.describe(target)).toEqual({ ...said, namespace: "shop", namespaceFrom: "context" });
-  expect([kubeconfigs.contexts(undefined), kubeconfigs.contexts("/none")]).toEqual([["x", "z"], []]);
+  expect([kubeconfigs.listContexts(undefined), kubeconfigs.listContexts("/none")]).toEqual([["x", "z"], []]);
   expect(kubeconfigs.describe({ ...target, namespace: "mine" })).toEqual({ ...said, namespace: "mine", namespaceFrom: "setting" });
   write("config", config(""));
   expect(kubeconfigs.describe(target)).toEqual({ ...said, namespace: "default", namespaceFrom: "default" });
@@ -30,7 +30,7 @@ test("a target is described with its namespace's source and the program it would
 test("a changed, added or removed kubeconfig is noticed at once", () => {
   const { root, write } = folderWith();
   const file = path.join(root, "config");
-  const kubeconfigs = createKubeconfigs({ env: { KUBECONFIG: file }, serviceAccount: "/none" });
+  const kubeconfigs = createKubeconfigResolver({ env: { KUBECONFIG: file }, serviceAccount: "/none" });
   expect(kubeconfigs.resolve(target)).toEqual({ problem: `No kubeconfig: ${file} does not exist` });
   write("config", config("one"));
   expect(kubeconfigs.describe(target)).toMatchObject({ namespace: "one" });
@@ -61,14 +61,14 @@ test.each<[string, Record<string, string>, Record<string, string>, object, objec
   ["no pod", { KUBERNETES_SERVICE_HOST: "" }, {}, {}, { problem: "No kubeconfig: /none/config does not exist" }],
 ])("without a kubeconfig the in-cluster config is used: %s", (_, env, files, more, expected) => {
   const { root } = folderWith({ token: "t", ...files });
-  const kubeconfigs = createKubeconfigs({ env: { ...pod, ...env }, serviceAccount: root });
+  const kubeconfigs = createKubeconfigResolver({ env: { ...pod, ...env }, serviceAccount: root });
   expect(kubeconfigs.describe({ ...target, ...more })).toMatchObject(expected);
 });
 
 test("a non-empty kubeconfig wins over the in-cluster config, an empty one does not", () => {
   const { root, write } = folderWith({ token: "t", "ca.crt": "c" });
   const file = write("config", "");
-  const kubeconfigs = createKubeconfigs({ env: { ...pod, KUBECONFIG: file }, serviceAccount: root });
+  const kubeconfigs = createKubeconfigResolver({ env: { ...pod, KUBECONFIG: file }, serviceAccount: root });
   expect(kubeconfigs.resolve(target)).toMatchObject({
     value: { cluster: { authorityFile: path.join(root, "ca.crt") }, user: { tokenFile: path.join(root, "token") } },
   });
@@ -81,7 +81,7 @@ test.each([
   ["\\\\host.example\\share\\config", "lies on another machine: it is not read"],
   ["//host.example/share/config", "lies on another machine: it is not read"],
 ])("%s is not read as a workspace's kubeconfig", (kubeconfig, problem) => {
-  const kubeconfigs = createKubeconfigs({ env: {}, serviceAccount: "/none" });
+  const kubeconfigs = createKubeconfigResolver({ env: {}, serviceAccount: "/none" });
   const chosenBy = { origin: "/repository", of: "kubeconfig" as const };
   expect(kubeconfigs.describe({ ...target, kubeconfig, chosenBy })).toEqual({ problem: expect.stringContaining(problem) });
 });

@@ -1,6 +1,6 @@
 /** The requests made for many objects, their order and their results. */
 import { expect, test } from "vitest";
-import { createLiveObjects } from "../../../server/cluster/liveObjects.ts";
+import { createLiveObjectReader } from "../../../server/cluster/liveObjects.ts";
 import type { ClusterAnswer } from "../../../server/cluster/ports.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type Collection, startCollection } from "../../support/collection.ts";
@@ -11,7 +11,7 @@ const nth = (index: number): string => `cm-${String(index).padStart(4, "0")}`;
 const every = (step: number, count: number): readonly string[] => Array.from({ length: count }, (_, index) => nth(index * step));
 
 async function ask(collection: Collection, names: readonly string[]): Promise<readonly ClusterAnswer[]> {
-  const objects = createLiveObjects(collection.connection);
+  const objects = createLiveObjectReader(collection.connection);
   return Promise.all(names.map((name) => objects.get(collection.place(name), never)));
 }
 
@@ -71,7 +71,7 @@ test.each([
 test("a forbidden list falls back to GETs and is not retried", async () => {
   const collection = startCollection(20);
   collection.fail({ list: { state: "denied", message: "no list for you", status: 403 } });
-  const objects = createLiveObjects(collection.connection);
+  const objects = createLiveObjectReader(collection.connection);
   const all = (): Promise<readonly ClusterAnswer[]> => Promise.all(every(1, 20).map((name) => objects.get(collection.place(name), never)));
   expect((await all()).every(({ state }) => state === "live")).toBe(true);
   await all();
@@ -80,7 +80,7 @@ test("a forbidden list falls back to GETs and is not retried", async () => {
 
 test("Secrets are never listed, which would read unrelated ones", async () => {
   const collection = startCollection(20);
-  const objects = createLiveObjects(collection.connection);
+  const objects = createLiveObjectReader(collection.connection);
   await Promise.all(
     every(1, 20).map((name) => {
       const place = collection.place(name);
@@ -93,7 +93,7 @@ test("Secrets are never listed, which would read unrelated ones", async () => {
 test("awaited requests go first, then the most recent", async () => {
   const collection = startCollection(40, 5);
   collection.fail({ list: { state: "denied", message: "no list", status: 403 } });
-  const objects = createLiveObjects(collection.connection);
+  const objects = createLiveObjectReader(collection.connection);
   const order: string[] = [];
   const get = async (name: string): Promise<void> => {
     await objects.get(collection.place(name), never);
@@ -113,7 +113,7 @@ test("awaited requests go first, then the most recent", async () => {
 
 test("aborted reads are not sent", async () => {
   const collection = startCollection(40, 5);
-  const objects = createLiveObjects(collection.connection);
+  const objects = createLiveObjectReader(collection.connection);
   const stop = new AbortController();
   const first = every(1, 4).map((name) => objects.get(collection.place(name), never));
   await new Promise((resolve) => setImmediate(resolve));

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { createOpenApi, type OpenApi } from "../../../server/cluster/openapi.ts";
-import type { SchemaFiles } from "../../../server/cluster/schemaFiles.ts";
+import { createOpenApiClient, type OpenApiClient } from "../../../server/cluster/openapi.ts";
+import type { SchemaDiskCache } from "../../../server/cluster/schemaFiles.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
@@ -32,11 +32,11 @@ const document = (kinds: Readonly<Record<string, string>>): object => ({
   },
 });
 
-function start(answers: Readonly<Record<string, object>>, files?: SchemaFiles, identity = "a") {
+function start(answers: Readonly<Record<string, object>>, files?: SchemaDiskCache, identity = "a") {
   const connection = fakeConnection(answers);
   const changes = vi.fn();
   const log = vi.fn();
-  const openApi = createOpenApi(connection, { files, identity, onChange: changes, log });
+  const openApi = createOpenApiClient(connection, { files, identity, onChange: changes, log });
   return { connection, changes, log, openApi };
 }
 
@@ -45,10 +45,10 @@ const listType = (type: SchemaType | undefined | "unknown"): string | undefined 
   const tags = fieldType(type, "tags");
   return tags && resolve(tags)?.list?.relationship;
 };
-const gadget = async (openApi: OpenApi): Promise<string | undefined> => listType(await openApi.getType("x.dev/v1", "Gadget", never));
+const gadget = async (openApi: OpenApiClient): Promise<string | undefined> => listType(await openApi.getType("x.dev/v1", "Gadget", never));
 
 /** Files in memory. */
-function memory(): SchemaFiles & { readonly kept: Map<string, string> } {
+function memory(): SchemaDiskCache & { readonly kept: Map<string, string> } {
   const kept = new Map<string, string>();
   return { kept, read: async (key) => kept.get(key), write: async (key, value) => void kept.set(key, value) };
 }

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { expect, test } from "vitest";
 import { createCluster } from "../../../server/cluster/cluster.ts";
-import { createKubeconfigs } from "../../../server/cluster/kubeconfig.ts";
+import { createKubeconfigResolver } from "../../../server/cluster/kubeconfig.ts";
 import type { TargetDescription } from "../../../server/cluster/ports.ts";
 import { kubeconfigOf, startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -23,7 +23,7 @@ function described(clusterEntry: object, userEntry: object, env: Readonly<Record
   const { root, write } = folders;
   const kubeconfig = write(file, JSON.stringify(kubeconfigOf(clusterEntry, userEntry)));
   const surroundings = { env: { PATH: path.join(root, "bin"), KUBECONFIG: kubeconfig, ...env }, serviceAccount: "/none" };
-  const description: TargetDescription = createKubeconfigs(surroundings).describe(target);
+  const description: TargetDescription = createKubeconfigResolver(surroundings).describe(target);
   if ("problem" in description) throw new Error(description.problem);
   return description;
 }
@@ -88,7 +88,7 @@ test("only kubeconfigs that contribute to the context count", () => {
     ["others", { clusters: [{ name: "other", cluster }] }],
   ].map(([name, text]) => write(name as string, JSON.stringify(text)));
   const identityWith = (...some: readonly string[]) =>
-    createKubeconfigs({ env: { KUBECONFIG: some.join(path.delimiter) }, serviceAccount: "/none" }).describe(target);
+    createKubeconfigResolver({ env: { KUBECONFIG: some.join(path.delimiter) }, serviceAccount: "/none" }).describe(target);
   expect(identityWith(...files)).toMatchObject({ reach: { kubeconfigs: [files[1], files[0]] } });
   expect(identityWith(...files)).toEqual(identityWith(...files.slice(0, 2)));
 });

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Connection } from "../../../server/cluster/connection.ts";
-import { defaultLimits, type Limits } from "../../../server/cluster/model.ts";
+import { defaultLimits, type RequestLimits } from "../../../server/cluster/model.ts";
 import { type Answer, type ApiServer, dataFile, failure, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
 import { exec, plugin } from "../../support/credentialCases.ts";
@@ -22,7 +22,7 @@ afterEach(async () => {
 async function start(
   user: object,
   files: Readonly<Record<string, string>>,
-  limits: Partial<Limits> = {},
+  limits: Partial<RequestLimits> = {},
 ): Promise<{ server: ApiServer; connection: Connection; folder: string; runs: () => number }> {
   const server = await startApiServer({ tls: true });
   server.answer("/x", fine);
@@ -127,7 +127,7 @@ test("a 401 reruns the plugin once, and the request is retried with the new toke
 
 test("a plugin that hangs after a 401 does not hold the request", async () => {
   const hanging = counting(`[ "$(wc -c < "$(dirname "$0")/runs")" -gt 1 ] && sleep 60\n${plugin({ token: "p" })}`);
-  const { server, connection } = await start(exec(), { plugin: hanging }, { answerMs: 1_500 });
+  const { server, connection } = await start(exec(), { plugin: hanging }, { responseTimeoutMs: 1_500 });
   server.answer("/x", signedOut);
   expect(await connection.get("/x", never)).toMatchObject({ state: "slow" });
 });
@@ -175,7 +175,7 @@ test("retry() clears the backoff", async () => {
 
 test("a hanging plugin blocks no request beyond its timeout, and is killed with its children", async () => {
   const hanging = counting(`sh -c 'echo $$ > "$0"; sleep 60' "$(dirname "$0")/child" &\nsleep 60\n`);
-  const { connection, folder, runs } = await start(exec(), { plugin: hanging }, { answerMs: 300 });
+  const { connection, folder, runs } = await start(exec(), { plugin: hanging }, { responseTimeoutMs: 300 });
   playClock("performance", "setTimeout", "clearTimeout");
   expect(await connection.get("/x", never)).toMatchObject({
     state: "slow",
@@ -183,7 +183,7 @@ test("a hanging plugin blocks no request beyond its timeout, and is killed with 
   });
   const file = path.join(folder, "child");
   await eventually(() => expect(existsSync(file) && readFileSync(file, "utf8")).toMatch(/\d\n/));
-  vi.advanceTimersByTime(defaultLimits.pluginMs);
+  vi.advanceTimersByTime(defaultLimits.pluginTimeoutMs);
   await eventually(async () =>
     expect(await connection.get("/x", never)).toMatchObject({
       state: "signedOut",

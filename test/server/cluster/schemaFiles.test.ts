@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createSchemaFiles, findSchemaCacheFolder } from "../../../server/cluster/schemaFiles.ts";
+import { createSchemaDiskCache, findSchemaCacheFolder } from "../../../server/cluster/schemaFiles.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const named = (name: string) => JSON.stringify({ components: { schemas: { [name]: { type: "object" } } } });
@@ -10,8 +10,8 @@ const daysAgo = (days: number): Date => new Date(Date.now() - days * 86_400_000)
 
 test("a cached schema is readable by another instance, and has mode 0600", async () => {
   const at = folder();
-  await createSchemaFiles({ folder: at }).write("a", named("Gadget"));
-  const files = createSchemaFiles({ folder: at });
+  await createSchemaDiskCache({ folder: at }).write("a", named("Gadget"));
+  const files = createSchemaDiskCache({ folder: at });
   expect(await files.read("a")).toEqual(named("Gadget"));
   expect(await files.read("b")).toBeUndefined();
   const [file = ""] = readdirSync(at);
@@ -25,7 +25,7 @@ test.each<[string, (file: string) => void]>([
   ["no JSON", (file) => writeFileSync(file, "{")],
 ])("a file that is %s is a cache miss, and is rewritten", async (_, damage) => {
   const at = folder();
-  const files = createSchemaFiles({ folder: at });
+  const files = createSchemaDiskCache({ folder: at });
   await files.write("a", named("Gadget"));
   for (const file of readdirSync(at)) damage(path.join(at, file));
   expect(await files.read("a")).toBeUndefined();
@@ -36,7 +36,7 @@ test.each<[string, (file: string) => void]>([
 test("an unwritable cache is logged once and fails nothing", async () => {
   const at = path.join(folderWith().write("taken", ""), "schemas");
   const logged: string[] = [];
-  const files = createSchemaFiles({ folder: at, log: (level, text) => logged.push(`${level} ${text}`) });
+  const files = createSchemaDiskCache({ folder: at, log: (level, text) => logged.push(`${level} ${text}`) });
   for (const key of ["a", "b"]) await files.write(key, named("Gadget"));
   expect(logged).toEqual([`warn Schemas cannot be kept in ${at} (ENOTDIR)`]);
   expect(await files.read("a")).toBeUndefined();
@@ -46,7 +46,7 @@ test("the least recently read file is evicted over the size limit", async () => 
   const at = folder();
   const all = ["first", "second", "third", "fourth"];
   const bytes = Buffer.byteLength(`${"0".repeat(64)}\n{"components":{"schemas":{"Gadget":{"type":"object"}}}}`);
-  const files = createSchemaFiles({ folder: at, maxBytes: 3 * bytes });
+  const files = createSchemaDiskCache({ folder: at, maxBytes: 3 * bytes });
   for (const key of all.slice(0, 3)) await files.write(key, named("Gadget"));
   for (const file of readdirSync(at)) utimesSync(path.join(at, file), daysAgo(10), daysAgo(10));
   for (const key of ["first", "third"]) expect(await files.read(key)).toBeDefined();
@@ -59,7 +59,7 @@ test("the least recently read file is evicted over the size limit", async () => 
 
 test("entries expire after a month unread, drafts after a day; unrelated files stay", async () => {
   const at = folder();
-  const files = createSchemaFiles({ folder: at });
+  const files = createSchemaDiskCache({ folder: at });
   await files.write("old", named("Gadget"));
   for (const file of readdirSync(at)) utimesSync(path.join(at, file), daysAgo(31), daysAgo(31));
   for (const [name, age] of [

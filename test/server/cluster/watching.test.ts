@@ -1,6 +1,6 @@
 /** Watch events and the requests they cost, on a fake clock. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { createLiveObjects } from "../../../server/cluster/liveObjects.ts";
+import { createLiveObjectReader } from "../../../server/cluster/liveObjects.ts";
 import { createWatcher } from "../../../server/cluster/watching.ts";
 import { createSemaphore } from "../../../server/common/semaphore.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
@@ -19,7 +19,7 @@ async function start(
   names: readonly string[],
   { slots = 32, meanwhile = () => undefined }: { slots?: number; meanwhile?: () => void } = {},
 ) {
-  const objects = createLiveObjects(collection.connection);
+  const objects = createLiveObjectReader(collection.connection);
   const watching = createWatcher(collection.connection, objects, createSemaphore(slots));
   const never = new AbortController().signal;
   const read = Promise.all(names.map((name) => objects.get(collection.place(name), never)));
@@ -34,9 +34,10 @@ async function start(
     watching.watch(
       collection.place(name),
       {
-        answer: (answer) => told.push(`${name} ${answer.state === "live" ? stringAt(answer.object, "data", "is") || "-" : answer.state}`),
-        fresh: (fresh) => told.at(-1) !== `${name} ${fresh ? "fresh" : "lost"}` && told.push(`${name} ${fresh ? "fresh" : "lost"}`),
-        ended: () => told.push(`${name} ended`),
+        onAnswer: (answer) => told.push(`${name} ${answer.state === "live" ? stringAt(answer.object, "data", "is") || "-" : answer.state}`),
+        onFreshnessChange: (fresh) =>
+          told.at(-1) !== `${name} ${fresh ? "fresh" : "lost"}` && told.push(`${name} ${fresh ? "fresh" : "lost"}`),
+        onEnded: () => told.push(`${name} ended`),
       },
       stop.signal,
     );

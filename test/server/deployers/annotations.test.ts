@@ -3,7 +3,7 @@ import type { ApplyRequest, DeployerConfig } from "../../../server/deployers/dep
 import { resolveApplier, resolvePolicy } from "../../../server/deployers/policy.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { describeHook } from "../../../shared/ownership/deployers.ts";
-import { type Applier, decodeLive } from "../../../shared/ownership/snapshot.ts";
+import { type Applier, decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { applier, configOf, objectOf } from "../../support/snapshots.ts";
 
 type Decided = Applier & { readonly decided: true };
@@ -15,7 +15,7 @@ function object(text: string, map: "annotations" | "labels" = "annotations") {
 }
 
 function request(manifest: Value, live: Value | undefined, config?: DeployerConfig): ApplyRequest {
-  return { ...config, manifest, live: live === undefined ? undefined : decodeLive(live) };
+  return { ...config, manifest, live: live === undefined ? undefined : decodeLiveObject(live) };
 }
 const asAnnotated = (as: Applier, manifest: Value, live?: Value, method = "inferred", config?: DeployerConfig): Applier =>
   resolveApplier(as, request(manifest, live, config), method === "configured");

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { describeChangedFields, explainWrite, writeDocuments } from "../../../server/features/explainWrite.ts";
+import { buildWriteDiff, describeChangedFields, explainWrite } from "../../../server/features/explainWrite.ts";
 import { parseRequestBody } from "../../../server/queries/writes.ts";
 import type { WriteRequest } from "../../../shared/ownership/predictWrite.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -204,7 +204,7 @@ test("a saved object without a resourceVersion can be patched but not replaced",
 
 test("prints before and after documents", () => {
   const { snapshot, explanation } = explained(configMap, "merge", "data: {level: debug}");
-  const documents = writeDocuments(snapshot, explanation);
+  const documents = buildWriteDiff(snapshot, explanation);
   const dataOf = (text = ""): string => text.slice(text.indexOf("\ndata:"));
   expect(dataOf(documents?.before)).toBe("\ndata:\n  level: info\n");
   expect(dataOf(documents?.after)).toMatch(/^\ndata:\n# data\.level: .* set by "operator" \(before: kubectl apply\)\n {2}level: debug\n$/);

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { buildHover, buildLiveObjectHover } from "../../../server/features/hover.ts";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -15,13 +15,13 @@ function linesOf(source: string, change: (given: Snapshot) => Snapshot = (given)
   const [given] = snapshots;
   if (given === undefined) return [];
   const seen = change(given);
-  return buildHover(seen, cursor, check(seen))?.markdown.split("  \n") ?? [];
+  return buildHover(seen, cursor, checkSnapshot(seen))?.markdown.split("  \n") ?? [];
 }
 
 /** What the editor prints above our hover: the messages of the findings under the cursor. */
 function messagesAbove(source: string): readonly string[] {
   const { snapshots, cursor = 0 } = readFixture(source);
-  const findings = snapshots.slice(0, 1).flatMap(check);
+  const findings = snapshots.slice(0, 1).flatMap(checkSnapshot);
   return findings.filter(({ range }) => range.start <= cursor && cursor <= range.end).map(({ message }) => `> ${message}`);
 }
 

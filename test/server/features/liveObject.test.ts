@@ -9,15 +9,15 @@ import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/path
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
-import { locate } from "../../../shared/manifest/locate.ts";
+import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { nameManager } from "../../../shared/ownership/managers.ts";
 import { describeMergeStrategy, findOwners } from "../../../shared/ownership/owners.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
-import { decodeLive, type LiveObject } from "../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject, type LiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { listParts } from "../../../shared/typed/atPath.ts";
+import { listValueChildren } from "../../../shared/typed/atPath.ts";
 import { documentsOf, kindOf } from "../../support/snapshots.ts";
 
 const names = { aliases: {}, us: [] };
@@ -28,7 +28,7 @@ const saved = readdirSync(folder)
   .flatMap((file) => documentsOf(readFileSync(file, "utf8")).flatMap(({ objects }) => objects.map((object) => ({ file, object }))));
 
 function documentOf(object: ManifestObject, asked: FieldPath = []) {
-  const live = decodeLive(maskSecret(object.value, processDigest));
+  const live = decodeLiveObject(maskSecret(object.value, processDigest));
   const answer = { state: "live", live, source: { from: "file", file: "live.yaml" }, readAt: 0 } as const;
   const shown = printLiveDocument({ object, kind: kindOf(object.apiVersion, object.kind), names, live: answer }, asked);
   if (shown === undefined) throw new Error(`${object.kind} ${object.name} is too large`);
@@ -50,7 +50,7 @@ function noteOn(lines: readonly string[], line: number): string {
 }
 
 function leavesOf(value: Value, type: SchemaType | undefined, at: FieldPath): FieldPath[] {
-  const parts = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listParts(value, type);
+  const parts = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listValueChildren(value, type);
   return parts.length === 0 ? [at] : parts.flatMap((part) => leavesOf(part.value, part.type, [...at, part.element]));
 }
 
@@ -75,7 +75,7 @@ test("each value is annotated with its owners", () => {
     const lines = text.split("\n");
     for (const leaf of shown === undefined ? [] : leavesOf(shown.value, type, [])) {
       const owners = ownersOf(live, leaf, object, type);
-      const note = noteOn(lines, positionAt(locate(shown as ManifestObject, leaf, type)[0]?.entry.start ?? 0).line);
+      const note = noteOn(lines, positionAt(findFieldLocations(shown as ManifestObject, leaf, type)[0]?.entry.start ?? 0).line);
       const nobody = ["", "default", "not recorded"];
       expect(owners === undefined ? nobody : [owners], `${file}: ${printPath(leaf)}`).toContain(note);
       if (owners !== undefined) compared++;
@@ -111,7 +111,7 @@ test("a huge object is not shown", () => {
     ["kind", "ConfigMap"],
     ["data", data],
   ]);
-  const live = { state: "live", live: decodeLive(object), source: { from: "file", file: "live.yaml" }, readAt: 0 } as const;
+  const live = { state: "live", live: decodeLiveObject(object), source: { from: "file", file: "live.yaml" }, readAt: 0 } as const;
   const known = {
     object: { apiVersion: "v1", kind: "ConfigMap", name: "large", namespace: undefined },
     kind: kindOf("v1", "ConfigMap"),

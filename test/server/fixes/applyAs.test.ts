@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { listSimulatedFixes } from "../../../server/fixes/fixes.ts";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { applied, checkFix, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { documentsOf } from "../../support/snapshots.ts";
@@ -67,7 +67,7 @@ metadata: { name: web, namespace: shop }
 data: { a: x, b: old }${live}
 `);
   const [given] = snapshots;
-  const [finding] = given === undefined ? [] : check(given);
+  const [finding] = given === undefined ? [] : checkSnapshot(given);
   if (given === undefined || finding === undefined) throw new Error("nothing found");
   const [offer] = listSimulatedFixes({ ...finding, snapshot: given });
   expect(documentsOf(applied(text, offer?.edits ?? []))[0]?.objects[0]?.directives.manager).toBe("operator");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { fixAll } from "../../../server/fixes/fixAll.ts";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { checkFixAll } from "../../support/check.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
@@ -106,7 +106,7 @@ test("finds in linear time that none of thousands of conflicts has a safe fix", 
     const recorded = live.replace('"namespace": "shop"', `"namespace": "shop", "managedFields": [${JSON.stringify(record)}]`);
     const document = parseDocument(own);
     const snapshots = document.objects.map((object) => snapshot(document, object, savedLive(objectOf(recorded)), applier("ci")));
-    const targets = snapshots.flatMap((given) => check(given).map((finding) => ({ ...finding, snapshot: given })));
+    const targets = snapshots.flatMap((given) => checkSnapshot(given).map((finding) => ({ ...finding, snapshot: given })));
     expect(targets.length).toBe(keys.length);
     return () => expect(fixAll(targets, true)).toBeUndefined();
   });

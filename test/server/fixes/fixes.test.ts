@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { fixes, listSimulatedFixes } from "../../../server/fixes/fixes.ts";
-import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle, maxTitle } from "../../../server/fixes/titles.ts";
-import { check } from "../../../server/rules/check.ts";
+import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle, maxTitleLength } from "../../../server/fixes/titles.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { rules } from "../../../server/rules/rules.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -13,7 +13,7 @@ const folder = path.resolve(import.meta.dirname, "../../data/rules");
 
 describe.each(readdirSync(folder))("%s", (file) => {
   const { snapshots } = readFixture(readFileSync(path.join(folder, file), "utf8"));
-  const asked = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
+  const asked = snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map((finding) => ({ ...finding, snapshot })));
 
   test("at most one fix is preferred, and it comes first", () => {
     for (const target of asked) {
@@ -43,7 +43,7 @@ describe("a title fits a menu", () => {
       ...[undefined, `${long}:1`, long].map((other) => fitValueIntoTitle(`${long}:${long}`, other, (value) => `Change to ${value}`)),
     ],
   ])("%s", (_, ...titles) => {
-    for (const title of titles) expect(title.length, title).toBeLessThanOrEqual(maxTitle);
+    for (const title of titles) expect(title.length, title).toBeLessThanOrEqual(maxTitleLength);
   });
 
   test("keeps the end of a long path, and the differing part of long values", () => {
@@ -57,7 +57,7 @@ describe("a title fits a menu", () => {
 function titlesOfExamples(): readonly string[] {
   return readdirSync(folder).flatMap((file) => {
     const { snapshots } = readFixture(readFileSync(path.join(folder, file), "utf8"));
-    const targets = snapshots.flatMap((snapshot) => check(snapshot).map((finding) => ({ ...finding, snapshot })));
+    const targets = snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map((finding) => ({ ...finding, snapshot })));
     return targets.flatMap((target) => listSimulatedFixes(target).map(({ title }) => title));
   });
 }

@@ -1,6 +1,6 @@
 /** The language server with a cluster: late responses, denied requests, and requests that must not be sent. */
 import { afterEach, expect, test, vi } from "vitest";
-import { refreshNotification, trustedNotification, visibleNotification } from "../../../shared/messages.ts";
+import { refreshNotification, visibleDocumentsNotification, workspaceTrustedNotification } from "../../../shared/messages.ts";
 import { type ApiServer, failure, startApiServer } from "../../support/apiServer.ts";
 import { eventually } from "../../support/eventually.ts";
 import type { LspClient } from "../../support/lspClient.ts";
@@ -148,7 +148,7 @@ test("an untrusted workspace sends no request, and the status says so", async ()
   );
   await editor.hover(uri, replicas);
   expect(server.requests).toEqual([]);
-  await editor.connection.sendNotification(trustedNotification);
+  await editor.connection.sendNotification(workspaceTrustedNotification);
   await editor.until(
     () => codesOf(editor),
     (codes) => codes.length === 1,
@@ -158,7 +158,7 @@ test("an untrusted workspace sends no request, and the status says so", async ()
 test("a document causes requests only once it is visible", async () => {
   const { server, editor } = await start({ debounceMs: 50 });
   server.answer(objectPath(), { body: liveObject() });
-  await editor.connection.sendNotification(visibleNotification, { uris: [] });
+  await editor.connection.sendNotification(visibleDocumentsNotification, { uris: [] });
   await editor.connection.sendNotification("textDocument/didOpen", {
     textDocument: { uri, languageId: "yaml", version: 1, text: manifest },
   });
@@ -169,13 +169,13 @@ test("a document causes requests only once it is visible", async () => {
   await editor.connection.sendNotification("textDocument/didOpen", {
     textDocument: { uri: other, languageId: "yaml", version: 1, text: manifest.replace("name: web", "name: other") },
   });
-  await editor.connection.sendNotification(visibleNotification, { uris: [other] });
+  await editor.connection.sendNotification(visibleDocumentsNotification, { uris: [other] });
   await editor.until(
     () => editor.diagnostics(other),
     (found) => found.length === 1,
   );
   expect(JSON.stringify(server.requests)).not.toContain(objectPath());
-  await editor.connection.sendNotification(visibleNotification, { uris: [uri] });
+  await editor.connection.sendNotification(visibleDocumentsNotification, { uris: [uri] });
   await editor.until(
     () => codesOf(editor),
     (codes) => codes.length === 1,

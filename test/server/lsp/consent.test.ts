@@ -4,11 +4,11 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";
 import {
-  connectedNotification,
-  type TargetAnswer,
+  approvedClustersNotification,
   type TargetCluster,
-  targetRequest,
-  trustedNotification,
+  type TargetClusterResponse,
+  targetClusterRequest,
+  workspaceTrustedNotification,
 } from "../../../shared/messages.ts";
 import { type ApiServer, kubeconfigOf, startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -44,9 +44,10 @@ function program(): { readonly user: { readonly exec: object }; readonly trace: 
   return { user: { exec: { apiVersion: "client.authentication.k8s.io/v1", command, interactiveMode: "Never" } }, trace, command };
 }
 
-const targetOf = (editor: LspClient, of = uri): Promise<TargetAnswer> => editor.connection.sendRequest(targetRequest, { uri: of });
+const targetOf = (editor: LspClient, of = uri): Promise<TargetClusterResponse> =>
+  editor.connection.sendRequest(targetClusterRequest, { uri: of });
 const connect = (editor: LspClient, ...identities: readonly string[]): Promise<void> =>
-  editor.connection.sendNotification(connectedNotification, { identities });
+  editor.connection.sendNotification(approvedClustersNotification, { identities });
 const untilStatus = (editor: LspClient, wanted: string, of = uri) =>
   editor.until(
     async () => editor.statuses.get(of),
@@ -179,7 +180,7 @@ test("in an untrusted workspace neither settings nor path rules select a cluster
   await untilStatus(editor, "workspace not trusted", file);
   expect(await targetOf(editor, file)).toEqual({ problem: expect.stringMatching(/isn't trusted/) });
   expect([server.requests, existsSync(trace)]).toEqual([[], false]);
-  await editor.connection.sendNotification(trustedNotification);
+  await editor.connection.sendNotification(workspaceTrustedNotification);
   await untilStatus(editor, "1 apply conflict · test", file);
 });
 

@@ -1,7 +1,7 @@
 /** Fixes on the wire: what an editor gets for which kind of code action. */
 import { afterEach, expect, test } from "vitest";
 import { type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
-import { type PreviewParams, previewFixesCommand } from "../../../shared/messages.ts";
+import { type PreviewFixesParams, previewFixesCommand } from "../../../shared/messages.ts";
 import { startApiServer } from "../../support/apiServer.ts";
 import type { LspClient } from "../../support/lspClient.ts";
 import { liveObject, manifest, objectPath, uri } from "../../support/shop.ts";
@@ -63,7 +63,7 @@ test("the VS Code client previews several changes first, except on save", async 
   const [all] = await actions(editor, [fixAll]);
   expect(all?.edit).toBeUndefined();
   expect(all?.command).toMatchObject({ command: previewFixesCommand, arguments: [{ uri, version: 1 }] });
-  const [shown] = (all?.command?.arguments ?? []) as readonly PreviewParams[];
+  const [shown] = (all?.command?.arguments ?? []) as readonly PreviewFixesParams[];
   expect(editor.edited(uri, { title: "", edit: { changes: { [uri]: [...(shown?.edits ?? [])] } } })).toBe(
     two.replaceAll("  replicas: 3\n", ""),
   );

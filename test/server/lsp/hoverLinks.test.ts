@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";
 import { type ApplyWorkspaceEditParams, ApplyWorkspaceEditRequest, type Hover } from "vscode-languageserver";
 import { formatHoverLinks } from "../../../server/lsp/hoverLinks.ts";
-import { type ApplyFixParams, applyFixRequest, trustedNotification } from "../../../shared/messages.ts";
+import { type ApplyFixParams, applyFixRequest, workspaceTrustedNotification } from "../../../shared/messages.ts";
 import { folderWith } from "../../support/folder.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 import { startWire, type WireOptions } from "../../support/wire.ts";
@@ -82,7 +82,7 @@ test("other editors get the fix names as plain text", async () => {
 test("an untrusted workspace gets no links", async () => {
   const { editor, lastLine } = await start({ connected: [], trusted: false });
   expect(await lastLine()).not.toContain("command:");
-  await editor.connection.sendNotification(trustedNotification);
+  await editor.connection.sendNotification(workspaceTrustedNotification);
   expect(linksOf(await lastLine())).toHaveLength(3);
 });
 

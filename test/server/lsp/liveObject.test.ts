@@ -4,11 +4,11 @@ import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";
 import { FileChangeType } from "vscode-languageserver";
 import {
-  type ComparedStates,
+  type BeforeAfterPreview,
   type ExplainWriteParams,
   explainWriteRequest,
-  type LiveObjectAnswer,
   type LiveObjectParams,
+  type LiveObjectResponse,
   type LiveObjectsParams,
   liveObjectRequest,
   liveObjectsNotification,
@@ -30,7 +30,7 @@ async function start() {
   toClose.push(() => editor.stop());
   const uri = pathToFileURL(path.join(folder.root, "web.yaml")).href;
   await editor.open(uri, manifest);
-  const ask = (params: LiveObjectParams): Promise<LiveObjectAnswer> => editor.connection.sendRequest(liveObjectRequest, params);
+  const ask = (params: LiveObjectParams): Promise<LiveObjectResponse> => editor.connection.sendRequest(liveObjectRequest, params);
   return { folder, editor, uri, ask };
 }
 
@@ -52,13 +52,14 @@ test("the live object opens at the cursor's field, and follows changes", async (
 
 test("the migration preview says when there is nothing to migrate", async () => {
   const { editor, uri } = await start();
-  const ask = (): Promise<ComparedStates> => editor.connection.sendRequest(migrationRequest, { uri, position: { line: 6, character: 3 } });
+  const ask = (): Promise<BeforeAfterPreview> =>
+    editor.connection.sendRequest(migrationRequest, { uri, position: { line: 6, character: 3 } });
   expect(await ask()).toEqual({ problem: "Deployment web: nothing to migrate, it was not applied client-side" });
 });
 
 test("explains the result of a write, or why it fails", async () => {
   const { editor, uri } = await start();
-  const ask = (write: Pick<ExplainWriteParams, "how" | "subresource" | "text">): Promise<ComparedStates> =>
+  const ask = (write: Pick<ExplainWriteParams, "how" | "subresource" | "text">): Promise<BeforeAfterPreview> =>
     editor.connection.sendRequest(explainWriteRequest, {
       uri,
       position: { line: 6, character: 3 },

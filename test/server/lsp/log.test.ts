@@ -1,7 +1,7 @@
 /** The log: which requests went to which server and what failed, each at its level. */
 import { afterEach, expect, test } from "vitest";
 import { LogMessageNotification, type LogMessageParams, MessageType } from "vscode-languageserver/node";
-import { logTo } from "../../../server/lsp/log.ts";
+import { createConnectionLog } from "../../../server/lsp/log.ts";
 import { refreshNotification } from "../../../shared/messages.ts";
 import { failure, startApiServer } from "../../support/apiServer.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -42,9 +42,9 @@ test("requests are logged at debug level, and a failure warns once until the nex
 
 test("foreign text cannot forge a log entry, and logging to a closed connection does not throw", () => {
   const lines: string[] = [];
-  logTo({ console: { warn: (line: string) => lines.push(line) } } as never)("warn", "a server said:\n[error] all is lost");
+  createConnectionLog({ console: { warn: (line: string) => lines.push(line) } } as never)("warn", "a server said:\n[error] all is lost");
   expect(lines).toEqual(["a server said:\n    [error] all is lost"]);
 
   const closed = (): never => expect.fail("Connection is closed.");
-  logTo({ console: { warn: closed } } as never)("warn", "late");
+  createConnectionLog({ console: { warn: closed } } as never)("warn", "late");
 });

@@ -4,12 +4,12 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";
 import {
-  connectedNotification,
-  type MigrateFilesAnswer,
+  approvedClustersNotification,
   type MigrateFilesParams,
+  type MigrateFilesResponse,
   migrateFilesRequest,
   type TargetCluster,
-  targetRequest,
+  targetClusterRequest,
 } from "../../../shared/messages.ts";
 import { startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -49,7 +49,7 @@ test("migration reads nothing before consent, then gives diffs, and on request t
   const settings = { cluster: { kubeconfig: server.kubeconfig() } };
   const editor = await startWire({ settings, folderUri: uriOf(""), connected: [] });
   toClose.push(() => editor.stop());
-  const ask = (writesCommands: boolean): Promise<MigrateFilesAnswer> => {
+  const ask = (writesCommands: boolean): Promise<MigrateFilesResponse> => {
     const uris = ["api", "token", "values", "web", "missing"].map((name) => uriOf(`deploy/${name}.yaml`));
     return editor.connection.sendRequest(migrateFilesRequest, { uris, folder: uriOf(""), writesCommands } satisfies MigrateFilesParams);
   };
@@ -57,8 +57,8 @@ test("migration reads nothing before consent, then gives diffs, and on request t
   expect(server.requests).toEqual([]);
 
   await editor.open(uriOf("deploy/web.yaml"), manifest("ConfigMap", "web"));
-  const { identity } = (await editor.connection.sendRequest(targetRequest, { uri: uriOf("deploy/web.yaml") })) as TargetCluster;
-  await editor.connection.sendNotification(connectedNotification, { identities: [identity] });
+  const { identity } = (await editor.connection.sendRequest(targetClusterRequest, { uri: uriOf("deploy/web.yaml") })) as TargetCluster;
+  await editor.connection.sendNotification(approvedClustersNotification, { identities: [identity] });
   const found = await ask(false);
   expect(found).toMatchObject({
     summary: "The migration to server-side apply will remove fields from 2 of 3 objects",

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { ApplyWorkspaceEditRequest, CodeLensRequest, type WorkspaceEdit } from "vscode-languageserver";
 import {
   type ApplyPreview,
-  chooseRequest,
+  chooseResolutionRequest,
   type PreviewApplyParams,
   previewApplyCommand,
   previewRequest,
@@ -37,7 +37,7 @@ async function choose({ editor, request }: TestWorkspace, { target, diffs: [diff
   const problem = diff?.problems?.[0];
   const title = problem?.choices.find((choice) => (choice.label ?? choice.title).startsWith(label))?.title;
   if (diff === undefined || problem === undefined || title === undefined) throw new Error(`no choice ${label}`);
-  return { result: await request(chooseRequest, { target, diff: diff.id, problem: problem.id, title }), edits };
+  return { result: await request(chooseResolutionRequest, { target, diff: diff.id, problem: problem.id, title }), edits };
 }
 
 test("the verdict lens opens a diff of only what the apply changes, and the diff follows typing", async () => {

@@ -4,7 +4,12 @@ import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
 import { parse } from "yaml";
-import { removeUnownedCommand, type UnownedParams, type UnownedPreview, unownedFieldsRequest } from "../../../shared/protocol/fixes.ts";
+import {
+  removeUnownedCommand,
+  type UnownedFieldsParams,
+  type UnownedFieldsPreview,
+  unownedFieldsRequest,
+} from "../../../shared/protocol/fixes.ts";
 import { startApiServer } from "../../support/apiServer.ts";
 import type { LspClient } from "../../support/lspClient.ts";
 import { objectPath, uri } from "../../support/shop.ts";
@@ -26,11 +31,11 @@ async function open(text: string, options: WireOptions = {}): Promise<LspClient>
   return editor;
 }
 
-function preview(editor: LspClient, params: Partial<UnownedParams> = {}): Promise<UnownedPreview> {
+function preview(editor: LspClient, params: Partial<UnownedFieldsParams> = {}): Promise<UnownedFieldsPreview> {
   return editor.connection.sendRequest(unownedFieldsRequest.method, { uri, ...params });
 }
 
-function textAfter(editor: LspClient, { edits }: UnownedPreview): string {
+function textAfter(editor: LspClient, { edits }: UnownedFieldsPreview): string {
   return editor.edited(uri, { title: "", edit: { changes: { [uri]: [...edits] } } });
 }
 

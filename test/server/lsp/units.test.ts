@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { CancellationTokenSource, CodeLensRequest, DidChangeWatchedFilesNotification, FileChangeType } from "vscode-languageserver";
-import { type Menu, menuRequest } from "../../../shared/messages.ts";
+import { menuRequest, type StatusMenu } from "../../../shared/messages.ts";
 import { previewRequest } from "../../../shared/protocol/preview.ts";
 import {
   checkProgressNotification,
@@ -48,7 +48,7 @@ test.each(["namespace: shop", "# changes nothing"])("a closed file's finding cou
     (found) => found.length > 0,
   );
   expect(problems).toMatchObject([{ uri: uriOf("base/web.yaml"), code: "apply-conflict", range: { start: { line: 6 } } }]);
-  const menu = await editor.connection.sendRequest<Menu>(menuRequest, { uri, position });
+  const menu = await editor.connection.sendRequest<StatusMenu>(menuRequest, { uri, position });
   expect(menu.errors).toMatchObject([{ uri: uriOf("base/web.yaml"), message: expect.stringMatching(/^the autoscaler sets replicas/) }]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual(["Preview prod: 1 apply conflict"]);

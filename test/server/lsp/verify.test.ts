@@ -2,12 +2,12 @@
 import { afterEach, expect, test } from "vitest";
 import { type CodeLens, CodeLensRequest } from "vscode-languageserver";
 import {
-  type VerifyAnswer,
-  type VerifyParams,
-  type VerifyPlanAnswer,
-  verifyCommand,
-  verifyPlanRequest,
-  verifyRequest,
+  type DocumentPositionParams,
+  type DryRunPlanResponse,
+  type DryRunResponse,
+  dryRunCommand,
+  dryRunPlanRequest,
+  dryRunRequest,
 } from "../../../shared/messages.ts";
 import { previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { type ApiServer, declareDryRuns, startApiServer } from "../../support/apiServer.ts";
@@ -77,11 +77,11 @@ test("each object gets a lens once its live object arrives, with the command's a
   expect(await lensesOf(editor)).toMatchObject(
     [0, line].flatMap((at) => {
       const position = { line: at, character: 0 };
-      return [previewApplyCommand, verifyCommand].map((command) => ({
+      return [previewApplyCommand, dryRunCommand].map((command) => ({
         range: { start: position, end: position },
         command: {
           command,
-          arguments: [command === verifyCommand ? { uri, position } : { uri, object: expect.stringContaining("Deployment") }],
+          arguments: [command === dryRunCommand ? { uri, position } : { uri, object: expect.stringContaining("Deployment") }],
         },
       }));
     }),
@@ -93,8 +93,8 @@ test("confirmation precedes the dry run, whose result goes to the caller and the
   const { server, editor } = await start();
   await editor.open(uri, `${manifest}---\n${second}`);
   await untilTitles(editor, conflicts, check, conflicts, check);
-  const params = (await lensesOf(editor))[3]?.command?.arguments?.[0] as VerifyParams;
-  const plan: VerifyPlanAnswer = await editor.connection.sendRequest(verifyPlanRequest, params);
+  const params = (await lensesOf(editor))[3]?.command?.arguments?.[0] as DocumentPositionParams;
+  const plan: DryRunPlanResponse = await editor.connection.sendRequest(dryRunPlanRequest, params);
   expect(plan).toEqual({
     question: "Send a dry run to test?",
     detail: expect.stringContaining(`Deployment shop/api is sent to ${server.url} as a dry run by team-cd. `),
@@ -103,7 +103,7 @@ test("confirmation precedes the dry run, whose result goes to the caller and the
   });
   expect(server.requests.filter(isSent)).toEqual([]);
 
-  const answer: VerifyAnswer = await verified(editor, params);
+  const answer: DryRunResponse = await verified(editor, params);
   expect(answer).toEqual({
     summary: `As expected, the cluster would refuse it: ${conflict.message}`,
     details: [],
@@ -121,7 +121,7 @@ test("a dry run that differs from the confirmed one is not sent", async () => {
   await untilTitles(editor, conflicts, check);
   const agreed = { object: "Deployment shop/web", context: "other", server: server.url, as: "team-cd" };
   for (const given of [{ agreed }, {}]) {
-    const answer = await editor.connection.sendRequest(verifyRequest, { uri, position: { line: 0, character: 0 }, ...given });
+    const answer = await editor.connection.sendRequest(dryRunRequest, { uri, position: { line: 0, character: 0 }, ...given });
     expect(answer).toMatchObject({
       summary: "Not checked with the cluster: the object or its cluster changed after you confirmed",
       severity: "warning",
@@ -185,8 +185,8 @@ test("without a connection there is no lens, and a verify request sends nothing"
   );
   const params = { uri, position: { line: 0, character: 0 } };
   expect(await titlesOf(editor)).toEqual([]);
-  expect(await editor.connection.sendRequest(verifyPlanRequest, params)).toEqual({ problem: expect.stringMatching(/[Nn]ot connected/) });
-  expect(await editor.connection.sendRequest(verifyRequest, params)).toMatchObject({ severity: "warning" });
+  expect(await editor.connection.sendRequest(dryRunPlanRequest, params)).toEqual({ problem: expect.stringMatching(/[Nn]ot connected/) });
+  expect(await editor.connection.sendRequest(dryRunRequest, params)).toMatchObject({ severity: "warning" });
   expect(server.requests).toEqual([]);
 });
 
@@ -213,8 +213,8 @@ test("an editor without our commands is offered no lens", async () => {
 });
 
 /** Confirms the dry run. */
-async function verified(editor: LspClient, params: VerifyParams): Promise<VerifyAnswer> {
-  const asked: VerifyPlanAnswer = await editor.connection.sendRequest(verifyPlanRequest, params);
+async function verified(editor: LspClient, params: DocumentPositionParams): Promise<DryRunResponse> {
+  const asked: DryRunPlanResponse = await editor.connection.sendRequest(dryRunPlanRequest, params);
   if ("problem" in asked) throw new Error(asked.problem);
-  return editor.connection.sendRequest(verifyRequest, { ...params, agreed: asked.plan });
+  return editor.connection.sendRequest(dryRunRequest, { ...params, agreed: asked.plan });
 }

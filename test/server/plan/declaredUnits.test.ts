@@ -132,7 +132,7 @@ spec: {path: ./extra, postBuild: {substitute: {color: red}}}
     plans.map((plan) => ({ plan })),
     () => true,
   );
-  expect(merged.flatMap(({ parts }) => parts.flatMap(({ plan }) => plan.gaps))).toEqual([]);
+  expect(merged.flatMap(({ sourcedPlans }) => sourcedPlans.flatMap(({ plan }) => plan.gaps))).toEqual([]);
 });
 
 test("the menu offers to read a release that Helm applies server-side", async () => {

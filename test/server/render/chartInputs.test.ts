@@ -89,6 +89,6 @@ test.each([
   '{{ define "size" }}{{ .Values.nodes }}{{ end }}{{ range until (include "size" $ | int) }}{{ end }}',
 ])("a loop count gets no sentinel: %s", (text) => {
   const templates = [text, "port: {{ .Values.port }}"].map((one) => [one, { file: "", content: Buffer.from(one) }] as const);
-  const { counts } = findValueUsage(new Map(templates));
-  expect(["nodes", "port"].filter((name) => counts.has(name))).toEqual(["nodes"]);
+  const { countKeys } = findValueUsage(new Map(templates));
+  expect(["nodes", "port"].filter((name) => countKeys.has(name))).toEqual(["nodes"]);
 });

@@ -1,8 +1,8 @@
 /** Which line of an umbrella chart or a kustomization a deleted object is traced to. */
 import { expect, test } from "vitest";
 import { findRenderingChart, type IncludedChart } from "../../../server/analysis/chartLines.ts";
-import { followEdit } from "../../../server/render/typing.ts";
-import { plainValue } from "../../../shared/fieldpath/value.ts";
+import { mapRangeThroughEdit } from "../../../server/render/typing.ts";
+import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 
 const chart = (name: string, releaseName?: string): IncludedChart => ({
   ...{ file: "kustomization.yaml", range: { start: 0, end: 0 } },
@@ -20,12 +20,12 @@ test.each([
   [{ "helm.sh/chart": "db-1.0.0" }, -1],
   [{}, -1],
 ])("the labels %j", (labels, index) => {
-  expect(findRenderingChart(charts, plainValue({ metadata: { labels } }))).toBe(charts[index]);
+  expect(findRenderingChart(charts, fromPlainJson({ metadata: { labels } }))).toBe(charts[index]);
 });
 
 test("the only source of objects needs no label", () => {
   const only = { ...chart("web"), isOnlySource: true };
-  expect(findRenderingChart([only], plainValue({}))).toBe(only);
+  expect(findRenderingChart([only], fromPlainJson({}))).toBe(only);
 });
 
 test.each([
@@ -33,6 +33,6 @@ test.each([
   ["chart: a\nversion: 22\n", "version"],
   ["chart", ""],
 ])("the version line after an edit to %j", (after, marked) => {
-  const { start, end } = followEdit({ start: 9, end: 16 }, "chart: a\nversion: 1\n", after);
+  const { start, end } = mapRangeThroughEdit({ start: 9, end: 16 }, "chart: a\nversion: 1\n", after);
   expect(after.slice(start, end)).toBe(marked);
 });

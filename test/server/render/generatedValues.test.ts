@@ -1,19 +1,19 @@
 /** YAML that a generator reads from a file keeps the positions that it has in that file. */
 import { expect, test } from "vitest";
-import { fieldAt, parseEmbedded } from "../../../server/deployers/locatedFields.ts";
+import { fieldAt, parseEmbeddedYaml } from "../../../server/deployers/locatedFields.ts";
 import { toLocatedValue } from "../../../server/render/kustomize/sources.ts";
 import { locateValue } from "../../../server/render/locatedValues.ts";
 import type { Source } from "../../../server/render/model.ts";
-import { plainValue } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 
 const variable = "$" + "{HOST}";
 
 /** The text at which `size` is located, and whether a fix may edit it. */
 function locateSize(written: string, built: string): readonly [string, boolean] | undefined {
   const source: Source = { file: "values.yaml", value: { start: 0, end: written.length }, key: undefined, isText: true, around: undefined };
-  const object = { value: plainValue({ data: { values: built } }), sources: new Map([["/data/values", source]]) };
+  const object = { value: fromPlainJson({ data: { values: built } }), sources: new Map([["/data/values", source]]) };
   const data = fieldAt(toLocatedValue(object, new Map([["values.yaml", written]])), "data", "values");
-  const size = data && fieldAt(parseEmbedded(data)[0], "size");
+  const size = data && fieldAt(parseEmbeddedYaml(data)[0], "size");
   const range = size && locateValue(size).value;
   return range && [written.slice(range.start, range.end), size.text.isSingleRange !== true];
 }

@@ -1,12 +1,12 @@
 /** Advice that depends on the tool, the kind or the platform. `checkDiagnostics` asserts that every error and warning has some. */
 import { expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 function adviceFor(options: string, manifest: string, live: string): string {
   const { snapshots } = readFixture(`//- manifest ${options}\n${manifest}\n//- live\n${live}\n`);
   return snapshots
-    .flatMap(check)
+    .flatMap(checkSnapshot)
     .map(({ advice }) => advice)
     .join("\n");
 }

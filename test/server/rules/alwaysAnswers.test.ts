@@ -1,6 +1,6 @@
 /** What is reported where the applier is uncertain, takes fields over, or is not the object's only author. */
 import { expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { getOutcome } from "../../../shared/ownership/outcome.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -8,7 +8,7 @@ function analyze(options: string, data: string, live: string) {
   const { snapshots } = readFixture(
     `//- manifest ${options}\nkind: ConfigMap\nmetadata: { name: web, namespace: shop }\ndata: ${data}\n//- live\n${live}\n`,
   );
-  return { findings: snapshots.flatMap(check), verdicts: snapshots.map((snapshot) => getOutcome(snapshot).verdict) };
+  return { findings: snapshots.flatMap(checkSnapshot), verdicts: snapshots.map((snapshot) => getOutcome(snapshot).verdict) };
 }
 
 test.each([

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -167,7 +167,7 @@ data:
 data:
   password: Yg==     # @rotator=Update
 `);
-    expect(snapshots.flatMap(check)).toHaveLength(1);
+    expect(snapshots.flatMap(checkSnapshot)).toHaveLength(1);
   });
 });
 
@@ -347,7 +347,7 @@ spec:
   size: 5            # @operator=Update
 `;
     checkDiagnostics(fixture);
-    const [finding] = readFixture(fixture).snapshots.flatMap(check);
+    const [finding] = readFixture(fixture).snapshots.flatMap(checkSnapshot);
     expect(finding?.certainty).toEqual({ kind: "serverDecides", reason: "no schema is known for example.dev/v1 Widget" });
   });
 
@@ -434,7 +434,7 @@ test("a configured alias replaces the manager's name", () => {
   const [given] = readFixture(
     "\n//- manifest\nkind: ConfigMap\ndata:\n  a: new\n//- live\ndata:\n  a: old   # @node-fetch=Update\n",
   ).snapshots;
-  const [finding] = given === undefined ? [] : check({ ...given, names: { aliases: { "node-*": "the desktop client" }, us: [] } });
+  const [finding] = given === undefined ? [] : checkSnapshot({ ...given, names: { aliases: { "node-*": "the desktop client" }, us: [] } });
   expect(finding?.message).toContain("with the desktop client");
 });
 
@@ -450,7 +450,7 @@ data:
   mode: slow   # @${owner}
   size: big    # @${owner}${other}
 `;
-  const said = (fixture: string): string => readFixture(fixture).snapshots.flatMap((one) => check(one))[0]?.message ?? "";
+  const said = (fixture: string): string => readFixture(fixture).snapshots.flatMap((one) => checkSnapshot(one))[0]?.message ?? "";
 
   test("a backup tool's field: force in the deployer's syntax, and no drop-field fix", () => {
     const restored = changed("gkebackup=Update", "pulumi-kubernetes-1a2b");

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { rules } from "../../../server/rules/rules.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
@@ -157,7 +157,7 @@ describe.each(rules.map(({ code }) => code))("%s", (code) => {
   const file = path.join(folder, `${code}.txt`);
   const source = existsSync(file) ? readFileSync(file, "utf8") : "//- manifest\n";
   const fixture = readFixture(source);
-  const whole = fixture.snapshots.flatMap((snapshot) => check(snapshot));
+  const whole = fixture.snapshots.flatMap((snapshot) => checkSnapshot(snapshot));
 
   for (const { title, change, speak, unsure } of situations) {
     const changed = fixture.snapshots.flatMap((snapshot) => {
@@ -166,7 +166,7 @@ describe.each(rules.map(({ code }) => code))("%s", (code) => {
     });
     if (changed.length === 0) continue;
     test(title, () => {
-      const found = changed.flatMap((snapshot) => check(snapshot));
+      const found = changed.flatMap((snapshot) => checkSnapshot(snapshot));
       expect(found.filter((finding) => !speak.includes(finding.code)).map((finding) => finding.code)).toEqual([]);
       if (speak.includes(code)) expect(found.map((finding) => finding.code)).toContain(code);
       for (const { code: said, certainty } of found) {
@@ -187,7 +187,7 @@ describe.each(rules.map(({ code }) => code))("%s", (code) => {
     expect(second?.objects).toEqual([]);
     const found = fixture.snapshots.flatMap((snapshot, index) => {
       const object = first?.objects[index];
-      return first === undefined || object === undefined ? [] : check({ ...snapshot, document: first, object });
+      return first === undefined || object === undefined ? [] : checkSnapshot({ ...snapshot, document: first, object });
     });
     expect(found.map(shown)).toEqual(whole.map(shown));
   });
@@ -198,7 +198,7 @@ describe.each(rules.map(({ code }) => code))("%s", (code) => {
       .slice(1)
       .map((section) => afterFix(fixture, section)),
   )("the findings are gone after: $title", ({ snapshots }) => {
-    const left = snapshots.flatMap((snapshot) => check(snapshot)).map(shown);
+    const left = snapshots.flatMap((snapshot) => checkSnapshot(snapshot)).map(shown);
     expect(whole.map(shown).filter((finding) => left.includes(finding))).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { updateOwnershipHistory } from "../../../shared/ownership/ownershipChanges.ts";
 import type { LiveObject, OwnershipChange } from "../../../shared/ownership/snapshot.ts";
 import { checkDiagnostics } from "../../support/check.ts";
@@ -40,7 +40,7 @@ describe("no finding", () => {
   test("the applier is undecided", () => {
     const [snapshot] = readFixture(seen(["2 # @a", "5 # @b"], "2 # @a", "", "manager=auto")).snapshots;
     const undecided = { decided: false, ask: false, candidates: [], evidence: "" } as const;
-    expect(snapshot && check({ ...snapshot, applier: undecided })).toEqual([]);
+    expect(snapshot && checkSnapshot({ ...snapshot, applier: undecided })).toEqual([]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -99,7 +99,7 @@ describe("no finding about a missing list type", () => {
   };
   test.each(Object.entries(quiet))("%s", (_, property) => {
     const manifest = `\n//- manifest manager=ci\n${definition([{ properties: [`servers: ${property}`] }])}`;
-    const codes = readFixture(manifest).snapshots.flatMap((one) => check(one).map(({ code }) => code));
+    const codes = readFixture(manifest).snapshots.flatMap((one) => checkSnapshot(one).map(({ code }) => code));
     expect(codes.filter((code) => code.startsWith("crd-"))).toEqual([]);
   });
   test("the live CRD has none either", () =>

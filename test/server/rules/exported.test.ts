@@ -1,6 +1,6 @@
 /** What an export left in a manifest, and live objects that cannot be applied to. */
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { checkDiagnostics, checkFix, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -179,7 +179,7 @@ describe("unreadable-owners", () => {
   const given = (options = ""): string =>
     `\n//- manifest ${options}\nkind: ConfigMap\ndata: {a: b}\n//- live records=unreadable\ndata:\n  a: x   # @other\n`;
   test("every apply fails", () =>
-    expect(readFixture(given("force=on")).snapshots.flatMap(check)).toMatchObject([
+    expect(readFixture(given("force=on")).snapshots.flatMap(checkSnapshot)).toMatchObject([
       {
         code: "unreadable-owners",
         severity: "error",
@@ -192,11 +192,12 @@ describe("unreadable-owners", () => {
     const codesWith = (served: readonly string[]) =>
       snapshot === undefined
         ? []
-        : check({ ...snapshot, kind: { ...snapshot.kind, served } }).map(({ severity, code }) => `${severity} ${code}`);
+        : checkSnapshot({ ...snapshot, kind: { ...snapshot.kind, served } }).map(({ severity, code }) => `${severity} ${code}`);
     expect(codesWith(["example.dev/v2"])).toEqual(["warning unreadable-owners"]);
     expect(codesWith(["example.dev/v1", "example.dev/v2"])).toEqual([]);
   });
-  test("not reported for client-side apply", () => expect(readFixture(given("with=client-side")).snapshots.flatMap(check)).toEqual([]));
+  test("not reported for client-side apply", () =>
+    expect(readFixture(given("with=client-side")).snapshots.flatMap(checkSnapshot)).toEqual([]));
 });
 
 describe("status-ignored", () => {
@@ -221,7 +222,7 @@ describe("status-ignored", () => {
 function found(fixture: string): string[] {
   const known = ["server-set-field", "stale-resource-version"];
   return readFixture(fixture)
-    .snapshots.flatMap(check)
+    .snapshots.flatMap(checkSnapshot)
     .filter(({ code }) => known.includes(code))
     .map(({ severity, path, code }) => `${severity} ${code === "server-set-field" ? printPath(path) : code}`);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -296,13 +296,13 @@ describe("fields made immutable by a CRD's CEL rule", () => {
     const { snapshots } = readFixture(
       `\n//- manifest manager=ci\n${widget("  color: red")}\n//- live\nspec:\n  color: red # @ci\n  a: # .@ci\n    b: x # @ci\n${definition(map)}`,
     );
-    expect(snapshots.flatMap(check).map(({ code }) => code)).toEqual(["removes-field"]);
+    expect(snapshots.flatMap(checkSnapshot).map(({ code }) => code)).toEqual(["removes-field"]);
   });
   test("a CRD from the workspace gives only a warning", () => {
     const { snapshots } = readFixture(
       `\n//- manifest manager=ci\n${widget("  size: 2")}\n//- live\nspec:\n  size: 1 # @ci\n${definition(size(rule("self == oldSelf")))}`,
     );
-    const found = snapshots.flatMap((one) => check({ ...one, kind: { ...one.kind, schemaSource: "workspace" } }));
+    const found = snapshots.flatMap((one) => checkSnapshot({ ...one, kind: { ...one.kind, schemaSource: "workspace" } }));
     expect(found.map(({ code, severity, certainty }) => [code, severity, certainty])).toEqual([
       ["immutable-field", "warning", { kind: "serverDecides", reason: "judged by the CRD in this workspace" }],
     ]);

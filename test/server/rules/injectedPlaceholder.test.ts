@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics, checkFix } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -20,7 +20,7 @@ test.each([
   ["nothing", webhook('""'), "an injector"],
   ["a certificate that injection replaces", webhook(real, asked), "cert-manager"],
 ])("caBundle: %s", (_, manifest, words) => {
-  const found = readFixture(`//- manifest\n${manifest}`).snapshots.flatMap(check);
+  const found = readFixture(`//- manifest\n${manifest}`).snapshots.flatMap(checkSnapshot);
   expect(found.map(({ code }) => code)).toEqual(["injected-placeholder"]);
   expect(found[0]?.message).toContain(`${words} fills in webhooks[pods.guard.example.dev].clientConfig.caBundle`);
 });
@@ -31,7 +31,7 @@ test("a CRD's conversion webhook and an APIService", () => {
   for (const manifest of [conversion, service])
     expect(
       readFixture(`//- manifest\n${manifest}`)
-        .snapshots.flatMap(check)
+        .snapshots.flatMap(checkSnapshot)
         .map(({ code }) => code),
     ).toEqual(["injected-placeholder"]);
 });

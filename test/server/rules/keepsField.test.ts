@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
@@ -131,7 +131,7 @@ types:
 
   test("no finding if the file is configured as partial", () => {
     const found = readFixture(widget("servers: [{name: a}]", ".@one")).snapshots.flatMap((snapshot) =>
-      [false, true].map((partial) => check({ ...snapshot, applier: applier("one", partial ? { partial } : {}) }).length),
+      [false, true].map((partial) => checkSnapshot({ ...snapshot, applier: applier("one", partial ? { partial } : {}) }).length),
     );
     expect(found).toEqual([1, 0]);
   });

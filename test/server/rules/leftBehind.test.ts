@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
@@ -39,10 +39,10 @@ data:
   b: x       # @old-ci
 `).snapshots;
     if (snapshot === undefined) throw new Error("no object");
-    expect(check(snapshot)).toEqual([]);
-    expect(check({ ...snapshot, names: { aliases: {}, us: ["old-*"] } }).map(({ code }) => code)).toEqual(["left-behind"]);
+    expect(checkSnapshot(snapshot)).toEqual([]);
+    expect(checkSnapshot({ ...snapshot, names: { aliases: {}, us: ["old-*"] } }).map(({ code }) => code)).toEqual(["left-behind"]);
     const inferred = { ...snapshot, applier: applier("ci", { inferred: true }), names: { aliases: {}, us: ["old-*"] } };
-    expect(check(inferred).map(({ code }) => code)).toEqual(["left-behind"]);
+    expect(checkSnapshot(inferred).map(({ code }) => code)).toEqual(["left-behind"]);
   });
 
   test("a client-side field in last-applied, which kubectl removes", () =>

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -14,7 +14,7 @@ ${line}
 spec:
   replicas: 5        # @hpa=Update/scale
 `);
-  return snapshots.flatMap((snapshot) => check({ ...snapshot, ...change })).map(({ severity, code }) => `${severity} ${code}`);
+  return snapshots.flatMap((snapshot) => checkSnapshot({ ...snapshot, ...change })).map(({ severity, code }) => `${severity} ${code}`);
 }
 
 test.each<{ name: string; line?: string; change?: Partial<Pick<Snapshot, "levels" | "ignores">>; finds: string[] }>([

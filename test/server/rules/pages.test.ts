@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { projectConfigs, strayPages } from "../../../scripts/ruleDocs.ts";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { rules } from "../../../server/rules/rules.ts";
 import { checkDiagnostics, titleOf } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -19,7 +19,7 @@ test("each rule's example matches its recorded findings and fixes", async () => 
     const file = path.join(folder, `${code}.txt`);
     const source = readFileSync(file, "utf8");
     expect(source, file).toContain(` ${code} `);
-    const messages = readFixture(source).snapshots.flatMap((snapshot) => check(snapshot).map(({ message }) => message));
+    const messages = readFixture(source).snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map(({ message }) => message));
     const answered = source
       .replace(/^( *\^+ \w+ [\w.-]+(?: 💡)?) .*$/gmu, (_, mark: string) => `${mark} ${messages.shift()}`)
       .split(/^(?=\/\/- )/m)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
@@ -146,7 +146,7 @@ spec:
   podCIDR: 10.1.0.0/24     # @ci
 `;
     checkDiagnostics(fixture);
-    const [finding] = readFixture(fixture).snapshots.flatMap(check);
+    const [finding] = readFixture(fixture).snapshots.flatMap(checkSnapshot);
     expect(finding?.certainty).toEqual({ kind: "serverDecides", reason: "the default of podCIDR is not known" });
   });
 
@@ -178,14 +178,14 @@ data:
   const found = (earlier: string): string[] =>
     snapshots.flatMap((snapshot) => {
       const known = readFixture(`//- manifest\nkind: ConfigMap\n${earlier}`).snapshots.map(({ object }) => object.value);
-      return check({ ...snapshot, applier: applier("ci", { inferred: true }), earlier: () => known }).map(({ verdict }) => verdict);
+      return checkSnapshot({ ...snapshot, applier: applier("ci", { inferred: true }), earlier: () => known }).map(({ verdict }) => verdict);
     });
 
   test("a conditional note if no known version of the file had the field", () => expect(found("data: { a: x }")).toEqual(["note"]));
   test("a definite removal if an earlier version had it", () => expect(found("data: { a: x, b: y }")).toEqual(["changes"]));
   test("no finding if another document defines the same object", () => {
     const given = snapshots.map((snapshot) => ({ ...snapshot, duplicates: { before: undefined, after: 1 } }));
-    expect(given.flatMap(check)).toEqual([]);
+    expect(given.flatMap(checkSnapshot)).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 /** What the API server refuses by the kind's schema, whatever the owners say: unknown fields, wrong types, items that cannot be told apart. */
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { checkDiagnostics, checkFix, checkFixAll, fixIds } from "../../support/check.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
@@ -28,7 +28,7 @@ spec:
     const { snapshots } = readFixture("//- manifest\nkind: ConfigMap\ndatas: {a: b}\n");
     const [given] = snapshots;
     if (given === undefined) throw new Error("no object");
-    const [finding] = check({ ...given, kind: { ...given.kind, schemaSource: "server" } });
+    const [finding] = checkSnapshot({ ...given, kind: { ...given.kind, schemaSource: "server" } });
     expect(finding).toMatchObject({ severity: "error", certainty: { kind: "certain" } });
     expect(finding?.message).toMatch(/datas .*data\?/);
   });
@@ -173,7 +173,7 @@ spec:
 `;
     checkDiagnostics(fixture);
     const { snapshots, text } = readFixture(fixture);
-    const [finding] = snapshots.flatMap(check);
+    const [finding] = snapshots.flatMap(checkSnapshot);
     expect(finding?.related.map(({ message, range }) => [message, text.slice(range.start, range.end)])).toEqual([
       ["the first one", "port: 80"],
     ]);
@@ -249,7 +249,7 @@ test("a file full of type errors is checked in linear time", () => {
   expectLinearGrowth(8_000, (length) => {
     const lines = Array.from({ length }, (_, index) => `  key-${index}: ${index}\n`).join("");
     const { snapshots } = readFixture(`//- manifest\nkind: ConfigMap\ndata:\n${lines}`);
-    return () => expect(snapshots.flatMap(check)).toHaveLength(100);
+    return () => expect(snapshots.flatMap(checkSnapshot)).toHaveLength(100);
   });
 });
 
@@ -343,7 +343,7 @@ data:
     ],
   ])("%s", (_, manifest, live, message) => {
     const { snapshots } = readFixture(`//- manifest manager=ci force=on\n${manifest}\n//- live\n${live}\n`);
-    expect(snapshots.flatMap(check).map((finding) => finding.message)).toContainEqual(expect.stringContaining(message));
+    expect(snapshots.flatMap(checkSnapshot).map((finding) => finding.message)).toContainEqual(expect.stringContaining(message));
   });
 
   test("growing a StatefulSet's volumeClaimTemplates is an immutable-field error", () =>

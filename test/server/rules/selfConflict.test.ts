@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -38,7 +38,7 @@ data:
 data:
   mode: slow         # @ci-old-7
 `);
-    const found = snapshots.flatMap((given) => check({ ...given, names: { aliases: {}, us: ["ci-old-*"] } }));
+    const found = snapshots.flatMap((given) => checkSnapshot({ ...given, names: { aliases: {}, us: ["ci-old-*"] } }));
     expect(found.map(({ code }) => code)).toEqual(["self-conflict"]);
   });
 });
@@ -96,6 +96,6 @@ ${text}
 data:
   mode: slow         # @helm=Update
 `);
-    expect(snapshots.flatMap(check).map(({ code }) => code)).not.toContain("self-conflict");
+    expect(snapshots.flatMap(checkSnapshot).map(({ code }) => code)).not.toContain("self-conflict");
   });
 });

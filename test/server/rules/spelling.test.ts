@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
-import { decodeLive } from "../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { checkDiagnostics, checkFix, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -90,13 +90,13 @@ data:
     if (snapshot?.live.state !== "live") throw new Error("no live object");
     const digest = (bytes: Uint8Array): string => String(bytes);
     const object = { ...snapshot.object, value: maskSecret(snapshot.object.value, digest) };
-    const live = { ...snapshot.live, live: decodeLive(maskSecret(snapshot.live.live.object, digest)) };
-    const [finding] = check({ ...snapshot, object, live });
+    const live = { ...snapshot.live, live: decodeLiveObject(maskSecret(snapshot.live.live.object, digest)) };
+    const [finding] = checkSnapshot({ ...snapshot, object, live });
     expect(finding?.code).toBe("apply-conflict");
     expect(finding?.message).toContain("the same base64 as in the cluster");
     const ours = live.live.managedFields.map((entry) => ({ ...entry, manager: "ci" }));
     const own = { ...snapshot, object, live: { ...live, live: { ...live.live, managedFields: ours } } };
-    expect(check(own)).toEqual([]);
+    expect(checkSnapshot(own)).toEqual([]);
     expect(predict(own).verdict).toBe("unchanged");
   });
   test("a long near-duration does not cause regex backtracking", () => {
@@ -173,6 +173,6 @@ binaryData:
   ],
 ])("a value that the server normalises is unchanged, with no finding: %s", (_, source) => {
   const [snapshot] = readFixture(source).snapshots;
-  expect(snapshot && check(snapshot)).toEqual([]);
+  expect(snapshot && checkSnapshot(snapshot)).toEqual([]);
   expect(snapshot && predict(snapshot).verdict).toBe("unchanged");
 });

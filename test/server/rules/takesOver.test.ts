@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -58,7 +58,7 @@ spec:
 //- live
 spec:
   size: 5          # @operator=Update
-`).snapshots.flatMap(check);
+`).snapshots.flatMap(checkSnapshot);
     expect(finding).toMatchObject({ code: "takes-over", certainty: { kind: "serverDecides" } });
   });
 });

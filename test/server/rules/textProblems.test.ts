@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -20,7 +20,7 @@ items:
 ${lost}`;
 
 test("a problem belongs to the object that contains it, otherwise to the first", () => {
-  const found = readFixture(list("...\nlost\n")).snapshots.map((snapshot) => check(snapshot).map(({ code }) => code));
+  const found = readFixture(list("...\nlost\n")).snapshots.map((snapshot) => checkSnapshot(snapshot).map(({ code }) => code));
   expect(found).toEqual([["text-after-document-end"], ["yaml-duplicate-key"]]);
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { check } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -29,7 +29,7 @@ describe("no finding", () => {
     ["denied", "\n//- manifest\nkind: Secret\nstringData: {a: b}\n//- live state=denied\n"],
     ["text that does not parse", secret("  a: [\n")],
   ])("%s", (_, fixture) => {
-    const found = readFixture(fixture).snapshots.flatMap(check);
+    const found = readFixture(fixture).snapshots.flatMap(checkSnapshot);
     expect(found.map(({ code }) => code)).not.toContain("write-only-field");
   });
 });

@@ -90,7 +90,7 @@ test("a hover shows the live object's current age, and a watched object stays fr
   clock.now += 3 * hour;
   expect(await hover()).toContain("read 3 hours ago");
 
-  watched.get("web")?.fresh(true);
+  watched.get("web")?.onFreshnessChange(true);
   expect(await hover()).toContain("read just now");
   clock.now += 3 * hour;
   expect(await hover()).toContain("read just now");

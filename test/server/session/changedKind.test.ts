@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import type { ClusterAnswer, ClusterKind } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { kindKey, schemaFromOpenApi } from "../../../shared/schema/fromOpenApi.ts";
+import { schemaFromOpenApi, toKindKey } from "../../../shared/schema/fromOpenApi.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";
 
@@ -17,7 +17,7 @@ function gadget(listType: string): ClusterKind {
     "x-kubernetes-group-version-kind": [{ group: "x.dev", version: "v1", kind: "Gadget" }],
   };
   const { value } = parseJson(JSON.stringify({ components: { schemas: { Gadget: definition } } }));
-  const type = schemaFromOpenApi(value).kinds.get(kindKey("x.dev/v1", "Gadget"));
+  const type = schemaFromOpenApi(value).kinds.get(toKindKey("x.dev/v1", "Gadget"));
   return { resource: "gadgets", namespaced: true, verbs: ["get", "patch"], subresources: [], type };
 }
 

@@ -2,16 +2,16 @@
 import { expect, test } from "vitest";
 import type { GitOpsObject } from "../../../server/files/gitOps.ts";
 import { chooseOverlayByCluster } from "../../../server/units/chooseOverlay.ts";
-import { plainValue, type Value } from "../../../shared/fieldpath/value.ts";
-import { decodeLive, type LiveAnswer } from "../../../shared/ownership/snapshot.ts";
+import { fromPlainJson, type Value } from "../../../shared/fieldpath/value.ts";
+import { decodeLiveObject, type LiveAnswer } from "../../../shared/ownership/snapshot.ts";
 
 const source = { from: "file", file: "live.yaml" } as const;
-const live = (metadata: object): LiveAnswer => ({ state: "live", live: decodeLive(plainValue({ metadata })), source, readAt: 0 });
+const live = (metadata: object): LiveAnswer => ({ state: "live", live: decodeLiveObject(fromPlainJson({ metadata })), source, readAt: 0 });
 const absent: LiveAnswer = { state: "absent", source };
 const pending: LiveAnswer = { state: "pending" };
 const by = (tool: "flux" | "argo", name: string): GitOpsObject => ({
   ...{ tool, name, namespace: "ops", settings: null, file: "", folder: "", sameName: new Set<Value>() },
-  value: plainValue({ kind: tool === "flux" ? "Kustomization" : "Application" }),
+  value: fromPlainJson({ kind: tool === "flux" ? "Kustomization" : "Application" }),
 });
 const flux = (name: string, namespace = "ops"): LiveAnswer =>
   live({ labels: { "kustomize.toolkit.fluxcd.io/name": name, "kustomize.toolkit.fluxcd.io/namespace": namespace } });

@@ -59,7 +59,7 @@ function start(answers: Readonly<Record<string, number | ClusterAnswer>>) {
     codes,
     tell: (name: string, answer: number | ClusterAnswer | undefined) =>
       answer === undefined ? void told.delete(name) : void told.set(name, answer),
-    event: (name: string, answer: number | undefined) => watched.get(name)?.answer(answerOf(name, answer)),
+    event: (name: string, answer: number | undefined) => watched.get(name)?.onAnswer(answerOf(name, answer)),
     holdReads(until: Promise<void>) {
       hold = until;
     },
@@ -134,7 +134,7 @@ test("a silent watch does not keep an object fresh while reads fail", async () =
   const one = start({ web: 5 });
   one.open(manifest);
   await one.settled();
-  one.watched.get("web")?.fresh(true);
+  one.watched.get("web")?.onFreshnessChange(true);
   one.tell("web", unreachable);
   await one.save();
   expect(await one.codes()).toEqual([]);
@@ -162,7 +162,7 @@ test("watch events are shown, and only a save triggers a read", async () => {
   const refreshed: string[] = [];
   one.session.onRefresh((uris) => refreshed.push(...uris));
   expect(await one.codes()).toEqual(["web apply-conflict"]);
-  one.watched.get("web")?.fresh(true);
+  one.watched.get("web")?.onFreshnessChange(true);
   one.event("web", 5);
   await one.settled();
   expect(refreshed).toEqual([]);
@@ -187,13 +187,13 @@ test("an unwatched object is reread on focus and every 30 s", async () => {
   const one = start({ web: 5 });
   one.open(manifest);
   await one.settled();
-  one.watched.get("web")?.ended();
+  one.watched.get("web")?.onEnded();
   one.clock.now += 2_000;
   expect(await one.view()).toEqual([]);
   one.clock.now += 10_000;
   expect(await one.view()).toEqual(["web"]);
-  one.watched.get("web")?.fresh(true);
-  one.watched.get("web")?.fresh(false);
+  one.watched.get("web")?.onFreshnessChange(true);
+  one.watched.get("web")?.onFreshnessChange(false);
   expect(await one.poll()).toEqual(["web"]);
   one.session.dispose();
 });
@@ -242,7 +242,7 @@ test("an ended watch is unsubscribed", async () => {
   const one = start({ web: 5 });
   one.open(manifest);
   await one.settled();
-  one.watched.get("web")?.ended();
+  one.watched.get("web")?.onEnded();
   expect(one.watched.size).toBe(0);
   one.session.dispose();
 });

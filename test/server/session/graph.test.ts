@@ -1,7 +1,7 @@
 /** A derived value always equals a fresh computation, and is not recomputed needlessly. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { areSame, createGraph } from "../../../server/common/graph.ts";
+import { createGraph, hasSameElements } from "../../../server/common/graph.ts";
 
 test("a derived value is lazy, and recomputed only when a dependency's value changes", () => {
   const { input, derived } = createGraph();
@@ -29,7 +29,7 @@ test("an equal result does not recompute its dependents", () => {
   const { input, derived } = createGraph();
   const text = input("b a");
   let computed = 0;
-  const words = derived(() => text.get().split(" ").sort(), areSame);
+  const words = derived(() => text.get().split(" ").sort(), hasSameElements);
   const count = derived(() => {
     computed++;
     return words.get().length;

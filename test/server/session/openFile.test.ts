@@ -24,7 +24,7 @@ const open = (text: string): OpenFile =>
 function kept(before: string, after: string): readonly (number | undefined)[] {
   const file = open(before);
   const old = file.parts;
-  file.change(after, 2);
+  file.updateText(after, 2);
   expect(file.parts.map(({ text }) => text).join("")).toBe(after);
   expect(file.parts.every(({ start, text }) => after.startsWith(text, start))).toBe(true);
   return file.parts.map((part) => (old.includes(part) ? old.indexOf(part) : undefined));

@@ -129,8 +129,8 @@ function startCluster() {
       // Like a real watch, it starts with the current object, which may have changed while unwatched.
       queueMicrotask(() => {
         if (!listeners.has(listener)) return;
-        listener.answer(answerOf(key.name));
-        listener.fresh(true);
+        listener.onAnswer(answerOf(key.name));
+        listener.onFreshnessChange(true);
       });
       return () => listeners.delete(listener);
     },
@@ -141,7 +141,7 @@ function startCluster() {
       const known = objects.get(object);
       if (known === undefined) return;
       Object.assign(known, next(known.isThere), { version: known.version + 1 });
-      for (const [listener, watched] of listeners) if (watched === object) listener.answer(answerOf(object));
+      for (const [listener, watched] of listeners) if (watched === object) listener.onAnswer(answerOf(object));
     },
   };
 }

@@ -33,7 +33,7 @@ test("reading a release makes removals certain for all its open objects, until H
   const asked: string[] = [];
   const cluster: typeof played.cluster = {
     ...played.cluster,
-    releasedManifest: async (_, { name, namespace }) => {
+    readStoredRelease: async (_, { name, namespace }) => {
       asked.push(`${namespace}/${name}`);
       return { manifest: configMap("one", '{a: "1", gone: "1"}') };
     },

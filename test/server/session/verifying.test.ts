@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Cluster, ClusterAnswer, DryRun, DryRunAnswer } from "../../../server/cluster/ports.ts";
+import type { Cluster, ClusterAnswer, DryRunAnswer, DryRunRequest } from "../../../server/cluster/ports.ts";
 import type { Session, VerifyReport } from "../../../server/model/session.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { valueAt } from "../../../shared/fieldpath/value.ts";
@@ -29,9 +29,9 @@ data: {a: "2"}
 const stored = live.replace('{a: "1"}', '{a: "2"}');
 
 /** A cluster with one live object that answers dry runs. */
-function cluster(object: string | undefined, answer: DryRunAnswer): { readonly cluster: Cluster; readonly sent: DryRun[] } {
+function cluster(object: string | undefined, answer: DryRunAnswer): { readonly cluster: Cluster; readonly sent: DryRunRequest[] } {
   const { cluster: played } = createFakeCluster();
-  const sent: DryRun[] = [];
+  const sent: DryRunRequest[] = [];
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: true } as const;
   const found: ClusterAnswer =
     object === undefined ? { state: "absent", source } : { state: "live", object: objectOf(object), source, readAt: 0 };
@@ -77,7 +77,7 @@ test("a dry run is described before it is sent, and its result stays in the lens
     details: [],
   });
   expect(sent.map(({ object, ...rest }) => ({ ...rest, namespace: valueAt(object, "metadata", "namespace") }))).toEqual([
-    { manager: "ci", force: false, creates: false, namespace: "shop" },
+    { manager: "ci", force: false, createsObject: false, namespace: "shop" },
   ]);
   expect(await lens()).toEqual(["Apply would change 1 field", "Confirmed by the cluster"]);
   expect((await session.hoverAt("a.yaml", manifest.indexOf("kind")))?.markdown).toContain("As expected, the cluster would accept it");
@@ -150,7 +150,7 @@ test("a Secret is sent unmasked, and the report shows none of its values", async
   const { cluster: port, sent } = cluster(undefined, { state: "answered", outcome: invalid });
   const session = await opened(secret, port);
   const report = await verified(session);
-  expect(sent.map(({ object, creates }) => ({ creates, body: JSON.parse(printJson(object)) }))).toMatchObject([
+  expect(sent.map(({ object, createsObject }) => ({ creates: createsObject, body: JSON.parse(printJson(object)) }))).toMatchObject([
     { creates: true, body: { stringData: { token: "canary-1" } } },
   ]);
   expect(report.summary).toContain("HTTP 422: data[token]");

@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { commands } from "../../../server/cli/commands/index.ts";
 import { parseCommandLine } from "../../../server/cli/program.ts";
 import { parseAddress } from "../../../server/sources/address.ts";
-import { ConsentError, describeFailure, FetchError } from "../../../server/sources/fetchError.ts";
+import { ConsentError, FetchError, parseToolError } from "../../../server/sources/fetchError.ts";
 import type { RemoteSource } from "../../../server/sources/model.ts";
-import { authorize } from "../../../server/sources/policy.ts";
+import { authorizeAddress } from "../../../server/sources/policy.ts";
 
 const chart = (repository: string, name = "web", version = "1.0.0"): RemoteSource => ({ kind: "chart", repository, chart: name, version });
 const git = (url: string, ref = "main"): RemoteSource => ({ kind: "git", url, ref });
@@ -35,18 +35,18 @@ test.each<[RemoteSource, Record<string, string>, string]>([
   [git("https://a.test/../x"), { "a.test": "m.test/a" }, "https://m.test/a/x"],
   [git("https://a.test.b.test/x"), { "https://a.test": "https://m.test" }, "https://a.test.b.test/x"],
 ])("%j with the mirrors %j is fetched from %s", (source, mirrors, expected) => {
-  expect(authorize({ allowedHosts: "all", mirrors }, parseAddress(source)).url.href).toBe(expected);
+  expect(authorizeAddress({ allowedHosts: "all", mirrors }, parseAddress(source)).url.href).toBe(expected);
 });
 
 test.each(["https://a.test.b.test", "https://sub.a.test", "https://b.test:2", "ssh://a.test@c.test/x"])(
   "%s needs its own consent",
   (url) => {
-    expect(() => authorize({ allowedHosts: ["a.test", "b.test:1"], mirrors: {} }, parseAddress(git(url)))).toThrow(ConsentError);
+    expect(() => authorizeAddress({ allowedHosts: ["a.test", "b.test:1"], mirrors: {} }, parseAddress(git(url)))).toThrow(ConsentError);
   },
 );
 
 test("a tool's error shows no password and no signed query", () => {
-  expect(describeFailure("Error: failed to fetch https://u:PLANTED@a.test/x?sig=PLANTED : 500", "").message).toBe(
+  expect(parseToolError("Error: failed to fetch https://u:PLANTED@a.test/x?sig=PLANTED : 500", "").message).toBe(
     "failed to fetch https://a.test/x : 500",
   );
 });

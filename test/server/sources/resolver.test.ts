@@ -4,7 +4,7 @@ import type { ServerResponse } from "node:http";
 import path from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { RemoteSource, SourceLookup } from "../../../server/sources/model.ts";
-import { findSourceCache } from "../../../server/sources/resolver.ts";
+import { getSourceCacheFolder } from "../../../server/sources/resolver.ts";
 import { startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
 import {
@@ -81,7 +81,7 @@ describe("files and the cache", () => {
       const { resolve } = createLoopbackResolver(env, { mirrors: { [origin]: server.url }, ...options });
       return (name: string) => resolve({ kind: "file", url: `${origin}/${name}` });
     };
-    return { server, open, cache: findSourceCache(env) };
+    return { server, open, cache: getSourceCacheFolder(env) };
   }
 
   test("a run fetches once, the next one refreshes, and the cache works offline", async () => {
@@ -108,7 +108,7 @@ describe("files and the cache", () => {
 
   test("eviction removes the least recently used entry and abandoned downloads, but nothing in use", async () => {
     const { open, cache } = await setUp();
-    const resolve = open({ limits: { cacheBytes: 2 * 4096 } });
+    const resolve = open({ limits: { maxCacheBytes: 2 * 4096 } });
     const [a, b] = [pathOf(await resolve("a")), pathOf(await resolve("b"))];
     expect(await resolve("c")).toMatchObject(missing(/cache is full/));
     mkdirSync(`${cache}/tmp/killed`);
@@ -138,7 +138,7 @@ describe("files and the cache", () => {
 
   test("an endless, stalled or truncated download is not cached", async () => {
     const { open, cache } = await setUp((response, url) => response.write("0123456789", () => url === "/cut" && response.destroy()));
-    expect(await open({ limits: { fileBytes: 5 } })("a")).toMatchObject(missing(/larger than/));
+    expect(await open({ limits: { maxFileBytes: 5 } })("a")).toMatchObject(missing(/larger than/));
     expect(await open({ limits: { maxMs: 50 } })("a")).toMatchObject(missing(/timeout/));
     expect(await open()("cut")).toMatchObject(missing(/failed/));
     expect(readdirSync(`${cache}/entries`)).toEqual([]);

@@ -6,7 +6,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { compare } from "../../../shared/typed/compare.ts";
 import { ensureNamed } from "../../../shared/typed/ensureNamed.ts";
-import { fieldSetOf } from "../../../shared/typed/toFieldSet.ts";
+import { computeFieldSet } from "../../../shared/typed/toFieldSet.ts";
 
 export interface Observed {
   readonly before: Value;
@@ -26,7 +26,7 @@ export function takenFromOthers({ before, after, last, now, others }: Observed, 
   const { modified, added, removed } = compare(before, after, type);
   const changed = intersection(union(modified, added), others);
   const dropped = difference(difference(ensureNamed(last, type), ensureNamed(now, type)), ensureNamed(others, type));
-  const gone = difference(intersection(intersection(removed, others), leaves(fieldSetOf(before, type))), last);
+  const gone = difference(intersection(intersection(removed, others), leaves(computeFieldSet(before, type))), last);
   const stolen = [...iteratePaths(gone)].filter((path) => !containersOf(path).some((container) => has(dropped, container)));
   return [...iteratePaths(changed), ...stolen].map(printPath);
 }

@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { apply, type Owners, update, type WriteOutcome } from "../../../shared/apply/updater.ts";
+import { apply, type OwnedSetsByManager, update, type WriteOutcome } from "../../../shared/apply/updater.ts";
 import { difference, emptySet, equalSets, type FieldSet, intersection, isEmpty, union } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { compare } from "../../../shared/typed/compare.ts";
-import { fieldSetOf } from "../../../shared/typed/toFieldSet.ts";
+import { computeFieldSet } from "../../../shared/typed/toFieldSet.ts";
 import { anyPart, type Plain, partType } from "./anyObject.ts";
 import { takenFromOthers } from "./keptOthers.ts";
 import { value } from "./object.ts";
@@ -22,7 +22,7 @@ const anyStep: fc.Arbitrary<Step> = fc.record({
 
 interface State {
   readonly object: Value;
-  readonly owners: Owners;
+  readonly owners: OwnedSetsByManager;
 }
 
 function run({ object, owners }: State, step: Step): WriteOutcome {
@@ -56,7 +56,7 @@ const check = (law: (state: State, step: Step) => void): void => {
   );
 };
 
-function othersOf(owners: Owners, self: string): FieldSet {
+function othersOf(owners: OwnedSetsByManager, self: string): FieldSet {
   return [...owners].filter(([key]) => key !== self).reduce((set, [, owned]) => union(set, owned.set), emptySet);
 }
 
@@ -83,7 +83,7 @@ describe("laws of apply", () => {
     check((state, step) => {
       const outcome = run(state, { ...step, verb: "force" });
       if (outcome.kind !== "written") return;
-      expect(equalSets(outcome.owners.get(step.by)?.set ?? emptySet, fieldSetOf(value(step.object), partType))).toBe(true);
+      expect(equalSets(outcome.owners.get(step.by)?.set ?? emptySet, computeFieldSet(value(step.object), partType))).toBe(true);
     }));
 
   test("a conflict names only fields that exactly another manager owns", () =>
@@ -106,6 +106,6 @@ describe("laws of apply", () => {
     }));
 });
 
-function sameOwners(a: Owners, b: Owners): boolean {
+function sameOwners(a: OwnedSetsByManager, b: OwnedSetsByManager): boolean {
   return a.size === b.size && [...a].every(([key, owned]) => equalSets(owned.set, b.get(key)?.set ?? emptySet));
 }

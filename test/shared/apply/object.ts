@@ -2,7 +2,7 @@
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ApplyOutcome, ApplyRequest, DecodedObject, ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
-import { resetFieldsOf } from "../../../shared/apply/resetFields.ts";
+import { getResetFields } from "../../../shared/apply/resetFields.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
@@ -52,7 +52,7 @@ export function applying(config: unknown, rest: Partial<ApplyRequest> = {}): App
     manager: "me",
     force: false,
     subresource,
-    resetFields: resetFieldsOf(apiVersion, kind, subresource, known?.subresources.includes("status") ?? false),
+    resetFields: getResetFields(apiVersion, kind, subresource, known?.subresources.includes("status") ?? false),
     ...rest,
   });
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
-import { resetFieldsOf } from "../../../shared/apply/resetFields.ts";
+import { getResetFields } from "../../../shared/apply/resetFields.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { applying, live, owners, owns } from "./object.ts";
@@ -151,7 +151,7 @@ describe("refused", () => {
     const outcome = applying(widget({ uid: "other" }), {
       live: held,
       subresource,
-      resetFields: resetFieldsOf("example.dev/v1", "Widget", subresource, true),
+      resetFields: getResetFields("example.dev/v1", "Widget", subresource, true),
     });
     expect(outcome).toMatchObject(code === undefined ? { verdict: "accepted" } : { verdict: "refused", code, message });
   });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { capManagers } from "../../../shared/apply/capManagers.ts";
-import { formatConflictCause, formatConflictMessage, kubectlAdvice } from "../../../shared/apply/conflictText.ts";
+import { formatConflictCause, formatConflictMessage, kubectlConflictAdvice } from "../../../shared/apply/conflictText.ts";
 import { findOwnersOfAll } from "../../../shared/apply/csaUpgrade.ts";
 import { extractApplied } from "../../../shared/apply/extractApplied.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
-import { resetFieldsOf, writeFilter } from "../../../shared/apply/resetFields.ts";
+import { createWriteFilter, getResetFields } from "../../../shared/apply/resetFields.ts";
 import { fromScaleManagedFields, toScaleManagedFields } from "../../../shared/apply/scaleManagedFields.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -78,8 +78,8 @@ test("a conflict's cause, and kubectl's advice", () => {
     field: ".spec.replicas",
   });
   expect(formatConflictMessage([conflict])).toContain("1 conflict: ");
-  expect(kubectlAdvice.split("\n")).toHaveLength(11);
-  expect(kubectlAdvice).toMatch(/^Please review the fields above--they currently have other managers. Here\n/);
+  expect(kubectlConflictAdvice.split("\n")).toHaveLength(11);
+  expect(kubectlConflictAdvice).toMatch(/^Please review the fields above--they currently have other managers. Here\n/);
 });
 
 describe("reset fields", () => {
@@ -98,7 +98,7 @@ describe("reset fields", () => {
     ["example.dev/v1", "Widget", "status", true, '{"f:metadata":{},"f:spec":{}}'],
     ["apps/v1", "Deployment", "scale", true, "{}"],
   ])("%s %s %j (status: %s)", (apiVersion, kind, subresource, hasStatus, reset) => {
-    expect(printFieldsV1(resetFieldsOf(apiVersion, kind, subresource, hasStatus))).toBe(reset);
+    expect(printFieldsV1(getResetFields(apiVersion, kind, subresource, hasStatus))).toBe(reset);
   });
 
   test("are known for every built-in kind and each subresource that accepts an apply", () => {
@@ -116,7 +116,7 @@ describe("reset fields", () => {
     const { set } = parseFieldsV1(
       '{"f:metadata":{},"f:spec":{"f:containers":{"k:{\\"name\\":\\"a\\"}":{".":{},"f:image":{},"f:resources":{"f:limits":{}}}}}}',
     );
-    expect(printFieldsV1(writeFilter("Pod", "resize", emptySet)(set))).toBe(
+    expect(printFieldsV1(createWriteFilter("Pod", "resize", emptySet)(set))).toBe(
       '{"f:spec":{"f:containers":{"k:{\\"name\\":\\"a\\"}":{".":{},"f:resources":{"f:limits":{}}}}}}',
     );
   });

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { applyJsonPatch } from "../../../shared/clientside/jsonPatch.ts";
-import { plainValue } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 
 const object = { data: { a: "1" }, list: ["x"] };
 const refusalOf = (...patch: readonly object[]): unknown => {
-  const patched = applyJsonPatch(plainValue(object), plainValue(patch));
+  const patched = applyJsonPatch(fromPlainJson(object), fromPlainJson(patch));
   return "refusal" in patched ? patched.refusal : undefined;
 };
 
@@ -22,9 +22,9 @@ test.each([
 });
 
 test("the input object is not mutated", () => {
-  const before = plainValue(object);
-  applyJsonPatch(before, plainValue([{ op: "add", path: "/data/b", value: "2" }]));
-  expect(before).toEqual(plainValue(object));
+  const before = fromPlainJson(object);
+  applyJsonPatch(before, fromPlainJson([{ op: "add", path: "/data/b", value: "2" }]));
+  expect(before).toEqual(fromPlainJson(object));
 });
 
 test("a patch that repeatedly doubles the object stops at the server's limit", () => {

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
 import { parseLastApplied, refuseOversizedAnnotations, withLastApplied } from "../../../shared/clientside/lastApplied.ts";
-import { plainValue, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 
 const configMap = (content: object, annotations?: object): Value =>
-  plainValue({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "x", ...(annotations && { annotations }) }, ...content });
+  fromPlainJson({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "x", ...(annotations && { annotations }) }, ...content });
 const annotated = (text: string): Value => configMap({}, { [lastAppliedAnnotation]: text });
 
 test("the annotation holds the whole manifest, including nulls, but not itself", () => {

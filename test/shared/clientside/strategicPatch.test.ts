@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Patched } from "../../../shared/clientside/patching.ts";
+import type { PatchResult } from "../../../shared/clientside/patching.ts";
 import { applyStrategicPatch } from "../../../shared/clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../../shared/clientside/strategicDiff.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -56,8 +56,8 @@ function map(text: string): ValueMap {
   return parseJson(text).value as ValueMap;
 }
 
-function problemOf(answer: Patched): string | undefined {
+function problemOf(answer: PatchResult): string | undefined {
   if (!("problem" in answer)) return undefined;
-  const { path, message, undecided } = answer.problem;
-  return `${printPath(path)}: ${message}${undecided ? " (undecided)" : ""}`;
+  const { path, message, isUnpredictable } = answer.problem;
+  return `${printPath(path)}: ${message}${isUnpredictable ? " (undecided)" : ""}`;
 }

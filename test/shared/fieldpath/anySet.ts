@@ -1,7 +1,7 @@
 /** Random field sets over a small alphabet, so that two sets often overlap. */
 import fc from "fast-check";
 import { type FieldPath, field, keyElement, type PathElement } from "../../../shared/fieldpath/pathElement.ts";
-import { type FieldSet, setOf } from "../../../shared/fieldpath/set.ts";
+import { createFieldSet, type FieldSet } from "../../../shared/fieldpath/set.ts";
 
 const name = fc.constantFrom("a", "b", "😀", "￮", "__proto__");
 const scalar = fc.oneof(name, fc.constantFrom(0, 1, 80, 1.5, 1_000_000), fc.boolean(), fc.constant(null));
@@ -19,4 +19,4 @@ function keyed(keys: readonly (readonly [string, string | number | boolean | nul
 
 export const anyPath: fc.Arbitrary<FieldPath> = fc.array(element, { minLength: 1, maxLength: 4 });
 
-export const anySet: fc.Arbitrary<FieldSet> = fc.array(anyPath, { maxLength: 12 }).map((paths) => setOf(...paths));
+export const anySet: fc.Arbitrary<FieldSet> = fc.array(anyPath, { maxLength: 12 }).map((paths) => createFieldSet(...paths));

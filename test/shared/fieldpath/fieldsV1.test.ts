@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { parseFieldsV1, printFieldsV1, readFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { equalSets } from "../../../shared/fieldpath/set.ts";
-import { maxDepth } from "../../../shared/fieldpath/value.ts";
+import { maxNestingDepth } from "../../../shared/fieldpath/value.ts";
 import { anySet } from "./anySet.ts";
 
 /** Text on the left is read as the canonical text on the right, from text and from decoded JSON alike. */
@@ -82,12 +82,12 @@ describe("malformed", () => {
     const nested = (depth: number, inner: string): string => `${'{"f:a":'.repeat(depth)}${inner}${"}".repeat(depth)}`;
     const half = `{"f:b":${nested(200, "{}")}}`;
     expect(parseFieldsV1(`{"f:x":${half},"f:y":${nested(20, half)}}`).problem).toBeUndefined();
-    expect(parseFieldsV1(`{"f:x":${half},"f:y":${nested(100, half)}}`).problem).toContain(`${maxDepth} levels`);
+    expect(parseFieldsV1(`{"f:x":${half},"f:y":${nested(100, half)}}`).problem).toContain(`${maxNestingDepth} levels`);
   });
 
   test("depth 10,000", () => {
     const text = `${'{"f:a":'.repeat(10_000)}{}${"}".repeat(10_000)}`;
-    expect(parseFieldsV1(text).problem).toContain(`${maxDepth} levels`);
+    expect(parseFieldsV1(text).problem).toContain(`${maxNestingDepth} levels`);
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
-import { maxDepth } from "../../../shared/fieldpath/value.ts";
+import { maxNestingDepth } from "../../../shared/fieldpath/value.ts";
 
 describe("numbers", () => {
   test.each([
@@ -98,6 +98,6 @@ test.each([
 });
 
 test("depth 10,000 is an error, not a stack overflow", () => {
-  expect(parseJson("[".repeat(10_000)).problem).toContain(`${maxDepth} levels`);
-  expect(parseJson(`${'{"a":'.repeat(10_000)}1${"}".repeat(10_000)}`).problem).toContain(`${maxDepth} levels`);
+  expect(parseJson("[".repeat(10_000)).problem).toContain(`${maxNestingDepth} levels`);
+  expect(parseJson(`${'{"a":'.repeat(10_000)}1${"}".repeat(10_000)}`).problem).toContain(`${maxNestingDepth} levels`);
 });

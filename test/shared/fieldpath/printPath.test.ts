@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type FieldPath, field, keyElement, pathFromData, pathToData } from "../../../shared/fieldpath/pathElement.ts";
-import { printPath, quote } from "../../../shared/fieldpath/printPath.ts";
+import { deserializePath, type FieldPath, field, keyElement, serializePath } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath, quoteAsGo } from "../../../shared/fieldpath/printPath.ts";
 
 const item = (...keys: readonly (readonly [string, string | number | boolean | bigint | null])[]) =>
   keyElement(keys.map(([name, value]) => ({ name, value })));
@@ -30,7 +30,7 @@ test.each([
   ["123456.789", "123456.789"],
   ["-0", "-0"],
 ])("a number read from FieldsV1 prints as a float: %s", (json, text) => {
-  expect(printPath(pathFromData([`v:${json}`]) ?? [])).toBe(`[=${text}]`);
+  expect(printPath(deserializePath([`v:${json}`]) ?? [])).toBe(`[=${text}]`);
 });
 
 test.each([
@@ -42,14 +42,14 @@ test.each([
   ["\u{e0001}", '"\\U000e0001"'],
   ["\u088f\u{1f6d8}\u{1fae8}", '"\\u088f\\U0001f6d8\u{1fae8}"'],
 ])("quoted: %j", (text, quoted) => {
-  expect(quote(text)).toBe(quoted);
+  expect(quoteAsGo(text)).toBe(quoted);
 });
 
 test("as many characters are printed raw as Go 1.26 prints, whatever Unicode the engine knows", () => {
   let raw = 0;
   for (let code = 0; code <= 0x10ffff; code++) {
     const character = String.fromCodePoint(code);
-    if (quote(character) === `"${character}"`) raw++;
+    if (quoteAsGo(character) === `"${character}"`) raw++;
   }
   expect(raw).toBe(148_996);
 });
@@ -62,9 +62,9 @@ test("a path round-trips through serialisation", () => {
     { kind: "value", value: "<v>" },
     { kind: "index", index: 3 },
   ];
-  expect(printPath(pathFromData(pathToData(path)) ?? [])).toBe(printPath(path));
+  expect(printPath(deserializePath(serializePath(path)) ?? [])).toBe(printPath(path));
 });
 
 test.each([["spec"], ["f"], ["k:1"], ["x:a"]])("not a path: %s", (text) => {
-  expect(pathFromData(["f:spec", text])).toBeUndefined();
+  expect(deserializePath(["f:spec", text])).toBeUndefined();
 });

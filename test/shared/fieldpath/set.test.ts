@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import {
+  createFieldSet,
   difference,
   emptySet,
   equalSets,
@@ -12,7 +13,6 @@ import {
   iteratePaths,
   leaves,
   recursiveDifference,
-  setOf,
   size,
   union,
 } from "../../../shared/fieldpath/set.ts";
@@ -20,7 +20,7 @@ import { anyPath, anySet } from "./anySet.ts";
 
 /** `"a a.b"` is the set of the two paths. */
 const set = (text: string): FieldSet =>
-  setOf(
+  createFieldSet(
     ...text
       .split(" ")
       .filter(Boolean)
@@ -78,11 +78,11 @@ describe("laws", () => {
     check((a) => {
       const paths = [...iteratePaths(a)];
       const isLeaf = (path: FieldPath): boolean => paths.every((other) => !isAtOrBelow(other, path) || isAtOrBelow(path, other));
-      return shown(leaves(a)) === shown(setOf(...paths.filter(isLeaf)));
+      return shown(leaves(a)) === shown(createFieldSet(...paths.filter(isLeaf)));
     }));
   test("every path of a set is in it, and is counted", () =>
     check((a) => [...iteratePaths(a)].every((path) => has(a, path)) && [...iteratePaths(a)].length === size(a)));
-  test("order of building does not matter", () => check((a) => equalSets(setOf(...[...iteratePaths(a)].reverse()), a)));
+  test("order of building does not matter", () => check((a) => equalSets(createFieldSet(...[...iteratePaths(a)].reverse()), a)));
   test("a set is the union of an intersection and a difference", () =>
     check((a, b) => equalSets(union(difference(a, b), intersection(a, b)), a)));
 });

@@ -5,7 +5,7 @@ import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../../shared/
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
-import { locate, pathAt } from "../../../shared/manifest/locate.ts";
+import { findFieldLocations, pathAt } from "../../../shared/manifest/locate.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { randomStyle, randomTree, writeManifest } from "./randomManifest.ts";
@@ -66,7 +66,9 @@ test("the result parses and equals the value without the dropped fields", () => 
         line = lines.indexOf(kept, line) + 1;
         expect(line, `${JSON.stringify(kept)} in\n${after}`).toBeGreaterThan(0);
       }
-      const gone = gonePaths(object.value, [], dropped).flatMap((path) => locate(object, path, deducedType).map((place) => place.entry));
+      const gone = gonePaths(object.value, [], dropped).flatMap((path) =>
+        findFieldLocations(object, path, deducedType).map((place) => place.entry),
+      );
       for (const comment of comments.filter((comment) => !hasLine(after, comment))) {
         const offset = text.split("\n").findIndex((line) => line.trim() === comment);
         const start = text.split("\n").slice(0, offset).join("\n").length + 1;
@@ -118,7 +120,7 @@ test("a path's location maps back to the path", () => {
       const object = objectIn(text);
       expect(equalValues(object.value, objectIn(writeManifest(spec, [11]).text).value)).toBe(true);
       for (const path of withBelow(spec, [field("spec")])) {
-        const places = locate(object, path, deducedType);
+        const places = findFieldLocations(object, path, deducedType);
         expect(places).toHaveLength(1);
         for (const { key, entry } of places) {
           const hit = pathAt(object, key?.start ?? entry.start, deducedType);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { mayBecomeLive, touchesPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { mayResolveToLiveValue, touchesPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
 import { bundledType, objectIn } from "./support.ts";
 
@@ -64,15 +64,15 @@ describe("the text around a Flux variable must match the live value", () => {
     ["plain", "other", false],
   ])("%s, live %s: %s", (text, live, may) => {
     const object = { ...inData(text), substituted: true };
-    expect(mayBecomeLive(object, at, configMap, live)).toBe(may);
+    expect(mayResolveToLiveValue(object, at, configMap, live)).toBe(may);
   });
 
   test("list lengths must match", () => {
     const object = web(`  template: {spec: {containers: [{name: app, args: ['\${LEVEL}', --x]}]}}`);
     const args = container("app", "args");
-    expect(mayBecomeLive(object, args, deployment, ["--v=1", "--x"])).toBe(true);
-    expect(mayBecomeLive(object, args, deployment, ["--v=1"])).toBe(false);
-    expect(mayBecomeLive(object, args, deployment, ["--v=1", "--y"])).toBe(false);
+    expect(mayResolveToLiveValue(object, args, deployment, ["--v=1", "--x"])).toBe(true);
+    expect(mayResolveToLiveValue(object, args, deployment, ["--v=1"])).toBe(false);
+    expect(mayResolveToLiveValue(object, args, deployment, ["--v=1", "--y"])).toBe(false);
   });
 });
 
@@ -81,6 +81,6 @@ test.each(["a", "$", "<a ", "__a", "{{  ", "{{ .Values }}x", `\${a`, `\${A}b`])(
     const text = piece.repeat(length / piece.length);
     const filled = [text, `\${A}${text}c\${A}`].map((one) => ({ ...inData(JSON.stringify(one)), substituted: true }));
     const live = `${"b".repeat(length / 2)}${text}`;
-    return () => filled.map((object) => mayBecomeLive(object, at, configMap, live));
+    return () => filled.map((object) => mayResolveToLiveValue(object, at, configMap, live));
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { locate, pathAt } from "../../../shared/manifest/locate.ts";
+import { findFieldLocations, pathAt } from "../../../shared/manifest/locate.ts";
 import { bundledType, objectIn } from "./support.ts";
 
 const deployment = bundledType("apps/v1", "Deployment");
@@ -122,7 +122,7 @@ const places: readonly { readonly text: string; readonly path: FieldPath; readon
 ];
 
 test.each(places)("locations of a path: $found", ({ text, path, found }) => {
-  const locations = locate(objectIn(text), path, deployment);
+  const locations = findFieldLocations(objectIn(text), path, deployment);
   const shown = locations.map(({ key, value, through, anchor, effective }) => {
     const own = `${key === undefined ? "" : text.slice(key.start, key.end)}|${text.slice(value.start, value.end)}`;
     const at = anchor === undefined ? "" : `@ ${text.slice(anchor.start, anchor.end).split("\n")[0]}`;

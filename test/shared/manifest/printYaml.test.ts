@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { printAnyYaml, printFlow, printYaml, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
-import { evaluate } from "../../../shared/yaml/evaluate.ts";
+import { printFlow, printYaml, printYamlWithLibrary, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
+import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
 
 /** Strings that YAML 1.1, YAML 1.2 or the package read as another type, and line breaks. */
@@ -61,7 +61,7 @@ test("printed YAML parses back to the same value, in every layout", () => {
       const { root, error } = parseYaml(printed, 0);
       if (printed === inLine) expect(printed).not.toContain("\n");
       expect(error?.message, printed).toBeUndefined();
-      expect(root !== undefined && equalValues(evaluate(root).value, object), printed).toBe(true);
+      expect(root !== undefined && equalValues(evaluateYaml(root).value, object), printed).toBe(true);
     }
   });
   fc.assert(law, { numRuns: 3_000 });
@@ -70,7 +70,7 @@ test("printed YAML parses back to the same value, in every layout", () => {
 test("the fast path prints what the library prints", () => {
   const law = fc.property(text, value, fc.boolean(), (key, written, indentSeq) => {
     const object = new Map([[key, written]]);
-    expect(printYaml(object, { indent: 2, indentSeq })).toBe(printAnyYaml(object, { indent: 2, indentSeq }));
+    expect(printYaml(object, { indent: 2, indentSeq })).toBe(printYamlWithLibrary(object, { indent: 2, indentSeq }));
   });
   fc.assert(law, { numRuns: 5_000 });
 });
@@ -79,7 +79,7 @@ test("the fast path quotes the words that the library quotes", () => {
   const parts = ["e", "E", "-", "1", "0", "x", "_", ".", ":", "/", "y", "es", "on", "off", "true", "FALSE", "Null", "inf", "NaN", "inity"];
   const law = fc.property(fc.array(fc.constantFrom(...parts), { minLength: 1, maxLength: 4 }), (word) => {
     const object = new Map([[word.join(""), word.join("")]]);
-    expect(printYaml(object, { indent: 2, indentSeq: true })).toBe(printAnyYaml(object, { indent: 2, indentSeq: true }));
+    expect(printYaml(object, { indent: 2, indentSeq: true })).toBe(printYamlWithLibrary(object, { indent: 2, indentSeq: true }));
   });
   fc.assert(law, { numRuns: 5_000 });
 });

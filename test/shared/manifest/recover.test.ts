@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { readTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
+import { parseDocumentTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { recover } from "../../../shared/manifest/recover.ts";
-import { evaluate } from "../../../shared/yaml/evaluate.ts";
+import { recoverFromSyntaxErrors } from "../../../shared/manifest/recover.ts";
+import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
 import { resolveAlias, type YamlNode } from "../../../shared/yaml/node.ts";
 
 const examples = path.join(import.meta.dirname, "..", "..", "..", "examples", "shop");
@@ -28,8 +28,8 @@ function fieldsOf(text: string): ReadonlyMap<string, number> {
       walk(value, below);
     }
   };
-  for (const root of readTrees(text).roots) {
-    evaluate(root);
+  for (const root of parseDocumentTrees(text).roots) {
+    evaluateYaml(root);
     walk(root, "");
   }
   return fields;
@@ -60,7 +60,7 @@ test.each(Object.keys(broken))("wherever %s, most other fields are still located
       const typed = lines.with(index, now).join("\n");
       if (parseDocument(typed).kind !== "broken") continue;
       const start = lines.slice(0, index).join("\n").length;
-      const after = fieldsOf(recover(typed)?.text ?? "");
+      const after = fieldsOf(recoverFromSyntaxErrors(typed)?.text ?? "");
       for (const [field, offset] of before) {
         if (offset >= start && offset <= start + line.length) continue;
         all++;
@@ -80,7 +80,7 @@ test("for any input the recovered text parses, keeps its length, and differs onl
     .map(([text, typed]) => typed.reduce((now, [at, what]) => now.slice(0, at % now.length) + what + now.slice(at % now.length), text));
   fc.assert(
     fc.property(anyText, (text) => {
-      const recovered = recover(text);
+      const recovered = recoverFromSyntaxErrors(text);
       if (recovered === undefined) return;
       expect(parseDocument(recovered.text).kind).not.toBe("broken");
       const blanked = recovered.gaps.reduce(

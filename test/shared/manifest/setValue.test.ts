@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { type Keys, setValue } from "../../../shared/manifest/setValue.ts";
+import { type KeyPath, setValue } from "../../../shared/manifest/setValue.ts";
 
-test.each<[name: string, before: string, keys: Keys, after: string | undefined]>([
+test.each<[name: string, before: string, keys: KeyPath, after: string | undefined]>([
   ["a scalar, with its comment", "a: 1 # why\nb: 2\n", ["a"], "a: 5 # why\nb: 2\n"],
   ["new maps", "a:\n    b: 1\n", ["a", "c", "d"], "a:\n    b: 1\n    c:\n        d: 5\n"],
   ["an empty map", "a: {} # none\nb: 2\n", ["a", "c"], "a: # none\n  c: 5\nb: 2\n"],

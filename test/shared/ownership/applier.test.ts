@@ -83,5 +83,5 @@ test.each([
   const votes = createFolderVotes();
   for (const one of [flux, unknown, ...appliers]) votes.add(one);
   for (const one of [flux, unknown]) votes.remove(one);
-  expect(votes.result()).toEqual(vote);
+  expect(votes.getMajority()).toEqual(vote);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { plainValue, valueAt } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, valueAt } from "../../../shared/fieldpath/value.ts";
 import { describeRemovals, findPossibleResets } from "../../../shared/ownership/droppedFields.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -125,5 +125,5 @@ spec:
       nodePort: 30080
 `);
   const [spec] = snapshots.map((snapshot) => valueAt(predict(snapshot).result?.object, "spec"));
-  expect(spec).toEqual(plainValue({ type: "ClusterIP", clusterIP: "10.0.0.1", ports: [{ port: 80, protocol: "TCP" }] }));
+  expect(spec).toEqual(fromPlainJson({ type: "ClusterIP", clusterIP: "10.0.0.1", ports: [{ port: 80, protocol: "TCP" }] }));
 });

@@ -3,14 +3,14 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { iteratePaths } from "../../../shared/fieldpath/set.ts";
-import { isMap, plainValue } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, isMap } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { findDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { fieldSetOf } from "../../../shared/typed/toFieldSet.ts";
+import { computeFieldSet } from "../../../shared/typed/toFieldSet.ts";
 import { kindOf, objectOf } from "../../support/snapshots.ts";
 
 const deployment = `apiVersion: apps/v1
@@ -102,10 +102,10 @@ test("a list is defaulted as the server stores it", () => {
   const [object] = parseDocument(`${deployment}metadata: {name: web}`).objects;
   if (object === undefined) throw new Error("no object");
   const of = { object, kind: kindOf(object.apiVersion, object.kind) };
-  const probe = plainValue({ tcpSocket: { port: 80 } });
+  const probe = fromPlainJson({ tcpSocket: { port: 80 } });
   const path = pathNamed(object, of.kind.type, '.spec.template.spec.containers[name="pinned"].livenessProbe');
   expect(withDefaults(of, path, probe)).toEqual({
-    value: plainValue({ tcpSocket: { port: 80 }, failureThreshold: 3, periodSeconds: 10, successThreshold: 1, timeoutSeconds: 1 }),
+    value: fromPlainJson({ tcpSocket: { port: 80 }, failureThreshold: 3, periodSeconds: 10, successThreshold: 1, timeoutSeconds: 1 }),
     isCertain: true,
   });
 });
@@ -145,7 +145,7 @@ function answer(text: string, name: string, type?: SchemaType): string {
 }
 
 function pathNamed({ value }: Pick<ManifestObject, "value">, type: SchemaType, name: string): FieldPath {
-  for (const leaf of iteratePaths(fieldSetOf(value, type))) {
+  for (const leaf of iteratePaths(computeFieldSet(value, type))) {
     for (let length = leaf.length; length > 0; length--) if (printPath(leaf.slice(0, length)) === name) return leaf.slice(0, length);
   }
   throw new Error(`no field at ${name}`);

@@ -10,9 +10,9 @@ function previewMigration(source: string): unknown {
   if (move === undefined || "problem" in move) return move;
   return {
     conflicts: move.conflicts.map(({ path, managers }) => [printPath(path), ...managers.map(({ manager }) => manager)].join(" ")),
-    taken: move.taken.map(({ manager }) => manager),
-    removed: move.removed.map(({ path }) => printPath(path)),
-    changed: move.changed.map(printPath),
+    taken: move.migratedEntries.map(({ manager }) => manager),
+    removed: move.removedFields.map(({ path }) => printPath(path)),
+    changed: move.changedPaths.map(printPath),
     records: move.after.managedFields.map(({ manager, operation }) => `${manager} ${operation}`),
   };
 }

@@ -6,7 +6,7 @@ import { recursiveDifference } from "../../../shared/fieldpath/set.ts";
 import type { Value, ValueMap } from "../../../shared/fieldpath/value.ts";
 import { getOutcome } from "../../../shared/ownership/outcome.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
-import { fieldSetOf } from "../../../shared/typed/toFieldSet.ts";
+import { computeFieldSet } from "../../../shared/typed/toFieldSet.ts";
 import { applier, documentsOf, kindOf, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
 /** The outcome of reapplying a manifest that the server stores as `stored`; `edited` is its current text. */
@@ -17,7 +17,7 @@ function again(
 ) {
   const sent = objectOf(text) as ValueMap;
   const { type, resetFields } = kind ?? kindOf(String(sent.get("apiVersion")), String(sent.get("kind")));
-  const fields = parseJson(printFieldsV1(recursiveDifference(stripMeta(fieldSetOf(sent, type)), resetFields))).value;
+  const fields = parseJson(printFieldsV1(recursiveDifference(stripMeta(computeFieldSet(sent, type)), resetFields))).value;
   const record = `{"manager":"ci","operation":"Apply","apiVersion":"${sent.get("apiVersion")}","fieldsType":"FieldsV1","fieldsV1":${printJson(fields)}}`;
   const live = objectOf(stored) as ValueMap;
   const metadata = new Map(live.get("metadata") as ValueMap).set("managedFields", [parseJson(record).value] as Value);

@@ -46,6 +46,6 @@ test.each<[string, FieldPath, string, string[], string[]]>([
   expect({
     kind: found.kind,
     owners: found.owners.map(({ entry, isSameVersion }) => `${entry.manager}${isSameVersion ? "" : ", unsure"}`),
-    below: found.below.map(({ owner, fields }) => `${owner.entry.manager} ${fields}`),
+    below: found.descendantOwners.map(({ owner, fields }) => `${owner.entry.manager} ${fields}`),
   }).toEqual({ kind, owners, below });
 });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import type { DryRunOutcome } from "../../../shared/ownership/snapshot.ts";
-import { describeDifference, verify } from "../../../shared/ownership/verification.ts";
+import { describeDifference, verifyPrediction } from "../../../shared/ownership/verification.ts";
 import { applier, documentsOf, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
 const live = `
@@ -91,14 +91,14 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
   { name: "refused by validation, after the merge", sent: "{paused: true}", answer: refused(422), outcome: "differs", says: [] },
   { name: "rejected for its content, as predicted", sent: "{pausd: true}", answer: refused(500), outcome: "agrees", says: [] },
 ])("$name: $outcome", ({ sent, answer, outcome, says }) => {
-  const verification = verify(snapshotOf(sending(sent), objectOf(live), "ci"), answer);
+  const verification = verifyPrediction(snapshotOf(sending(sent), objectOf(live), "ci"), answer);
   expect({ outcome: verification.outcome, says: verification.differences.map(describeDifference) }).toEqual({ outcome, says });
 });
 
 test("a dry run settles an undecided prediction", () => {
   const undecided = { decided: false as const, ask: true, candidates: [], evidence: "nobody" };
   const asked = { ...snapshotOf(sending("{replicas: 2}"), objectOf(live), "ci"), applier: undecided };
-  expect(verify(asked, refused(409, [conflict])).outcome).toBe("decided");
+  expect(verifyPrediction(asked, refused(409, [conflict])).outcome).toBe("decided");
 });
 
 function snapshotOf(text: string, object: Value, manager: string) {
@@ -125,5 +125,5 @@ data: {mode: fast, hotfix: "on"}
   if (document === undefined || object === undefined) throw new Error("no object");
   const flux = snapshot(document, object, savedLive(edited), applier("kustomize-controller", { force: true }));
   expect(predict(flux).verdict).toBe("changes");
-  expect(verify(flux, { kind: "accepted", object: edited })).toMatchObject({ outcome: "agrees", differences: [] });
+  expect(verifyPrediction(flux, { kind: "accepted", object: edited })).toMatchObject({ outcome: "agrees", differences: [] });
 });

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { bundlePath, bundleSchemas } from "../../../scripts/bundleSchemas.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { bundledVersion, findBundledKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
-import { kindKey, schemaFromOpenApi } from "../../../shared/schema/fromOpenApi.ts";
+import { schemaFromOpenApi, toKindKey } from "../../../shared/schema/fromOpenApi.ts";
 import { schemaToSmd } from "../../../shared/schema/fromSmd.ts";
 import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
 import { equalTypes } from "../../../shared/schema/sameType.ts";
@@ -27,7 +27,7 @@ describe("every kind matches its OpenAPI document", () => {
     const { kinds } = schemaFromOpenApi(openApiDocument("1.37", file));
     for (const { kind } of listBundledKinds().filter((one) => one.apiVersion === apiVersion)) {
       const type = findBundledKind(apiVersion, kind)?.type;
-      const converted = kinds.get(kindKey(apiVersion, kind));
+      const converted = kinds.get(toKindKey(apiVersion, kind));
       const definition = converted && resolve(converted);
       const bundled = type && resolve(type);
       const print = (atom: typeof bundled) => schemaToSmd({ types: new Map([["t", atom ?? {}]]) });

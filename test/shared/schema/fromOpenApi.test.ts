@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
-import { maxDepth, type Value } from "../../../shared/fieldpath/value.ts";
+import { maxNestingDepth, type Value } from "../../../shared/fieldpath/value.ts";
 import { schemaFromDefinitions } from "../../../shared/schema/fromOpenApi.ts";
 import { schemaFromSmd, schemaToSmd } from "../../../shared/schema/fromSmd.ts";
 
@@ -186,6 +186,6 @@ test("10,000 levels of nesting are an error", () => {
   let schema: Value = new Map([["type", "string"]]);
   for (let i = 0; i < 10_000; i++) schema = new Map<string, Value>([["type", "object"]]).set("properties", new Map([["a", schema]]));
   expect(schemaFromDefinitions(new Map([["t", schema]]), false).problems).toEqual([
-    `t.properties.a.properties.a.properties.a.properties.a.….properties.a.properties.a: nested deeper than ${maxDepth} levels`,
+    `t.properties.a.properties.a.properties.a.properties.a.….properties.a.properties.a: nested deeper than ${maxNestingDepth} levels`,
   ]);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { findBundledKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
-import { kindKey, schemaFromDefinitions, schemaFromOpenApi } from "../../../shared/schema/fromOpenApi.ts";
+import { schemaFromDefinitions, schemaFromOpenApi, toKindKey } from "../../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { equalTypes } from "../../../shared/schema/sameType.ts";
 import { openApiDocument, openApiIndex } from "../../conformance/data.ts";
@@ -57,7 +57,7 @@ test("every built-in kind is the same as in the document that it was bundled fro
     const { kinds } = schemaFromOpenApi(openApiDocument("1.37", file));
     const own = listBundledKinds().filter((one) => one.apiVersion === apiVersion);
     return own.filter(({ kind }) => {
-      const [bundled, fresh] = [findBundledKind(apiVersion, kind)?.type, kinds.get(kindKey(apiVersion, kind))];
+      const [bundled, fresh] = [findBundledKind(apiVersion, kind)?.type, kinds.get(toKindKey(apiVersion, kind))];
       return bundled === undefined || fresh === undefined || !equalTypes(bundled, fresh);
     });
   });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { maxDepth, type Value } from "../../../shared/fieldpath/value.ts";
+import { maxNestingDepth, type Value } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { schemaFromSmd } from "../../../shared/schema/fromSmd.ts";
@@ -97,12 +97,12 @@ test("depth 10,000 is an error with a path", () => {
     return value;
   };
   expect(validate(maps(10_000), deducedType, { allowDuplicates: true })).toEqual([
-    { path: expect.objectContaining({ length: maxDepth + 1 }), message: `nested deeper than ${maxDepth} levels` },
+    { path: expect.objectContaining({ length: maxNestingDepth + 1 }), message: `nested deeper than ${maxNestingDepth} levels` },
   ]);
   expect(validate(new Map([["x", deep]]), deducedType, { allowDuplicates: true })).toHaveLength(1);
   expect(validate(maps(200), deducedType, { allowDuplicates: true })).toEqual([]);
   expect(toFieldSet(maps(10_000), deducedType).problems).toHaveLength(1);
-  expect(compare(maps(200), maps(201), deducedType).valid).toBe(true);
+  expect(compare(maps(200), maps(201), deducedType).isValid).toBe(true);
 });
 
 test("__proto__ is an ordinary key", () => {
