@@ -126,7 +126,10 @@ function listFields({ pointer, value, lineTracedValue, valueTracedValues }: Fiel
       name,
       value: child,
       lineTracedValue: fields?.get(name),
-      valueTracedValues: maps.map((map) => map.get(name)).filter((tracedValue) => tracedValue !== undefined),
+      valueTracedValues: selectChanged(
+        maps.map((map) => map.get(name)),
+        child,
+      ),
     }));
   }
   if (!isList(value)) return [];
@@ -137,8 +140,16 @@ function listFields({ pointer, value, lineTracedValue, valueTracedValues }: Fiel
     name: "",
     value: child,
     lineTracedValue: items?.[index],
-    valueTracedValues: lists.map((list) => list[index] ?? null),
+    valueTracedValues: selectChanged(
+      lists.map((list) => list[index]),
+      child,
+    ),
   }));
+}
+
+/** A traced value that equals the plain one holds no sentinel. Dropping it saves searching the whole schema of a CRD at every depth. */
+function selectChanged(tracedValues: readonly (Value | undefined)[], value: Value): readonly Value[] {
+  return tracedValues.filter((tracedValue): tracedValue is Value => tracedValue !== undefined && !equalValues(tracedValue, value));
 }
 
 function toFoundValue(writtenValue: WrittenValue | undefined, renderedValue: Value): FoundValue | undefined {
