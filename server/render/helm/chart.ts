@@ -238,3 +238,8 @@ function reportRefusalAt<T>({ file, range }: Declaration, readPromise: Promise<T
 function throwRemoteRefusal({ file, range }: Declaration, reason: string, nextStep?: string): never {
   throw new Refused("remote", reason, file, range, nextStep);
 }
+
+/** Whether Helm prints a template's output as objects, unlike notes and helpers. */
+export function isManifestTemplate(template: string): boolean {
+  return !template.endsWith("NOTES.txt") && !template.startsWith("_", template.lastIndexOf("/") + 1);
+}

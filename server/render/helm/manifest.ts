@@ -1,11 +1,11 @@
 /** Renders the objects of a release and determines what is unknown about them offline. An ordinary chart needs only one run of Helm. */
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { type Refusal, Refused, type Rendering } from "../model.ts";
-import { type ChartScope, findScopes, findTemplate } from "./chart.ts";
+import { type ChartScope, findScopes, findTemplate, isManifestTemplate } from "./chart.ts";
 import { type ChartFile, getText } from "./chartFiles.ts";
 import { createRefusal, describeFailure } from "./failures.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
-import { type ProbedObject, probeObjects } from "./probe.ts";
+import { markUnknownFields, type ProbedObject, runProbe } from "./probe.ts";
 import type { Declaration } from "./release.ts";
 import { hideStoredValues } from "./storedValues.ts";
 import type { TaintedBody } from "./taint.ts";
@@ -17,7 +17,6 @@ import {
   findUnknownInputs,
   stubLookups,
   type TaintedInput,
-  trapLookups,
 } from "./unknownInputs.ts";
 import { isSchemaFailure, isSchemaFile, makeOfflineSchema, parseViolations } from "./valuesSchema.ts";
 import { type HelmObject, parseOutput } from "./yaml.ts";
@@ -35,21 +34,15 @@ interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" |
 
 /** Renders a release's objects and marks the fields that depend on unknown inputs. Throws `Refused` if Helm fails. */
 export async function renderManifest(inputs: HelmInputs, runHelm: HelmRun): Promise<Manifest> {
-  let taintedInputs = findUnknownInputsCached(inputs);
-  const renderedOutput = await renderOutput(inputs, taintedInputs, runHelm);
-  const run = withEdits(runHelm, renderedOutput.edits);
-  const { objects, unparsableTemplates } = parseOutput(renderedOutput.output);
-
-  // If a `lookup` would make whole objects unknown, spend one more run of Helm to check whether the chart reaches it at all.
-  const lookup = taintedInputs.find(({ kind }) => kind === "lookup");
-  const lookupAffectsObjects = lookup?.bodies.some(
-    (body) => body.isTopLevel && isManifestTemplate(body.name) && (body.objectLines.size > 0 || body.outerExtent === "value"),
-  );
-  const trapEdits = lookupAffectsObjects ? trapLookups(inputs) : undefined;
-  if (trapEdits !== undefined && "output" in (await run({ edits: trapEdits })))
-    taintedInputs = taintedInputs.filter((input) => input !== lookup);
-
-  const probedObjects = hideStoredValues(await probeObjects(objects, taintedInputs, inputs, run), inputs.layers);
+  const candidateInputs = findUnknownInputsCached(inputs);
+  const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => ({ ...result, ...parseOutput(result.output) }));
+  const objectsPromise = rendering.then(({ objects }) => objects);
+  const [{ objects, unparsableTemplates, ...renderedOutput }, probe] = await Promise.all([
+    rendering,
+    runBesideFirstRun(inputs, rendering, runHelm, (run) => runProbe(inputs, candidateInputs, run, objectsPromise)),
+    objectsPromise,
+  ]);
+  const probedObjects = hideStoredValues(markUnknownFields(objects, probe, inputs), inputs.layers);
   const { declaredAt } = inputs.chart;
   const objectsWithTemplate = probedObjects.map((object, index) => ({ ...object, template: objects[index]?.template ?? "" }));
   return {
@@ -58,23 +51,34 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRun): Prom
     leftOut: [
       ...renderedOutput.leftOut,
       ...unparsableTemplates.map((template) => createGap(declaredAt, `the output of ${template} cannot be parsed`)),
-      ...listConditionalObjectGaps(inputs, taintedInputs, objectsWithTemplate),
+      ...listConditionalObjectGaps(inputs, probe.taintedInputs, objectsWithTemplate),
     ],
   };
 }
 
 /** The template edits for the first run of Helm. `Manifest.edits` has more only if that run fails. */
-export function listInitialEdits(inputs: HelmInputs): TemplateEdits {
+function listInitialEdits(inputs: HelmInputs): TemplateEdits {
   return disableLookupChecks(findUnknownInputsCached(inputs));
 }
 
 const findUnknownInputsCached = memoize(findUnknownInputs);
 
-export function withEdits(run: HelmRun, edits: TemplateEdits): HelmRun {
-  return (changes) => run({ ...changes, edits: [...(changes.edits ?? []), ...edits] });
+/** Starts further runs of Helm without waiting for the first. They are repeated if it turns out to need more than the initial edits. */
+export async function runBesideFirstRun<T>(
+  inputs: HelmInputs,
+  firstRun: Promise<Pick<Manifest, "edits">>,
+  runHelm: HelmRun,
+  work: (run: HelmRun) => Promise<T>,
+): Promise<T> {
+  const workWith = (edits: TemplateEdits): Promise<T> =>
+    work((changes) => runHelm({ ...changes, edits: [...(changes.edits ?? []), ...edits] }));
+  const initialEdits = listInitialEdits(inputs);
+  const [{ edits }, result] = await Promise.all([firstRun, workWith(initialEdits)]);
+  return edits.length === initialEdits.length ? result : workWith(edits);
 }
 
-async function renderOutput(inputs: HelmInputs, taintedInputs: readonly TaintedInput[], run: HelmRun): Promise<RenderedOutput> {
+async function renderOutput(inputs: HelmInputs, taintedInputs: readonly TaintedInput[], runHelm: HelmRun): Promise<RenderedOutput> {
+  const run: HelmRun = (changes) => runHelm({ ...changes, listsCrds: true });
   const { chart, release, layers } = inputs;
   const schemas = release.skipSchemaValidation ? [] : [...chart.files].filter(([name]) => isSchemaFile(name));
   const validate = schemas.length > 0 && layers.every((layer) => layer.unknown === undefined);
@@ -183,10 +187,6 @@ function listConditionalObjectGaps(
 /** Lists a template's kinds as written, template actions included. */
 function listKinds(template: ChartFile): readonly string[] {
   return [...getText(template).matchAll(/^kind:(.*)/gm)].map(([, kind = ""]) => kind.trim());
-}
-
-function isManifestTemplate(template: string): boolean {
-  return !template.endsWith("NOTES.txt") && !template.startsWith("_", template.lastIndexOf("/") + 1);
 }
 
 function createGap(

@@ -7,11 +7,11 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fi
 import type { UnknownInput } from "../../../shared/ownership/renderFacts.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { appendToPointer, type RenderedObject } from "../model.ts";
-import { findTemplate } from "./chart.ts";
+import { findTemplate, isManifestTemplate } from "./chart.ts";
 import { getText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { listActions } from "./templateSyntax.ts";
-import { findBodiesWithLookupChecks, findTemplatedValues, type TaintedInput } from "./unknownInputs.ts";
+import { findBodiesWithLookupChecks, findTemplatedValues, type TaintedInput, trapLookups } from "./unknownInputs.ts";
 import { unknownValuePlaceholder } from "./values.ts";
 import { type HelmObject, matchObjects, parseOutput, readLineEnd } from "./yaml.ts";
 
@@ -21,30 +21,74 @@ const randomCallPattern = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpassw
 const markerCommentPattern = /[#+_]own(value|children)(\d+)/g;
 const identityPointers: ReadonlySet<string> = new Set(["/kind", "/metadata", "/metadata/name", "/metadata/namespace"]);
 
-export async function probeObjects(
-  objects: readonly HelmObject[],
-  taintedInputs: readonly TaintedInput[],
+/** The result of running Helm with marker comments. */
+export interface Probe {
+  /** The unknown inputs that the chart reaches. A marker comment holds an index into this list. */
+  readonly taintedInputs: readonly TaintedInput[];
+  /** Undefined if no second run was needed, or if it failed. */
+  readonly output: string | undefined;
+  readonly areMarkersUsable: boolean;
+  readonly isRandom: boolean;
+}
+
+/** Runs beside the first run of Helm, and waits for its `objects` only if they decide whether another run is needed. */
+export async function runProbe(
   inputs: HelmInputs,
+  candidateInputs: readonly TaintedInput[],
   run: HelmRun,
-): Promise<readonly ProbedObject[]> {
+  objects: Promise<readonly HelmObject[]>,
+): Promise<Probe> {
+  const taintedInputs = await dropUnreachedLookup(inputs, candidateInputs, run);
+  const isRandom = usesRandomValues(inputs);
+  const createMarkers = (isRendered: (template: string) => boolean): TemplateEdits => [
+    ...taintedInputs.flatMap(({ bodies }, index) =>
+      bodies
+        .filter(({ name, isTopLevel }) => !isTopLevel || isRendered(name))
+        .flatMap(({ name, taintedLines }) =>
+          [...taintedLines].map(([{ commentAt }, extent]) => ({ name, start: commentAt, end: commentAt, text: ` #own${extent}${index};` })),
+        ),
+    ),
+    ...markChartVersion(inputs, taintedInputs),
+  ];
+  const runWith = async (edits: TemplateEdits): Promise<string | undefined> => {
+    const result = await run({ edits });
+    return "output" in result ? result.output : undefined;
+  };
+
+  const earlyEdits = isRandom || createMarkers(() => false).length > 0 ? createMarkers(isManifestTemplate) : undefined;
+  const earlyOutput = earlyEdits && (await runWith(earlyEdits));
+  if (earlyOutput !== undefined) return { taintedInputs, isRandom, output: earlyOutput, areMarkersUsable: true };
+
+  const renderedTemplates = new Set((await objects).map(({ template }) => findTemplate(inputs.chart, template)?.name));
+  const edits = createMarkers((template) => renderedTemplates.has(template));
+  const markedOutput = edits.length > 0 && edits.length !== earlyEdits?.length ? await runWith(edits) : undefined;
+  const output = markedOutput ?? (isRandom ? await runWith([]) : undefined);
+  return { taintedInputs, isRandom, output, areMarkersUsable: edits.length === 0 || markedOutput !== undefined };
+}
+
+/** If a `lookup` would make whole objects unknown, spends one run of Helm to check whether the chart reaches it at all. */
+async function dropUnreachedLookup(
+  inputs: HelmInputs,
+  taintedInputs: readonly TaintedInput[],
+  run: HelmRun,
+): Promise<readonly TaintedInput[]> {
+  const lookup = taintedInputs.find(({ kind }) => kind === "lookup");
+  const affectsObjects = lookup?.bodies.some(
+    (body) => body.isTopLevel && isManifestTemplate(body.name) && (body.objectLines.size > 0 || body.outerExtent === "value"),
+  );
+  const trapEdits = affectsObjects ? trapLookups(inputs) : undefined;
+  const isUnreached = trapEdits !== undefined && "output" in (await run({ edits: trapEdits }));
+  return isUnreached ? taintedInputs.filter((input) => input !== lookup) : taintedInputs;
+}
+
+/** Compares the objects with the probe's output, and returns each with its fields that depend on unknown inputs. */
+export function markUnknownFields(objects: readonly HelmObject[], probe: Probe, inputs: HelmInputs): readonly ProbedObject[] {
+  const { taintedInputs, output, areMarkersUsable, isRandom } = probe;
   const templates = objects.map(({ template }) => findTemplate(inputs.chart, template));
   const topLevelBodiesPerInput = taintedInputs.map(
     ({ bodies }) => new Map(bodies.filter((body) => body.isTopLevel).map((body) => [body.name, body])),
   );
-  const edits = taintedInputs.flatMap(({ bodies }, index) =>
-    bodies.flatMap(({ name, taintedLines, isTopLevel }) =>
-      isTopLevel && !templates.some((template) => template?.name === name)
-        ? []
-        : [...taintedLines].map(([{ commentAt }, extent]) => ({ name, start: commentAt, end: commentAt, text: ` #own${extent}${index};` })),
-    ),
-  );
-  edits.push(...markChartVersion(inputs, taintedInputs));
-  const isRandom = usesRandomValues(inputs);
-  const instrumentedRun = edits.length > 0 ? await run({ edits }) : undefined;
-  const areMarkersUsable = instrumentedRun === undefined || "output" in instrumentedRun;
-  const secondRun = isRandom && (instrumentedRun === undefined || !areMarkersUsable) ? await run({}) : instrumentedRun;
-  const counterparts =
-    secondRun !== undefined && "output" in secondRun ? matchObjects(objects, parseOutput(secondRun.output, objects).objects) : objects;
+  const counterparts = output === undefined ? objects : matchObjects(objects, parseOutput(output, objects).objects);
   const hasOpaqueValues = inputs.layers.some((layer) => layer.unknown !== undefined && layer.unknown.paths === undefined);
 
   const bodiesWithLookupChecks = findBodiesWithLookupChecks(taintedInputs);

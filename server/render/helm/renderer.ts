@@ -10,8 +10,8 @@ import { resolveCapabilities } from "./capabilities.ts";
 import { findScopes, type LoadOptions, listFiles, loadChart } from "./chart.ts";
 import { type ChartFile, createChartReader, getText } from "./chartFiles.ts";
 import { createLocator } from "./locator.ts";
-import { listInitialEdits, type Manifest, renderManifest, withEdits } from "./manifest.ts";
-import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
+import { type Manifest, renderManifest, runBesideFirstRun } from "./manifest.ts";
+import type { HelmInputs, HelmRun } from "./model.ts";
 import type { Release } from "./release.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
@@ -90,20 +90,10 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
   };
 }
 
-/**
- * Finds the source of every field. For speed, tracing starts before the manifest is rendered, using the initial template edits, and is
- * repeated if the manifest needed more edits.
- */
-async function traceObjects(manifestPromise: Promise<Manifest>, inputs: HelmInputs, run: HelmRun): Promise<readonly RenderedObject[]> {
-  const initialEdits = listInitialEdits(inputs);
+async function traceObjects(manifestPromise: Promise<Manifest>, inputs: HelmInputs, plainRun: HelmRun): Promise<readonly RenderedObject[]> {
   const output = manifestPromise.then(({ output }) => output);
-  const traceWithEdits = (edits: TemplateEdits): ReturnType<typeof traceFields> => traceFields(output, inputs, withEdits(run, edits));
-  const [manifest, tracedSources] = await Promise.all([manifestPromise, traceWithEdits(initialEdits)]);
-  return locateObjects(
-    manifest,
-    inputs,
-    manifest.edits.length === initialEdits.length ? tracedSources : await traceWithEdits(manifest.edits),
-  );
+  const tracedSources = await runBesideFirstRun(inputs, manifestPromise, plainRun, (run) => traceFields(output, inputs, run));
+  return locateObjects(await manifestPromise, inputs, tracedSources);
 }
 
 /** Attaches source locations to the objects. An object that was not traced is located at the start of its template. */

@@ -32,12 +32,12 @@ export async function runHelm(inputs: HelmInputs, changes: RunChanges, options: 
   return inputs.release.includeCrds ? { output: result.output.toString("utf8") } : separateCrdFiles(result.output, inputs.chart);
 }
 
-function createArguments(inputs: HelmInputs, { validate }: RunChanges): readonly string[] {
-  const { operation = "upgrade", includeHooks, namespace, flags, name } = inputs.release;
+function createArguments(inputs: HelmInputs, { validate, listsCrds }: RunChanges): readonly string[] {
+  const { operation = "upgrade", includeCrds, includeHooks, namespace, flags, name } = inputs.release;
   return [
     "template",
     ...(operation === "upgrade" ? ["--is-upgrade"] : []),
-    "--include-crds",
+    ...(includeCrds || listsCrds ? ["--include-crds"] : []),
     ...(includeHooks ? [] : ["--no-hooks"]),
     ...(validate ? [] : ["--skip-schema-validation"]),
     `--namespace=${namespace}`,
