@@ -32,10 +32,20 @@ export interface LastReleaseReader {
   readLastRelease(unit: ApplyUnit, release: HelmRelease, announce: (release: string) => void): Promise<ReleaseReadResult | undefined>;
 }
 
+export interface ReleasePrefetcher {
+  /** Starts the cluster-wide search for a release's live objects, whose responses the cluster client caches. */
+  prefetchRelease(unit: ApplyUnit, release: string, signal: AbortSignal): Promise<void>;
+}
+
 /** The timeout for reading capabilities, so that an unresponsive cluster does not delay rendering for long. */
 const maxWaitMs = 10_000;
 
-export function createChartTargets({ files, targets, clusters, given }: ChartTargetsOptions): ChartTargets & LastReleaseReader {
+export function createChartTargets({
+  files,
+  targets,
+  clusters,
+  given,
+}: ChartTargetsOptions): ChartTargets & LastReleaseReader & ReleasePrefetcher {
   function resolveTarget(unit: ApplyUnit): { readonly target: ClusterTarget; loadCluster: Clusters["loadAllowed"] } {
     const entryPath = getEntryPath(unit);
     const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.getRules(entryPath);
@@ -69,6 +79,13 @@ export function createChartTargets({ files, targets, clusters, given }: ChartTar
       if (firstNamespace !== undefined && secondNamespace === undefined) return firstNamespace;
       const description = (await loadCluster())?.describe(target);
       return description === undefined || "problem" in description ? undefined : description.namespace;
+    },
+    async prefetchRelease(unit, name, signal) {
+      const { target, loadCluster } = resolveTarget(unit);
+      const cluster = await loadCluster();
+      const description = cluster?.describe(target);
+      if (description === undefined || "problem" in description) return;
+      await cluster?.findReleaseObjects(target, { name, namespace: description.namespace }, [], signal);
     },
     async readLastRelease(unit, { name, namespace }, announce) {
       const { target, loadCluster } = resolveTarget(unit);

@@ -56,6 +56,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     ...workspace,
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTextsByPath }),
     readLastRelease: chartTargets.readLastRelease,
+    prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
     openSession: (rendered, { states, snapshots, detailsFor } = {}) =>
       createSession({
         ...options,

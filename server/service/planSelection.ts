@@ -5,7 +5,7 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
-import type { LastReleaseReader } from "../live/chartTargets.ts";
+import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
 import type { NamedText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { listRenderGaps } from "../plan/planBuild.ts";
@@ -17,7 +17,7 @@ import { createReleaseReads, type ReleaseReads } from "./releaseReads.ts";
 import type { UnitSelection, Workspace } from "./selectUnits.ts";
 import { createConfigErrorPlan, createCrashPlan, withUnusedInputs } from "./unplannedInputs.ts";
 
-export interface Planner extends Workspace, LastReleaseReader {
+export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
   openSession(rendered: RenderedUnit | undefined, options?: PlanOptions): Session;
 }
@@ -31,10 +31,19 @@ export interface PlannedSelection {
 export async function planSelection(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
   const configErrorPlan = createConfigErrorPlan(planner.files, selection);
   if (configErrorPlan !== undefined) return { plan: configErrorPlan, childUnits: [] };
-  return renderAndPlan(planner, selection, options).catch((error: unknown) => ({
-    plan: createCrashPlan(selection, error),
-    childUnits: [],
-  }));
+  const stopPrefetch = startPrefetch(planner, selection, options);
+  return renderAndPlan(planner, selection, options)
+    .catch((error: unknown) => ({ plan: createCrashPlan(selection, error), childUnits: [] }))
+    .finally(stopPrefetch);
+}
+
+/** Finding a release's deletions takes one LIST per kind, so the requests are sent while Helm runs. Returns a function that stops them. */
+function startPrefetch(planner: Planner, { unit, isWhole }: UnitSelection, { readReleases }: PlanOptions): () => void {
+  const controller = new AbortController();
+  // The real search repeats a request that fails here, and reports it.
+  if (isWhole && unit.tool === "helm" && unit.source.kind === "chart" && readReleases === undefined)
+    planner.prefetchRelease(unit, unit.source.release.name, controller.signal).catch(() => undefined);
+  return () => controller.abort();
 }
 
 async function renderAndPlan(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
