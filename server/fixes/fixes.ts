@@ -19,7 +19,8 @@ import { removeField } from "./removeField.ts";
 import { removeLive } from "./removeLive.ts";
 import { renameField } from "./renameField.ts";
 import { retypeValue } from "./retypeValue.ts";
-import { breaksCreation, causesNewError, resolvesFinding, simulateEdits } from "./simulate.ts";
+import { breaksCreation, causesNewError, resolvesFinding } from "./simulate.ts";
+import { simulateEditsCached } from "./simulationCache.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 
@@ -82,7 +83,7 @@ type SimulationResult = "ends" | "remains" | "harms";
 function simulateOffer(target: FixTarget, offer: Offer): SimulationResult {
   const { snapshot } = target;
   if (offer.isDeclarationOnly) return "ends";
-  const snapshotAfter = offer.afterCommand?.() ?? simulateEdits([snapshot], offer.edits)?.[0];
+  const snapshotAfter = offer.afterCommand?.() ?? simulateEditsCached(snapshot, offer.edits);
   if (snapshotAfter === undefined || causesNewError(snapshot, snapshotAfter)) return "harms";
   if (offer.removes !== undefined && breaksCreation(snapshot, snapshotAfter)) return "harms";
   return resolvesFinding(snapshot, snapshotAfter, target) ? "ends" : "remains";
