@@ -1,7 +1,7 @@
 /** Helpers for tests of Preview Apply and the owner decorations. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { click, decorationTexts, insist, shows, textsOf } from "./page.ts";
+import { click, decorationTexts, insist, shows } from "./page.ts";
 import { eventually } from "./suite.ts";
 
 export const lens = ".codelens-decoration a:visible";
@@ -18,12 +18,13 @@ export function openPreview(verdict: string, expected: string = verdict): Promis
   });
 }
 
-/** Clicks on a choice until the preview shows its result. VS Code loses a click on a lens that it is moving or replacing. */
-export function chooseInPreview(choice: string, result: string): Promise<void> {
-  return insist(async () => {
-    if (!(await textsOf(previewLine)).some((line) => line.replaceAll("\u00a0", " ").includes(result))) await click(lens, choice);
-    await showsInPreview(result);
-  });
+/**
+ * Clicks on the choice whose tooltip contains this text, and waits for its result. The label would be ambiguous: VS Code redraws lenses at
+ * least 250 ms after the text, and until then still shows the choices of a conflict that is resolved.
+ */
+export async function chooseInPreview(tooltip: string, result: string): Promise<void> {
+  await click(`${lens}[title*=${JSON.stringify(tooltip)}]`, "");
+  await showsInPreview(result);
 }
 
 export function showsDecoration(pattern: RegExp): Promise<void> {

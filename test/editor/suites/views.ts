@@ -38,13 +38,10 @@ export const run: () => Promise<void> = suite({
     await openPreview("Apply will fail (4 apply conflicts)");
     await shows(lens, "Leave it out");
     await pictures("preview");
-    await chooseInPreview("Leave it out", "(3 apply conflict");
-    for (const count of [3, 2, 1]) {
-      await eventually("the remaining choices", async () =>
-        assert.equal((await textsOf(lens)).filter((text) => text === "More…").length, count),
-      );
-      await chooseInPreview("Use the live value", count > 1 ? `(${count - 1} apply conflict` : "Apply would change");
-    }
+    await chooseInPreview("Remove replicas", "(3 apply conflicts)");
+    await chooseInPreview('Use the live value "debug"', "(2 apply conflicts)");
+    await chooseInPreview("Use the live value …:1.4.1", "(1 apply conflict)");
+    await chooseInPreview("toleration to the file", "Apply would change");
     await shows(lens, "Save storefront.yaml");
     await picture("preview-resolved");
     await open("shop/storefront.yaml");
