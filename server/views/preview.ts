@@ -89,6 +89,8 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
   const verdictText = describeAction(planned) ?? (status && describeVerdict(status, unitName)) ?? "Apply would change nothing";
   const { states, caption } = chooseDiffRightSide(planned);
   const { verified } = planned;
+  // A CRD from a chart's crds/ is planned without a live state.
+  const isAbsent = planned.action === "create" || planned.live?.state === "absent";
   const { before, after, commentLines } = composeDiff(states, {
     summary: [
       reconcileWithDryRun(verdictText, planned),
@@ -97,7 +99,7 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
         ? []
         : [...verified.summary.split(/\n(?!- )/), ...(verified.object === undefined ? verified.details : [])]),
     ],
-    captions: [`${planned.live?.state === "absent" ? "Does not exist yet" : "Live"}${status?.place ? ` (${status.place})` : ""}`, caption],
+    captions: [`${isAbsent ? "Does not exist yet" : "Live"}${status?.place ? ` (${status.place})` : ""}`, caption],
     comments: findings.map((finding) => ({ path: finding.path, text: describeFinding(finding, planned) })),
   });
   const problems = findings.map(

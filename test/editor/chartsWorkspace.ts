@@ -1,4 +1,4 @@
-/** The workspace of the `charts` suite: a chart with one release and a chart with two, installed with the real Helm and not yet configured. */
+/** The workspace of the `charts` suite: charts with one and two releases, installed with the real Helm and not yet configured, and one with none. */
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts";
@@ -24,6 +24,22 @@ spec:
           image: example.org/web:{{ .Capabilities.KubeVersion.Version | replace "+" "-" }}
 `;
 
+const uninstalledChart = {
+  ".field-ownership.yaml": "paths:\n- {path: '**', release: lights, namespace: default}\n",
+  "Chart.yaml": "apiVersion: v2\nname: lights\nversion: 1.0.0\n",
+  "templates/lamp.yaml": "apiVersion: example.org/v1\nkind: Lamp\nmetadata:\n  name: desk\ncolor: red\n",
+  "crds/lamps.yaml": `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: lamps.example.org}
+spec:
+  group: example.org
+  scope: Namespaced
+  names: {kind: Lamp, plural: lamps}
+  versions:
+    - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {color: {type: string}}}}}
+`,
+};
+
 /** Returns a folder with `helm`, for the editor's PATH. */
 export async function prepareCharts(workspace: string, aside: string, server: TestServer): Promise<string> {
   const deployers = buildDeployers();
@@ -39,6 +55,7 @@ export async function prepareCharts(workspace: string, aside: string, server: Te
     "shop/values-dev.yaml": "replicas: 2\n",
     "news-values.yaml": "replicas: 4\n",
   });
+  writeAll(path.join(workspace, "lights"), uninstalledChart);
   await must("helm4", ["install", "news", "blog"]);
   for (const stage of ["prod", "dev"])
     await must("helm4", ["install", "shop", "shop", "-n", stage, "--create-namespace", "-f", `shop/values-${stage}.yaml`]);

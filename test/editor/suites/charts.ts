@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import { agreeToConnect, chooseInMenu, open, squiggles, statusItem, workspaceFile } from "./editor.ts";
-import { click, picture, press, shows, type } from "./page.ts";
-import { lens, openPreview } from "./preview.ts";
+import { click, picture, press, shows, textsOf, type } from "./page.ts";
+import { lens, openPreview, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const unconfigured = "chart: name its release";
@@ -41,6 +41,16 @@ export const run: () => Promise<void> = suite({
     await shows(lens, "Upgrade of shop in prod will fail: 1 conflict");
     await picture("releases");
     await openPreview("Upgrade of shop in prod", "will fail");
+  },
+
+  "the preview of a first install creates the chart's CRDs and their objects": async () => {
+    await open("lights/Chart.yaml");
+    await openPreview("Install of lights: 2 to create", "lights: 2 to create");
+    for (const name of ["lamps.example.org", "desk"]) await showsInPreview(`name: ${name}`);
+    await eventually("two absent objects", async () =>
+      assert.equal((await textsOf(".editor.original .view-line:visible")).filter((line) => /Does\snot\sexist/.test(line)).length, 2),
+    );
+    await picture("first-install");
   },
 
   "a lone values file takes its release and chart version from the cluster": async () => {
