@@ -218,7 +218,7 @@ async function saveChoice(
 async function saveInSettings(uri: vscode.Uri, choice: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
   const settings = vscode.workspace.getConfiguration("fieldOwnership", uri);
   if ("overlay" in choice || "release" in choice)
-    return void notify("This choice is saved in .field-ownership.yaml. Open the repository's folder and choose again.", {
+    return void notify("Not saved: this file is outside the workspace. Open the repository's folder and choose again.", {
       isWarning: true,
     });
   if ("namespace" in choice) return void (await settings.update("cluster.namespace", choice.namespace, target));

@@ -1,11 +1,22 @@
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
-import { open, row, squiggles } from "./editor.ts";
-import { click, picture, press, shows } from "./page.ts";
+import { chooseInMenu, open, putCaret, row, squiggles } from "./editor.ts";
+import { click, insist, picture, press, shows } from "./page.ts";
+import { lens } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const settings = (): vscode.WorkspaceConfiguration => vscode.workspace.getConfiguration("fieldOwnership");
+
+/** Opens the hover at a squiggle. The version line does not show which field is meant, so the finding must name it. */
+async function showsFinding(document: vscode.TextDocument, text: string, field: string): Promise<void> {
+  await shows(".editor-instance :is(.squiggly-error, .squiggly-warning)", "");
+  await insist(async () => {
+    putCaret(document, text);
+    await vscode.commands.executeCommand("editor.action.showHover", { focus: "noAutoFocus" });
+    await shows(".monaco-hover .marker", field);
+  });
+}
 
 export const run: () => Promise<void> = suite({
   "a remote chart is checked with the configured helm once the user allows its host": async () => {
@@ -17,6 +28,46 @@ export const run: () => Promise<void> = suite({
     await click(".notification-list-item .monaco-button", "Allow");
     await eventually("the conflict at the value", () => assert.match(squiggles(document).join(), /^2: /));
     assert.match(String(settings().get("fetch.allowedHosts")), /^127\.0\.0\.1:\d+$/);
+  },
+
+  "a conflict that the remote chart alone decides is at the dependency's version": async () => {
+    await vscode.commands.executeCommand("notifications.hideList");
+    const document = await open("store/Chart.yaml");
+    await eventually("the conflict", () => assert.deepEqual(squiggles(document), ["7: version"]));
+    await showsFinding(document, "version: 1.0.0", "mode");
+    await picture("remote-chart-version");
+  },
+
+  "a finding that the remote chart alone decides is at the HelmRelease's version": async () => {
+    const document = await open("flux/sessions.yaml");
+    await eventually("the finding", () => assert.deepEqual(squiggles(document), ["8: 1.0.0"]));
+    await showsFinding(document, "1.0.0", "mode");
+    await picture("remote-release-version");
+  },
+
+  "the quick fix for a default of a helmCharts entry adds an override": async () => {
+    const document = await open("search/kustomization.yaml");
+    await eventually("the conflict", () => assert.deepEqual(squiggles(document), ["4: 1.0.0"]));
+    await showsFinding(document, "1.0.0", "size");
+    await picture("helm-charts-conflict");
+    await insist(async () => {
+      putCaret(document, "1.0.0");
+      await press("Control+.");
+      await shows(".action-widget .monaco-list-row.focused", "size");
+    });
+    await picture("helm-charts-fixes");
+    await press("Enter");
+    await eventually("the override", () => assert.match(document.getText(), /^ {4}valuesInline:\n {6}size: other\n/m));
+    await shows(lens, "would change nothing");
+    assert.deepEqual(squiggles(document), []);
+    await picture("helm-charts-fixed");
+  },
+
+  "the menu says why an overlay cannot be saved for a file outside the workspace": async () => {
+    await open("../aside/base/settings.yaml");
+    await chooseInMenu("choose an overlay", "Part of", "prod");
+    await shows(".notification-toast", "Not saved: this file is outside the workspace");
+    await vscode.commands.executeCommand("notifications.clearAll");
   },
 
   "the consent can be revoked": async () => {
