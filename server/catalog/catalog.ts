@@ -44,8 +44,10 @@ export function createCatalog(files: Files, options: CatalogOptions = {}): UnitC
       const declarations = await Promise.all(objects.map((object) => files.index.declare(object, file)));
       return withLiveUnits(declarations.flat().flatMap(unitFinder.findEditedInstances));
     },
-    findUnindexedUnits: () =>
-      files.listTruncated().map((truncatedPath) => createUnindexedUnit(truncatedPath, files.getScope().repositoryRoots)),
+    findUnindexedUnits() {
+      const unindexedPath = files.findUnindexed();
+      return unindexedPath === undefined ? [] : [createUnindexedUnit(unindexedPath, files.getScope().repositoryRoots)];
+    },
   };
   return { ...catalog, ...createFileRenderings(files, unitFinder, catalog) };
 }

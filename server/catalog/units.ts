@@ -1,8 +1,11 @@
 /** Constructors of apply units. Unit IDs are created only here, so that a unit has the same ID however it was found. */
+
 import path from "node:path";
 import { type ApplyUnit, locateFileStart, type ReleaseRequest, relativeName, type UnitSource } from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import type { Declaration } from "../files/declarations.ts";
+import type { UnindexedPath } from "../files/files.ts";
+import { limitExceededCode } from "../files/regularFile.ts";
 
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {
@@ -20,11 +23,16 @@ export function createUnusedValuesUnit(file: string, repositoryRoots: readonly s
 }
 
 /** Creates the unit for a path at which the index stopped at its size limit. */
-export function createUnindexedUnit(target: string, repositoryRoots: readonly string[]): ApplyUnit {
-  return createUnavailableUnit("unindexed", "kubectl", target, repositoryRoots, {
-    reason: "the repository is too large to index, so overlays and deployers may be missing",
-    nextStep: "Name the overlay with -k, or check a sparse checkout",
-  });
+export function createUnindexedUnit({ path: target, code }: UnindexedPath, repositoryRoots: readonly string[]): ApplyUnit {
+  const [cause, nextStep] = explainUnindexed(code);
+  const reason = `${cause}, so overlays and deployers may be missing`;
+  return createUnavailableUnit("unindexed", "kubectl", target, repositoryRoots, { reason, nextStep });
+}
+
+function explainUnindexed(code: string): readonly [cause: string, nextStep: string] {
+  if (code === limitExceededCode) return ["the repository is too large to index", "Name the overlay with -k, or check a sparse checkout"];
+  if (code === "EFBIG") return ["this file is too large to index", "Split it, or name the overlay with -k"];
+  return [`it cannot be read (${code})`, "Make it readable, or name the overlay with -k"];
 }
 
 function createUnavailableUnit(

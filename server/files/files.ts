@@ -6,7 +6,7 @@ import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./appliedFolders.ts";
 import { type Crd, createCustomKinds, findKindInCrds } from "./customKinds.ts";
 import type { Declaration, DeclarationReader } from "./declarations.ts";
-import { findGlobProblem, getDisplayName, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
+import { findGlobProblem, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
 import { createKustomizations, kustomizationNames } from "./kustomization.ts";
 import { createParsedFiles } from "./parsedFiles.ts";
 import { type ConfiguredRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
@@ -27,6 +27,11 @@ export type FileRole =
   | { readonly kind: "unread" }
   /** `rules`: a `.field-ownership.yaml`. `template`: a Helm chart template. `expectation`: a KUTTL or Chainsaw test assertion. */
   | { readonly kind: "kustomization" | "values" | "chart" | "template" | "expectation" | "savedLive" | "rules" };
+
+export interface UnindexedPath {
+  readonly path: string;
+  readonly code: string;
+}
 
 export interface FilesOptions {
   /** Folders that relative globs start from. */
@@ -74,8 +79,8 @@ export interface Files {
   revision(): object;
   /** Whether a kustomization or a deployer changes the file's objects, or takes the file as an input. */
   isChanged(file: string): boolean;
-  /** Returns the first path at which indexing hit a limit; empty if none did. */
-  listTruncated(): readonly string[];
+  /** Returns the first path that indexing had to leave out, with the error code. Meant for one-off runs: no rescan resets it. */
+  findUnindexed(): UnindexedPath | undefined;
   /** Lists the applied folders that may include a file. */
   listAppliedFolders(file: string): readonly AppliedFolder[];
   /** Whether the file on disk has exactly this text. False if the disk is slow to respond. */
@@ -104,10 +109,17 @@ export function createFiles(initialOptions: FilesOptions): Files {
   };
   const savedObjects = createSavedObjects(onUnread);
   let revision = {};
-  let truncatedPaths: readonly string[] = [];
+  let unindexedPath: UnindexedPath | undefined;
   const onIndexReadError: OnUnread = (file, code) => {
-    if (code === limitExceededCode && truncatedPaths.length === 0) truncatedPaths = [file];
+    if (unindexedPath === undefined && mayHideDeclarations(file, code)) unindexedPath = { path: file, code };
     onUnread(file, code);
+  };
+  /** Whether a failed read may hide an overlay or a deployer. A forbidden folder does not: it is typically a container's volume. */
+  const mayHideDeclarations = (file: string, code: string): boolean => {
+    if (code === limitExceededCode) return true;
+    if (isSavedLive(file) || !getRepositoryRoots().some((root) => isWithin(file, root))) return false;
+    const isIndexedName = /\.(?:ya?ml|gotmpl)$/.test(file) || kustomizationNames.includes(path.basename(file));
+    return isIndexedName || !["EACCES", "EPERM", "ENOTDIR"].includes(code);
   };
   const kustomizations = createKustomizations(onIndexReadError, initialOptions.isDiskFixed === true);
   const customKinds = createCustomKinds(onUnread);
@@ -196,7 +208,7 @@ export function createFiles(initialOptions: FilesOptions): Files {
     },
     revision: () => revision,
     isChanged: (file) => findModifyingFile(file) !== undefined,
-    listTruncated: () => truncatedPaths,
+    findUnindexed: () => unindexedPath,
     getScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
     listAppliedFolders: (file) => findAppliedFoldersOf(path.resolve(file)),
     getRole(file) {

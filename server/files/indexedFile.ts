@@ -14,6 +14,8 @@ export interface IndexedFile {
   readonly names: readonly string[];
   readonly needsBuild: boolean;
   readonly settings: readonly DeployerSetting[];
+  /** Set if the file has too much text about deployers to parse. Nothing of it is indexed then. */
+  readonly isTooLarge?: true;
 }
 
 /** An object, as written in a file, that a deployer's `DeclarationReader` may need. */
@@ -32,17 +34,31 @@ export interface IndexedObject {
  */
 const emptyIndexedFile: IndexedFile = { objects: [], names: [], needsBuild: false, settings: [] };
 const configMapOrSecretPattern = /^kind:[ \t]*["']?(ConfigMap|Secret)\b/m;
+/** Limits the text that is parsed for one file, because parsing blocks the server. Other documents are only searched. */
+const maxParsedLength = 2 * 1024 * 1024;
 
 export function indexFile(text: string, file: string, readers: readonly DeclarationReader[]): IndexedFile | undefined {
+  if (text.length > maxParsedLength && measureDeployerDocuments(text, file, readers) > maxParsedLength)
+    return { ...emptyIndexedFile, isTooLarge: true };
   const objects = findIndexedObjects(text, file, readers);
   const names = [
     ...objects.map(({ value }) => formatKindAndName(value)),
     ...(configMapOrSecretPattern.test(text) ? splitDocuments(text).flatMap((document) => findConfigObjectNames(document.text)) : []),
   ];
   const needsBuild = readers.some((reader) => reader.needsBuild?.(text));
-  const settings = readers.flatMap((reader) => reader.readSettings?.(text) ?? []);
+  // Reading settings parses every document that mentions one, so large files are left out.
+  const settings = text.length > maxParsedLength ? [] : readers.flatMap((reader) => reader.readSettings?.(text) ?? []);
   if (names.length > 0 || needsBuild || settings.length > 0) return { objects, names, needsBuild, settings };
   return ["Chart.yaml", ...kustomizationNames].includes(path.basename(file)) ? emptyIndexedFile : undefined;
+}
+
+/** Sums the lengths of the documents that indexing would parse. */
+function measureDeployerDocuments(text: string, file: string, readers: readonly DeclarationReader[]): number {
+  const matchingReaders = readers.filter((reader) => reader.mentions(text, file));
+  const documents = matchingReaders.length === 0 ? [] : splitDocuments(text);
+  return documents
+    .filter((document) => matchingReaders.some((reader) => reader.mentions(document.text, file)))
+    .reduce((length, document) => length + document.text.length, 0);
 }
 
 export function findIndexedObjects(text: string, file: string, readers: readonly DeclarationReader[]): readonly IndexedObject[] {

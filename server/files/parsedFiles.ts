@@ -75,7 +75,8 @@ export function createParsedFiles<T>({ parse, maxBytes, maxTotalBytes, onUnread,
     } catch (error) {
       const code = getErrorCode(error);
       if (missingFileCodes.has(code)) return undefined;
-      onUnread(file, code);
+      // With a used-up budget, the file's own size is not the cause.
+      onUnread(file, code === "EFBIG" && byteLimit < maxBytes ? limitExceededCode : code);
       if (unreadable === undefined) return undefined;
       // If the disk hangs, the previous result is better than none.
       if (cachedFile !== undefined && (code === "ETIMEDOUT" || cachedFile.fingerprint === code)) return cachedFile;

@@ -60,7 +60,8 @@ export interface IndexOptions {
   readonly onUnread: OnUnread;
 }
 
-const [maxBytes, maxTotalBytes] = [1024 * 1024, 256 * 1024 * 1024];
+/** The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps. */
+const [maxBytes, maxTotalBytes] = [32 * 1024 * 1024, 512 * 1024 * 1024];
 const [maxFiles, maxDeclarations] = [50_000, 20_000];
 /** Limits the deployer objects that share a name, because they are compared pairwise to tell their clusters apart. */
 const maxSameNameObjects = 200;
@@ -147,6 +148,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
         changedFiles,
       );
       searchCount++;
+      for (const [file, { parsed }] of parsedFiles.all()) if (parsed?.isTooLarge) onUnread(file, "EFBIG");
       const filesWithObjects = [...parsedFiles.all()].flatMap(([file, { parsed }]) =>
         parsed?.names.length && !isSavedLive(file) && !isTemplate(file) ? file : [],
       );
