@@ -128,9 +128,21 @@ function requestInitialSettings(
   return Promise.race([settingsPromise, timeout]);
 }
 
-/** Registers watchers for YAML and JSON files, which hold saved live objects, kustomizations and `.field-ownership.yaml`. */
+/** The files that results are usually made from. Watching all files would rescan the workspace for each build output and log line. */
+export const watchedGlobs: readonly string[] = [
+  "**/*.{yaml,yml,json}",
+  "**/{Kustomization,.sourceignore}",
+  // Charts and helmfile
+  "**/*.{tpl,gotmpl,tgz}",
+  "**/templates/_*",
+  "**/{.helmignore,Chart.lock,requirements.lock,helmfile*.lock}",
+  // The inputs of ConfigMap and Secret generators
+  "**/*.{env,properties,conf,cfg,ini,toml}",
+  "**/.env*",
+];
+
 function watchFiles(connection: Connection, log: Log): void {
-  const watchers = [{ globPattern: "**/*.{yaml,yml,json}" }, { globPattern: "**/Kustomization" }];
+  const watchers = watchedGlobs.map((globPattern) => ({ globPattern }));
   connection.client.register(DidChangeWatchedFilesNotification.type, { watchers }).catch((error: unknown) => {
     log("warn", `Changes of files on disk are not noticed. ${formatStackWithoutMessage(error)}`);
   });
