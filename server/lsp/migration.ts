@@ -13,6 +13,7 @@ import { decodeText } from "../files/textEncoding.ts";
 import { writeUndoScript } from "../migrate/commands.ts";
 import {
   describeMigrationVerdict,
+  describeOmissions,
   describeUndo,
   formatMigrationPlan,
   type MigrationPlan,
@@ -30,7 +31,7 @@ type MigrationDiff = Extract<MigrateFilesResponse, { readonly states: unknown }>
 /** The maximum number of diffs. The text summary still covers all objects. */
 const maxDiffs = 100;
 /** The size limit for one input file, chosen to exceed any real manifest. */
-const maxManifestBytes = 10 * 1024 * 1024;
+const maxManifestMebibytes = 10;
 
 export async function migrateFiles(
   session: Session,
@@ -43,7 +44,7 @@ export async function migrateFiles(
   const cancelSubscription = token.onCancellationRequested(() => abortController.abort());
   const states: MigrationDiff[] = [];
   try {
-    const inputs = await readManifests(
+    const { inputs, gaps: unreadFileGaps } = await readManifests(
       uris.flatMap((uri) => toFilePath(uri) ?? []),
       folder,
       log,
@@ -62,10 +63,11 @@ export async function migrateFiles(
       }
     }
     if (abortController.signal.aborted) return { problem: "Cancelled" };
-    const plan = mergeMigrationPlans(plans);
+    const mergedPlan = mergeMigrationPlans(plans);
+    const plan = { ...mergedPlan, gaps: [...unreadFileGaps, ...mergedPlan.gaps] };
     if (plan.objects.length === 0) return firstLiveProblem ?? { problem: formatMigrationPlan(plan) };
     const hasCommands = plan.commands.length > 0;
-    const summary = sanitizeText(describeMigrationVerdict(plan.objects));
+    const summary = sanitizeText([describeMigrationVerdict(plan.objects), ...describeOmissions(plan)].join("; "));
     if (!writesCommands || !hasCommands) return { summary, states, hasCommands };
     const undoFile = await writeUndoScript(plan, { cwd: folder, name: undefined });
     // No commands are shown unless the undo file was written.
@@ -76,17 +78,25 @@ export async function migrateFiles(
   }
 }
 
-/** Reads the files that may contain objects. Unreadable files are logged and skipped. */
-async function readManifests(paths: readonly string[], folder: string, log: Log): Promise<readonly NamedText[]> {
+/** Reads the files that may contain objects. Each file that exists but cannot be read becomes a gap. */
+async function readManifests(
+  paths: readonly string[],
+  folder: string,
+  log: Log,
+): Promise<{ readonly inputs: readonly NamedText[]; readonly gaps: readonly string[] }> {
   const inputs: NamedText[] = [];
+  const gaps: string[] = [];
   for (const file of paths) {
-    const text = await readRegularFile(file, maxManifestBytes).then(decodeText, (error: unknown) => {
-      log("warn", `${file} is left out of the migration: it can't be read (${getErrorCode(error)})`);
+    const text = await readRegularFile(file, maxManifestMebibytes * 1024 * 1024).then(decodeText, (error: unknown) => {
+      const code = getErrorCode(error);
+      const reason = code === "EFBIG" ? `it is larger than ${maxManifestMebibytes} MiB` : `it can't be read (${code})`;
+      log("warn", `${file} is left out of the migration: ${reason}`);
+      if (code !== "ENOENT") gaps.push(`${path.relative(folder, file)} was left out: ${reason}`);
       return "";
     });
     if (/apiVersion|resources|kustomize/.test(text)) inputs.push({ name: path.relative(folder, file), path: file, text });
   }
-  return inputs;
+  return { inputs, gaps };
 }
 
 /** Returns the before and after states if the migration changes more than managedFields. */

@@ -23,6 +23,8 @@ export interface MigrationPlan {
   readonly objects: readonly MigratedObject[];
   /** The number of objects whose live state could not be read. */
   readonly unread: number;
+  /** One sentence for each input whose objects are not all known, such as an overlay with a base that was not fetched. */
+  readonly gaps: readonly string[];
   /** `absent` and `live` count the objects that are missing from the cluster and those that exist in it. */
   readonly absent: number;
   readonly live: number;
@@ -70,22 +72,33 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
   const listSnapshots = (sentObjects: readonly SentObject[]): readonly Snapshot[] => sentObjects.flatMap(({ snapshot }) => snapshot ?? []);
   const sourceFolder = release?.chart ?? (unit.source.kind === "kustomization" ? unit.source.folder : undefined);
   const isRendered = unit.deployer === undefined || objects.some(({ snapshot }) => snapshot?.rendered !== undefined);
+  const gaps = [...plan.gaps, ...plan.leftOut.filter(({ broken }) => broken)];
   const applyMigrations: MigrationPlan[] = [];
   if (sourceFolder !== undefined && isRendered) {
     const name = path.relative(folder, sourceFolder) || ".";
-    applyMigrations.push(
-      planApplyMigration(name, release ? toChartSource(release, folder) : ["-k", name], listSnapshots(objects), isForced),
-    );
+    const source: MigrationSource = release ? toChartSource(release, folder) : ["-k", name];
+    // A chart renders as a whole or not at all, so its gaps hide no object.
+    const hasUnknownObjects = release === undefined && gaps.length > 0;
+    applyMigrations.push(planApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects }));
   } else {
-    for (const [name, fileObjects] of groupBy(objects, ({ file }) => getFileName(file)))
-      applyMigrations.push(planApplyMigration(name, ["-f", name === "<stdin>" ? "-" : name], listSnapshots(fileObjects), isForced));
+    for (const [name, fileObjects] of groupBy(objects, ({ file }) => getFileName(file))) {
+      const source: MigrationSource = ["-f", name === "<stdin>" ? "-" : name];
+      const hasUnknownObjects = gaps.some(({ file }) => getFileName(file) === name);
+      applyMigrations.push(planApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects }));
+    }
   }
-  const mergedPlan = mergeMigrationPlans(applyMigrations);
-  // A unit that could not be rendered must not end in "Nothing to migrate".
-  return objects.length === 0 ? { ...mergedPlan, unread: plan.gaps.length } : mergedPlan;
+  return {
+    ...mergeMigrationPlans(applyMigrations),
+    gaps: gaps.map(({ file, reason }) => `${getFileName(file)} was not fully checked: ${toOneLine(reason)}`),
+  };
 }
 
-function planApplyMigration(name: string, source: MigrationSource, snapshots: readonly Snapshot[], isForced: boolean): MigrationPlan {
+function planApplyMigration(
+  name: string,
+  source: MigrationSource,
+  snapshots: readonly Snapshot[],
+  { isForced, hasUnknownObjects }: { readonly isForced: boolean; readonly hasUnknownObjects: boolean },
+): MigrationPlan {
   const predictions = snapshots.flatMap((snapshot) => {
     const migration = predictMigration(snapshot);
     return migration === undefined
@@ -95,9 +108,9 @@ function planApplyMigration(name: string, source: MigrationSource, snapshots: re
   const migrations = predictions.flatMap(({ migration }) => ("problem" in migration ? [] : [migration]));
   const managers = [...new Set(migrations.map(({ applier }) => applier.manager))];
   // The same command also applies the objects that don't migrate, so forcing must not take any of their fields.
-  const areOthersConflictFree = snapshots.every(
-    (snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot),
-  );
+  const areOthersConflictFree =
+    !hasUnknownObjects &&
+    snapshots.every((snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot));
   const undoCommands = predictions.flatMap(({ snapshot }) => composeUndoCommand(snapshot) ?? []);
   // Offer no commands unless every object has an undo command.
   const commands =
@@ -112,6 +125,7 @@ function planApplyMigration(name: string, source: MigrationSource, snapshots: re
   return {
     objects: predictions.map(({ snapshot, migration }) => toMigratedObject(name, snapshot, migration)),
     unread: snapshots.filter(({ live }) => live.state !== "live" && live.state !== "absent").length,
+    gaps: [],
     absent: snapshots.filter(({ live }) => live.state === "absent").length,
     live: snapshots.filter(({ live }) => live.state === "live").length,
     commands,
@@ -137,6 +151,7 @@ export function mergeMigrationPlans(plans: readonly MigrationPlan[]): MigrationP
   return {
     objects: plans.flatMap(({ objects }) => objects),
     unread: sumCounts("unread"),
+    gaps: [...new Set(plans.flatMap(({ gaps }) => gaps))],
     absent: sumCounts("absent"),
     live: sumCounts("live"),
     commands: [...new Set(plans.flatMap(({ commands }) => commands))],
@@ -177,14 +192,15 @@ export function hasMigrationProblem({ conflicts, removed, refused }: MigratedObj
 }
 
 /** Formats the plan: the verdict first, then the affected objects. */
-export function formatMigrationPlan({ objects, unread, absent, live }: MigrationPlan): string {
-  const unreadNote = `${formatCount(unread, "object")} could not be read`;
-  if (absent > 0 && live + unread === 0)
+export function formatMigrationPlan(plan: MigrationPlan): string {
+  const { objects, absent, live } = plan;
+  const omissions = describeOmissions(plan);
+  if (absent > 0 && live + omissions.length === 0)
     return "Nothing to migrate: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
   if (objects.length === 0)
-    return unread === 0
+    return omissions.length === 0
       ? "Nothing to migrate: no object was applied client-side"
-      : `The result of the migration is not known: ${unreadNote}`;
+      : `The result of the migration is not known: ${omissions.join("; ")}`;
   const listedObjects = objects.filter((object) => hasMigrationProblem(object) || object.notPredicted !== undefined);
   const unaffectedCount = objects.length - listedObjects.length;
   return [
@@ -195,8 +211,16 @@ export function formatMigrationPlan({ objects, unread, absent, live }: Migration
     ...(listedObjects.length > 0 && unaffectedCount > 0
       ? [`${formatCount(unaffectedCount, "other object")} ${pluralize(unaffectedCount, "keeps", "keep")} all fields`]
       : []),
-    ...(unread > 0 ? [unreadNote] : []),
+    ...omissions,
   ].join("\n\n");
+}
+
+/** Describes what the plan does not cover, in at most two sentences. */
+export function describeOmissions({ unread, gaps: [firstGap, ...otherGaps] }: MigrationPlan): readonly string[] {
+  return [
+    ...(unread > 0 ? [`${formatCount(unread, "object")} could not be read`] : []),
+    ...(firstGap === undefined ? [] : [otherGaps.length > 0 ? `${firstGap} (and ${otherGaps.length} more)` : firstGap]),
+  ];
 }
 
 /** Formats the verdict, such as "The migration to server-side apply will remove fields from 3 of 12 objects". */

@@ -221,3 +221,23 @@ test.each([
     stdout: `Nothing to migrate: ${why}\n`,
   });
 });
+
+const overlayWithRemoteBase = {
+  "kustomization.yaml": "resources:\n- web.yaml\n- https://git.example.org/base.git//app?ref=v1\n",
+  "web.yaml": manifest("web"),
+};
+
+test("an overlay with a base that was not fetched is not reported as nothing to migrate", async () => {
+  const { root } = folderWith(overlayWithRemoteBase);
+  const { stdout } = await cli("migrate -k .", { cwd: root, cluster: { web: live("web", '  a: "1" # @ci\n', "") } });
+  expect(stdout).toMatch(/^The result of the migration is not known: kustomization\.yaml was not fully checked: /);
+});
+
+test("conflicts are not forced for an overlay whose objects are not all known", async () => {
+  const migrate = async (files: Readonly<Record<string, string>>): Promise<string> =>
+    (await cli("migrate -k .", { cwd: folderWith(files).root, cluster: { web: live("web", applied('a: "2"')) } })).stdout;
+  expect(await migrate({ ...overlayWithRemoteBase, "kustomization.yaml": "resources: [web.yaml]\n" })).toContain("--force-conflicts");
+  const output = await migrate(overlayWithRemoteBase);
+  expect(output).toContain("was not fully checked");
+  expect(output).not.toContain("--force-conflicts");
+});

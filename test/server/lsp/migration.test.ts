@@ -86,3 +86,21 @@ test("migration reads nothing before consent, then gives diffs, and on request t
   );
   expect(JSON.stringify([found, answer, undo])).not.toMatch(/hunter2|aHVudGVyMg/);
 });
+
+test("the summary names a file that was left out", async () => {
+  const { root } = folderWith({
+    "live/web.json": JSON.stringify(live("ConfigMap", "web", { a: "YQ==" })),
+    "web.yaml": manifest("ConfigMap", "web"),
+    "large.json": " ".repeat(11 * 1024 * 1024),
+  });
+  const uriOf = (name: string): string => pathToFileURL(path.join(root, name)).href;
+  const editor = await startWire({ settings: { live: { files: ["live/**"] }, cluster: { connect: "off" } }, folderUri: uriOf("") });
+  toClose.push(() => editor.stop());
+  const ask = (...names: readonly string[]): Promise<MigrateFilesResponse> =>
+    editor.connection.sendRequest(migrateFilesRequest, { uris: names.map(uriOf), folder: uriOf(""), writesCommands: false });
+  const note = "large.json was left out: it is larger than 10 MiB";
+  expect(await ask("web.yaml", "large.json")).toMatchObject({
+    summary: `The migration to server-side apply will remove no field; ${note}`,
+  });
+  expect(await ask("large.json")).toEqual({ problem: `The result of the migration is not known: ${note}` });
+});
