@@ -14,6 +14,7 @@ import type { Session, SessionOptions } from "../model/session.ts";
 import { skipIfOtherEnvironment } from "../plan/otherEnvironment.ts";
 import { createSharedCreationCheck } from "../plan/sharedCreations.ts";
 import { filterUnits } from "./affectedUnits.ts";
+import { areAllEmpty, withEmptyInputGap } from "./emptyInputs.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
 import { planGenerators } from "./planGenerators.ts";
 import { type Planner, planSelection } from "./planSelection.ts";
@@ -37,6 +38,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   let clusterPromise: Promise<Cluster> | undefined;
   let generatorSession: Session | undefined;
   let gitOpsScan: Promise<unknown> | undefined;
+  let hasIndexed = false;
 
   const loadSharedCluster =
     loadCluster &&
@@ -75,8 +77,10 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   async function indexFiles(paths: readonly string[]): Promise<void> {
     const indexedFolders = new Set([...indexedFiles].map((file) => path.dirname(file)));
     const unindexedFiles = paths.filter((file) => path.isAbsolute(file) && !indexedFolders.has(path.dirname(file)));
-    if (gitOpsScan !== undefined && unindexedFiles.length === 0) return;
-    gitOpsScan ??= unindexedFiles.length === 0 ? Promise.resolve() : files.refreshGitOps();
+    if (hasIndexed && unindexedFiles.length === 0) return;
+    hasIndexed = true;
+    // Stdin has no repository around it, so the scan waits for the first file on disk.
+    if (unindexedFiles.length > 0) gitOpsScan ??= files.refreshGitOps();
     await gitOpsScan;
     for (const file of unindexedFiles) indexedFiles.add(file);
     await files.refresh([...indexedFiles]);
@@ -125,6 +129,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       // declares it.
       const seenUnitIds = new Set([...selectionsByUnitId.keys(), ...units.map(({ id }) => id)]);
       const checkSharedCreations = createSharedCreationCheck(createRuleConfig(workspace, options));
+      const hasOnlyEmptyInputs = flags && areAllEmpty(inputs);
       let [doneCount, totalCount] = [0, units.length];
       for (let level = units; level.length > 0; ) {
         await indexFiles(level.flatMap(listEntryFiles));
@@ -142,7 +147,8 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
           }
           onProgress?.(++doneCount, totalCount);
           const isFailingSharedOverlay = options.together === "found" && failsInSharedBase(workspace, plan);
-          yield checkSharedCreations(isFailingSharedOverlay ? skipIfOtherEnvironment(plan) : plan);
+          const checkedPlan = checkSharedCreations(isFailingSharedOverlay ? skipIfOtherEnvironment(plan) : plan);
+          yield hasOnlyEmptyInputs ? withEmptyInputGap(checkedPlan) : checkedPlan;
           yield* generated;
         }
         level = nextLevel;

@@ -1,0 +1,13 @@
+/** Reports a run whose inputs are all empty. kubectl rejects such an apply, and the usual cause is a command that failed. */
+import type { NamedText, Plan } from "../model/plan.ts";
+
+/** Whether no input holds more than comments and document separators. */
+export function areAllEmpty(inputs: readonly NamedText[]): boolean {
+  return inputs.length > 0 && inputs.every(({ text }) => !/^\ufeff?[ \t]*(?!---[ \t]*$)[^\s#]/m.test(text));
+}
+
+export function withEmptyInputGap(plan: Plan): Plan {
+  if (plan.unit.source.kind !== "files") return plan;
+  const gap = { ...plan.unit.declaredAt, reason: "it holds no objects", nextStep: "Check the command that wrote it" };
+  return { ...plan, gaps: [...plan.gaps, gap] };
+}
