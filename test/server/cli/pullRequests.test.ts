@@ -32,6 +32,7 @@ test.each([
   ["diff", live("a", "new", "ci"), 0],
   ["diff", live("a", "old", "ci"), 1],
   ["diff", live("a", "old", "ops"), 4],
+  ["diff --fail-on never", live("a", "old", "ops"), 1],
   ["diff", live("another", "old", "ci"), 4],
   ["check --force-conflicts", live("a", "old", "ops"), 0],
   ["check --force-conflicts --fail-on warning", live("a", "old", "ops"), 1],
