@@ -1,4 +1,5 @@
 /** Merges, prints and writes the file changes that plans propose. */
+import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { rangesTouch } from "../analysis/locations.ts";
@@ -9,16 +10,27 @@ import type { FileRewrite, Plan, PlannedFinding } from "../model/plan.ts";
 import { redactForCodeFrames } from "../plan/redactValues.ts";
 import { type DiffSide, printUnifiedDiff } from "./unifiedDiff.ts";
 
-/** One rewrite per file. Where two units change the same place, the first one wins. */
-export function mergeRewrites(plans: readonly Plan[]): readonly FileRewrite[] {
+interface MergedRewrites {
+  /** One rewrite per file. */
+  readonly rewrites: readonly FileRewrite[];
+  /** The rewrites that overlap an earlier one. Each is left out whole, because its edits were simulated together. */
+  readonly postponed: readonly FileRewrite[];
+}
+
+/** Merges the rewrites of all units. Where two units change the same place, the first one wins. */
+export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedRewrites {
+  const postponed: FileRewrite[] = [];
   const rewritesByFile = new Map<string, FileRewrite>();
   for (const rewrite of plans.flatMap(({ rewrites = [] }) => rewrites)) {
     const mergedRewrite = rewritesByFile.get(rewrite.file) ?? { ...rewrite, edits: [], fields: [], resolved: [] };
     if (
       mergedRewrite.text !== rewrite.text ||
       rewrite.edits.some(({ range }) => mergedRewrite.edits.some((edit) => rangesTouch(edit.range, range)))
-    )
+    ) {
+      const isMerged = (edit: TextEdit): boolean => mergedRewrite.edits.some((mergedEdit) => isDeepStrictEqual(mergedEdit, edit));
+      if (!rewrite.edits.every(isMerged)) postponed.push(rewrite);
       continue;
+    }
     rewritesByFile.set(rewrite.file, {
       ...mergedRewrite,
       edits: [...mergedRewrite.edits, ...rewrite.edits],
@@ -26,7 +38,7 @@ export function mergeRewrites(plans: readonly Plan[]): readonly FileRewrite[] {
       resolved: [...mergedRewrite.resolved, ...rewrite.resolved],
     });
   }
-  return [...rewritesByFile.values()];
+  return { rewrites: [...rewritesByFile.values()], postponed };
 }
 
 /** Formats a rewrite as a unified diff, with the same redaction as code frames. `findings` are the findings in that file. */

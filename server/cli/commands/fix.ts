@@ -55,7 +55,7 @@ async function runFix(options: FixOptions, environment: Environment): Promise<nu
   );
   if (planRun === undefined) return exitCodes.usage;
   const exitCode = chooseExitCode(planRun, options, false);
-  const rewrites = mergeRewrites(planRun.plans);
+  const { rewrites, postponed } = mergeRewrites(planRun.plans);
   const nonEmptyRewrites = rewrites.filter(({ edits }) => edits.length > 0);
 
   // Write all files before printing the diff. A closed pipe ends the process, which would leave only some of them written.
@@ -69,12 +69,17 @@ async function runFix(options: FixOptions, environment: Environment): Promise<nu
     const fileFindings = findings.filter(({ file }) => file === rewrite.file);
     environment.stdout(printFileRewrite(rewrite, planRun.getFileName(rewrite.file), fileFindings, shouldUseColor(options, environment)));
   }
-  const notes = options.removesUnowned ? describeUnownedFields(planRun, rewrites) : describeRemainingErrors(planRun, rewrites);
+  const notes = options.removesUnowned
+    ? describeUnownedFields(planRun, rewrites)
+    : describeRemainingErrors(planRun, [...rewrites, ...postponed]);
+  const overlapNotes = [...new Set(postponed.map(({ file }) => planRun.getFileName(file)))].map(
+    (name) => `${name}: more changes overlap these; run the command again once these are written`,
+  );
   const summary =
     exitCode === exitCodes.clean
       ? summarizeFixRun(planRun, nonEmptyRewrites.length - writeFailures.length, options.writesFiles)
       : "No file was changed: some inputs or live objects could not be read";
-  for (const line of [...notes, ...writeFailures, summary]) printLine(environment.stderr, line);
+  for (const line of [...notes, ...overlapNotes, ...writeFailures, summary]) printLine(environment.stderr, line);
   return writeFailures.length > 0 ? exitCodes.unwritten : exitCode;
 }
 

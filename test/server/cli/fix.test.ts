@@ -2,7 +2,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { applyPatch } from "diff";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { writeRewrite } from "../../../server/cli/rewrites.ts";
+import { mergeRewrites, writeRewrite } from "../../../server/cli/rewrites.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -132,4 +132,13 @@ spec:
   expect(stdout.match(/^- {2}generation/gm)).toHaveLength(2);
   expect(stdout + stderr).not.toMatch(/planted|987654321/);
   expect(read()).toContain("word: planted-2 # was planted-3");
+});
+
+test("a rewrite that overlaps an earlier one is postponed, unless it changes nothing more", () => {
+  const removeAt = (...offsets: readonly number[]) => {
+    const edits = offsets.map((start) => ({ range: { start, end: start + 1 }, newText: "" }));
+    return { file: "a.yaml", text: "0123456789", edits, fields: [], resolved: [] };
+  };
+  const plans = [removeAt(0), removeAt(0), removeAt(0, 4), removeAt(8)].map((rewrite) => ({ rewrites: [rewrite] }));
+  expect(mergeRewrites(plans)).toEqual({ rewrites: [removeAt(0, 8)], postponed: [removeAt(0, 4)] });
 });
