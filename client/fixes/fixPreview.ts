@@ -4,6 +4,7 @@ import * as vscode from "vscode";
 import { type PreviewFixesParams, previewFixesCommand } from "../../shared/messages.ts";
 import { notify } from "../plainText.ts";
 import { createReadOnlyTextProvider } from "../readOnlyTexts.ts";
+import { applyOffsetEdits } from "./fixedText.ts";
 
 /** The URI scheme of the diff's fixed side. The menus in package.json refer to it. */
 const scheme = "field-ownership-fixed";
@@ -107,14 +108,11 @@ async function findUnchangedDocument({ uri, version }: PreviewFixesParams): Prom
 }
 
 function applyFixToText(document: vscode.TextDocument, { edits }: PreviewFixesParams): string {
-  const text = document.getText();
-  let [fixedText, offset] = ["", 0];
-  for (const { range, newText } of edits) {
+  const offsetEdits = edits.map(({ range, newText }) => {
     const { start, end } = toEditorRange(range);
-    fixedText += text.slice(offset, document.offsetAt(start)) + newText;
-    offset = document.offsetAt(end);
-  }
-  return fixedText + text.slice(offset);
+    return { start: document.offsetAt(start), end: document.offsetAt(end), newText };
+  });
+  return applyOffsetEdits(document.getText(), offsetEdits);
 }
 
 function toEditorRange({ start, end }: PreviewFixesParams["edits"][number]["range"]): vscode.Range {
