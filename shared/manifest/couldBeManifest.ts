@@ -37,11 +37,22 @@ export function isLocalToolConfig(apiVersion: string, kind: string): boolean {
 
 /** Whether any document of a YAML or JSON text could be a Kubernetes object. */
 export function couldBeManifest(text: string): boolean {
-  return text.split(/^---/m).some((document) => {
-    const keyPatterns = /^\s*\{/.test(document) ? flowKeyPatterns : blockKeyPatterns;
-    const [apiVersion, kind] = [keyPatterns.apiVersion, keyPatterns.kind].map((pattern) => pattern.exec(document)?.[1]);
-    return apiVersion !== undefined && kind !== undefined && !isLocalToolConfig(apiVersion, kind);
-  });
+  return text
+    .split(/^---/m)
+    .map(extractContent)
+    .some((document) => {
+      const keyPatterns = document.startsWith("{") ? flowKeyPatterns : blockKeyPatterns;
+      const [apiVersion, kind] = [keyPatterns.apiVersion, keyPatterns.kind].map((pattern) => pattern.exec(document)?.[1]);
+      return apiVersion !== undefined && kind !== undefined && !isLocalToolConfig(apiVersion, kind);
+    });
+}
+
+/** Removes a document's leading comments, and the indentation of its top-level keys. */
+function extractContent(document: string): string {
+  const firstLine = /^\ufeff?([ \t]*)[^\s#]/m.exec(document);
+  if (firstLine === null) return "";
+  const content = document.slice(firstLine.index).trimStart();
+  return firstLine[1] ? content.replaceAll(`\n${firstLine[1]}`, "\n") : content;
 }
 
 const blockKeyPatterns = {
