@@ -47,7 +47,19 @@ export async function listChangedFiles(
     return { problem: explainMissingBase(revision, (await readGitOutput("rev-parse", "--is-shallow-repository"))?.trim()) };
   const [diffFields, untrackedPaths, indexEntries] = (
     await Promise.all([
-      readGitOutput("diff", "--raw", "--no-abbrev", "--relative", "--no-renames", "--no-ext-diff", "-z", mergeBase, "--"),
+      // Without `--ignore-submodules=none`, an `ignore` setting in .gitmodules would hide a changed submodule.
+      readGitOutput(
+        "diff",
+        "--ignore-submodules=none",
+        "--raw",
+        "--no-abbrev",
+        "--relative",
+        "--no-renames",
+        "--no-ext-diff",
+        "-z",
+        mergeBase,
+        "--",
+      ),
       readGitOutput("ls-files", "--others", "--exclude-standard", "-z"),
       readGitOutput("ls-files", "--stage", "-z"),
     ])

@@ -6,7 +6,7 @@ import type { JsonUnit } from "../../../server/cli/jsonReport.ts";
 import { findAliases } from "../../../server/files/symbolicLinks.ts";
 import { cli } from "../../support/cli.ts";
 import { pathWithHelm } from "../../support/helm.ts";
-import { repositoryWith } from "../../support/repository.ts";
+import { type Repository, repositoryIn, repositoryWith } from "../../support/repository.ts";
 
 /** A text, `-> target` for a link, or undefined for a deleted file. */
 type Tree = Readonly<Record<string, string | undefined>>;
@@ -130,4 +130,48 @@ describe("the inputs of an ApplicationSet", () => {
     ["a new folder", byFolders, { "envs/test/config.yaml": "a: 1\n" }, ["test"]],
     ["a deleted folder", byFolders, { "envs/dev": undefined }, ["argo/set.yaml"]],
   ])("%s", async (_, tree, change, names) => expect(await listAffected(tree, change, "argo")).toEqual(names));
+});
+
+describe("a submodule", () => {
+  const listAffectedBy = async (change: (submodule: Repository, parent: Repository) => void): Promise<readonly string[]> => {
+    const parent = repositoryWith({
+      "deploy/overlay/kustomization.yaml": "resources: [../../vendor/base]\n",
+      "deploy/apart/kustomization.yaml": "resources: [b.yaml]\n",
+      "deploy/apart/b.yaml": account("b"),
+    });
+    const write: Repository["write"] = (name, text) => parent.write(`vendor/${name}`, text);
+    write("base/kustomization.yaml", "resources: [a.yaml]\n");
+    write("base/a.yaml", account("a"));
+    const submodule = repositoryIn({ root: path.join(parent.root, "vendor"), write });
+    parent.git("submodule", "--quiet", "add", "./vendor", "vendor");
+    parent.commit();
+    parent.git("switch", "--quiet", "--create", "feature");
+    change(submodule, parent);
+    const { stdout } = await cli("check -R -o json -f deploy --changed-since main", { cwd: parent.root, cluster: {} });
+    return (JSON.parse(stdout).units as JsonUnit[]).map(({ name }) => name);
+  };
+
+  test("affects nothing while it is unchanged", async () => expect(await listAffectedBy(() => undefined)).toEqual([]));
+
+  test("with an edited file affects the overlays that use it", async () => {
+    expect(await listAffectedBy(({ write }) => write("base/a.yaml", account("new")))).toEqual(["deploy/overlay"]);
+  });
+
+  test("at another commit affects the overlays that use it", async () => {
+    const names = await listAffectedBy((submodule, parent) => {
+      submodule.write("base/a.yaml", account("new"));
+      submodule.commit();
+      parent.commit();
+    });
+    expect(names).toEqual(["deploy/overlay"]);
+  });
+
+  test("is compared even if .gitmodules says to ignore it", async () => {
+    const names = await listAffectedBy((submodule, parent) => {
+      parent.git("config", "--file", ".gitmodules", "submodule.vendor.ignore", "all");
+      submodule.write("base/a.yaml", account("new"));
+      submodule.commit();
+    });
+    expect(names).toEqual(["deploy/overlay"]);
+  });
 });
