@@ -3,7 +3,7 @@
  * between equivalent values.
  * Invariant: when unsure, `explainNotation` treats values as different and `findFirstDifference` as equal, so neither causes a false finding.
  */
-import { isSameQuantity } from "../apply/quantity.ts";
+import { compareQuantities, isSameQuantity } from "../apply/quantity.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
@@ -223,10 +223,20 @@ function areSameScalars(sent: Value, live: Value, type: SchemaType): boolean {
   const [sentText, liveText] = [String(sent), String(live)];
   if (areSameBytes(sentText, liveText)) return true;
   if (resolve(type)?.scalar !== "untyped") return false;
-  return (
-    (timestampPattern.test(sentText) && Date.parse(sentText) === Date.parse(liveText)) ||
-    (durationPattern.test(sentText) && durationPattern.test(liveText))
-  );
+  if (type.type.named === quantityTypeName) return roundsUpTo(sentText, liveText);
+  if (timestampPattern.test(sentText)) return Date.parse(sentText) === Date.parse(liveText);
+  const sentNanos = parseDuration(sentText);
+  return sentNanos !== undefined && sentNanos === parseDuration(liveText);
+}
+
+const quantityTypeName = "io.k8s.apimachinery.pkg.api.resource.Quantity";
+
+/** Whether a quantity becomes the live one when the server rounds it up to thousandths, as it does in resource lists. */
+function roundsUpTo(sent: string, live: string): boolean {
+  const [, digits, suffix] = /^(\d{1,20})(m?)$/.exec(live) ?? [];
+  if (digits === undefined) return false;
+  const liveMillis = BigInt(digits) * (suffix === "m" ? 1n : 1000n);
+  return compareQuantities(sent, `${liveMillis - 1n}m`) === 1 && compareQuantities(sent, live) === -1;
 }
 
 /** Whether two base64 strings, or masked tokens, differ only in line breaks. */
@@ -238,9 +248,6 @@ function areSameBytes(a: string, b: string): boolean {
 const base64Pattern = /^(?:[A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}(?:==|[A-Za-z0-9+/](?:=|[A-Za-z0-9+/]))$/;
 
 const timestampPattern = /^\d{4}-\d\d-\d\dT/;
-
-/** Matches a Go duration. Two durations count as equal here; they are rare enough to leave the exact comparison to the server. */
-const durationPattern = /^(?:[\d.]+(?:h|m|s|ms|us|\u00b5s|ns))+$/;
 
 export function isZeroValue(value: Value): boolean {
   return value === "" || value === 0 || value === false || (isMap(value) && value.size === 0) || (isList(value) && value.length === 0);

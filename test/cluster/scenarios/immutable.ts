@@ -77,6 +77,21 @@ export const immutable: readonly EffectScenario[] = [
     fix: { id: "use-live-value", leaves: "app:1" },
   },
   {
+    title: "a cpu limit of a Job's template",
+    was: job("im-job-cpu", "", "image: app:1", "resources: {limits: {cpu: 100m}}"),
+    is: job("im-job-cpu", "", "image: app:1", "resources: {limits: {cpu: 500m}}"),
+    words: `cpu is part of template, which can't change once the object exists (live "100m", file "500m")`,
+    path: [...container, "resources", "limits", "cpu"],
+    live: "100m",
+  },
+  {
+    title: "a cpu limit of a Job's template that the server rounds up to the live one",
+    was: job("im-job-round", "", "image: app:1", "resources: {limits: {cpu: 100.5m}}"),
+    is: job("im-job-round", "", "image: app:1", "resources: {limits: {cpu: 100.5m}}"),
+    path: [...container, "resources", "limits", "cpu"],
+    live: "101m",
+  },
+  {
     title: "an env variable that a Job's template leaves out",
     was: job("im-job-env", "", "image: app:1", "env: [{name: A, value: a}]"),
     is: job("im-job-env", "", "image: app:1"),
