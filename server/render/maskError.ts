@@ -2,8 +2,12 @@
 
 const mask = "•••";
 
-/** Matches the words that can be masked. Words under four characters are not, since they occur in any message by chance. */
+/** Shorter texts are not masked, since they occur in any message by chance. */
+const minMaskedLength = 4;
+
+/** Matches the words of at least `minMaskedLength` characters. */
 const wordPattern = /[\p{L}\p{N}_+]{4,}/gu;
+const nonWordPattern = /[^\p{L}\p{N}_+]/u;
 
 /**
  * Patterns and replacements for input that Go's YAML libraries and templates quote in errors. Such input is masked whether or not it is
@@ -18,15 +22,38 @@ const quotedInputMasks: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Masks every word of `secrets` (the values that may end up in a Secret) in a message, since the message may quote only part of a value or
- * escape it. Words that also occur in `publicTexts` (names and templates) stay visible; otherwise a user name such as "postgres" would hide
- * what the error is about.
+ * Masks `secrets` (the values that may end up in a Secret) in a message: each of their lines, and each of their words, since the message
+ * may quote only part of a value. Text that also occurs in `publicTexts` (names and templates) stays visible; otherwise a user name such as
+ * "postgres" would hide what the error is about.
  */
-export function maskError(message: string, secrets: Iterable<string>, publicTexts: Iterable<string>): string {
+export function maskError(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
+  const withoutQuotedInputs = quotedInputMasks.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), message);
+  return maskWords(maskLines(withoutQuotedInputs, secrets, publicTexts), secrets, publicTexts);
+}
+
+/** Masks the lines of secrets that `maskWords` would leave partly or wholly readable, because they have punctuation or spaces. */
+function maskLines(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
+  const lines = new Set(secrets.flatMap((secret) => secret.split("\n")));
+  const quotedForms = [...lines].flatMap(listQuotedForms).filter((form) => form.length >= minMaskedLength && message.includes(form));
+  return [...new Set(quotedForms)]
+    .filter((form) => nonWordPattern.test(form) && !publicTexts.some((text) => text.includes(form)))
+    .sort((a, b) => b.length - a.length)
+    .reduce((text, form) => text.replaceAll(form, mask), message);
+}
+
+/** The forms in which a message may quote a line, or the value of a `key=value` line: as it is, with collapsed spaces, or escaped by Go. */
+function listQuotedForms(line: string): readonly string[] {
+  return [...new Set([line.trim(), line.slice(line.indexOf("=") + 1).trim()])].flatMap((text) => {
+    const escapedText = JSON.stringify(text).slice(1, -1);
+    const htmlEscapedText = escapedText.replace(/[<>&]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
+    return [...new Set([text, escapedText, htmlEscapedText].flatMap((form) => [form, form.replace(/\s+/g, " ")]))];
+  });
+}
+
+function maskWords(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
   const nonPublicWords = new Set(message.match(wordPattern));
   for (const text of publicTexts) for (const [word] of text.matchAll(wordPattern)) nonPublicWords.delete(word);
   const secretWords = new Set<string>();
   for (const secret of secrets) for (const [word] of secret.matchAll(wordPattern)) if (nonPublicWords.has(word)) secretWords.add(word);
-  const withoutQuotedInputs = quotedInputMasks.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), message);
-  return withoutQuotedInputs.replace(wordPattern, (word) => (secretWords.has(word) ? mask : word));
+  return message.replace(wordPattern, (word) => (secretWords.has(word) ? mask : word));
 }

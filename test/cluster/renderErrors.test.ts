@@ -59,6 +59,38 @@ test.each([
   }
 });
 
+test.each([
+  ["--set db.password=p@s$w0!d-9x", "(•••)"],
+  ["--set db.password=p@s\\,w=!d-9x", "(•••)"],
+  ["--set-literal db.password=aaaa,bbbb=cccc", "(•••)"],
+  ['--set-json db={"password":"hunter2222"}', "(•••)"],
+  ['--set-json {"db":{"password":"p@s\\u0024w0!d"}}', "(•••)"],
+  ['--set-json db={"password":"p@s$w0!d"', "failed parsing --set-json data •••"],
+])("Helm: the password of %s is masked whole", async (flag, maskedText) => {
+  const output = await check(`--helm chart --release db ${flag}`, {
+    "chart/Chart.yaml": "apiVersion: v2\nname: db\nversion: 1.0.0\n",
+    "chart/templates/check.yaml": '{{ fail (printf "too weak (%s)" .Values.db.password) }}',
+  });
+  expect(output).toContain(maskedText);
+});
+
+test.each<[string, Readonly<Record<string, string>>]>([
+  ["kubectl", { "app/kustomization.yaml": "secretGenerator: [{name: db, literals: [a=b, a=c]}]\n" }],
+  [
+    "helm",
+    {
+      "app/kustomization.yaml": "helmGlobals: {chartHome: .}\nhelmCharts: [{name: chart, releaseName: db}]\n",
+      "app/chart/Chart.yaml": "apiVersion: v2\nname: chart\nversion: 1.0.0\n",
+      "app/chart/templates/check.yaml": '{{ fail "no" }}',
+    },
+  ],
+])("the summary line says only that %s fails, and JSON has the whole reason", async (tool, files) => {
+  expect(await check("-R -f app", files)).toContain(`1 not checked (${tool} fails)`);
+  const json = await check("-R -f app -o json", files);
+  expect(json).toContain(`${tool} says: `);
+  expect(json).not.toContain(`${tool} fails`);
+});
+
 test("a word of a secret value stays where it is also a name or a part of a template", async () => {
   const kustomization = await check("-k app", {
     "app/kustomization.yaml": "resources: [secret.yaml]\npatches: [{path: patch.yaml}]\n",

@@ -68,33 +68,41 @@ const maxSearchedCharacters = 1_000_000_000;
 
 /**
  * Replaces a rendered field with a placeholder if it would reveal a stored value that the last release had only in Secrets, or did not
- * render at all.
+ * render at all. Map entries whose keys would reveal one become one placeholder entry, so that the object does not count as unchanged.
  */
 export function hideStoredValues(objects: readonly ProbedObject[], layers: readonly ValuesLayer[]): readonly ProbedObject[] {
   const lastRelease = layers.find(({ storedRelease }) => storedRelease !== undefined)?.storedRelease;
   if (lastRelease === undefined) return objects;
-  const revealsSecret = createSecretTest(lastRelease);
+  const lastObjects = parseOutput(lastRelease.manifest).objects.map(({ locatedValue }) => locatedValue.value);
+  const publicValues = lastObjects.flatMap((object) => (hasSecretKind(object) ? [] : listScalarTexts(object)));
+  const revealsSecret = createSecretTest(lastRelease, publicValues);
+  const isSecretKey = createSecretTest(lastRelease, [...publicValues, ...lastObjects.flatMap(listKeys)]);
   return objects.map((object) => {
     const hiddenPointers: string[] = [];
+    const incompletePointers: string[] = [];
     function hideSecrets(value: Value, pointer: string): Value {
-      if (isMap(value)) return new Map([...value].map(([key, child]) => [key, hideSecrets(child, appendToPointer(pointer, key))]));
+      if (isMap(value)) {
+        const shownEntries = [...value].filter(([key]) => !isSecretKey(key));
+        const map = new Map(shownEntries.map(([key, child]) => [key, hideSecrets(child, appendToPointer(pointer, key))]));
+        if (map.size === value.size) return map;
+        incompletePointers.push(pointer);
+        hiddenPointers.push(appendToPointer(pointer, unknownValuePlaceholder));
+        return map.set(unknownValuePlaceholder, unknownValuePlaceholder);
+      }
       if (isList(value)) return value.map((item, index) => hideSecrets(item, `${pointer}/${index}`));
       if (!listScalarTexts(value).some(revealsSecret)) return value;
       hiddenPointers.push(pointer);
       return unknownValuePlaceholder;
     }
     const value = hasSecretKind(object.value) ? object.value : hideSecrets(object.value, "");
-    const input = { name: "a stored value that may be secret", fields: hiddenPointers, incomplete: [] };
+    const input = { name: "a stored value that may be secret", fields: hiddenPointers, incomplete: incompletePointers };
     return hiddenPointers.length === 0 ? object : { value, unknownInputs: [...(object.unknownInputs ?? []), input] };
   });
 }
 
-function createSecretTest({ manifest, values }: StoredRelease): (text: string) => boolean {
-  const publicTexts = new Set(
-    parseOutput(manifest).objects.flatMap(({ locatedValue }) =>
-      hasSecretKind(locatedValue.value) ? [] : listScalarTexts(locatedValue.value),
-    ),
-  );
+/** `shownTexts`: what the last release shows to anyone who may read its objects. */
+function createSecretTest({ values }: StoredRelease, shownTexts: readonly string[]): (text: string) => boolean {
+  const publicTexts = new Set(shownTexts);
   const joinedPublicTexts = [...publicTexts].join("\n");
   // Also search for each value's lines, JSON escape and base64 form, since templates indent, quote and encode values.
   const encodedForms = listScalarTexts(values?.supplied ?? null).flatMap((text) =>
@@ -118,4 +126,9 @@ function createSecretTest({ manifest, values }: StoredRelease): (text: string) =
 
 function listScalarTexts(value: Value): readonly string[] {
   return listScalars(value).flatMap((scalar) => (typeof scalar === "boolean" ? [] : String(scalar)));
+}
+
+function listKeys(value: Value): readonly string[] {
+  if (isMap(value)) return [...value].flatMap(([key, child]) => [key, ...listKeys(child)]);
+  return isList(value) ? value.flatMap(listKeys) : [];
 }

@@ -127,6 +127,13 @@ test("a changed chart does not reveal a stored password", async () => {
   expect(said).not.toContain("hunter2");
 });
 
+test("a changed chart does not reveal a stored password as a key", async () => {
+  const files = { "shop/templates/web.yaml": `${template}  user-{{ .Values.password }}: admin\n` };
+  const { said } = await check("diff --read-release", { files, liveSize: "large", owner: "helm" });
+  expect(said).toContain("a stored value that may be secret");
+  expect(said).not.toContain("hunter2");
+});
+
 test("Helm's error is withheld, since it may quote a stored value", async () => {
   const { code, said } = await check("check --read-release", { stored: { dns: "hunter2" } });
   expect(said).toContain("helm fails with the stored values");
