@@ -118,7 +118,7 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
       ...toJsonLocation(run, plan, plannedObject),
       ...plannedObject.notChecked,
     })),
-    notChecked: plan.gaps.map(({ file, range, ...gapExplanation }) => ({
+    notChecked: plan.gaps.map(({ file, range, shortReason: _, ...gapExplanation }) => ({
       ...toJsonLocation(run, plan, { file, range }),
       ...gapExplanation,
     })),

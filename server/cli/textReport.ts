@@ -128,8 +128,7 @@ function formatReasons(plans: readonly Plan[]): string {
   const reasons = listReasonsNotChecked(plans);
   const { text, count } = findMostCommon(reasons);
   const otherReasonCount = reasons.length - count;
-  // Shorten a kubectl, kustomize or helm error, which has already been printed in full.
-  const reason = text.replace(/^(kubectl|kustomize|helm) says: .*/s, "$1 fails");
+  const reason = plans.flatMap(({ gaps }) => gaps).find((gap) => gap.reason === text)?.shortReason ?? text;
   return count === 0 ? "" : sanitizeLine(` (${reason}${otherReasonCount === 0 ? "" : `; ${otherReasonCount} for other reasons`})`);
 }
 

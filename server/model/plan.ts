@@ -42,6 +42,8 @@ export interface Plan {
 }
 
 interface Gap extends NotCheckedReason, SourceLocation {
+  /** Stands for `reason` in the summary line, if that quotes a tool's error: "helm fails". */
+  readonly shortReason?: string;
   /** Set if the gap exists only because the plan is limited to one open file. Check Workspace covers the rest of the unit. */
   readonly isOutsideOpenFile?: true;
 }

@@ -106,6 +106,7 @@ export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] 
   if (unit.source.kind === "unavailable") return [createUnrenderedGap(unit)];
   return [rendering.refusal ?? [], rendering.leftOut ?? []].flat().map((refusal) => ({
     reason: refusal.message,
+    ...(refusal.shortMessage !== undefined && { shortReason: refusal.shortMessage }),
     nextStep: refusal.nextStep ?? nextStepByRefusalCode[refusal.code],
     ...(/\.\w+$|Kustomization$/.test(refusal.file) ? { file: refusal.file, range: refusal.range } : unit.declaredAt),
   }));

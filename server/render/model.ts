@@ -122,6 +122,8 @@ export interface Refusal {
   readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "kubectl" | "failed";
   /** The cause of the refusal, without a verdict such as "not checked". Each output format adds its own. */
   readonly message: string;
+  /** Stands for `message` in a summary, if that quotes a tool's error: "helm fails". */
+  readonly shortMessage?: string;
   /** The file at which the refusal is reported: the kustomization, or a file that it references. */
   readonly file: string;
   /** The range in `file`. */
@@ -137,8 +139,22 @@ export interface Refusal {
 export class Refused extends Error {
   readonly refusal: Refusal;
 
-  constructor(code: Refusal["code"], message: string, file: string, range: Range = { start: 0, end: 0 }, nextStep?: string) {
+  constructor(
+    code: Refusal["code"],
+    message: string,
+    file: string,
+    range: Range = { start: 0, end: 0 },
+    nextStep?: string,
+    shortMessage?: string,
+  ) {
     super(message);
-    this.refusal = { code, message, file, range, ...(nextStep !== undefined && { nextStep }) };
+    this.refusal = {
+      code,
+      message,
+      file,
+      range,
+      ...(nextStep !== undefined && { nextStep }),
+      ...(shortMessage !== undefined && { shortMessage }),
+    };
   }
 }

@@ -11,8 +11,8 @@ export function refuseAt(offendingValue: LocatedValue, reason: string, nextStep:
   return throwRefusal(createRefusalAt(offendingValue, reason, nextStep, code));
 }
 
-export function throwRefusal({ code, message, file, range, nextStep }: Refusal): never {
-  throw new Refused(code, message, file, range, nextStep);
+export function throwRefusal({ code, message, file, range, nextStep, shortMessage }: Refusal): never {
+  throw new Refused(code, message, file, range, nextStep, shortMessage);
 }
 
 /** Returns the refusal of a caught `Refused` error, and rethrows any other error. */

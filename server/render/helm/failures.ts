@@ -2,7 +2,7 @@
 import path from "node:path";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { maskError } from "../maskError.ts";
-import { Refused } from "../model.ts";
+import { type Refusal, Refused } from "../model.ts";
 import { findTemplate } from "./chart.ts";
 import { getText } from "./chartFiles.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
@@ -17,16 +17,22 @@ export function createRefusal({ stderr, notRunReason }: HelmFailure, inputs: Hel
   if (notRunReason !== undefined) return new Refused("kubectl", notRunReason, file, range);
   const isKubeVersionGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
   const nextStep = isKubeVersionGuessed ? "Connect to the cluster, or pass --kube-version" : undefined;
-  return new Refused("failed", describeFailure(stderr, inputs), file, range, nextStep);
+  const { message, shortMessage } = explainFailure(stderr, inputs);
+  return new Refused("failed", message, file, range, nextStep, shortMessage);
 }
 
 export function describeFailure(stderr: string, inputs: HelmInputs): string {
+  return explainFailure(stderr, inputs).message;
+}
+
+function explainFailure(stderr: string, inputs: HelmInputs): Pick<Refusal, "message" | "shortMessage"> {
   const { layers } = inputs;
   const [, missingSubcharts] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
-  if (missingSubcharts !== undefined) return `charts/ lacks ${missingSubcharts}, and nothing is fetched: run "helm dependency build" first`;
-  if (stderr.includes("unknown flag: --skip-schema-validation")) return "this needs Helm 3.16 or newer";
+  if (missingSubcharts !== undefined)
+    return { message: `charts/ lacks ${missingSubcharts}, and nothing is fetched: run "helm dependency build" first` };
+  if (stderr.includes("unknown flag: --skip-schema-validation")) return { message: "this needs Helm 3.16 or newer" };
   if (layers.some(({ storedRelease }) => storedRelease !== undefined) && !stderr.includes("Error: chart requires kubeVersion"))
-    return `helm fails with the stored values: ${describeWithoutValues(stderr)}`;
+    return { message: `helm fails with the stored values: ${describeWithoutValues(stderr)}` };
   // Drop everything before "Error:", since Helm's warnings can quote values.
   const start = stderr.search(/^Error: /m);
   const text = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))
@@ -43,8 +49,10 @@ export function describeFailure(stderr: string, inputs: HelmInputs): string {
     listSecretValues(inputs),
     listPublicTexts(inputs),
   );
-  if (message === "") return "helm failed without a message";
-  return `helm says: ${message.length > maxMessageLength ? `${message.slice(0, maxMessageLength / 2)} … ${message.slice(-maxMessageLength / 2)}` : message}`;
+  if (message === "") return { message: "helm failed without a message" };
+  const excerpt =
+    message.length > maxMessageLength ? `${message.slice(0, maxMessageLength / 2)} … ${message.slice(-maxMessageLength / 2)}` : message;
+  return { message: `helm says: ${excerpt}`, shortMessage: "helm fails" };
 }
 
 /**

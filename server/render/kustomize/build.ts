@@ -58,14 +58,12 @@ export function createBuild(root: Layer, kustomize: Kustomize): KustomizeBuild {
       const perFileOutput = /object\d+\.yaml/.test(plainOutput.problem)
         ? await kustomize.build(createCopy(root, isLeftOut, "origins"))
         : plainOutput;
-      const maskedError = maskError(
-        ("problem" in perFileOutput ? perFileOutput : plainOutput).problem,
-        plainOutput.isToolUnavailable ? [] : listSecretTexts(layers),
-        listPublicNames(layers),
-      );
+      if (root.isComponent && !plainOutput.isToolUnavailable)
+        throw new Refused("failed", "no kustomization uses this component", root.file);
+      const { problem, shortProblem } = "problem" in perFileOutput ? perFileOutput : plainOutput;
+      const maskedError = maskError(problem, plainOutput.isToolUnavailable ? [] : listSecretTexts(layers), listPublicNames(layers));
       const cause = restoreFileNames(maskedError, layers, repositoryRoot);
-      const problem = root.isComponent && !plainOutput.isToolUnavailable ? "no kustomization uses this component" : cause;
-      throw new Refused(plainOutput.isToolUnavailable ? "kubectl" : "failed", problem, root.file);
+      throw new Refused(plainOutput.isToolUnavailable ? "kubectl" : "failed", cause, root.file, undefined, undefined, shortProblem);
     },
     async locateObjects(plainObjects) {
       const matchedObjects = matchOrigins(await plainObjects, layers);

@@ -6,8 +6,10 @@ import { describeLastError, describeProgramFailure, type IsolationOptions, runIs
 import type { SanitizedCopy } from "./copies.ts";
 import { findRootCause } from "./errorText.ts";
 
-/** The objects as kustomize prints them, or why there are none. */
-export type KustomizeOutput = { readonly objects: readonly Value[] } | { readonly problem: string; readonly isToolUnavailable: boolean };
+/** The objects as kustomize prints them, or why there are none. `shortProblem` is set if `problem` quotes the tool's error. */
+export type KustomizeOutput =
+  | { readonly objects: readonly Value[] }
+  | { readonly problem: string; readonly shortProblem?: string; readonly isToolUnavailable: boolean };
 
 export interface Kustomize {
   build(copy: SanitizedCopy): Promise<KustomizeOutput>;
@@ -39,8 +41,10 @@ export function createKustomize(options: IsolationOptions): Kustomize {
         options,
       );
       if (exitCode === 0 && failure === undefined) return { objects: readDocumentsAsKubectl(output.toString("utf8")).documents };
+      const rootCause = findRootCause(stderr);
       lastFailure = {
-        problem: `${name} ${describeProgramFailure(failure, maxMs) ?? describeLastError(findRootCause(stderr))}`,
+        problem: `${name} ${describeProgramFailure(failure, maxMs) ?? describeLastError(rootCause)}`,
+        ...(failure === undefined && rootCause.trim() !== "" && { shortProblem: `${name} fails` }),
         isToolUnavailable: failure !== undefined,
       };
       // Do not try the next program after an error in the kustomization itself, since kubectl and kustomize would report the same.
