@@ -44,7 +44,7 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
  */
 function isAboutValue({ range, code }: FindingRange, text: string): boolean {
   if (range.start === range.end) return false;
-  // Only a value that switches an object off can cause a deletion.
+  // A deletion shows only an empty or false value, even at its known cause: under `if not .Values.password`, that cause is a password.
   return (
     code !== "removes-object" ||
     /^[^\n:]{0,200}: {0,9}(?:false|0|null|""|\[\]|\{\})? {0,9}(?:[#,}\r\n]|$)/.test(text.slice(range.start, range.start + 300))
