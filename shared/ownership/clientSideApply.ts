@@ -19,7 +19,7 @@ import { applyStrategicPatch } from "../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../clientside/strategicDiff.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { fieldSetFromPaths, iteratePaths, leaves, union } from "../fieldpath/set.ts";
-import { isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
+import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { extractItems, removeItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
@@ -30,6 +30,7 @@ import { findKnownManager, nameManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { findOwnEntry, readLastAppliedObject } from "./owners.ts";
 import { dropsUnknownFields, findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
+import { readMaskedLength } from "./secrets.ts";
 import { addTrackingMetadata, getSentObject } from "./sentObject.ts";
 import type { Applier, LiveObject, ManagerNameSettings, Snapshot } from "./snapshot.ts";
 
@@ -156,12 +157,37 @@ function estimateLastSent(manifest: ValueMap, { found, recorded, live }: Record<
 
 /** The server's error if the last-applied annotation exceeds the size limit, otherwise undefined. */
 export const checkAnnotationSize: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
-  const { applier, object } = snapshot;
-  // JSON escapes a character to at most six characters.
-  const isSurelyWithinLimit = (object.range.end - object.range.start) * 6 <= maxAnnotationBytes;
-  if (isSurelyWithinLimit || !applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
-  return refuseOversizedAnnotations(withLastApplied(getSentObject(snapshot)));
+  const { applier } = snapshot;
+  if (!applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
+  const sentObject = padMaskedValues(getSentObject(snapshot));
+  // A character takes at most six bytes in JSON, and three more if it is in an annotation, which counts by itself too.
+  const isSurelyWithinLimit = countCharacters(sentObject) * 9 <= maxAnnotationBytes;
+  return isSurelyWithinLimit ? undefined : refuseOversizedAnnotations(withLastApplied(sentObject));
 });
+
+/** Replaces the mask tokens in a Secret's `data` and `stringData` with filler of the length of the values that they hide. */
+function padMaskedValues(object: Value): Value {
+  if (!isMap(object) || object.get("kind") !== "Secret") return object;
+  const paddedObject = new Map(object);
+  for (const key of ["data", "stringData"]) {
+    const pad = (value: Value): Value => {
+      const byteCount = typeof value === "string" ? readMaskedLength(value) : undefined;
+      if (byteCount === undefined) return value;
+      return "x".repeat(Math.min(key === "data" ? Math.ceil(byteCount / 3) * 4 : byteCount, maxAnnotationBytes));
+    };
+    const values = object.get(key);
+    if (isMap(values)) paddedObject.set(key, new Map([...values].map(([name, value]) => [name, pad(value)])));
+  }
+  return paddedObject;
+}
+
+/** The characters of a value's keys and strings, plus three for each value to allow for punctuation and numbers. */
+function countCharacters(value: Value): number {
+  let count = typeof value === "string" ? 3 + value.length : 3;
+  if (isMap(value)) for (const [key, child] of value) count += 1 + key.length + countCharacters(child);
+  else if (isList(value)) for (const item of value) count += countCharacters(item);
+  return count;
+}
 
 /** The name of the client that computes the patch: "kubectl apply", "Argo CD", "Helm 3". */
 export function getClientName(applier: Applier, names: Pick<ManagerNameSettings, "aliases">): string {

@@ -319,6 +319,12 @@ const ofConfigMaps: readonly ClientSideScenario[] = [
     answer: "patch",
   },
   {
+    title: "too long through aliases",
+    before: configMap("{a: one}"),
+    now: configMap(`{a: &a ${"x".repeat(40_000)}, b: *a, c: *a, d: *a, e: *a, f: *a, g: *a}`),
+    answer: { refused: "metadata.annotations: Too long: may not be more than 262144 bytes" },
+  },
+  {
     title: "too long",
     before: configMap("{a: one}"),
     now: configMap(`{a: ${"x".repeat(262_144)}}`),

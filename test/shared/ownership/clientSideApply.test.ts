@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { fromPlainJson, valueAt } from "../../../shared/fieldpath/value.ts";
 import { describeRemovals, findPossibleResets } from "../../../shared/ownership/droppedFields.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
+import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 test("a cluster-scoped object ignores the file's namespace", () => {
@@ -126,4 +127,41 @@ spec:
 `);
   const [spec] = snapshots.map((snapshot) => valueAt(predict(snapshot).result?.object, "spec"));
   expect(spec).toEqual(fromPlainJson({ type: "ClusterIP", clusterIP: "10.0.0.1", ports: [{ port: 80, protocol: "TCP" }] }));
+});
+
+test.each([
+  ["aliases", `metadata: { name: web }\ndata: { a: &a ${"x".repeat(40_000)}, b: *a, c: *a, d: *a, e: *a, f: *a, g: *a }`],
+  ["an escaped annotation, which counts twice", `metadata: { name: web, annotations: { a: "${"<".repeat(40_000)}" } }`],
+])("a short text exceeds the annotation limit through %s", (_, body) => {
+  const { snapshots } = readFixture(`
+//- manifest  manager=kubectl-client-side-apply with=client-side
+kind: ConfigMap
+${body}
+//- live
+metadata: { name: web }
+data: { a: x }   # @kubectl-client-side-apply=Update
+`);
+  expect(snapshots.map((snapshot) => predict(snapshot).serverMessage)).toEqual([expect.stringContaining("annotations: Too long")]);
+});
+
+test.each([
+  ["data", 260_000, false],
+  ["data", 264_000, true],
+  ["stringData", 260_000, false],
+  ["stringData", 264_000, true],
+])("a masked Secret's %s of %i characters exceeds the annotation limit: %s", (key, length, isRefused) => {
+  const { snapshots } = readFixture(`
+//- manifest  manager=kubectl-client-side-apply with=client-side
+kind: Secret
+metadata: { name: web }
+${key}: { a: ${"A".repeat(length)} }
+//- live
+metadata: { name: web }
+data: { a: eA== }   # @kubectl-client-side-apply=Update
+`);
+  const verdicts = snapshots.map(
+    (snapshot) =>
+      predict({ ...snapshot, object: { ...snapshot.object, value: maskSecret(snapshot.object.value, () => "digest") } }).verdict,
+  );
+  expect(verdicts).toEqual([isRefused ? "refused" : "changes"]);
 });
