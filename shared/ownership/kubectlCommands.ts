@@ -93,8 +93,9 @@ export function formatResourceArgument({ live }: Pick<LiveTarget, "live">): stri
   return `${version === undefined ? kind.toLowerCase() : `${kind}.${version}.${group}`}/${name}`;
 }
 
+/** Quotes a word. PowerShell also ends a single-quoted string at the typographic quotes U+2018 to U+201B. */
 function quoteWord(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`;
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replace(/['\u2018-\u201b]/g, `'"$&"'`)}'`;
 }
 
 /** Control characters that could end a paste early, formatting characters that disguise a line, and quotes that fish reads as escaped. */

@@ -47,6 +47,7 @@ spec:
     ["Pulumi takes an annotation", "manager=pulumi-kubernetes-1a2b", 'pulumi.com/patchForce: "true"\n'],
     ["Terraform takes an option", "manager=Terraform", "field_manager {\n  force_conflicts = true\n}\n"],
     ["a quote cannot end the string in PowerShell", "manager=';calc;'", command(`'--field-manager='"'"';calc;'"'"'' `)],
+    ["nor can a typographic quote", "manager=\u2018;calc;\u201b", command(`'--field-manager='"\u2018"';calc;'"\u201b"'' `)],
     ["no command for a backslash before a quote, which fish would misread", "manager=a\\';calc;'", undefined],
     ["no command for other tools", "manager=kapp-server-side-fieldmanager", undefined],
   ])("%s", (_, manifest, copied) => expect(commandsOf(conflict({ manifest })).force).toBe(copied));
