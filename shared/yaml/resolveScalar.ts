@@ -96,20 +96,24 @@ function toFloat(value: number): ScalarNumber {
 }
 
 /**
- * Whether the text is a YAML timestamp: a date alone, a date and time separated by `T` with a time zone, or a date and time separated by a
- * space without one.
+ * Whether the text is a YAML timestamp: a date alone, a date and time separated by `T` with a time zone, or a date and time separated by
+ * spaces without one.
  */
 function isTimestamp(text: string): boolean {
-  const match = timestampPattern.exec(text);
+  const match = zonedTimestampPattern.exec(text) ?? localTimestampPattern.exec(text);
   if (match === null) return false;
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match.slice(1, 7).map((part) => Number(part ?? 0));
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, zoneHour = 0, zoneMinute = 0] = match
+    .slice(1)
+    .map((part) => Number(part ?? 0));
+  // Go accepts a zone offset of up to 24 hours and 60 minutes.
+  if (zoneHour > 24 || zoneMinute > 60) return false;
   const isLeapYear = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   const daysInMonth = month === 2 ? (isLeapYear ? 29 : 28) : [4, 6, 9, 11].includes(month) ? 30 : 31;
   return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth && hour < 24 && minute < 60 && second < 60;
 }
 
-const timestampPattern =
-  /^(\d{4})-(\d\d?)-(\d\d?)(?:[Tt](\d\d?):(\d\d?):(\d\d?)(?:[.,]\d+)?(?:Z|[-+][0-2]\d:[0-5]\d)| (\d\d?):(\d\d?):(\d\d?)(?:[.,]\d+)?)?$/;
+const zonedTimestampPattern = /^(\d{4})-(\d\d?)-(\d\d?)[Tt](\d\d?):(\d\d?):(\d\d?)(?:[.,]\d+)?(?:Z|[-+](\d\d):(\d\d))$/;
+const localTimestampPattern = /^(\d{4})-(\d\d?)-(\d\d?)(?: +(\d\d?):(\d\d?):(\d\d?)(?:[.,]\d+)?)?$/;
 
 const base64Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 

@@ -29,3 +29,17 @@ test("every text is accepted or rejected as by kubectl", () => {
   expect(wrong).toEqual([]);
   expect(recorded.length).toBeGreaterThan(1400);
 });
+
+// Each expected result comes from kubectl 1.37.
+test.each([
+  ["2001-12-14 21:59:43", true],
+  ["2001-12-14   1:2:3", true],
+  ["2001-12-14 24:00:00", false],
+  ["2001-12-14 21:60:00", false],
+  ["2001-12-14 21:59:60", false],
+  ["2001-12-14T21:59:43+24:60", true],
+  ["2001-12-14T21:59:43+25:00", false],
+  ["2001-12-14T21:59:43+24:61", false],
+])("!!timestamp %s is accepted: %s", (text, isAccepted) => {
+  expect(readDocumentsAsKubectl(`apiVersion: v1\nkind: ConfigMap\ndata:\n  a: !!timestamp ${text}\n`).error === undefined).toBe(isAccepted);
+});
