@@ -1,11 +1,11 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { scalarAt } from "../../shared/manifest/locate.ts";
+import type { Value } from "../../shared/fieldpath/value.ts";
 import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { resolve } from "../../shared/schema/resolve.ts";
 import { listValueChildren } from "../../shared/typed/atPath.ts";
+import { resolveAlias, type YamlNode } from "../../shared/yaml/node.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -20,13 +20,12 @@ export const yamlValue: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind } = snapshot;
     if (kind.schemaSource === "deduced" || object.kind === "Secret" || !misleadingTextPattern.test(object.source.text)) return;
-    for (const { path, value } of findNumbersAndBooleans(object.value, kind.type, []).slice(0, maxCheckedValues)) {
-      const node = scalarAt(object, path, kind.type)?.node;
-      if (node?.style !== "plain" || !misleadingScalarPattern.test(node.text) || touchesPlaceholder(object, path, kind.type)) continue;
+    for (const { path, value, text } of findMisleadingScalars(object.value, object.source.root, kind.type, []).slice(0, maxFindings)) {
+      if (touchesPlaceholder(object, path, kind.type)) continue;
       report({
         path,
         verdict: "changes",
-        detail: `set ${shortenPath(path)} to ${shortenValue(value)}: that is how kubectl reads ${node.text}`,
+        detail: `set ${shortenPath(path)} to ${shortenValue(value)}: that is how kubectl reads ${text}`,
         advice: "Quote it if you mean the text",
       });
     }
@@ -38,14 +37,41 @@ const misleadingScalarPattern = /^(?:y|n|yes|no|on|off|[-+]?0[0-7_]+)$/i;
 /** A quick pre-check for misleading scalars anywhere in the text. Most documents have none. */
 const misleadingTextPattern = /[\s:,[{-](?:y|n|yes|no|on|off|[-+]?0[0-7_]+)[ \t]*(?:[\r\n,\]}#]|$)/i;
 
-/** Limited because locating each value takes time linear in the size of its map or list. */
-const maxCheckedValues = 100;
+/** Limited because locating each finding can take time linear in the size of its map. */
+const maxFindings = 100;
 
-/** Finds the numbers and booleans in fields whose schema accepts any scalar. */
-function findNumbersAndBooleans(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; value: Value }[] {
-  if (type === undefined) return [];
-  if (isMap(value) || isList(value)) {
-    return listValueChildren(value, type).flatMap((child) => findNumbersAndBooleans(child.value, child.type, [...path, child.element]));
+interface MisleadingScalar {
+  readonly path: FieldPath;
+  readonly value: Value;
+  readonly text: string;
+}
+
+/** Finds the misleading scalars in fields whose schema accepts any scalar. Walks the value and its YAML tree together, in linear time. */
+function findMisleadingScalars(
+  value: Value,
+  source: YamlNode | undefined,
+  type: SchemaType | undefined,
+  path: FieldPath,
+): readonly MisleadingScalar[] {
+  if (source === undefined || type === undefined || typeof value === "string") return [];
+  const node = resolveAlias(source);
+  if (node.kind === "scalar") {
+    const isMisleading = node.style === "plain" && misleadingScalarPattern.test(node.text) && resolve(type)?.scalar === "untyped";
+    return isMisleading ? [{ path, value, text: node.text }] : [];
   }
-  return typeof value !== "string" && value !== null && resolve(type)?.scalar === "untyped" ? [{ path, value }] : [];
+  const nodesByKey = new Map(listFieldNodes(node));
+  return listValueChildren(value, type).flatMap((child, index) => {
+    const childNode = child.element.kind === "field" ? nodesByKey.get(child.element.name) : node.entries[index]?.value;
+    return findMisleadingScalars(child.value, childNode, child.type, [...path, child.element]);
+  });
+}
+
+/** Lists a map's keys and value nodes, including those that `<<` merges. Of equal keys, the last takes effect. */
+function listFieldNodes(source: YamlNode): readonly (readonly [key: string, node: YamlNode])[] {
+  const node = resolveAlias(source);
+  if (node.kind !== "map") return [];
+  return node.entries.flatMap(({ name = "", merge, value }) => {
+    if (merge !== true) return [[name, value] as const];
+    return value.kind === "list" ? value.entries.toReversed().flatMap((item) => listFieldNodes(item.value)) : listFieldNodes(value);
+  });
 }

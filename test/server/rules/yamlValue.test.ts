@@ -48,3 +48,20 @@ describe("no finding", () => {
     ["text that does not parse", widget("values: {a: no\n")],
   ])("%s", (_, fixture) => checkDiagnostics(fixture));
 });
+
+test("a misleading value is found after any number of ordinary ones", () =>
+  checkDiagnostics(
+    widget(`values:
+  flags: [${"true, ".repeat(200)}1]
+  country: no
+  ^^^^^^^ hint yaml-1.1-value 💡 Apply will set values.country to false
+`),
+  ));
+
+test("of merged values, only the one that takes effect counts", () =>
+  checkDiagnostics(
+    widget(`values:
+  <<: [{ a: false }, { a: no, b: no }]
+  b: false
+`),
+  ));
