@@ -2,7 +2,7 @@ import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.
 import { isList } from "../../shared/fieldpath/value.ts";
 import { findRekeyedItems } from "../../shared/ownership/droppedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
-import { findOwners, isApplyEntryOf } from "../../shared/ownership/owners.ts";
+import { findOwners, isApplyEntryOf, isOwnEntry } from "../../shared/ownership/owners.ts";
 import { getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { InvalidField } from "../../shared/ownership/validation/model.ts";
@@ -17,8 +17,9 @@ import type { Rule } from "./rule.ts";
  * name.
  *
  * Custom kinds are checked against their CRD (`required`, `enum`, `minimum`, …), built-in kinds against what a real server refused. That
- * includes object and port names, label and data keys, Ingress hosts, port ranges, negative counts and fields that exclude each other. Only
- * what the apply would change is checked, and only a dry run finds everything: CEL rules, admission webhooks, quotas and the rest of the validation.
+ * includes object and port names, label and data keys, Ingress hosts, port ranges, negative counts and resources, `maxSurge` with
+ * `maxUnavailable`, and fields that exclude each other. Only what the apply would change is checked, and only a dry run finds
+ * everything: CEL rules, admission webhooks, quotas and the rest of the validation.
  *
  * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there.
  */
@@ -141,6 +142,8 @@ const adviceByKeyword: Readonly<Record<string, string>> = {
   operator: "Remove the values, or use In or NotIn",
   serviceType: "Remove it, or change the type",
   limit: "Lower the request, or raise the limit",
+  bothZero: "Raise one of them",
+  neitherZero: "Set one of them to 0",
 };
 
 /** Describes the allowed values, keyed by the failed schema keyword or check. */
@@ -160,6 +163,8 @@ const constraintTextByKeyword: Readonly<Record<string, (bound: string) => string
   operator: (operator) => `, but the operator ${operator} takes no values`,
   serviceType: (type) => `, which a Service of type ${type} cannot have`,
   limit: (limit) => `, which is more than its limit of ${limit}`,
+  bothZero: () => ", and so is maxSurge",
+  neitherZero: (maxUnavailable) => `, which a DaemonSet allows only if maxUnavailable is 0, not ${maxUnavailable}`,
   pattern: (pattern) => `, which does not match ${pattern}`,
   minProperties: (min) => `, and needs ${min} or more keys`,
   maxProperties: (max) => `, and takes no more than ${max} keys`,
@@ -177,10 +182,8 @@ function describeClashWithLiveItem(snapshot: Snapshot, path: FieldPath, name: st
   const itemPath = path.slice(0, -1);
   const { owners, descendantOwners } = findOwners(live.live, itemPath, kind.type);
   const ownerEntries = [...owners, ...descendantOwners.map(({ owner }) => owner)].map(({ entry }) => entry);
-  const ownerNames = nameOwners(
-    snapshot,
-    ownerEntries.filter((entry) => !applier.decided || !isApplyEntryOf(applier.manager, entry)),
-  );
-  const ownerClause = ownerNames === "" ? "" : ownerNames === "this file" ? " (an older apply set it)" : ` (${ownerNames} set it)`;
+  const otherEntries = ownerEntries.filter((entry) => !applier.decided || !isApplyEntryOf(applier.manager, entry));
+  const setter = otherEntries.every((entry) => isOwnEntry(snapshot, entry)) ? "an older apply" : nameOwners(snapshot, otherEntries);
+  const ownerClause = otherEntries.length === 0 ? "" : ` (${setter} set it)`;
   return `${shortenPath(itemPath)} stays beside your new one${ownerClause}, and both are named ${name}`;
 }

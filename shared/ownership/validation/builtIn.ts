@@ -43,6 +43,8 @@ import {
   validateStorageRequest,
   validateWebhookService,
 } from "./otherKinds.ts";
+import { refuseNegativeQuantities } from "./quantities.ts";
+import { validateDaemonSetStrategy, validateDeploymentStrategy } from "./rollingUpdates.ts";
 import {
   validateCompletions,
   validateContainerNames,
@@ -129,7 +131,16 @@ const validatorsByStruct: ReadonlyMap<string, readonly Validator[]> = new Map<st
   ["api.core.ServiceSpec", [validateServicePorts, validateServiceType]],
   ["api.core.ConfigMap", [validateDataKeys]],
   ["api.core.Secret", [validateDataKeys]],
-  ["api.core.Container", [requireUniqueNames("ports"), validateRequests]],
+  [
+    "api.core.Container",
+    [
+      requireUniqueNames("ports"),
+      refuseNegativeQuantities("resources", "limits"),
+      refuseNegativeQuantities("resources", "requests"),
+      validateRequests,
+    ],
+  ],
+  ["api.core.ResourceQuotaSpec", [refuseNegativeQuantities("hard")]],
   ["api.core.Pod", [validateVolumeMounts("spec")]],
   ["api.core.PodSpec", [validateContainerNames, validateHostPorts]],
   ...["apps.Deployment", "apps.ReplicaSet", "apps.StatefulSet", "apps.DaemonSet", "core.ReplicationController"].map(
@@ -138,6 +149,8 @@ const validatorsByStruct: ReadonlyMap<string, readonly Validator[]> = new Map<st
       [validateSelector, validateRestartPolicy(["Always"]), validateVolumeMounts("template", "spec")],
     ],
   ),
+  ["api.apps.DeploymentStrategy", [validateDeploymentStrategy]],
+  ["api.apps.DaemonSetUpdateStrategy", [validateDaemonSetStrategy]],
   ["api.batch.JobSpec", [validateRestartPolicy(["OnFailure", "Never"]), validateVolumeMounts("template", "spec"), validateCompletions]],
   ["api.batch.CronJobSpec", [validateSchedule]],
   ["api.autoscaling.HorizontalPodAutoscalerSpec", [validateReplicaRange]],

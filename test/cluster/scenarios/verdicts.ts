@@ -7,6 +7,8 @@ const claims =
 
 type Base =
   | "deployment"
+  | "daemonSet"
+  | "quota"
   | "service"
   | "database"
   | "stateless"
@@ -21,6 +23,8 @@ type Base =
 
 export const manifests: Readonly<Record<Base, string>> = {
   deployment: `${head("apps/v1", "Deployment")}spec: {replicas: 1, ${pods}}\n`,
+  daemonSet: `${head("apps/v1", "DaemonSet")}spec: {minReadySeconds: 1, ${pods}}\n`,
+  quota: `${head("v1", "ResourceQuota")}spec: {hard: {count/widgets.example.test: 1}}\n`,
   service: `${head("v1", "Service")}spec: {type: ClusterIP, ports: [{name: http, port: 80, targetPort: 80}]}\n`,
   database: `${head("apps/v1", "StatefulSet")}spec: {serviceName: db, podManagementPolicy: Parallel, ${claims}, ${pods}}\n`,
   stateless: `${head("apps/v1", "StatefulSet")}spec: {replicas: 1, ${pods}}\n`,
@@ -47,10 +51,25 @@ export const edits: Readonly<Record<Base, readonly (readonly [from: string, to: 
     ["replicas: 1", "strategy: {type: Recreate, rollingUpdate: {maxSurge: 1}}", invalid],
     ["replicas: 1", 'strategy: {rollingUpdate: {maxSurge: "1"}}', invalid],
     ["replicas: 1", "strategy: {rollingUpdate: {maxSurge: 200%}}"],
+    ["replicas: 1", "strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 0%}}", invalid],
+    ["replicas: 1", "strategy: {rollingUpdate: {maxUnavailable: 0}}"],
+    ["image: a", "image: a, resources: {requests: {cpu: -100m}}", invalid],
+    ["image: a", "image: a, resources: {limits: {memory: -1Gi}}", invalid],
+    ["image: a", 'image: a, resources: {limits: {cpu: "-0"}}'],
     ["containers:", "serviceAccountName: My_Account, containers:", invalid],
     ["labels: {app: a}", "labels: {app: a, a/b/c: d}", invalid],
     ["labels: {app: a}", "labels: {app: a, Example.com/a: d}", invalid],
     ["labels: {app: a}", "labels: {app: a, example.com/A_b.c: d}, annotations: {Example.com/a: d}"],
+  ],
+  daemonSet: [
+    ["minReadySeconds: 1", "updateStrategy: {rollingUpdate: {maxUnavailable: 0}}", invalid],
+    ["minReadySeconds: 1", "updateStrategy: {rollingUpdate: {maxSurge: 1}}", invalid],
+    ["minReadySeconds: 1", "updateStrategy: {rollingUpdate: {maxSurge: 10%, maxUnavailable: 0}}"],
+    ["minReadySeconds: 1", "updateStrategy: {type: OnDelete, rollingUpdate: {maxSurge: 0, maxUnavailable: 0}}"],
+  ],
+  quota: [
+    ["test: 1", "test: -1", invalid],
+    ["test: 1", "test: 0"],
   ],
   service: [
     ["NAME", "verdict.dotted", invalid],

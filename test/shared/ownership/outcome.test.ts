@@ -166,6 +166,16 @@ test.each([
     'spec.template.spec.containers[0].resources.requests: Invalid value: "2": must be less than or equal to cpu limit of 1',
   ],
   [
+    "a negative limit",
+    workload(`containers: [{ ${web}, resources: { limits: { memory: -1.5Gi } } }]`),
+    'spec.template.spec.containers[0].resources.limits[memory]: Invalid value: "-1536Mi": must be greater than or equal to 0',
+  ],
+  [
+    "a rolling update that can make no progress",
+    workload(`containers: [{ ${web} }]`, "strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 0% } }"),
+    'spec.strategy.rollingUpdate.maxUnavailable: Invalid value: "0%": may not be 0 when `maxSurge` is 0',
+  ],
+  [
     "a mount without its volume",
     workload(`containers: [{ ${web}, volumeMounts: [{ name: data, mountPath: /a }] }]`),
     'spec.template.spec.containers[0].volumeMounts[0].name: Not found: "data"',
