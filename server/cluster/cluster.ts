@@ -149,9 +149,9 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
         ? locateResult.answer
         : { state: "unreachable", message: "The kind of the object is not known" };
     },
-    async listObjects(target, resource, signal) {
+    async listObjects(target, resource, namespace, signal) {
       const clientResult = getClient(target);
-      return "problem" in clientResult ? [] : listObjects(clientResult.value.client.connection, resource, signal);
+      return "problem" in clientResult ? clientResult : listObjects(clientResult.value.client.connection, resource, namespace, signal);
     },
     async listHelmReleases(target, signal) {
       const clientResult = getClient(target);

@@ -1,31 +1,30 @@
 /** Lists all objects of a custom resource, such as Argo CD's Applications. */
 import { isMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { isValidPathSegment } from "./apiPaths.ts";
 import type { Connection } from "./connection.ts";
-import type { ListedResource } from "./ports.ts";
+import type { ListedResource, ObjectList } from "./ports.ts";
 
 const [pageSize, maxPages] = [100, 50];
 
-/**
- * Lists a resource's objects, or returns none if the list cannot be read completely. If listing all namespaces is forbidden, lists only
- * `usualNamespace`.
- */
+/** Lists a resource's objects in `namespace`, or else in all namespaces. A partial list is a failure. */
 export async function listObjects(
   connection: Pick<Connection, "get">,
-  { apiVersion, kind, plural, usualNamespace }: ListedResource,
+  { apiVersion, kind, plural }: ListedResource,
+  namespace: string | undefined,
   signal: AbortSignal,
-): Promise<readonly Value[]> {
+): Promise<ObjectList> {
+  if (namespace !== undefined && !isValidPathSegment(namespace)) return { problem: "the namespace is not a valid name" };
+  const namespacePrefix = namespace === undefined ? "" : `namespaces/${encodeURIComponent(namespace)}/`;
   const objects: Value[] = [];
-  let [namespacePrefix, continueToken] = ["", ""];
+  let continueToken = "";
   for (let page = 0; page < maxPages; page++) {
     const response = await connection.get(
       `/apis/${apiVersion}/${namespacePrefix}${plural}?limit=${pageSize}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`,
       signal,
     );
-    if (response.state === "denied" && page === 0) {
-      namespacePrefix = `namespaces/${usualNamespace}/`;
-      continue;
-    }
-    if (response.state !== "ok") return [];
+    if (response.state === "notFound" && page === 0) return { objects };
+    if (response.state === "denied") return { problem: response.message, isDenied: true };
+    if (response.state !== "ok") return { problem: signal.aborted ? "it took too long" : response.message };
     for (const item of listAt(response.body, "items").filter(isMap)) {
       const metadata = item.get("metadata");
       const trimmedMetadata = new Map([...(isMap(metadata) ? metadata : [])].filter(([name]) => name !== "managedFields"));
@@ -39,7 +38,7 @@ export async function listObjects(
       );
     }
     continueToken = stringAt(response.body, "metadata", "continue") ?? "";
-    if (continueToken === "") return objects;
+    if (continueToken === "") return { objects };
   }
-  return [];
+  return { problem: `there are more than ${pageSize * maxPages}` };
 }

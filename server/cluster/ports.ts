@@ -177,6 +177,15 @@ export interface ListedResource {
   readonly usualNamespace: string;
 }
 
+/** The complete list of a resource's objects, or why it could not be read. */
+export type ObjectList = { readonly objects: readonly Value[] } | ListFailure;
+
+export interface ListFailure {
+  readonly problem: string;
+  /** Set if the user lacks permission, so that listing a single namespace may still work. */
+  readonly isDenied?: true;
+}
+
 export interface Cluster {
   /** Resolves a target from the kubeconfig alone, without sending a request or running a program. */
   describe(target: ClusterTarget): TargetDescription;
@@ -210,8 +219,8 @@ export interface Cluster {
   ): Promise<ReleaseObjects>;
   /** Reads a Helm release from its Secret in `release.namespace`. Call only at the user's request. */
   readStoredRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<ReleaseAnswer>;
-  /** Returns the metadata and spec of every object of a resource, or nothing if the list cannot be read completely. */
-  listObjects(target: ClusterTarget, resource: ListedResource, signal: AbortSignal): Promise<readonly Value[]>;
+  /** Lists the metadata and spec of a resource's objects in `namespace`, or else in all. A resource that is not served has none. */
+  listObjects(target: ClusterTarget, resource: ListedResource, namespace: string | undefined, signal: AbortSignal): Promise<ObjectList>;
   /** Invalidates cached discovery and schemas. */
   refresh(): void;
   dispose(): void;

@@ -114,9 +114,9 @@ export function createConsent({ connected: initialIdentities, onQuery, ...option
         const { target, refusal } = checkConsent(cluster, requestedTarget);
         return refusal ?? cluster.dryRun(target, key, request, signal);
       },
-      async listObjects(requestedTarget, resource, signal) {
-        const { target } = checkConsent(cluster, requestedTarget);
-        return target === undefined ? [] : cluster.listObjects(target, resource, signal);
+      async listObjects(requestedTarget, resource, namespace, signal) {
+        const { target, refusal } = checkConsent(cluster, requestedTarget);
+        return target === undefined ? { problem: refusal.message } : cluster.listObjects(target, resource, namespace, signal);
       },
       async listHelmReleases(requestedTarget, signal) {
         const { target } = checkConsent(cluster, requestedTarget);

@@ -3,14 +3,16 @@
  */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { ClusterTarget, ListedResource } from "../cluster/ports.ts";
+import type { ClusterTarget, ListedResource, ObjectList } from "../cluster/ports.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import type { Clusters } from "./clusters.ts";
 
 export interface ObjectLists {
-  /** Lists the objects from the cluster, waiting for the response. */
-  read(target: ClusterTarget, resource: ListedResource): Promise<readonly Value[]>;
-  /** Returns the cached list, and refreshes it in the background if it is too old. */
+  /** Lists the objects in `namespace`, or else in all namespaces, waiting for the response. */
+  read(target: ClusterTarget, resource: ListedResource, namespace: string | undefined): Promise<ObjectList>;
+  /** Returns the objects that the user may list: those of all namespaces, or else of the usual one. None after a failure. */
+  search(target: ClusterTarget, resource: ListedResource): Promise<readonly Value[]>;
+  /** Returns the cached result of `search`, and refreshes it in the background if it is too old. */
   peek(target: ClusterTarget, resource: ListedResource): Promise<readonly Value[]>;
 }
 
@@ -18,10 +20,24 @@ const [maxAgeMs, timeoutMs, maxLists] = [5 * 60_000, 30_000, 8];
 
 export function createObjectLists(clusters: Clusters, now: () => number, onChange: () => void): ObjectLists {
   const listCache = createLruCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>(maxLists);
-  const read: ObjectLists["read"] = async (target, resource) =>
-    (await (await clusters.loadAllowed())?.listObjects(target, resource, AbortSignal.timeout(timeoutMs)).catch(() => [])) ?? [];
+
+  async function read(target: ClusterTarget, resource: ListedResource, namespace: string | undefined): Promise<ObjectList> {
+    const cluster = await clusters.loadAllowed();
+    if (cluster === undefined) return { problem: "no cluster is connected" };
+    return cluster
+      .listObjects(target, resource, namespace, AbortSignal.timeout(timeoutMs))
+      .catch(() => ({ problem: "the request failed" }));
+  }
+
+  async function search(target: ClusterTarget, resource: ListedResource): Promise<readonly Value[]> {
+    const clusterList = await read(target, resource, undefined);
+    const list = "problem" in clusterList && clusterList.isDenied ? await read(target, resource, resource.usualNamespace) : clusterList;
+    return "problem" in list ? [] : list.objects;
+  }
+
   return {
     read,
+    search,
     async peek(target, resource) {
       const resolvedTarget = await clusters.resolveTarget(target);
       if ("problem" in resolvedTarget || !resolvedTarget.connected) return [];
@@ -29,7 +45,7 @@ export function createObjectLists(clusters: Clusters, now: () => number, onChang
       const { objects = [], readAt = Number.NEGATIVE_INFINITY } = listCache.get(cacheKey) ?? {};
       if (now() - readAt < maxAgeMs) return objects;
       listCache.set(cacheKey, { objects, readAt: now() });
-      void read(target, resource).then((freshObjects) => {
+      void search(target, resource).then((freshObjects) => {
         listCache.set(cacheKey, { objects: freshObjects, readAt: now() });
         if (!equalValues(freshObjects, objects)) onChange();
       });

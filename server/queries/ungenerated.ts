@@ -1,18 +1,19 @@
 /** Plans the deletion of the live objects that a generator, such as an ApplicationSet, owns and no longer generates. */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { resolveNamespace } from "../../shared/ownership/sentObject.ts";
 import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import { followCascades, readInRounds } from "../analysis/cascade.ts";
 import { joinRemovals } from "../analysis/pruning.ts";
 import type { Removal } from "../analysis/removalFindings.ts";
-import type { ClusterTarget, ListedResource, ObjectKey } from "../cluster/ports.ts";
+import type { ClusterTarget, ListedResource, ObjectKey, ObjectList } from "../cluster/ports.ts";
 import { getOrCompute } from "../common/maps.ts";
+import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
 import { discoveries, hasCascade } from "../deployers/registry.ts";
 import { getTargetId } from "../documents/targets.ts";
 import { getIndexKey } from "../files/indexedFile.ts";
 import { readObjectKey } from "../live/liveStore.ts";
-import type { ObjectLists } from "../live/objectLists.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { planRemovals, toDeletionGap } from "../plan/planDeletions.ts";
@@ -23,27 +24,33 @@ export type UngeneratedQueries = Pick<Session, "planUngenerated">;
 
 export function createUngeneratedQueries(context: QueryContext): UngeneratedQueries {
   const { live } = context.sources;
-  const objectListCache = new Map<string, ReturnType<ObjectLists["read"]>>();
+  const objectListCache = new Map<string, Promise<ObjectList>>();
 
-  /** Lists the live objects that `owner` owns. Objects saved in files take precedence, since the cluster's list omits their status. */
+  /**
+   * Lists the live objects that `owner` owns, and why the cluster could not be listed, if so. Objects saved in files take precedence, since
+   * the cluster's list omits their status.
+   */
   async function listOwnedObjects(
     target: ClusterTarget,
     resource: ListedResource,
     owner: Value,
     key: ObjectKey,
-  ): Promise<readonly Value[]> {
+  ): Promise<{ readonly objects: readonly Value[]; readonly problem: string | undefined }> {
     const isOwned = (object: Value): boolean =>
       stringAt(object, "kind") === resource.kind &&
       isOwnedBy(object, owner) &&
       (key.namespace === undefined || stringAt(object, "metadata", "namespace") === key.namespace);
-    const clusterObjects = await getOrCompute(objectListCache, `${getTargetId(target)} ${resource.plural}`, () =>
-      context.objectLists.read(target, resource),
+    // Kubernetes lets a namespaced object own only objects in its own namespace.
+    const list = await getOrCompute(objectListCache, `${getTargetId(target)} ${resource.plural} ${key.namespace ?? ""}`, () =>
+      context.objectLists.read(target, resource, key.namespace),
     );
+    const clusterObjects = "problem" in list ? [] : list.objects;
     const savedObjects = live
       .findSaved(target, key.name, isOwned)
       .flatMap((savedKey) => getCurrentObject(live.answer(target, savedKey)) ?? []);
     const objectsByKey = new Map([...clusterObjects.filter(isOwned), ...savedObjects].map((object) => [getIndexKey(object), object]));
-    return [...objectsByKey.values()].filter((object) => stringAt(object, "metadata", "deletionTimestamp") === undefined);
+    const objects = [...objectsByKey.values()].filter((object) => stringAt(object, "metadata", "deletionTimestamp") === undefined);
+    return { objects, problem: "problem" in list ? list.problem : undefined };
   }
 
   return {
@@ -53,17 +60,28 @@ export function createUngeneratedQueries(context: QueryContext): UngeneratedQuer
       const planContext = createPlanContext(context);
       const generatorFile = planContext.fileAt(file, text);
       const { target } = generatorFile;
-      const ownedObjects = await listOwnedObjects(target, resource, value, {
-        ...planned.object,
-        namespace: planned.object.namespace ?? target.namespace,
-      });
-      if (ownedObjects.length === 0) return undefined;
+      const policy = generator.prunePolicy(value);
+      const liveSource = planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
+      const namespace = planned.object.namespace ?? (liveSource && resolveNamespace(liveSource)) ?? target.namespace;
+      const { objects: ownedObjects, problem } = await listOwnedObjects(target, resource, value, { ...planned.object, namespace });
+      const findListingGap = (): NotCheckedReason | undefined => {
+        // A generator without a live object either owns nothing or is itself reported as not checked.
+        if (problem === undefined || liveSource === undefined || policy.keptBecause !== undefined) return undefined;
+        const subject = `the ${resource.kind}s of ${policy.unit}`;
+        if (liveSource.from === "file")
+          return ownedObjects.length > 0 ? undefined : { reason: `none of ${subject} is saved`, nextStep: "Save them too" };
+        return {
+          reason: `${subject} could not be listed: ${problem}`,
+          nextStep: `Check that kubectl can list ${resource.plural} in ${namespace ?? "all namespaces"}`,
+        };
+      };
+      const listingGap = findListingGap();
+      if (ownedObjects.length === 0 && listingGap === undefined) return undefined;
       const ungeneratedObjects = await generator.findUngenerated(value, ownedObjects, await context.files.index.getRepository(file));
       const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
       const certainKeys = ungeneratedObjects.certain.map(readObjectKey);
       await fetchLiveObjects(certainKeys);
 
-      const policy = generator.prunePolicy(value);
       const uncertainKeys = ungeneratedObjects.possible.map(readObjectKey);
       const removals = certainKeys.flatMap((key): readonly Removal[] => {
         const liveAnswer = live.answer(target, key);
@@ -97,7 +115,7 @@ export function createUngeneratedQueries(context: QueryContext): UngeneratedQuer
       const allRemovals = joinRemovals(
         removals,
         findCascades(),
-        uncertainKeys.length > 0 && policy.keptBecause === undefined ? uncertaintyGap : undefined,
+        listingGap ?? (uncertainKeys.length > 0 && policy.keptBecause === undefined ? uncertaintyGap : undefined),
       );
       if (removals.length === 0 && allRemovals.gap === undefined) return undefined;
       const texts = new Map([[file, text]]);

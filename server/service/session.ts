@@ -388,7 +388,7 @@ export function createSession(options: SessionOptions): Session {
       diskScanner.scan([]);
       return uri;
     },
-    listLiveObjects: (file, resource) => objectLists.read(targets.resolve(file, disk.getRules(file)), resource),
+    listLiveObjects: (file, resource) => objectLists.search(targets.resolve(file, disk.getRules(file)), resource),
     createService() {
       const { settings, contexts, ...remainingConfig } = getConfig();
       const { connected: _, cluster: __, renderings: ___, openService, ...inheritedOptions } = options;

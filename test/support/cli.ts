@@ -19,6 +19,8 @@ export async function cli(
     cwd?: string;
     stdin?: string;
     cluster?: ClusterAnswer | Readonly<Record<string, ClusterAnswer>>;
+    /** The whole cluster, instead of `cluster`. */
+    client?: Cluster;
     terminal?: boolean;
     variables?: Readonly<Record<string, string>>;
   } = {},
@@ -37,6 +39,7 @@ export async function cli(
     stdin: async () => Buffer.from(world.stdin ?? ""),
     now: () => Date.parse("2026-11-30T12:00:00Z"),
     cluster: async () => {
+      if (world.client !== undefined) return world.client;
       if (world.cluster === undefined) throw new Error("no cluster was to be asked");
       return answering(world.cluster);
     },

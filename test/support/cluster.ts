@@ -81,7 +81,7 @@ export function createFakeCluster(namespaces: Readonly<Record<string, "missing" 
     prioritize: () => undefined,
     watch: () => () => undefined,
     dryRun: async () => ({ state: "off", message: "not played" }),
-    listObjects: async () => [],
+    listObjects: async () => ({ objects: [] }),
     listHelmReleases: async () => [],
     findReleaseObjects: async () => ({ objects: [], unlistedKinds: [] }),
     readStoredRelease: async () => ({ problem: "not played" }),

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { Capabilities, ClusterAnswer, ClusterKind, ReleaseObjects } from "../../cluster/ports.ts";
+import type { Capabilities, ClusterAnswer, ClusterKind, ListedResource, ListFailure, ReleaseObjects } from "../../cluster/ports.ts";
 
 export interface SavedCluster {
   context: string;
@@ -15,7 +15,10 @@ export interface SavedCluster {
   readonly objects: Map<string, SavedAnswer>;
   readonly kinds: Map<string, Omit<ClusterKind, "type"> & { readonly type: ClusterKind["type"] | "bundled" }>;
   readonly releases: Map<string, ReleaseObjects>;
+  /** The complete lists, keyed by `toListId`. */
   readonly lists: Map<string, readonly Value[]>;
+  /** Absent in older files, which hold an empty list instead of a failure. */
+  readonly listFailures?: Map<string, ListFailure>;
 }
 
 type LiveAnswer = Extract<ClusterAnswer, { readonly state: "live" }>;
@@ -64,4 +67,8 @@ function jsonReviver(_key: string, value: { readonly $map?: [string, unknown][];
 
 export function toRequestId(...parts: readonly string[]): string {
   return parts.join(" ");
+}
+
+export function toListId({ apiVersion, kind }: ListedResource, namespace: string | undefined): string {
+  return toRequestId(apiVersion, kind, ...(namespace === undefined ? [] : [namespace]));
 }

@@ -4,7 +4,7 @@ import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Atom, SchemaType, TypeRef } from "../../../shared/schema/model.ts";
 import type { Cluster, ClusterTarget } from "../../cluster/ports.ts";
-import { type SavedCluster, toRequestId } from "./format.ts";
+import { type SavedCluster, toListId, toRequestId } from "./format.ts";
 
 export interface Recorder {
   readonly saved: SavedCluster;
@@ -17,7 +17,7 @@ const maskWithoutDigest = (object: Value): Value => maskSecret(object, () => "")
 
 /** Creates a recorder of cluster responses. `namespace` is the value of `--namespace`. */
 export function createRecorder(namespace: string | undefined): Recorder {
-  const saved: SavedCluster = {
+  const saved: Required<SavedCluster> = {
     context: "",
     namespace: "default",
     capabilities: {},
@@ -26,6 +26,7 @@ export function createRecorder(namespace: string | undefined): Recorder {
     kinds: new Map(),
     releases: new Map(),
     lists: new Map(),
+    listFailures: new Map(),
   };
   const contexts = new Set<string>();
 
@@ -72,10 +73,12 @@ export function createRecorder(namespace: string | undefined): Recorder {
       saved.releases.set(toRequestId(release.namespace, release.name), releaseObjects);
       return releaseObjects;
     },
-    async listObjects(target, resource, signal) {
-      const listedObjects = await cluster.listObjects(target, resource, signal);
-      saved.lists.set(toRequestId(resource.apiVersion, resource.kind), listedObjects.map(maskWithoutDigest));
-      return listedObjects;
+    async listObjects(target, resource, listedNamespace, signal) {
+      const list = await cluster.listObjects(target, resource, listedNamespace, signal);
+      const id = toListId(resource, listedNamespace);
+      if ("problem" in list) saved.listFailures.set(id, list);
+      else saved.lists.set(id, list.objects.map(maskWithoutDigest));
+      return list;
     },
   });
   return { saved, contexts, wrap };

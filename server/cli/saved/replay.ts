@@ -1,9 +1,9 @@
 /** A `Cluster` that replays the responses recorded by `save`, so that the same code produces the same plan offline. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import type { Cluster } from "../../cluster/ports.ts";
+import type { Cluster, ListedResource, ObjectList } from "../../cluster/ports.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
-import { type SavedCluster, toRequestId } from "./format.ts";
+import { type SavedCluster, toListId, toRequestId } from "./format.ts";
 
 export function replayCluster(savedCluster: SavedCluster, file: string): Cluster {
   const { context } = savedCluster;
@@ -29,9 +29,7 @@ export function replayCluster(savedCluster: SavedCluster, file: string): Cluster
     getCapabilities: async () => savedCluster.capabilities,
     findReleaseObjects: async (_target, { namespace, name }) =>
       savedCluster.releases.get(toRequestId(namespace, name)) ?? { problem: notSavedMessage },
-    listObjects: async (_target, { apiVersion, kind }) =>
-      savedCluster.lists.get(toRequestId(apiVersion, kind)) ??
-      savedCluster.items.filter((item) => stringAt(item, "apiVersion") === apiVersion && stringAt(item, "kind") === kind),
+    listObjects: async (_target, resource, namespace) => findSavedList(savedCluster, resource, namespace) ?? { problem: notSavedMessage },
     findKindByName: async () => undefined,
     listHelmReleases: async () => [],
     readStoredRelease: async () => ({ problem: notSavedMessage }),
@@ -41,6 +39,24 @@ export function replayCluster(savedCluster: SavedCluster, file: string): Cluster
     refresh: noop,
     dispose: noop,
   };
+}
+
+function findSavedList(
+  { lists, listFailures, items }: SavedCluster,
+  resource: ListedResource,
+  namespace: string | undefined,
+): ObjectList | undefined {
+  const id = toListId(resource, namespace);
+  const savedObjects = lists.get(id);
+  const savedList = savedObjects === undefined ? listFailures?.get(id) : { objects: savedObjects };
+  if (savedList !== undefined) return savedList;
+  if (namespace === undefined)
+    return {
+      objects: items.filter((item) => stringAt(item, "apiVersion") === resource.apiVersion && stringAt(item, "kind") === resource.kind),
+    };
+  // An older file has one list, which may have failed or cover one namespace. It is known to be complete only for namespaces that it holds.
+  const objects = lists.get(toListId(resource, undefined))?.filter((object) => stringAt(object, "metadata", "namespace") === namespace);
+  return objects?.length ? { objects } : undefined;
 }
 
 /**
