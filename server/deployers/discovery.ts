@@ -8,7 +8,7 @@ import type { BuildOverrides } from "../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
 import type { RemoteSource } from "../sources/model.ts";
-import type { ReleaseRequest } from "./applyUnit.ts";
+import type { ApplyUnit, ReleaseRequest } from "./applyUnit.ts";
 
 export interface UnitDiscovery extends DeclarationReader {
   /** Whether `render` takes this declaration. */
@@ -25,6 +25,9 @@ export interface UnitDiscovery extends DeclarationReader {
 }
 
 export interface ObjectGenerator {
+  readonly tool: ApplyUnit["tool"];
+  /** The next step for a user who needs to know what is generated, where that cannot be predicted. */
+  readonly previewAdvice: string;
   accepts(object: Value): boolean;
   /** Returns those of the generator's live owned objects that it no longer generates. */
   findUngenerated(generator: Value, ownedObjects: readonly Value[], repository: Repository): Promise<UngeneratedObjects>;

@@ -3,7 +3,7 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { argoApplication } from "./argo/application.ts";
 import type { CascadingDeletion, Deployer, DeployerConfig } from "./deployer.ts";
-import type { UnitDiscovery } from "./discovery.ts";
+import type { ObjectGenerator, UnitDiscovery } from "./discovery.ts";
 import { fluxHelmRelease } from "./flux/helmRelease.ts";
 import { fluxKustomization } from "./flux/kustomization.ts";
 import { helmCommand } from "./helm/command.ts";
@@ -19,6 +19,10 @@ export const discoveries: readonly UnitDiscovery[] = [...deployers.flatMap(({ di
 export function findDeployer({ controller, release }: DeployerConfig): Deployer | undefined {
   if (controller === undefined) return release && helmCommand;
   return deployers.find(({ kind }) => kind === (stringAt(controller.value, "kind") ?? ""));
+}
+
+export function findGenerator(object: Value): ObjectGenerator | undefined {
+  return discoveries.find(({ generator }) => generator?.accepts(object))?.generator;
 }
 
 /** Returns the objects that are deleted along with a live deployer object; undefined if there are none. */

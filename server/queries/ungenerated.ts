@@ -110,7 +110,7 @@ export function createUngeneratedQueries(context: QueryContext): UngeneratedQuer
       await readInRounds(() => findCascades().keys, fetchLiveObjects);
       const uncertaintyGap = {
         reason: `${policy.unit} may no longer generate ${formatList(uncertainKeys.map(formatObjectKey))}`,
-        nextStep: 'Compare with "argocd appset generate"',
+        nextStep: generator.previewAdvice,
       };
       const allRemovals = joinRemovals(
         removals,

@@ -5,7 +5,7 @@
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { listDeployerObjects } from "../catalog/deployerObjects.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { discoveries } from "../deployers/registry.ts";
+import { findGenerator } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import type { Planner } from "./planSelection.ts";
@@ -33,9 +33,10 @@ export async function planGenerators(
     const plannedGenerator = plannedGenerators.find(
       ({ object }) => object.kind === kind && object.name === name && (namespace === undefined || object.namespace === namespace),
     );
-    if (plannedGenerator === undefined) continue;
+    const tool = findGenerator(value)?.tool;
+    if (plannedGenerator === undefined || tool === undefined) continue;
     const source = { kind: "files", files: [file] } as const;
-    const unit: ApplyUnit = { id: `argo:${key}@${parent.id}`, name, tool: "argo", source, declaredAt: { file, range } };
+    const unit: ApplyUnit = { id: `${tool}:${key}@${parent.id}`, name, tool, source, declaredAt: { file, range } };
     const deletionPlan = await getSession().planUngenerated({ unit, generator, planned: plannedGenerator }, options);
     if (deletionPlan !== undefined) plans.push(deletionPlan);
   }
@@ -44,5 +45,5 @@ export async function planGenerators(
 
 function isAppliedGenerator({ object: { apiVersion, kind }, action }: PlannedObject): boolean {
   const typeMeta = new Map(Object.entries({ apiVersion, kind }));
-  return action !== "delete" && discoveries.some(({ generator }) => generator?.accepts(typeMeta));
+  return action !== "delete" && findGenerator(typeMeta) !== undefined;
 }

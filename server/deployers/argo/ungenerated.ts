@@ -10,6 +10,8 @@ import { findNoDeleteSyncPolicy } from "./cascade.ts";
 import { listSources } from "./source.ts";
 
 export const applicationSetGenerator: ObjectGenerator = {
+  tool: "argo",
+  previewAdvice: 'Compare with "argocd appset generate"',
   accepts: (object) => isKind(object, "argoproj.io", "ApplicationSet"),
   findUngenerated,
   prunePolicy(applicationSet): PrunePolicy {
