@@ -3,7 +3,7 @@
 import { difference, intersection, isEmpty } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { describeRemovals, findPossibleResets } from "../../shared/ownership/droppedFields.ts";
-import { getOutcome, isRecreated } from "../../shared/ownership/outcome.ts";
+import { getOutcome, isRecreated, type Outcome } from "../../shared/ownership/outcome.ts";
 import { findOwnEntry, listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingDemandedKey } from "../../shared/ownership/unknownInputs.ts";
@@ -16,7 +16,9 @@ import { reportsFailure } from "../rules/check.ts";
 /** Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of the document. */
 export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, hasError: boolean): ObjectOutcome {
   const { applier, live, kind } = snapshot;
-  const outcome = getOutcome(snapshot);
+  const schemaGap = findSchemaGap(snapshot);
+  const outcome: Outcome =
+    schemaGap === undefined ? getOutcome(snapshot) : { verdict: "undecided", serverMessage: undefined, uncertain: [schemaGap.reason] };
   // Without a live object to compare with, the only verdict that can be predicted is that the API server rejects the manifest.
   const isVerdictKnown = outcome.verdict === "refused" || live.state === "live" || live.state === "absent";
   const verdict = isVerdictKnown && isFullyParsed ? outcome.verdict : undefined;
@@ -37,8 +39,20 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],
-    ...(action === "notChecked" && { notChecked: explainNotChecked(snapshot, outcome.uncertain) }),
+    ...(action === "notChecked" && { notChecked: schemaGap ?? explainNotChecked(snapshot, outcome.uncertain) }),
     ...(release && { release: { ...release, ...(possibleReset !== undefined && { mayReset: possibleReset }) } }),
+  };
+}
+
+/** A change that was judged only by the chart's `crds/` proves nothing: an upgrade leaves the cluster's CRD as it is, which may be older. */
+function findSchemaGap(snapshot: Snapshot): NotCheckedReason | undefined {
+  const { renderFacts, kind, live, object } = snapshot;
+  const keepsLiveCrd = renderFacts?.crdOnUpgrade === "skip" || renderFacts?.crdOnUpgrade === "create";
+  if (!keepsLiveCrd || kind.schemaSource === "server" || live.state !== "live" || live.source.from !== "cluster") return undefined;
+  if (getOutcome(snapshot).verdict !== "changes") return undefined;
+  return {
+    reason: `the cluster's schema of ${object.kind} could not be read, and may be older than the chart's crds/`,
+    nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works`,
   };
 }
 
