@@ -7,7 +7,7 @@ import { maxSelectors, parseJsonPointer } from "../fieldSelectors.ts";
 
 interface IgnoredFields {
   readonly selectors: readonly FieldSelector[];
-  /** True if a rule has the empty JSON pointer, which ignores the whole object. */
+  /** True if a rule that certainly matches has the empty JSON pointer, which ignores the whole object. */
   readonly isWholeObject: boolean;
   /** False where a rule that may concern the object could not be evaluated. */
   readonly isComplete: boolean;
@@ -24,7 +24,8 @@ export function selectIgnoredFields(rules: readonly Value[], request: ApplyReque
     .map(parseJsonPointer)
     .filter((selector) => selector !== undefined);
   const isEvaluated = rules.length <= maxSelectors && candidateRules.every(({ checks }) => !checks.includes(undefined));
-  return { selectors, isWholeObject: pointers.includes(""), isComplete: isEvaluated && selectors.length === pointers.length };
+  const isWholeObject = candidateRules.some(({ rule, checks }) => !checks.includes(undefined) && stringsAt(rule, "paths").includes(""));
+  return { selectors, isWholeObject, isComplete: isEvaluated && selectors.length === pointers.length };
 }
 
 /** Evaluates each condition of an ignore rule's `target` against the object. A condition that cannot be evaluated yields undefined. */

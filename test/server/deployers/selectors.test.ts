@@ -27,3 +27,12 @@ test.each([
   const selected = selectIgnoredFields([rule], { manifest, live: undefined });
   expect([selected.selectors.length, selected.isComplete]).toEqual([length, isComplete]);
 });
+
+test.each([
+  ["tier=web", { isWholeObject: true }],
+  ["tier>1", { isWholeObject: false, isComplete: false }],
+])("a rule for whole objects with the selector %s", (labelSelector, expected) => {
+  const manifest = objectOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {tier: web}}");
+  const rule = parseJson(JSON.stringify({ paths: [""], target: { labelSelector } })).value ?? null;
+  expect(selectIgnoredFields([rule], { manifest, live: undefined })).toMatchObject(expected);
+});
