@@ -80,3 +80,57 @@ spec: {interval: 1h, install: ${install}, chart: {spec: {chart: ./chart, sourceR
   const { actions } = await project.check("-f release.yaml");
   expect([actions[nameCrd(project, "lamps")], actions["Lamp one"]]).toEqual(isCreated ? ["create", "create"] : [undefined, "notChecked"]);
 });
+
+test("Flux's upgrade.crds decides about a new CRD and a new field", { timeout: 120_000 }, async () => {
+  const project = await createChart("helm3");
+  const { namespace, write } = project;
+  await project.helm("install shop chart");
+  await waitForCrd(cluster, `lamps.${namespace}.test`);
+  write(".git/config", "");
+  write("chart/crds/lamps.yaml", define(project, "Lamp").replace("color:", "shade:"));
+  write("chart/templates/lamp.yaml", `apiVersion: ${namespace}.test/v1\nkind: Lamp\nmetadata: {name: one}\nshade: dark\n`);
+  write("chart/crds/fans.yaml", define(project, "Fan"));
+  write("chart/templates/fan.yaml", `apiVersion: ${namespace}.test/v1\nkind: Fan\nmetadata: {name: one}\ncolor: red\n`);
+  async function plan(upgrade: string) {
+    write(
+      "release.yaml",
+      `apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: shop, namespace: ${namespace}}
+spec: {interval: 1h, upgrade: {serverSideApply: enabled, ${upgrade}}, chart: {spec: {chart: ./chart, sourceRef: {kind: GitRepository, name: flux-system}}}}\n`,
+    );
+    const { actions } = await project.check("-f release.yaml");
+    return [actions[nameCrd(project, "fans")], actions["Fan one"], actions["Lamp one"]];
+  }
+  expect(await plan("")).toEqual([undefined, "fail", "fail"]);
+  expect(await plan("crds: Skip")).toEqual([undefined, "fail", "fail"]);
+  expect(await plan("crds: Create")).toEqual(["create", "create", "fail"]);
+  expect(await plan("crds: CreateReplace")).toEqual(["create", "create", "notChecked"]);
+});
+
+function writeHelmfile({ write, namespace }: HelmProject, defaults: string): void {
+  write(".git/config", "");
+  write("helmfile.yaml", `helmDefaults: {${defaults}}\nreleases:\n- {name: shop, namespace: ${namespace}, chart: ./chart}\n`);
+}
+
+test("helmfile's skipCRDs leaves the CRDs out of a first install", { timeout: 120_000 }, async () => {
+  const project = await createChart("helm4");
+  writeHelmfile(project, "");
+  expect((await project.check("--helmfile helmfile.yaml")).actions).toEqual({
+    [nameCrd(project, "lamps")]: "create",
+    "Lamp one": "create",
+  });
+  writeHelmfile(project, "skipCRDs: true");
+  expect((await project.check("--helmfile helmfile.yaml")).actions).toEqual({ "Lamp one": "notChecked" });
+  expect((await project.tryHelm("upgrade --install shop chart --skip-crds")).code).toBe(1);
+});
+
+test("helmfile's forceConflicts gives no all-clear for a release of Helm 3", { timeout: 120_000 }, async () => {
+  const project = createHelmProject(cluster, "helm4");
+  project.write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+  project.write("chart/templates/settings.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {a: b}\n");
+  await project.helm("install shop chart --create-namespace --server-side=false");
+  expect((await project.tryHelm("upgrade shop chart --force-conflicts")).stderr).toMatch(
+    /forceConflicts enabled when serverSideApply disabled/,
+  );
+  writeHelmfile(project, "forceConflicts: true");
+  expect((await project.check("--helmfile helmfile.yaml")).actions).toEqual({ "ConfigMap settings": "notChecked" });
+});

@@ -31,6 +31,8 @@ function createPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRequest
     createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
     adoption: migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
     advice: { takeOwnership: "Pass --take-ownership", createNamespace: "Pass --create-namespace, or correct its name" },
+    ...(upgradeFlags?.forceConflicts &&
+      method === "helm3" && { unmodelled: ["Helm rejects --force-conflicts if the release was last applied client-side"] }),
   };
 }
 

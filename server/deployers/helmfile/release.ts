@@ -25,11 +25,12 @@ import { restoreStringScalars } from "./writtenText.ts";
 /** Options of `helmDefaults` and releases that are modelled, or that change neither the objects nor how they are applied. */
 const commonOptions: readonly string[] = [
   ...["reuseValues", "skipSchemaValidation", "kubeContext", "createNamespace", "verify", "keyring", "wait", "waitRetries", "waitForJobs"],
-  ...["timeout", "atomic", "rollbackOnFailure", "cleanupOnFail", "historyMax", "skipDeps", "skipRefresh", "skipCRDs", "cascade"],
+  ...["timeout", "atomic", "rollbackOnFailure", "cleanupOnFail", "historyMax", "skipDeps", "skipRefresh", "cascade"],
   ...["deleteWait", "deleteTimeout", "suppressOutputLineRegex", "disableValidation", "disableAutoDetectedKubeVersionForDiff", "diffArgs"],
   ...["insecureSkipTLSVerify", "plainHttp", "syncReleaseLabels", "trackMode", "recreatePods", "helmStuckGrace"],
-  ...["takeOwnership", "forceConflicts"],
+  ...["takeOwnership", "forceConflicts", "serverSide"],
 ];
+const defaultsOptions: readonly string[] = [...commonOptions, "skipCRDs"];
 const releaseOptions: readonly string[] = [
   ...commonOptions,
   ...["name", "namespace", "chart", "chartPath", "version", "values", "secrets", "set", "setString", "installed", "condition", "labels"],
@@ -83,7 +84,7 @@ export async function renderRelease(
       ...parameters.flatMap((item) => item.values),
     ],
     flags: parameters.flatMap(({ flags }) => flags),
-    skipsCrds: getOption("skipCRDs") === true,
+    skipsCrds: valueAt(settings, "helmDefaults", "skipCRDs") === true,
     skipSchemaValidation: getOption("skipSchemaValidation") === true,
     upgradeFlags: {
       createNamespace: getOption("createNamespace") !== false,
@@ -114,7 +115,20 @@ function refuseUnmodelled(releaseEntry: LocatedValue, { isBuildOutput, settings 
   if (installedField?.value === false)
     refuseAt(installedField, "helmfile uninstalls this release if it exists", "Remove the entry once the release is gone");
   refuseUnknownOptions(releaseEntry, "releases", [...releaseOptions, ...templateOptions]);
-  refuseUnknownOptions(fieldAt(settings, "helmDefaults"), "helmDefaults", commonOptions);
+  refuseUnknownOptions(fieldAt(settings, "helmDefaults"), "helmDefaults", defaultsOptions);
+  refuseApplyMethod([fieldAt(releaseEntry, "serverSide"), fieldAt(settings, "helmDefaults", "serverSide")]);
+}
+
+/**
+ * Refuses a `serverSide` other than Helm's default, "auto". The first of `fields` that is set decides, and an unquoted `false` is set.
+ * Counterpart in Go: `resolveServerSideValue`.
+ */
+function refuseApplyMethod(fields: readonly (LocatedValue | undefined)[]): void {
+  const field = fields.find((candidate) => (candidate?.value ?? "") !== "");
+  if (field === undefined || field.value === "auto") return;
+  const text = String(field.value);
+  if (text !== "true" && text !== "false") refuseAt(field, "helmfile rejects this value of serverSide", 'Use "true", "false" or "auto"');
+  refuseAt(field, `serverSide: ${text} is not modelled`, `Check the chart with --helm and --server-side=${text}`);
 }
 
 async function locateChart(
