@@ -24,9 +24,13 @@ export function findArgoCascade(owner: Value): CascadingDeletion | undefined {
       const name = stringAt(entry, "name");
       return name ? { apiVersion: "argoproj.io/v1alpha1", kind: "Application", namespace, name } : [];
     });
+    // The controller cuts off a long list in the status, and records its real length.
+    const isComplete = applicationKeys.length > 0 && applicationKeys.length >= Number(valueAt(owner, "status", "resourcesCount") ?? 0);
     return {
       policy: cascadePolicy,
-      keys: applicationKeys.length > 0 ? applicationKeys : undefined,
+      keys: isComplete ? applicationKeys : undefined,
+      // Applying an Application from another file does not remove its owner reference.
+      ignoresTracking: true,
       deletesObject: (live) => isOwnedBy(live, owner),
     };
   }

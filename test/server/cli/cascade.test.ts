@@ -118,3 +118,40 @@ test.each([
   const found = await check(create("argoproj.io/v1alpha1", "Application", "app", { ...trackedBy("root"), finalizers }, rest), members);
   expect([found.deleted, found.gaps.length]).toEqual([deleted, gapCount]);
 });
+
+const argoFinalizers = ["resources-finalizer.argocd.argoproj.io"];
+const ownedBy = (name: string) => ({ ownerReferences: [{ kind: "ApplicationSet", name }] });
+const generatedObjects = [
+  create(
+    "argoproj.io/v1alpha1",
+    "Application",
+    "app",
+    { ...ownedBy("set"), finalizers: argoFinalizers },
+    {
+      spec: { destination: { name: "in-cluster" } },
+      status: { resources: [{ version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name: "data" }] },
+    },
+  ),
+  create("argoproj.io/v1alpha1", "Application", "moved", ownedBy("other")),
+  create("v1", "PersistentVolumeClaim", "data"),
+];
+const setStatus = { resources: [{ name: "app" }, { name: "moved" }] };
+const createSet = (rest: object, finalizers: readonly string[] = []) =>
+  create("argoproj.io/v1alpha1", "ApplicationSet", "set", { ...trackedBy("root"), finalizers }, { status: setStatus, ...rest });
+const keepingSpec = { spec: { syncPolicy: { applicationsSync: "create-update" } } };
+
+test.each([
+  ["takes its Applications and their resources along", createSet({}), ["data", "set", "app"], 0],
+  ["is garbage-collected despite its policy", createSet(keepingSpec), ["data", "set", "app"], 0],
+  ["keeps them with its policy and the finalizer", createSet(keepingSpec, argoFinalizers), ["set"], 0],
+  ["is a gap without a status", createSet({ status: {} }), ["set"], 1],
+  ["is a gap if its status lists only some", createSet({ status: { ...setStatus, resourcesCount: 3 } }), ["set"], 1],
+])("a deleted ApplicationSet %s", async (_, set, deleted, gapCount) => {
+  const result = await check(set, generatedObjects);
+  expect([result.deleted, result.gaps.length]).toEqual([deleted, gapCount]);
+});
+
+test("an Application that replaces its ApplicationSet in the files keeps its owner reference, and goes", async () => {
+  const files = { "root/app.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: app, namespace: shop}\n" };
+  expect((await check(createSet({}), generatedObjects, files)).deleted).toEqual(["data", "set", "app"]);
+});
