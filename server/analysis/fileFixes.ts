@@ -11,6 +11,7 @@ import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import type { Analysis } from "./analysis.ts";
 import { listObjects } from "./fileObjects.ts";
 import { indexFindings, locateDocumentFindings, locateFix, rangesTouch } from "./locations.ts";
+import { simulateEditsCached } from "./simulationCache.ts";
 
 /** The maximum number of findings whose fixes are listed in one menu. */
 const maxFindingsPerMenu = 50;
@@ -55,7 +56,12 @@ export function listFixesInRange(
     const maxFindings = Math.min(maxFindingsPerMenu, Math.ceil(maxSimulatedChars / document.text.length));
     const findingsInRange = documentFindings.filter((finding) => rangesTouch(finding.range, range)).slice(0, maxFindings);
     for (const target of findingsInRange.length === 0 ? [] : listFixTargets(analysis, file, document, findingsInRange)) {
-      for (const offer of listOffers({ ...target, file: getSavedFile, conflicting: listConflictSnapshots })) {
+      for (const offer of listOffers({
+        ...target,
+        file: getSavedFile,
+        conflicting: listConflictSnapshots,
+        simulate: simulateEditsCached,
+      })) {
         const fix = locateFix(file, document, offer, findingsByKey);
         fixesByKey.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
       }

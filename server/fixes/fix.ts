@@ -15,6 +15,8 @@ export interface FixTarget {
   readonly conflicting?: () => readonly Snapshot[];
   /** The saved file, if a command can refer to it. Commands apply the saved content. */
   readonly file?: () => SavedFile | undefined;
+  /** Replaces `simulateEdits`, so that the caller can cache its results. */
+  readonly simulate?: (snapshot: Snapshot, edits: readonly TextEdit[]) => Snapshot | undefined;
   /** Only a preferred offer is needed, so the fix can skip computing others. */
   readonly preferredOnly?: true;
   /** Only proposals with a `link` are wanted, so a fix that has none need not compute any. */

@@ -19,8 +19,7 @@ import { removeField } from "./removeField.ts";
 import { removeLive } from "./removeLive.ts";
 import { renameField } from "./renameField.ts";
 import { retypeValue } from "./retypeValue.ts";
-import { breaksCreation, causesNewError, resolvesFinding } from "./simulate.ts";
-import { simulateEditsCached } from "./simulationCache.ts";
+import { breaksCreation, causesNewError, resolvesFinding, simulateEdits } from "./simulate.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 
@@ -81,9 +80,9 @@ function rankOffer({ preferred, keepsUserEdit, dropsOthersItems }: Offer): numbe
 type SimulationResult = "ends" | "remains" | "harms";
 
 function simulateOffer(target: FixTarget, offer: Offer): SimulationResult {
-  const { snapshot } = target;
+  const { snapshot, simulate = (before, edits) => simulateEdits([before], edits)?.[0] } = target;
   if (offer.isDeclarationOnly) return "ends";
-  const snapshotAfter = offer.afterCommand?.() ?? simulateEditsCached(snapshot, offer.edits);
+  const snapshotAfter = offer.afterCommand?.() ?? simulate(snapshot, offer.edits);
   if (snapshotAfter === undefined || causesNewError(snapshot, snapshotAfter)) return "harms";
   if (offer.removes !== undefined && breaksCreation(snapshot, snapshotAfter)) return "harms";
   return resolvesFinding(snapshot, snapshotAfter, target) ? "ends" : "remains";

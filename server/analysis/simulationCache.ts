@@ -7,7 +7,7 @@ import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { simulateEdits } from "./simulate.ts";
+import { simulateEdits } from "../fixes/simulate.ts";
 
 /** A finding has few fixes that edit the text. */
 const maxSimulations = 4;
