@@ -25,7 +25,7 @@ export function bundleSchemas(): string {
   for (const file of readdirSync(documents).sort()) {
     if (file.startsWith("index.") || file.startsWith("resources.")) continue;
     const { schema, kinds, problems } = schemaFromOpenApi(readDocument(file));
-    if (problems.length > 0) throw new Error(`${file}: ${problems.join("; ")}`);
+    if (problems.length > 0) throw new Error(`${file}: ${problems.map(({ message }) => message).join("; ")}`);
     for (const [name, atom] of schema.types) atoms.set(name, atom);
     for (const [key, { type }] of kinds) typeOfKind.set(key, type.named as string);
   }

@@ -39,9 +39,11 @@ export function parseApiResponse(
   }
   if (status === 403) return { state: "denied", message: serverMessage ?? `${serverName} answered HTTP 403`, ...failureFields };
   if (status === 404) return { state: "notFound", name: stringAt(value, "details", "name"), message: serverMessage ?? "HTTP 404" };
+  const redactedMessage = `${serverName} answered HTTP ${status}`;
   return {
     state: "unreachable",
-    message: `${serverName} answered HTTP ${status}${serverMessage ? `: ${serverMessage}` : describeRedirect(response)}`,
+    message: `${redactedMessage}${serverMessage ? `: ${serverMessage}` : describeRedirect(response)}`,
+    redactedMessage,
     ...failureFields,
   };
 }

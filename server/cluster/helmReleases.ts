@@ -8,9 +8,8 @@ import { gunzip } from "node:zlib";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, listAt, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import type { Connection } from "./connection.ts";
-import type { SizeLimit, UnsuccessfulAnswer } from "./model.ts";
+import { describeSecretFailure, type SizeLimit, type UnsuccessfulAnswer } from "./model.ts";
 import type { DiscoveredRelease, HelmRelease, ReleaseAnswer, ReleaseQuery, StoredRelease } from "./ports.ts";
-import { describeHttpFailure } from "./restLocation.ts";
 
 const maxListedWorkloads = 500;
 
@@ -72,7 +71,7 @@ export async function readStoredRelease(
 }
 
 function describeListFailure(response: UnsuccessfulAnswer, { name, namespace }: HelmRelease): string {
-  if (response.state !== "denied") return describeHttpFailure(response.message);
+  if (response.state !== "denied") return describeSecretFailure(response);
   return `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`;
 }
 

@@ -33,12 +33,19 @@ export type UnsuccessfulAnswer = Exclude<ApiAnswer, { readonly state: "ok" }>;
 export interface RequestFailure {
   readonly state: "denied" | "signedOut" | "unreachable" | "slow";
   readonly message: string;
+  /** Stands for `message` in an error about a Secret. Set if `message` has text from the server that may quote the object. */
+  readonly redactedMessage?: string;
   /** The HTTP status code; absent if the server did not respond. */
   readonly status?: number;
   /** The Status object that the server sent. */
   readonly body?: Value;
   /** Until this delay has passed, retries fail without sending a request. */
   readonly retryAfterMs?: number;
+}
+
+/** Describes a failed request for a Secret without the server's text, which may quote the Secret's content. */
+export function describeSecretFailure(failure: UnsuccessfulAnswer): string {
+  return ("redactedMessage" in failure ? failure.redactedMessage : undefined) ?? failure.message;
 }
 
 /** The result of an aborted request. */

@@ -198,9 +198,8 @@ function getCacheTtl(documentUrl: string): number {
 /** Discards a schema that the server can't use either, since the server then deduces the kind's types. */
 function discardUnusableSchema({ kinds, problems }: OpenApiSchema, key: string, log: Log | undefined): SchemaType | undefined {
   const type = kinds.get(key);
-  const name = type?.type.named;
-  const problem = problems.find((message) => message.startsWith(`${name}:`) || message.startsWith(`${name}.`));
+  const problem = problems.find(({ definition }) => definition === type?.type.named);
   if (problem === undefined) return type;
-  log?.("warn", `The server's schema of a kind cannot be used: ${problem}`);
+  log?.("warn", `The server's schema of a kind cannot be used: ${problem.message}`);
   return undefined;
 }

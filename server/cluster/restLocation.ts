@@ -4,7 +4,7 @@ import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import type { Discovery } from "./discovery.ts";
-import type { ApiAnswer } from "./model.ts";
+import { type ApiAnswer, describeSecretFailure } from "./model.ts";
 import type { ClusterAnswer, ObjectKey } from "./ports.ts";
 
 /** The kubeconfig context, as reported in results. */
@@ -59,8 +59,7 @@ export async function resolveRestLocation(
 export function toClusterAnswer(response: ApiAnswer, location: RestLocation): ClusterAnswer {
   const { key, source } = location;
   if (response.state === "ok") return toLiveAnswer(response.body, { key, source });
-  // A server error may quote the Secret's content, so drop the details.
-  const message = key.kind === "Secret" && response.state === "unreachable" ? describeHttpFailure(response.message) : response.message;
+  const message = key.kind === "Secret" ? describeSecretFailure(response) : response.message;
   if (response.state === "denied") return { state: "denied", source, message: describeDenial(message, location) };
   if (response.state !== "notFound") return { state: response.state, source, message };
   // A 404 that names the namespace also means that the object is absent.
@@ -94,11 +93,6 @@ function describeDenial(message: string, { key, resource, source }: RestLocation
   if (/ cannot \w+ resource /.test(message)) return message;
   const namespaceSuffix = source.namespace === undefined ? "" : ` in namespace ${source.namespace}`;
   return `get ${resource} "${key.name}"${namespaceSuffix} is not allowed: ${message}`;
-}
-
-/** Cuts an error message off after "HOST answered HTTP 500", dropping the text that the server sent. */
-export function describeHttpFailure(message: string): string {
-  return /^.* answered HTTP \d+/.exec(message)?.[0] ?? message;
 }
 
 /** The result of an aborted read. */

@@ -97,7 +97,7 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
       ...overview,
       ...(verified === undefined
         ? []
-        : [...verified.summary.split(/\n(?!- )/), ...(verified.object === undefined ? verified.details : [])]),
+        : [...splitServerMessage(verified.summary), ...(verified.object === undefined ? verified.details : [])]),
     ],
     captions: [`${isAbsent ? "Does not exist yet" : "Live"}${status?.place ? ` (${status.place})` : ""}`, caption],
     comments: findings.map((finding) => ({ path: finding.path, text: describeFinding(finding, planned) })),
@@ -112,6 +112,11 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
     }),
   );
   return { id, title: formatTitle(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
+}
+
+/** Splits a text that ends in the API server's message. The server lists a manager's conflicts as `- .path`, and they stay on its line. */
+function splitServerMessage(text: string): readonly string[] {
+  return text.split(/\n(?!- )/);
 }
 
 /** Returns the verdict line of a diff. If a dry run contradicts the prediction, the dry run's result wins. */

@@ -18,7 +18,13 @@ export interface OpenApiSchema {
   /** The type of each kind that the document declares, keyed by `toKindKey(apiVersion, kind)`. */
   readonly kinds: ReadonlyMap<string, SchemaType>;
   /** Conversion errors. Any of them makes the server discard the schema of the affected kinds and deduce their types. */
-  readonly problems: readonly string[];
+  readonly problems: readonly SchemaProblem[];
+}
+
+interface SchemaProblem {
+  /** The name of the definition that has the problem. */
+  readonly definition: string;
+  readonly message: string;
 }
 
 /** Converts a whole document as `/openapi/v3/apis/…` serves it. */
@@ -31,9 +37,10 @@ export function schemaFromDefinitions(definitions: Value, preservesUnknownFields
   const types = new Map<string, Atom>();
   const schema: Schema = { types };
   const typesByKindKey = new Map<string, SchemaType>();
-  const problems: string[] = [];
+  const problems: SchemaProblem[] = [];
   for (const [name, definition] of isMap(definitions) ? definitions : []) {
-    const report: ProblemReporter = (steps, message) => problems.push(`${formatSchemaPath([name, ...steps])}: ${message}`);
+    const report: ProblemReporter = (steps, message) =>
+      problems.push({ definition: name, message: `${formatSchemaPath([name, ...steps])}: ${message}` });
     const isMalformed = reportMalformedKeywords(definition, report);
     if (isReference(definition)) continue;
     types.set(

@@ -1,5 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { parseApiResponse } from "../../../server/cluster/answers.ts";
 import { listHelmReleases, readStoredRelease } from "../../../server/cluster/helmReleases.ts";
 import type { ApiAnswer } from "../../../server/cluster/model.ts";
 import type { ReleaseAnswer } from "../../../server/cluster/ports.ts";
@@ -9,6 +10,9 @@ const base64 = (content: string | Buffer): string => Buffer.from(content).toStri
 const packed = (release: unknown): string => base64(base64(gzipSync(JSON.stringify(release))));
 const secret = (release: string, version = 1): object => ({ metadata: { labels: { version: `${version}` } }, data: { release } });
 const secrets = (...items: readonly object[]): ApiAnswer => ({ state: "ok", body: parseJson(JSON.stringify({ items })).value });
+
+const serverError = (message: string): ApiAnswer =>
+  parseApiResponse({ statusCode: 500, headers: {} }, JSON.stringify({ message }), "prod", 100);
 
 async function read(
   answers: readonly ApiAnswer[],
@@ -62,7 +66,8 @@ test.each<[string, ApiAnswer, string | RegExp]>([
     { state: "denied", message: "secrets is forbidden" },
     /^you may not list Secrets in namespace shop, .*"helm get manifest web -n shop"/,
   ],
-  ["quotes a Secret", { state: "unreachable", message: "prod answered HTTP 500: password hunter2", status: 500 }, "prod answered HTTP 500"],
+  ["quotes a Secret", serverError("password hunter2"), "prod answered HTTP 500"],
+  ["quotes a Secret and another server's status", serverError("password hunter2: the webhook answered HTTP 502"), "prod answered HTTP 500"],
 ])("reports a server that %s", async (_, answer, problem) => {
   expect(await read([answer])).toMatchObject({ problem: typeof problem === "string" ? problem : expect.stringMatching(problem) });
 });

@@ -136,7 +136,7 @@ test.each([
   ["no object", 1],
 ])("refused: %s", (_, definition) => {
   const { problems } = schemaFromDefinitions(value({ t: definition }), false);
-  expect(problems).toEqual([expect.stringMatching(/^t: ./)]);
+  expect(problems).toEqual([{ definition: "t", message: expect.stringMatching(/^t: ./) }]);
 });
 
 // Go rejects a whole document that has any of these, anywhere.
@@ -154,7 +154,7 @@ test.each([
   ["a reference", { items: { $ref: "#/x/a%zz" } }, 't.items.$ref: "#/x/a%zz" has a malformed % escape'],
 ])("malformed: %s", (_, definition, problem) => {
   const { problems, schema } = schemaFromDefinitions(value({ t: definition, sound: { type: "string" } }), false);
-  expect(problems[0]).toBe(problem);
+  expect(problems[0]?.message).toBe(problem);
   expect(schema.types.get("t")).toEqual({ scalar: "untyped" });
   expect(schema.types.get("sound")).toEqual({ scalar: "string" });
 });
@@ -177,15 +177,15 @@ test("invalid definitions", () => {
 
 test("a problem names its location", () => {
   const inner = { type: "array", items: { type: "object", additionalProperties: { type: "object", "x-kubernetes-map-type": "loose" } } };
-  expect(schemaFromDefinitions(value({ t: { type: "object", properties: { a: inner } } }), false).problems).toEqual([
-    "t.properties.a.items.additionalProperties: unknown x-kubernetes-map-type",
-  ]);
+  expect(
+    schemaFromDefinitions(value({ t: { type: "object", properties: { a: inner } } }), false).problems.map(({ message }) => message),
+  ).toEqual(["t.properties.a.items.additionalProperties: unknown x-kubernetes-map-type"]);
 });
 
 test("10,000 levels of nesting are an error", () => {
   let schema: Value = new Map([["type", "string"]]);
   for (let i = 0; i < 10_000; i++) schema = new Map<string, Value>([["type", "object"]]).set("properties", new Map([["a", schema]]));
-  expect(schemaFromDefinitions(new Map([["t", schema]]), false).problems).toEqual([
+  expect(schemaFromDefinitions(new Map([["t", schema]]), false).problems.map(({ message }) => message)).toEqual([
     `t.properties.a.properties.a.properties.a.properties.a.….properties.a.properties.a: nested deeper than ${maxNestingDepth} levels`,
   ]);
 });
