@@ -7,14 +7,13 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { MissingObject, RenderedKey } from "../deployers/inventory.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { LocatedFinding, LocatedHover } from "../model/session.ts";
-import { createDisablingValueFinder } from "../render/helm/disablingValue.ts";
+import { createDisablingValueFinder, type DisablingValue } from "../render/helm/disablingValue.ts";
 import { createTextFinding } from "../rules/check.ts";
 import { describeRemoval, explainRemoval, removesObject } from "../rules/removesObject.ts";
 import { findRenderingChart, type IncludedChart, listIncludedCharts, locateChartLine } from "./chartLines.ts";
@@ -25,6 +24,7 @@ interface RemovalLocation {
   readonly range?: Range;
   /** Set if no Helm value is known to cause the removal. An edit in another file may then be the cause. */
   readonly isCauseUnknown?: true;
+  readonly causeValue?: DisablingValue["causeValue"];
 }
 
 export interface Removal extends MissingObject, PrunedObject, RemovalLocation {
@@ -39,7 +39,7 @@ export interface UnitSummary {
   readonly defaultLocation: RemovalLocation;
   readonly includedCharts: readonly IncludedChart[];
   /** Finds the Helm value that stops the chart from rendering an object. */
-  readonly findCause: ((key: ObjectKey) => SourceLocation | undefined) | undefined;
+  readonly findCause: ((key: ObjectKey) => DisablingValue | undefined) | undefined;
 }
 
 /**

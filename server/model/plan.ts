@@ -18,6 +18,7 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { GitChanges } from "../files/gitChanges.ts";
+import type { DisablingValue } from "../render/helm/disablingValue.ts";
 import type { LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
@@ -165,6 +166,8 @@ export interface ObjectState {
 export interface PlannedFinding extends Finding, SourceLocation {
   readonly object: ObjectKey;
   readonly related: readonly { readonly message: string; readonly file: string; readonly range: Range }[];
+  /** Set for a deletion that is located at the chart value that causes it. Code frames show only an empty value. */
+  readonly causeValue?: DisablingValue["causeValue"] | undefined;
   /** The finding's quick fixes, in menu order. Present only if `PlanOptions.fixes` is set. */
   readonly fixes?: readonly PlannedFix[];
 }

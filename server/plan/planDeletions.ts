@@ -45,10 +45,10 @@ export function planRemovals(
     [...new Set(removals.objects.map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
   );
   return [...removals.objects.toSorted(compareByDataLoss), ...removals.cascaded].map((removal): PlannedObject => {
-    const { key, live, keptBecause, file, successor } = removal;
+    const { key, live, keptBecause, file, successor, causeValue } = removal;
     const finding =
       successor === undefined && !cascadedRemovals.has(removal) ? locateRemoval(filesByPath.get(file) ?? appliedFile, removal) : undefined;
-    const findings = finding === undefined ? [] : [{ ...finding, file, related: [] }];
+    const findings = finding === undefined ? [] : [{ ...finding, file, related: [], causeValue }];
     const isKept = keptBecause !== undefined;
     const stateBefore = options.states ? decodeLiveObject(live) : undefined;
     const { type } = kinds.info(appliedFile.target, key.apiVersion, key.kind);

@@ -9,7 +9,7 @@ import { kustomizationNames } from "../files/kustomization.ts";
 import type { PlannedFinding } from "../model/plan.ts";
 import { redactSecrets } from "./redactSource.ts";
 
-type FindingRange = Pick<PlannedFinding, "range" | "object" | "code">;
+type FindingRange = Pick<PlannedFinding, "range" | "object" | "code" | "causeValue">;
 
 /** The text of a file as code frames may show it, given the findings in it. */
 export function redactForCodeFrames(file: string, text: string, findings: readonly FindingRange[]): string {
@@ -24,14 +24,10 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
     const configuresOtherObjects = documentFindings.some(
       ({ object }) => objects.length > 0 && objects.every(({ kind }) => kind !== object.kind),
     );
-    if (isValuesFile)
-      return redactExceptFindings(
-        document,
-        start,
-        documentFindings.filter((finding) => isAboutValue(finding, text)),
-      );
+    const shownFindings = documentFindings.filter(({ causeValue }) => causeValue !== "set");
+    if (isValuesFile) return redactExceptFindings(document, start, shownFindings.filter(isAboutValue));
     return configuresOtherObjects || inlineValuesPattern.test(document)
-      ? redactExceptFindings(redactSecrets(document), start, documentFindings)
+      ? redactExceptFindings(redactSecrets(document), start, shownFindings)
       : redactSecrets(document);
   });
   // Hide the userinfo part of URLs, which may be a token.
@@ -42,13 +38,8 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
  * Whether a finding is caused by the value at its range. Other findings are placed at the top of the values file and must not reveal the
  * value there.
  */
-function isAboutValue({ range, code }: FindingRange, text: string): boolean {
-  if (range.start === range.end) return false;
-  // A deletion shows only an empty or false value, even at its known cause: under `if not .Values.password`, that cause is a password.
-  return (
-    code !== "removes-object" ||
-    /^[^\n:]{0,200}: {0,9}(?:false|0|null|""|\[\]|\{\})? {0,9}(?:[#,}\r\n]|$)/.test(text.slice(range.start, range.start + 300))
-  );
+function isAboutValue({ range, code, causeValue }: FindingRange): boolean {
+  return range.start !== range.end && (code !== "removes-object" || causeValue === "empty");
 }
 
 /** Kinds and keys under which deployers and kustomize take values or variables. */

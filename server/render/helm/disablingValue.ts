@@ -11,9 +11,11 @@ import type { Release } from "./release.ts";
 
 type TextsByFile = ReadonlyMap<string, string>;
 
-interface ValueLocation {
+export interface DisablingValue {
   readonly file: string;
   readonly range: Range;
+  /** `empty` if Helm takes the value as false. A `set` one may be secret: under `if not .Values.password`, it is the password. */
+  readonly causeValue: "empty" | "set";
 }
 
 /**
@@ -37,13 +39,13 @@ interface GuardedTemplate {
 export function createDisablingValueFinder(
   release: Pick<Release, "chart" | "values" | "flags">,
   files: TextsByFile,
-): (object: { readonly kind: string; readonly name: string }) => ValueLocation | undefined {
+): (object: { readonly kind: string; readonly name: string }) => DisablingValue | undefined {
   const defaults = readYaml(files, path.join(release.chart, "values.yaml"));
   const overrides = release.values.flatMap((source) =>
     typeof source === "string" ? readYaml(files, source) : "part" in source ? source.part : [],
   );
 
-  function locateDisablingValue({ keys, requiredTruthiness }: Condition): (ValueLocation & { readonly isOverride: boolean }) | undefined {
+  function locateDisablingValue({ keys, requiredTruthiness }: Condition): (DisablingValue & { readonly isOverride: boolean }) | undefined {
     const override = findValue(overrides, keys);
     const effectiveValue = override ?? findValue(defaults, keys);
     const isSetByFlag = release.flags.some((flag) => flag.includes(`${keys.join(".")}=`));
@@ -54,7 +56,7 @@ export function createDisablingValueFinder(
     )
       return undefined;
     const { file, key, value } = locateValue(effectiveValue);
-    return { file, range: key ?? value, isOverride };
+    return { file, range: key ?? value, causeValue: isTruthy(effectiveValue.value) ? "set" : "empty", isOverride };
   }
 
   const templateGuards = [...files].flatMap(([file, text]) => readTemplateGuards(path.relative(release.chart, file), text));
@@ -81,7 +83,9 @@ export function createDisablingValueFinder(
     const isTied = otherCauses.some(
       ({ score, file, range }) => score === bestCause?.score && (file !== bestCause.file || range.start !== bestCause.range.start),
     );
-    return bestCause === undefined || isTied ? undefined : { file: bestCause.file, range: bestCause.range };
+    return bestCause === undefined || isTied
+      ? undefined
+      : { file: bestCause.file, range: bestCause.range, causeValue: bestCause.causeValue };
   };
 }
 

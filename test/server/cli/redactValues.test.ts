@@ -30,7 +30,7 @@ test.each([
 test.each([
   { code: "immutable-field", end: 0, line: "password: canary", isShown: false },
   { code: "removes-object", end: 8, line: "password: canary", isShown: false },
-  { code: "removes-object", end: 7, line: "enabled: false", isShown: true },
+  { code: "removes-object", end: 7, line: "enabled: false", isShown: false },
   { code: "apply-conflict", end: 8, line: "replicas: 2", isShown: true },
 ])("$code at the first line of a values file shows $line: $isShown", ({ code, end, line, isShown }) => {
   const object = { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: "web" };
@@ -40,4 +40,16 @@ test.each([
 test("a plain manifest keeps its context lines", () => {
   const text = `${head("Deployment")}spec:\n  paused: true\n  replicas: 2\n`;
   expect(redact("web.yaml", text)).toBe(text);
+});
+
+test.each([
+  ["values.yaml", ""],
+  ["release.yaml", `${head("HelmRelease")}spec:\n  values:\n    `],
+])("%s shows the value that causes a deletion only if it is empty", (file, prefix) => {
+  const object = { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: "web" };
+  const finding = { range: { start: prefix.length, end: prefix.length + 8 }, object, code: "removes-object" };
+  const show = (line: string, causeValue: "empty" | "set"): string =>
+    redactForCodeFrames(file, `${prefix}${line}\n`, [{ ...finding, causeValue }]).trim();
+  expect(show("password: canary", "set")).toBe("");
+  expect(show("password: ''", "empty")).toBe("password: ''");
 });

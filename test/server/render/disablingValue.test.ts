@@ -36,3 +36,18 @@ test.each([
   const found = find({ kind: "Claim", name: "shop-redis-data" });
   expect(found && `${path.basename(found.file)} ${files.get(found.file)?.slice(found.range.start, found.range.end)}`).toBe(expected);
 });
+
+test.each([
+  ["if not .Values.password", "password: canary", "set"],
+  ["if not .Values.password", "password:\n  canary", "set"],
+  ["if not .Values.password", "password: 'false'", "set"],
+  ["if .Values.enabled", "enabled: false", "empty"],
+  ["range .Values.disks", "disks: []", "empty"],
+])("under %s, %j is %s", (condition, values, causeValue) => {
+  const files = new Map([
+    [path.join(chart, "templates/claim.yaml"), claim(condition)],
+    [path.join(chart, "prod.yaml"), values],
+  ]);
+  const find = createDisablingValueFinder({ chart, values: [path.join(chart, "prod.yaml")], flags: [] }, files);
+  expect(find({ kind: "Claim", name: "data" })).toMatchObject({ causeValue });
+});
