@@ -107,6 +107,18 @@ test.each(Object.keys(mayImport))("%s imports only allowed modules", (module) =>
   expect(wrong).toEqual([]);
 });
 
+test("only server/deployers imports from the folders of Flux, Argo CD and helmfile", () => {
+  const outsideImports = sources
+    .filter((file) => !file.startsWith("server/deployers/"))
+    .flatMap((file) =>
+      importsOf(file)
+        .filter((imported) => /^server\/deployers\/(?:flux|argo|helmfile)\//.test(imported))
+        .map((imported) => `${file} imports ${imported}`),
+    );
+  // The flag --helmfile names its tool, so the command line asks that tool's discovery directly.
+  expect(outsideImports.filter((entry) => entry !== "server/cli/subject.ts imports server/deployers/helmfile/discovery.ts")).toEqual([]);
+});
+
 test("there are no import cycles, type imports included", () => {
   const imports = new Map(sources.map((file) => [file, importsOf(file).filter((imported) => sources.includes(imported))]));
   // A file that imports none of the remaining files cannot be part of a cycle.

@@ -12,9 +12,9 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
 import { isSameConfig, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { DeployerConfig } from "../deployers/deployer.ts";
-import { optsOutOfVariables } from "../deployers/flux/substitution.ts";
 import { findOtherUnit } from "../deployers/otherUnit.ts";
 import { resolvePolicy, resolveRemovals } from "../deployers/policy.ts";
+import { optsOutOfVariables } from "../deployers/registry.ts";
 import { type DocumentCache, isComparedWithLive, toKindId, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectHistory } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
@@ -244,7 +244,7 @@ function chooseLiveAnswer(answer: LiveAnswer, applier: Applier): LiveAnswer {
   return canIgnoreOwners ? { ...answer, state: "live" } : answer;
 }
 
-/** Whether Flux post-build substitution replaces `${...}` variables in the object. An object can opt out of it. */
+/** Whether a deployer replaces `${...}` variables in the object. An object can opt out of it. */
 function isSubstituted({ crds }: SnapshotSources, { path }: OpenFile, { source: { text, root }, value }: ManifestObject): boolean {
   if (path === undefined || !text.slice(root.start, root.end).includes("${")) return false;
   return !optsOutOfVariables(value) && crds.hasVariables(path);

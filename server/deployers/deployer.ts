@@ -1,6 +1,7 @@
 /** A deployer is a tool that applies units. Everything specific to one tool lives in its folder, behind this interface. */
 
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import type { KeyPath } from "../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
@@ -33,6 +34,21 @@ export interface Deployer {
   findCascade?(owner: Value): CascadingDeletion | undefined;
   /** Returns the key of the object that holds the tool's cluster-wide settings, such as argocd-cm. */
   settingsKey?(controller: ControllerObject): ObjectKey | undefined;
+  /** Returns the key path at which a controller object takes Helm values; undefined if it has no single such place. */
+  findValuesKeys?(controller: Value): KeyPath | undefined;
+  /** Returns the namespace of the Helm release Secret that a live object's labels imply, for when the controller object is unknown. */
+  findStorageNamespace?(liveObject: Value): string | undefined;
+  /** Whether a manifest opts out of this tool's `${…}` substitution. */
+  optsOutOfVariables?(manifest: Value): boolean;
+  readonly migration: MigrationAdvice;
+}
+
+/** What a user must know to move the tool's objects to server-side apply, and back. */
+export interface MigrationAdvice {
+  /** How the tool migrates its objects by itself; absent if the user runs a command. */
+  readonly automatic?: string;
+  /** The step that returns the tool to client-side apply, in addition to the undo script. */
+  readonly rollback: string;
 }
 
 export interface CascadingDeletion {

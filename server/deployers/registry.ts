@@ -2,7 +2,7 @@
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { argoApplication } from "./argo/application.ts";
-import type { CascadingDeletion, Deployer, DeployerConfig } from "./deployer.ts";
+import type { CascadingDeletion, Deployer, DeployerConfig, MigrationAdvice } from "./deployer.ts";
 import type { ObjectGenerator, UnitDiscovery } from "./discovery.ts";
 import { fluxHelmRelease } from "./flux/helmRelease.ts";
 import { fluxKustomization } from "./flux/kustomization.ts";
@@ -37,4 +37,17 @@ export function hasCascade(liveObject: Value): boolean {
 
 export function findDeployerOfApplier(applier: Applier): Deployer | undefined {
   return applier.decided ? deployers.find((deployer) => deployer.isApplier(applier)) : undefined;
+}
+
+/** Returns the migration advice of the deployer that applies server-side as `manager`. */
+export function findMigrationAdvice(manager: string): MigrationAdvice | undefined {
+  return deployers.find((deployer) => deployer.manager === manager)?.migration;
+}
+
+export function findStorageNamespace(liveObject: Value): string | undefined {
+  return deployers.flatMap((deployer) => deployer.findStorageNamespace?.(liveObject) ?? [])[0];
+}
+
+export function optsOutOfVariables(manifest: Value): boolean {
+  return deployers.some((deployer) => deployer.optsOutOfVariables?.(manifest));
 }

@@ -4,7 +4,7 @@
  * Invariant: no value of a Secret is kept.
  */
 
-import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import type { Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
@@ -14,6 +14,7 @@ import type { Cluster, ClusterTarget, DiscoveredRelease, HelmRelease, ObjectKey,
 import type { Derived, Graph } from "../common/graph.ts";
 import { type DeployerConfig, isSameTracker, type LastRelease, type Tracker } from "../deployers/deployer.ts";
 import { helmCommand } from "../deployers/helm/command.ts";
+import { findStorageNamespace } from "../deployers/registry.ts";
 import { hideSecrets } from "../documents/documentCache.ts";
 import { getTargetedObjectId, type TargetedKey } from "../documents/targets.ts";
 import type { DecidingRelease, ReadableRelease } from "../model/plan.ts";
@@ -129,10 +130,9 @@ export function findReadableRelease({ applier, live, policy, released }: Snapsho
   const { object } = live.live;
   const release = readReleaseAnnotations(object);
   if (release === undefined || !isSameTracker(release, policy?.release ?? release)) return undefined;
-  const helmReleaseNamespace = stringAt(object, "metadata", "labels", "helm.toolkit.fluxcd.io/namespace");
   return {
     ...release,
-    storageNamespace: policy?.release?.storageNamespace ?? helmReleaseNamespace ?? release.namespace,
+    storageNamespace: policy?.release?.storageNamespace ?? findStorageNamespace(object) ?? release.namespace,
     isKnown: released !== undefined,
   };
 }

@@ -18,9 +18,9 @@ import {
   toFileTarget,
   toLiveTarget,
 } from "../../shared/ownership/kubectlCommands.ts";
-import { argoManager, fluxManager } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { escapeInvisible } from "../common/invisible.ts";
+import { findMigrationAdvice } from "../deployers/registry.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import type { AppliedRelease } from "../model/session.ts";
 
@@ -53,9 +53,8 @@ export function composeMigrationCommands(
   snapshots: readonly Snapshot[],
   { manager, force }: { readonly manager: string; readonly force: boolean },
 ): readonly string[] {
-  if (manager === fluxManager) return ["# Flux migrates its objects by itself when it next applies them"];
-  if (manager === argoManager) return ["# Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true"];
-  if (manager === "helm-controller") return ["# Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled"];
+  const automaticMigration = findMigrationAdvice(manager)?.automatic;
+  if (automaticMigration !== undefined) return [`# ${automaticMigration}`];
   const chart = "chart" in source ? source : undefined;
   if (manager === "helm") return [...new Set(snapshots.flatMap((snapshot) => composeHelmUpgrade(snapshot, force, chart)))];
   const target = toFileTarget(snapshots);
@@ -82,11 +81,10 @@ export function describeRollbackSteps(objects: readonly { readonly as?: string }
   const managers = new Set(objects.map(({ as }) => as));
   const advice = [...managers].flatMap((manager) => {
     if (manager === undefined || manager === kubectlManager) return [];
-    if (manager === fluxManager) return ["Suspend Flux for these objects first: it migrates them again at its next run."];
-    if (manager === argoManager) return ["Remove ServerSideApply=true first, and sync once."];
-    if (manager === "helm-controller") return ["Set serverSideApply: disabled in the HelmRelease first."];
-    if (manager === "helm") return ["Then upgrade with --server-side=false, or Helm 4 goes on server-side."];
-    return ['Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.'];
+    return [
+      findMigrationAdvice(manager)?.rollback ??
+        'Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.',
+    ];
   });
   return [...new Set(advice)];
 }

@@ -13,6 +13,7 @@ import { readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { checkResourceFilters } from "./settings.ts";
 import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
 import { findNewAnnotations, findTracker, findTrackingLabels } from "./tracking.ts";
+import { findValuesKeys } from "./valuesKeys.ts";
 
 export const argoApplication: Deployer = {
   discovery: applicationDiscovery,
@@ -30,6 +31,11 @@ export const argoApplication: Deployer = {
   findTracker,
   inventory: readInventory,
   findCascade: findArgoCascade,
+  findValuesKeys,
+  migration: {
+    automatic: "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
+    rollback: "Remove ServerSideApply=true first, and sync once.",
+  },
   settingsKey: ({ namespace }) =>
     namespace === undefined ? undefined : { apiVersion: "v1", kind: "ConfigMap", namespace, name: "argocd-cm" },
 };

@@ -31,6 +31,12 @@ export const fluxHelmRelease: Deployer = {
   prunePolicy: ({ controller }, live) => ({ tool: "Flux", unit: describeController(controller), ...readResourcePolicy(live) }),
   findTracker: (live) => readOwnerLabels(apiGroup, live),
   findCascade,
+  findValuesKeys: () => ["spec", "values"],
+  findStorageNamespace: (live) => stringAt(live, "metadata", "labels", `${apiGroup}/namespace`),
+  migration: {
+    automatic: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",
+    rollback: "Set serverSideApply: disabled in the HelmRelease first.",
+  },
 };
 
 /** Deleting a HelmRelease uninstalls its release. Counterpart in Go: `reconcileDelete`. */

@@ -25,6 +25,7 @@ import {
 } from "./controller.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
+import { optsOutOfVariables } from "./substitution.ts";
 
 const apiGroup = "kustomize.toolkit.fluxcd.io";
 const keepAnnotation = `${apiGroup}/prune: disabled`;
@@ -48,6 +49,11 @@ export const fluxKustomization: Deployer = {
   }),
   findTracker: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
+  optsOutOfVariables,
+  migration: {
+    automatic: "Flux migrates its objects by itself when it next applies them",
+    rollback: "Suspend Flux for these objects first: it migrates them again at its next run.",
+  },
   findCascade,
 };
 

@@ -15,6 +15,9 @@ export const helmCommand: Deployer = {
   isForced: ({ upgradeFlags }) => upgradeFlags?.forceConflicts === true,
   policy: createPolicy,
   prunePolicy: ({ release }, live) => ({ tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readResourcePolicy(live) }),
+  migration: {
+    rollback: "Then upgrade with --server-side=false, or Helm 4 goes on server-side.",
+  },
   findTracker(liveObject) {
     const [name, namespace] = ["name", "namespace"].map((key) =>
       stringAt(liveObject, "metadata", "annotations", `meta.helm.sh/release-${key}`),

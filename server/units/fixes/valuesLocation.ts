@@ -1,10 +1,12 @@
 /** Finds the place in the user's files where an override of a chart's value belongs. */
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isMap, listAt, stringAt, stringsAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { getValue, type KeyPath, parseYamlDocumentAt } from "../../../shared/manifest/setValue.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
+import { toControllerObject } from "../../deployers/deployer.ts";
+import { findDeployer } from "../../deployers/registry.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import { locateValue } from "../../render/locatedValues.ts";
 import type { RenderedObject } from "../../render/model.ts";
@@ -74,24 +76,7 @@ function findKeysAtOffset(node: YamlNode, offset: number): KeyPath {
 
 function locateValuesInDeployer({ unit: { declaredAt }, rendering }: Build): ValuesLocation | undefined {
   const section = parseYamlDocumentAt(rendering.files.get(declaredAt.file) ?? "", declaredAt.range.start);
-  const keys = section && findValuesKeys(section.value);
+  // An ApplicationSet has no deployer, and so no place for values: its template is shared with other Applications.
+  const keys = section && findDeployer({ controller: toControllerObject(section.value) })?.findValuesKeys?.(section.value);
   return section && keys && { file: declaredAt.file, offset: section.start, keys };
-}
-
-/**
- * Returns the key path to the Helm values in a HelmRelease or an Application. Undefined for an ApplicationSet, whose template is shared
- * with other Applications.
- */
-function findValuesKeys(deployer: Value): KeyPath | undefined {
-  const kind = stringAt(deployer, "kind");
-  if (kind !== "Application") return kind === "HelmRelease" ? ["spec", "values"] : undefined;
-  const sources = valueAt(deployer, "spec", "sources");
-  const renderedSourceKeys = isList(sources)
-    ? sources.flatMap((source, index) => (valueAt(source, "chart") || valueAt(source, "path") ? [["spec", "sources", index]] : []))
-    : [["spec", "source"]];
-  const [sourceKeys] = renderedSourceKeys;
-  if (sourceKeys === undefined || renderedSourceKeys.length > 1) return undefined;
-  // Argo CD ignores `values` once there is a `valuesObject`.
-  const hasHelmKey = (key: string): boolean => Boolean(getValue(deployer, [...sourceKeys, "helm", key]));
-  return [...sourceKeys, "helm", hasHelmKey("values") && !hasHelmKey("valuesObject") ? "values" : "valuesObject"];
 }
