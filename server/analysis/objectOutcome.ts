@@ -3,7 +3,7 @@
 import { difference, intersection, isEmpty } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { describeRemovals, findPossibleResets } from "../../shared/ownership/droppedFields.ts";
-import { getOutcome, isRecreated, type Outcome } from "../../shared/ownership/outcome.ts";
+import { findSchemaCaveat, getOutcome, isRecreated } from "../../shared/ownership/outcome.ts";
 import { findOwnEntry, listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingDemandedKey } from "../../shared/ownership/unknownInputs.ts";
@@ -16,9 +16,7 @@ import { reportsFailure } from "../rules/check.ts";
 /** Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of the document. */
 export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, hasError: boolean): ObjectOutcome {
   const { applier, live, kind } = snapshot;
-  const schemaGap = findSchemaGap(snapshot);
-  const outcome: Outcome =
-    schemaGap === undefined ? getOutcome(snapshot) : { verdict: "undecided", serverMessage: undefined, uncertain: [schemaGap.reason] };
+  const outcome = getOutcome(snapshot);
   // Without a live object to compare with, the only verdict that can be predicted is that the API server rejects the manifest.
   const isVerdictKnown = outcome.verdict === "refused" || live.state === "live" || live.state === "absent";
   const verdict = isVerdictKnown && isFullyParsed ? outcome.verdict : undefined;
@@ -39,20 +37,8 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],
-    ...(action === "notChecked" && { notChecked: schemaGap ?? explainNotChecked(snapshot, outcome.uncertain) }),
+    ...(action === "notChecked" && { notChecked: explainNotChecked(snapshot, outcome.uncertain) }),
     ...(release && { release: { ...release, ...(possibleReset !== undefined && { mayReset: possibleReset }) } }),
-  };
-}
-
-/** A change that was judged only by the chart's `crds/` proves nothing: an upgrade leaves the cluster's CRD as it is, which may be older. */
-function findSchemaGap(snapshot: Snapshot): NotCheckedReason | undefined {
-  const { renderFacts, kind, live, object } = snapshot;
-  const keepsLiveCrd = renderFacts?.crdOnUpgrade === "skip" || renderFacts?.crdOnUpgrade === "create";
-  if (!keepsLiveCrd || kind.schemaSource === "server" || live.state !== "live" || live.source.from !== "cluster") return undefined;
-  if (getOutcome(snapshot).verdict !== "changes") return undefined;
-  return {
-    reason: `the cluster's schema of ${object.kind} could not be read, and may be older than the chart's crds/`,
-    nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works`,
   };
 }
 
@@ -87,12 +73,15 @@ function chooseAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): Pl
   }
 }
 
-function explainNotChecked({ live, applier, kind, policy, renderFacts }: Snapshot, uncertainReasons: readonly string[]): NotCheckedReason {
+function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string[]): NotCheckedReason {
+  const { live, applier, kind, object, policy, renderFacts } = snapshot;
   const reason = uncertainReasons[0] ?? "the result cannot be predicted";
   if (live.state === "ownersUnknown") return { reason, nextStep: "Save the live object again with --show-managed-fields" };
   if (live.state === "off" || live.state === "untrusted") return { reason, nextStep: "Connect to its cluster, or save its live object" };
   if (live.state === "pending") return { reason: "its live object has not been read yet", nextStep: "Check it again" };
   if ("message" in live) return { reason: live.message, nextStep: "Check that kubectl can get this object" };
+  if (findSchemaCaveat(snapshot) !== undefined)
+    return { reason, nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works` };
   if (reason === unknownLastReleaseCaveat) return { reason, nextStep: "Read it with --read-release, or from the status bar" };
   if (!applier.decided) return { reason, nextStep: "Name the field manager that applies it" };
   if (policy?.unmodelled?.[0] !== undefined) return { reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };

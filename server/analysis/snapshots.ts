@@ -54,7 +54,7 @@ export interface ResolvedApplier {
   readonly timestamps: readonly (string | number)[];
 }
 
-export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "definesKind"> {
+export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "definesKind" | "keepsLiveCrd"> {
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
@@ -115,17 +115,19 @@ export function collectSnapshotFacts(
   const isNamespaceProvided = (name: string): boolean => provided.has(toNamespaceId(name)) || crds.hasNamespace(name) !== false;
   const namespaceProblem = liveState === "absent" ? namespaces.findProblem({ target: file.target, key }, isNamespaceProvided) : undefined;
   const isKindDefined = (): boolean => provided.has(toKindId(key.apiVersion, key.kind)) || crds.hasKind(key.apiVersion, key.kind) !== false;
+  const config = sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployerIndex]), { target: file.target, key });
   return {
     applier,
     storedAnswer,
     duplicate: duplicates.get(yamlDocument)?.get(objectIndex),
     now,
     formattedAges: timestamps.map((time) => formatAge(time, now)).join(),
-    config: sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployerIndex]), { target: file.target, key }),
+    config,
     ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
     ...(namespaceProblem !== undefined && { namespaceProblem }),
     ...(liveState === "noSuchKind" && isKindDefined() && !skipsCrd(sources, object) && { definesKind: true }),
     ...(liveState === "noSuchKind" && createsCrd(sources, object) && isKindDefined() && { createsKind: true }),
+    ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
   };
 }
 
@@ -137,6 +139,14 @@ function skipsCrd(sources: SnapshotSources, { file, summary }: LocatedObject): b
 function createsCrd(sources: SnapshotSources, { file, summary }: LocatedObject): boolean {
   const { crdOnUpgrade, isCrdInstalled = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
   return crdOnUpgrade !== undefined && (hasLiveObjects(sources, file) ? crdOnUpgrade !== "skip" : isCrdInstalled);
+}
+
+/** Whether the apply leaves an existing CRD of the chart's `crds/` as it is. Of the first installs, only Helm 4's server-side one does not. */
+function keepsLiveCrd(sources: SnapshotSources, { file, summary }: LocatedObject, applier: Applier, config: DeployerConfig): boolean {
+  const { crdOnUpgrade, isCrdInstalled = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
+  if (crdOnUpgrade === undefined || crdOnUpgrade === "replace") return false;
+  const isAppliedOnInstall = isCrdInstalled && config.controller === undefined && applier.decided && applier.with === "server-side";
+  return !isAppliedOnInstall || hasLiveObjects(sources, file);
 }
 
 function hasLiveObjects({ live, documentCache }: SnapshotSources, file: OpenFile): boolean {
@@ -154,6 +164,7 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     a.formattedAges === b.formattedAges &&
     a.namespaceProblem === b.namespaceProblem &&
     a.definesKind === b.definesKind &&
+    a.keepsLiveCrd === b.keepsLiveCrd &&
     a.createsKind === b.createsKind &&
     isSameDuplicate(a.duplicate, b.duplicate)
   );
@@ -189,6 +200,7 @@ export function buildSnapshot(
     names,
     now,
     ...(definesKind && { definesKind }),
+    ...(facts.keepsLiveCrd && { keepsLiveCrd: true }),
     ...resolveDeployment(facts, manifestObject.value, effectiveAnswer),
     ...(rendered !== undefined && { rendered }),
     ...(renderFacts !== undefined && { renderFacts }),

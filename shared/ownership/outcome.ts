@@ -23,10 +23,24 @@ import { findUnpatchedFields, unknownLastReleaseCaveat } from "./unpatchedFields
 export type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
 export const getOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
-  const caveat = findVersionCaveat(snapshot);
-  if (caveat !== undefined) return { verdict: "undecided", serverMessage: undefined, uncertain: [caveat] };
-  return qualifyOutcome(snapshot, computeOutcome(snapshot), () => [...listRefusedFields(snapshot), ...listRefusedPaths(snapshot)]);
+  const caveat = findVersionCaveat(snapshot) ?? findSchemaCaveat(snapshot);
+  return caveat === undefined ? getQualifiedOutcome(snapshot) : { verdict: "undecided", serverMessage: undefined, uncertain: [caveat] };
 });
+
+const getQualifiedOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) =>
+  qualifyOutcome(snapshot, computeOutcome(snapshot), () => [...listRefusedFields(snapshot), ...listRefusedPaths(snapshot)]),
+);
+
+/** Returns a caveat if only the chart's `crds/` accepts a new or changed object. The cluster keeps its own CRD, which may be older. */
+export function findSchemaCaveat(snapshot: Snapshot): string | undefined {
+  const { keepsLiveCrd, kind, live, object } = snapshot;
+  if (!keepsLiveCrd || kind.schemaSource === "server") return undefined;
+  if ((live.state !== "live" && live.state !== "absent") || live.source.from !== "cluster") return undefined;
+  const { verdict } = getQualifiedOutcome(snapshot);
+  return verdict === "changes" || verdict === "creates"
+    ? `the cluster's schema of ${object.kind} could not be read, and may be older than the chart's crds/`
+    : undefined;
+}
 
 /** Returns a caveat if the apply fails only with some versions of the deployer. */
 export const findVersionCaveat: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {

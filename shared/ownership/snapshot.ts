@@ -42,6 +42,8 @@ export interface Snapshot {
   readonly namespaceFlag?: string;
   /** Whether this file, or another file in the same check, contains the CRD for the object's kind. */
   readonly definesKind?: boolean;
+  /** Set if the chart's `crds/` defines the object's kind, but the apply leaves the cluster's CRD as it is. */
+  readonly keepsLiveCrd?: true;
   /**
    * Set if the checked files declare the object more than once. `before`: the previous declaration, if any. `after`: the number of later
    * ones. `beforeIn`: the previous declaration's file, if it is not this one.

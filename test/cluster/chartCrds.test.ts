@@ -44,8 +44,10 @@ test.each(["helm3", "helm4"] as const)("%s creates the missing CRDs on the first
   await waitForCrd(cluster, `lamps.${project.namespace}.test`);
   const installed = await project.check(`${release} --set more=true`);
   expect([installed.code, installed.findings, installed.actions]).toEqual([0, [], { "Lamp one": "unchanged" }]);
+  project.write("chart/templates/new.yaml", `apiVersion: ${project.namespace}.test/v1\nkind: Lamp\nmetadata: {name: two}\ncolor: red\n`);
+  expect((await project.check(release)).actions).toEqual({ "Lamp one": "unchanged", "Lamp two": "create" });
   await project.helm("uninstall shop");
-  expect((await project.check(release)).actions).toEqual({ "Lamp one": "create" });
+  expect((await project.check(release)).actions).toEqual({ "Lamp one": "create", "Lamp two": "create" });
 });
 
 test.each([

@@ -30,24 +30,26 @@ const liveLamp = JSON.stringify({
   color: "red",
 });
 
-async function check(fields: string, source: "cluster" | "nowhere" | "file") {
+async function check(fields: string, source: "cluster" | "nowhere" | "file", flags = "") {
   const { root: cwd } = folderWith({
     "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
     "chart/values.yaml": '{"dns": "Default"}',
     "chart/crds/lamps.yaml": definition,
     "chart/templates/lamp.yaml": `apiVersion: example.org/v1\nkind: Lamp\nmetadata: {name: one}\ncolor: red\n${fields}`,
+    "chart/templates/new.yaml": "apiVersion: example.org/v1\nkind: Lamp\nmetadata: {name: two}\nshade: dark\n",
     "live.txt": `# saved\n${liveLamp}`,
   });
   const { cluster: client } = liveCluster(
-    ({ kind }) => (kind === "Lamp" && source === "cluster" ? parseJson(liveLamp).value : undefined),
+    ({ name }) => (name === "one" && source === "cluster" ? parseJson(liveLamp).value : undefined),
     (_, kind) =>
       kind === "Lamp" ? { namespaced: true, resource: "lamps", subresources: [], verbs: ["patch"], type: undefined } : undefined,
     0,
   );
-  const line = `check --helm chart --release shop -n shop --reset-values -o json${source === "file" ? " --live live.txt" : ""}`;
+  const line = `check --helm chart --release shop -n shop --reset-values -o json${flags}${source === "file" ? " --live live.txt" : ""}`;
   const { stdout } = await cli(line, { cwd, client, variables: { PATH: pathWithHelm(helm) } });
   const { units }: JsonReport = JSON.parse(stdout);
-  return { action: units[0]?.objects.find(({ object }) => object.kind === "Lamp")?.action, stdout };
+  const findAction = (name: string) => units[0]?.objects.find(({ object }) => object.name === name)?.action;
+  return { action: findAction("one"), newAction: findAction("two"), stdout };
 }
 
 test("a changed object is not judged by the chart's crds/, which an upgrade skips", async () => {
@@ -63,4 +65,13 @@ test.each([
   ["a saved object", "shade: dark\n", "file", "update"],
 ] as const)("%s is checked", async (_, fields, source, action) => {
   expect((await check(fields, source)).action).toBe(action);
+});
+
+test.each([
+  ["an upgrade", "cluster", ""],
+  ["a first install by Helm 3", "nowhere", " --apply-with helm3"],
+] as const)("a new object is not judged by the chart's crds/, which %s skips", async (_, source, flags) => {
+  const { newAction, stdout } = await check("", source, flags);
+  expect(newAction).toBe("notChecked");
+  expect(stdout).toContain("kubectl explain");
 });
