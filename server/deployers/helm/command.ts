@@ -10,8 +10,7 @@ export const helmCommand: Deployer = {
   kind: undefined,
   manager: "helm",
   isApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
-  chooseMethod: ({ live, lastRelease }, inferredMethod) =>
-    lastRelease?.method ?? inferredMethod ?? findLastHelmMethod(live) ?? (lastRelease === undefined ? "server-side" : "helm3"),
+  chooseMethod,
   isForced: ({ upgradeFlags }) => upgradeFlags?.forceConflicts === true,
   policy: createPolicy,
   prunePolicy: ({ release }, live) => ({ tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readResourcePolicy(live) }),
@@ -26,16 +25,21 @@ export const helmCommand: Deployer = {
   },
 };
 
+function chooseMethod({ live, lastRelease, upgradeFlags }: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
+  if (upgradeFlags?.serverSide !== undefined) return upgradeFlags.serverSide ? "server-side" : "helm3";
+  return lastRelease?.method ?? inferredMethod ?? findLastHelmMethod(live) ?? (lastRelease === undefined ? "server-side" : "helm3");
+}
+
 function createPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRequest, method: ApplyMethod): ApplyPolicy {
   const migratesToServerSide = method === "server-side" && (lastRelease?.method ?? findLastHelmMethod(live)) === "helm3";
+  const clientSideCause = upgradeFlags?.serverSide === false ? "with --server-side=false" : "if the release was last applied client-side";
   return {
     tool: "Helm",
     release: release && { ...release, storageNamespace: release.namespace, takesOwnership: upgradeFlags?.takeOwnership === true },
     createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
     adoption: migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
     advice: { takeOwnership: "Pass --take-ownership", createNamespace: "Pass --create-namespace, or correct its name" },
-    ...(upgradeFlags?.forceConflicts &&
-      method === "helm3" && { unmodelled: ["Helm rejects --force-conflicts if the release was last applied client-side"] }),
+    ...(upgradeFlags?.forceConflicts && method === "helm3" && { unmodelled: [`Helm rejects --force-conflicts ${clientSideCause}`] }),
   };
 }
 

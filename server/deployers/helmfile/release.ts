@@ -64,6 +64,7 @@ export async function renderRelease(
   const state = await readHelmfileState(document, workspace);
   const settings = state.settings.value;
   refuseUnmodelled(releaseEntry, state);
+  const serverSide = readServerSide([fieldAt(releaseEntry, "serverSide"), fieldAt(state.settings, "helmDefaults", "serverSide")]);
   const condition = stringAt(value, "condition");
   if (condition && valueAt(settings, "renderedvalues", ...condition.split(".")) === false)
     return { rendering: { objects: [], files: new Map() } };
@@ -91,6 +92,7 @@ export async function renderRelease(
       // A release cannot override `takeOwnership: true` in `helmDefaults`.
       takeOwnership: getOption("takeOwnership") === true || valueAt(settings, "helmDefaults", "takeOwnership") === true,
       forceConflicts: getOption("forceConflicts") === true,
+      serverSide,
     },
   });
   const kubeContext = getOption("kubeContext");
@@ -116,19 +118,18 @@ function refuseUnmodelled(releaseEntry: LocatedValue, { isBuildOutput, settings 
     refuseAt(installedField, "helmfile uninstalls this release if it exists", "Remove the entry once the release is gone");
   refuseUnknownOptions(releaseEntry, "releases", [...releaseOptions, ...templateOptions]);
   refuseUnknownOptions(fieldAt(settings, "helmDefaults"), "helmDefaults", defaultsOptions);
-  refuseApplyMethod([fieldAt(releaseEntry, "serverSide"), fieldAt(settings, "helmDefaults", "serverSide")]);
 }
 
 /**
- * Refuses a `serverSide` other than Helm's default, "auto". The first of `fields` that is set decides, and an unquoted `false` is set.
+ * Reads `serverSide`; undefined for Helm's default, "auto". The first of `fields` that is set decides, and an unquoted `false` is set.
  * Counterpart in Go: `resolveServerSideValue`.
  */
-function refuseApplyMethod(fields: readonly (LocatedValue | undefined)[]): void {
+function readServerSide(fields: readonly (LocatedValue | undefined)[]): boolean | undefined {
   const field = fields.find((candidate) => (candidate?.value ?? "") !== "");
-  if (field === undefined || field.value === "auto") return;
+  if (field === undefined || field.value === "auto") return undefined;
   const text = String(field.value);
   if (text !== "true" && text !== "false") refuseAt(field, "helmfile rejects this value of serverSide", 'Use "true", "false" or "auto"');
-  refuseAt(field, `serverSide: ${text} is not modelled`, `Check the chart with --helm and --server-side=${text}`);
+  return text === "true";
 }
 
 async function locateChart(

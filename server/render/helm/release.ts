@@ -59,6 +59,8 @@ export interface UpgradeFlags {
   readonly takeOwnership?: boolean;
   readonly createNamespace?: boolean;
   readonly forceConflicts?: boolean;
+  /** Undefined for `--server-side=auto`, which keeps the method of the last release. */
+  readonly serverSide?: boolean | undefined;
 }
 
 export interface RemoteChart {

@@ -1,19 +1,7 @@
 import { expect, test } from "vitest";
 import { findRequestedSource } from "../../support/requestedSources.ts";
 
-const rendered = { kind: "chart" };
-const refused = (value: string): object => ({
-  message: `serverSide: ${value} is not modelled`,
-  nextStep: `Check the chart with --helm and --server-side=${value}`,
-});
-
 test.each([
-  ["", "serverSide: false", refused("false")],
-  ["", "serverSide: 'true'", refused("true")],
-  ["serverSide: false", "", refused("false")],
-  ["serverSide: true", "serverSide: ''", refused("true")],
-  ["serverSide: true", "serverSide: auto", rendered],
-  ["serverSide: auto", "", rendered],
   ["", "serverSide: yes please", { nextStep: 'Use "true", "false" or "auto"' }],
   ["", "skipCRDs: true", { message: expect.stringContaining("releases.skipCRDs") }],
 ])("helmDefaults {%s} and a release with {%s}", async (defaults, options, expected) => {

@@ -1,0 +1,41 @@
+/** helmfile's `serverSide`, beside Helm 4 with the flag that helmfile passes for it. */
+import { expect, test } from "vitest";
+import { createHelmProject } from "./helmProject.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cluster = sharedServer();
+
+test.each([
+  { wasServerSide: false, serverSide: true, force: false, action: "fail" },
+  { wasServerSide: false, serverSide: true, force: true, action: "update" },
+  { wasServerSide: true, serverSide: true, force: false, action: "fail" },
+  { wasServerSide: true, serverSide: false, force: false, action: "update" },
+  { wasServerSide: false, serverSide: false, force: false, action: "update" },
+  { wasServerSide: true, serverSide: false, force: true, action: "notChecked" },
+])(
+  "an edited field of a release with server-side $wasServerSide, then $serverSide and force $force: $action",
+  { timeout: 120_000 },
+  async ({ wasServerSide, serverSide, force, action }) => {
+    const project = createHelmProject(cluster, "helm4");
+    const { write, namespace } = project;
+    const writeSettings = (file: string, data: string) =>
+      write(file, `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {${data}}\n`);
+    write(".git/config", "");
+    write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+    writeSettings("chart/templates/settings.yaml", "color: red, size: small");
+    await project.helm(`install shop chart --create-namespace --server-side=${wasServerSide}`);
+    writeSettings("edit.yaml", "color: blue");
+    await project.kubectl(`apply -n ${namespace} --server-side --force-conflicts --field-manager=editor -f edit.yaml`);
+    writeSettings("chart/templates/settings.yaml", "color: red, size: large");
+    write(
+      "helmfile.yaml",
+      `releases:\n- {name: shop, namespace: ${namespace}, chart: ./chart, serverSide: ${serverSide}, forceConflicts: ${force}}\n`,
+    );
+
+    expect((await project.check("--helmfile helmfile.yaml")).actions).toEqual({ "ConfigMap settings": action });
+    const upgrade = await project.tryHelm(`upgrade shop chart --server-side=${serverSide} --force-conflicts=${force}`);
+    expect(upgrade.code).toBe(action === "update" ? 0 : 1);
+    if (action === "update")
+      expect((await project.check("--helmfile helmfile.yaml")).actions).toEqual({ "ConfigMap settings": "unchanged" });
+  },
+);
