@@ -10,11 +10,22 @@ import { type GoFields, getGoFields } from "../schema/goFields.ts";
 import type { MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { findKeyType, resolveRef } from "../schema/resolve.ts";
 import { listValueChildren, valueBelow } from "../typed/atPath.ts";
-import { isSameQuantity, toCanonicalQuantity } from "./quantity.ts";
+import { isSameQuantity, roundUpToThousandths, toCanonicalQuantity } from "./quantity.ts";
+
+interface NormalizationContext {
+  readonly schema: Schema;
+  /** The server rounds resource lists up to thousandths when it adds defaults. Counterpart in Go: `SetDefaults_ResourceList`. */
+  readonly roundsResourceLists: boolean;
+}
 
 /** Normalizes a built-in object to the form in which the API server stores it. */
 export function normalizeAsStored(object: Value, live: Value, { schema, type }: SchemaType): Value {
-  return normalizeValue(object, live, type, schema);
+  return normalizeValue(object, live, type, { schema, roundsResourceLists: true });
+}
+
+/** Normalizes a built-in object as a client does that passes it through its Go type before sending it. */
+export function normalizeAsSent(object: Value, { schema, type }: SchemaType): Value {
+  return normalizeValue(object, null, type, { schema, roundsResourceLists: false });
 }
 
 /** Normalizes a custom resource. Only its metadata and that of embedded resources pass through Go types. */
@@ -24,7 +35,8 @@ export function normalizeStoredMetadata(object: Value, live: Value, { schema, ty
 
 function normalizeEmbeddedMetadata(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   if (value === live) return value;
-  if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") return normalizeValue(value, live, ref, schema);
+  if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")
+    return normalizeValue(value, live, ref, { schema, roundsResourceLists: false });
   const atom = resolveRef(schema, ref);
   if (value instanceof Map && atom?.map !== undefined) {
     const { map } = atom;
@@ -53,24 +65,27 @@ function mapValues(value: ValueMap, transform: (child: Value, key: string) => Va
   return changedMap ?? value;
 }
 
-function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
+const quantityTypeName = "io.k8s.apimachinery.pkg.api.resource.Quantity";
+
+function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, context: NormalizationContext): Value {
   if (value === live) return value;
-  if (ref.named === "io.k8s.apimachinery.pkg.api.resource.Quantity") return canonicalizeQuantity(value, live);
+  if (ref.named === quantityTypeName) return canonicalizeQuantity(value, live);
+  const { schema } = context;
   const innerTypeName = value instanceof Map && ref.named !== undefined ? schemaUnionTypePattern.exec(ref.named)?.[1] : undefined;
   if (innerTypeName !== undefined)
-    return normalizeValue(dropUnknownFields(value, live, { named: innerTypeName }, schema), live, { named: innerTypeName }, schema);
+    return normalizeValue(dropUnknownFields(value, live, { named: innerTypeName }, schema), live, { named: innerTypeName }, context);
   const atom = resolveRef(schema, ref);
   // A type that also allows a scalar is raw content, which the server stores unchanged.
   if (atom === undefined || atom.scalar !== undefined) return value;
   if (value instanceof Map && atom.map !== undefined)
-    return normalizeMap(syncServiceAccountName(dropLegacyAnnotations(value, ref), ref), live, ref, atom.map, schema);
+    return normalizeMap(syncServiceAccountName(dropLegacyAnnotations(value, ref), ref), live, ref, atom.map, context);
   const { list } = atom;
   if (!Array.isArray(value) || list === undefined) return value;
   const type = { schema, type: ref };
   const items = listValueChildren(value, type);
   // Pair each item with the live item that it merged with or replaces.
   const normalizedItems = items.map((item) =>
-    normalizeValue(item.value, live && valueBelow(live, item.element, type), list.element, schema),
+    normalizeValue(item.value, live && valueBelow(live, item.element, type), list.element, context),
   );
   return normalizedItems.every((item, index) => item === items[index]?.value) ? value : normalizedItems;
 }
@@ -137,7 +152,7 @@ function normalizeBytes(value: Value, field: GoFieldEncoding | undefined): Value
   return value instanceof Map ? mapValues(value as ValueMap, (entry) => normalizeBytes(entry, undefined)) : value;
 }
 
-function normalizeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, map: MapType, schema: Schema): ValueMap {
+function normalizeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, map: MapType, context: NormalizationContext): ValueMap {
   const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
   const goFields = getGoFields(ref);
   return mapValues(value, (child, key) => {
@@ -145,8 +160,21 @@ function normalizeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, ma
     if (type === undefined) return child;
     const field = map.fields.has(key) ? getGoField(goFields, key) : undefined;
     if (isBase64(ref.named, key) && child !== null) return normalizeBytes(child, field);
-    return normalizeMapEntry(child, liveMap?.get(key), type, schema, field);
+    const isRounded = context.roundsResourceLists && isResourceList(ref, type);
+    return normalizeMapEntry(isRounded ? roundResourceList(child) : child, liveMap?.get(key), type, context, field);
   });
+}
+
+/** Whether a struct's field is a `ResourceList` of core/v1. The schema has no name for that type: it is each map of quantities there. */
+function isResourceList(struct: TypeRef, field: TypeRef): boolean {
+  return field.inlined?.map?.element?.named === quantityTypeName && struct.named?.startsWith("io.k8s.api.core.v1.") === true;
+}
+
+function roundResourceList(list: Value): Value {
+  if (!(list instanceof Map)) return list;
+  return mapValues(list as ValueMap, (quantity) =>
+    typeof quantity === "string" || typeof quantity === "number" ? roundUpToThousandths(String(quantity)) : quantity,
+  );
 }
 
 /** How Go serializes a struct field. `valueIfUnset` is the value written for an unset field, or undefined if the field is omitted. */
@@ -164,13 +192,13 @@ function normalizeMapEntry(
   child: Value,
   live: Value | undefined,
   type: TypeRef,
-  schema: Schema,
+  context: NormalizationContext,
   field: GoFieldEncoding | undefined,
 ): Value | undefined {
-  const atom = resolveRef(schema, type);
-  if (field === undefined) return child === null && atom?.scalar === "string" ? "" : normalizeValue(child, live, type, schema);
+  const atom = resolveRef(context.schema, type);
+  if (field === undefined) return child === null && atom?.scalar === "string" ? "" : normalizeValue(child, live, type, context);
   if (child === null) return field.valueIfUnset;
-  const normalizedValue = normalizeValue(child, live, type, schema);
+  const normalizedValue = normalizeValue(child, live, type, context);
   if (field.omitsZero && isGoZeroValue(normalizedValue)) return undefined;
   return atom?.scalar === undefined && isEmptyCollection(normalizedValue, type, atom?.map) ? field.valueIfUnset : normalizedValue;
 }

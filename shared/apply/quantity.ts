@@ -48,6 +48,15 @@ export function toCanonicalQuantity(text: string): string | undefined {
   return suffixExponent === 0 ? `${digits}` : suffix === undefined ? undefined : `${digits}${suffix}`;
 }
 
+/** Rounds a quantity away from zero to thousandths, or returns the text if that changes nothing. Counterpart in Go: `RoundUp(-3)`. */
+export function roundUpToThousandths(text: string): string {
+  const quantity = parseQuantity(text);
+  if (quantity === undefined || toScaledInteger(quantity, -3) !== undefined) return text;
+  const { digits, exponent10, exponent2 } = quantity;
+  const thousandths = (digits * 2n ** BigInt(exponent2)) / 10n ** BigInt(-3 - exponent10) + (digits < 0n ? -1n : 1n);
+  return `${thousandths}${/[eE][+-]?\d+$/.test(text) ? "e-3" : "m"}`;
+}
+
 /** The limit on a quantity with a binary suffix (2^63), in units of 10^-9. */
 const maxBinaryNanoUnits = 2n ** 63n * 10n ** 9n;
 

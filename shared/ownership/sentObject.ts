@@ -4,7 +4,7 @@
  * Invariant: apart from tracking labels, only what the applier owns already is added, with the values that the live object has.
  */
 
-import { normalizeAsStored } from "../apply/asStored.ts";
+import { normalizeAsSent } from "../apply/asStored.ts";
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
@@ -36,7 +36,7 @@ export const getSentObject: (snapshot: Snapshot) => Value = memoize(buildSentObj
  */
 export const getDeployedObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
   const sentObject = getSentObject(snapshot);
-  return isNormalizedByDeployer(snapshot) ? normalizeAsStored(convertMaskedStringData(sentObject), null, snapshot.kind.type) : sentObject;
+  return isNormalizedByDeployer(snapshot) ? normalizeAsSent(convertMaskedStringData(sentObject), snapshot.kind.type) : sentObject;
 });
 
 /**
