@@ -30,6 +30,8 @@ export interface Renderings extends Partial<ChartTargetConsumer> {
   findUnits(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, UnitLookup>>;
   /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
   findConfiguredBy?(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
+  /** Returns a unit that stands for the first path that the repository index left out, if there is one. */
+  findUnindexedUnits?(): readonly ApplyUnit[];
   /** Renders everything that a deployer object applies, using these texts; undefined if the result is incomplete. */
   appliedBy?(deployer: DeployerObject, textsByPath: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
 }

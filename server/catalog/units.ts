@@ -4,8 +4,8 @@ import path from "node:path";
 import { type ApplyUnit, locateFileStart, type ReleaseRequest, relativeName, type UnitSource } from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import type { Declaration } from "../files/declarations.ts";
-import type { UnindexedPath } from "../files/files.ts";
 import { limitExceededCode } from "../files/regularFile.ts";
+import type { UnindexedPath } from "../files/unindexedPaths.ts";
 
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {

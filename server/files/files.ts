@@ -3,6 +3,7 @@
 import { realpath } from "node:fs/promises";
 import path from "node:path";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
+import { isSameJson } from "../common/graph.ts";
 import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./appliedFolders.ts";
 import { type Crd, createCustomKinds, findKindInCrds } from "./customKinds.ts";
 import type { Declaration, DeclarationReader } from "./declarations.ts";
@@ -14,6 +15,7 @@ import { limitExceededCode, type OnUnread, readRegularFile, withDiskTimeout } fr
 import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.ts";
 import { createSavedObjects, type SavedObject, type SavedObjects, type SavedQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
+import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from "./unindexedPaths.ts";
 
 /** How a file is used, which decides whether it is compared directly with live objects. */
 export type FileRole =
@@ -27,11 +29,6 @@ export type FileRole =
   | { readonly kind: "unread" }
   /** `rules`: a `.field-ownership.yaml`. `template`: a Helm chart template. `expectation`: a KUTTL or Chainsaw test assertion. */
   | { readonly kind: "kustomization" | "values" | "chart" | "template" | "expectation" | "savedLive" | "rules" };
-
-export interface UnindexedPath {
-  readonly path: string;
-  readonly code: string;
-}
 
 export interface FilesOptions {
   /** Folders that relative globs start from. */
@@ -64,7 +61,7 @@ export interface Files {
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Looks up a kind in the explicitly passed CRDs. */
   findGivenKind(apiVersion: string, kind: string): CustomKind | undefined;
-  /** Scans for Flux and Argo CD objects (slow in a large workspace). Returns true if they may have changed. */
+  /** Scans for Flux and Argo CD objects (slow in a large workspace). Returns true if they, or `findUnindexed`, may have changed. */
   refreshGitOps(changedFiles?: readonly string[]): Promise<boolean>;
   /** Whether a deployer substitutes `${…}` variables in the file. Also true until the repository has been indexed. */
   hasVariables(file: string): boolean;
@@ -79,7 +76,7 @@ export interface Files {
   revision(): object;
   /** Whether a kustomization or a deployer changes the file's objects, or takes the file as an input. */
   isChanged(file: string): boolean;
-  /** Returns the first path that indexing had to leave out, with the error code. Meant for one-off runs: no rescan resets it. */
+  /** Returns the first path that indexing had to leave out, with the error code. */
   findUnindexed(): UnindexedPath | undefined;
   /** Lists the applied folders that may include a file. */
   listAppliedFolders(file: string): readonly AppliedFolder[];
@@ -109,24 +106,31 @@ export function createFiles(initialOptions: FilesOptions): Files {
   };
   const savedObjects = createSavedObjects(onUnread);
   let revision = {};
-  let unindexedPath: UnindexedPath | undefined;
-  const onIndexReadError: OnUnread = (file, code) => {
-    if (unindexedPath === undefined && mayHideDeclarations(file, code)) unindexedPath = { path: file, code };
-    onUnread(file, code);
-  };
+  const [kustomizationGaps, indexGaps] = [createUnindexedPaths(), createUnindexedPaths()];
+  const recordIn =
+    (gaps: UnindexedPaths): OnUnread =>
+    (file, code) => {
+      if (mayHideDeclarations(file, code)) gaps.add(file, code);
+      onUnread(file, code);
+    };
   /** Whether a failed read may hide an overlay or a deployer. A forbidden folder does not: it is typically a container's volume. */
   const mayHideDeclarations = (file: string, code: string): boolean => {
     if (code === limitExceededCode) return true;
     if (isSavedLive(file) || !getRepositoryRoots().some((root) => isWithin(file, root))) return false;
-    const isIndexedName = /\.(?:ya?ml|gotmpl)$/.test(file) || kustomizationNames.includes(path.basename(file));
-    return isIndexedName || !["EACCES", "EPERM", "ENOTDIR"].includes(code);
+    return isIndexedName(file) || !["EACCES", "EPERM", "ENOTDIR"].includes(code);
   };
-  const kustomizations = createKustomizations(onIndexReadError, initialOptions.isDiskFixed === true);
+  const isDiskFixed = initialOptions.isDiskFixed === true;
+  const kustomizations = createKustomizations(recordIn(kustomizationGaps), isDiskFixed);
   const customKinds = createCustomKinds(onUnread);
   const explicitKindCache = new Map<string, CustomKind | undefined>();
   const isSavedLive = (file: string): boolean =>
     matchesAnyGlob(file, options.liveGlobs.slice(0, maxGlobs), options.roots, getConfiningRoots());
-  const index = createRepositoryIndex({ readers: () => options.deployers ?? [], kustomizations, isSavedLive, onUnread: onIndexReadError });
+  const index = createRepositoryIndex({
+    readers: () => options.deployers ?? [],
+    kustomizations,
+    isSavedLive,
+    onUnread: recordIn(indexGaps),
+  });
   const projectConfigs = createProjectConfigs(onUnread);
   const chartFiles = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });
   /** The folders whose context has been loaded. */
@@ -168,7 +172,10 @@ export function createFiles(initialOptions: FilesOptions): Files {
       const hasSavedChanged = await savedObjects.refresh(options.liveGlobs.slice(0, maxGlobs), options.roots, allowedRoots);
       const collectFolders = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
       const hasDeployers = index.listWritten().length > 0;
-      await kustomizations.refresh(collectFolders(), getRepositoryRoots(), allowedRoots, hasDeployers);
+      await kustomizationGaps.rescan(
+        () => kustomizations.refresh(collectFolders(), getRepositoryRoots(), allowedRoots, hasDeployers),
+        () => !isDiskFixed,
+      );
       // Also load the configuration for the files of the deployer objects that apply these files, transitively.
       for (const file of index.listIndirectFiles()) files.add(file);
       for (const file of hasDeployers ? files : [])
@@ -191,9 +198,20 @@ export function createFiles(initialOptions: FilesOptions): Files {
       return explicitKindCache.get(kindKey);
     },
     async refreshGitOps(changedFiles) {
-      const hasChanged = await index.refresh(getRepositoryRoots(), await resolveAllowedRoots(), changedFiles);
+      const [allowedRoots, earlierGap] = [await resolveAllowedRoots(), indexGaps.findFirst()];
+      let declaringFiles: ReadonlySet<string> | undefined;
+      const hasChanged = await indexGaps.rescan(
+        () => index.refresh(getRepositoryRoots(), allowedRoots, changedFiles),
+        (gap, hasCollected) => {
+          declaringFiles ??= new Set(index.listWrittenObjects().map(({ file }) => file));
+          // The limit on declarations is reported only when they are collected again.
+          if (gap.code === limitExceededCode && declaringFiles.has(gap.path)) return hasCollected;
+          if (changedFiles === undefined) return true;
+          return gap.code !== limitExceededCode && isIndexedName(gap.path) && changedFiles.includes(gap.path);
+        },
+      );
       revision = {};
-      return hasChanged;
+      return hasChanged || !isSameJson(earlierGap, indexGaps.findFirst());
     },
     hasVariables: (file) =>
       !index.isSearched() ||
@@ -208,7 +226,7 @@ export function createFiles(initialOptions: FilesOptions): Files {
     },
     revision: () => revision,
     isChanged: (file) => findModifyingFile(file) !== undefined,
-    findUnindexed: () => unindexedPath,
+    findUnindexed: () => indexGaps.findFirst() ?? kustomizationGaps.findFirst(),
     getScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
     listAppliedFolders: (file) => findAppliedFoldersOf(path.resolve(file)),
     getRole(file) {
@@ -241,6 +259,10 @@ export function createFiles(initialOptions: FilesOptions): Files {
     listConfiguredReleases: (file) => projectConfigs.listReleasesOf(path.resolve(file), getRepositoryRoots()),
     listRemoteReleasesIn: (file) => projectConfigs.listRemoteReleasesIn(path.resolve(file), getRepositoryRoots()),
   };
+}
+
+function isIndexedName(file: string): boolean {
+  return /\.(?:ya?ml|gotmpl)$/.test(file) || kustomizationNames.includes(path.basename(file));
 }
 
 function findRoleInChart(file: string, isChart: (folder: string) => boolean): "values" | "chart" | "template" | undefined {

@@ -1,6 +1,7 @@
 /** The status of everything that is applied with an open file: its unit, or each overlay that may apply it. */
 import type { Status, StatusIcon } from "../../shared/messages.ts";
 import { toOneLine } from "../../shared/ownership/words.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { countActions, listReasonsNotChecked } from "../plan/summary.ts";
 import type { Build } from "../units/builds.ts";
@@ -74,10 +75,22 @@ export function createUnitStatuses(context: QueryContext, statusItems: StatusIte
       if (needsRelease(context, file)) return releaseNeededStatus;
       const fileStatus = computeStatus(file);
       if (fileStatus === undefined) return undefined;
-      const { verdict: _, ...status } = fileStatus;
+      const { verdict: _, ...status } = addIndexGap(fileStatus, builds.getUnindexedUnit());
       const [note] = builds.getBuild(file)?.release === undefined ? [] : planOpenFile(context, file).flatMap(({ notes = [] }) => notes);
       return note === undefined ? status : { ...status, tooltip: `${status.tooltip}\nNote: ${toOneLine(note)}` };
     },
+  };
+}
+
+/** Qualifies a verdict while the index is incomplete, since an overlay or a deployer that changes the file may be unknown. */
+function addIndexGap(status: FileStatus, unindexedUnit: ApplyUnit | undefined): FileStatus {
+  const hasVerdict = status.verdict !== undefined || status.icon === "unchanged" || status.icon === "changes";
+  if (unindexedUnit?.source.kind !== "unavailable" || !hasVerdict) return status;
+  return {
+    ...status,
+    icon: status.icon === "unchanged" ? "information" : status.icon,
+    text: `${status.text} · overlays may be missing`,
+    tooltip: `${status.tooltip}\n${toOneLine(`${unindexedUnit.name}: ${unindexedUnit.source.reason}`)}`,
   };
 }
 

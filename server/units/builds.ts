@@ -31,6 +31,8 @@ export interface Builds {
   getPinnedBuild(file: OpenFile): Build | undefined;
   /** The units that a file declares, whether they are rendered or not. */
   listDeclaredUnits(file: OpenFile): readonly ApplyUnit[];
+  /** The unit that stands for a path that the repository index left out. Any file may then belong to an unknown unit. */
+  getUnindexedUnit(): ApplyUnit | undefined;
   /** Renders the changed units of the open files. Returns whether new builds were added. */
   refresh(): Promise<boolean>;
   /** Patches a file's new text into its last build. */
@@ -118,6 +120,7 @@ export function createBuilds(
   const unrenderedUnitsByUri = graph.table<readonly RenderedUnit[]>((before, after) =>
     isSameJson(before.map(summarizeRenderFailure), after.map(summarizeRenderFailure)),
   );
+  const unindexedUnit = graph.input<ApplyUnit | undefined>(undefined, isSameJson);
   let pinnedBuild: { readonly build: Build; readonly complete: RenderedUnit } | undefined;
 
   const listAllBuilds = (file: OpenFile): readonly Build[] => [...listBuilds(getCachedBuild(file)), ...listConfiguredBuilds(file)];
@@ -185,6 +188,7 @@ export function createBuilds(
   return {
     listSourceFiles,
     listDeclaredUnits,
+    getUnindexedUnit: () => unindexedUnit.get(),
     listUnrenderedUnits: ({ uri }) => unrenderedUnitsByUri.get(uri) ?? noUnits,
     pinRenderedUnit(completeUnit, isWanted) {
       const filteredUnit = {
@@ -226,6 +230,7 @@ export function createBuilds(
     isBuildSource: (file) => listAllBuilds(file).length > 0 || "problem" in getCachedBuild(file),
     async refresh() {
       if (renderings === undefined) return false;
+      unindexedUnit.set(renderings.findUnindexedUnits?.()[0]);
       for (const { uri, path = "", text, role } of listOpenSources()) {
         const units = role.kind === "savedLive" ? [] : ((await renderings.findUnitsDeclaredIn?.(path, text)) ?? []);
         if (units.length === 0) declaredUnitsByUri.delete(uri);
@@ -413,6 +418,7 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): An
       return [
         analysis.dependencies(file),
         builds.getProblem(file),
+        builds.getUnindexedUnit(),
         builds.listDeclaredUnits(file),
         builds.listUnrenderedUnits(file),
         ...fileBuilds.flatMap((build) => [build.rendering, build.closedConfigPath, analysis.dependencies(build.file)]),

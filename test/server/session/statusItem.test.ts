@@ -151,3 +151,33 @@ test("the menu offers a namespace, with its source, only if the file has none", 
   });
   expect(await namespaceIn(configMap("new"))).toBeUndefined();
 });
+
+const padding = `# ${"x".repeat(97)}\n`.repeat(30_000);
+const fluxKustomization = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: b}\nspec: {path: ./b}\n";
+
+test.each([
+  { name: "flux/all.yaml", text: fluxKustomization + padding, reportsFile: true },
+  { name: "flux/all.yaml", text: fluxKustomization + padding, reportsFile: false },
+  { name: "dump.yaml", text: padding.repeat(12), reportsFile: true },
+  { name: "kustomization.yaml", text: `namespace: shop\nresources: [a.yaml]\n${padding}`, reportsFile: true },
+])("there is no tick while $name is not indexed (change reported: $reportsFile)", async ({ name, text, reportsFile }) => {
+  const { session, write } = await opened(asCi + configMap("there"), { tree: { [name]: text } });
+  async function changeFile(changedName: string, newText: string): Promise<void> {
+    const file = write(changedName, newText);
+    session.filesChanged(reportsFile ? [file] : undefined);
+    await session.settled("a.yaml");
+  }
+  const waitForRefresh = (): Promise<unknown> => new Promise((resolve) => session.onRefresh(resolve));
+  const incompleteStatus = {
+    icon: "information",
+    text: "no change · test · overlays may be missing",
+    tooltip: expect.stringContaining(`${name}: this file is too large to index`),
+  };
+  expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
+  await changeFile("other.yaml", "a: 1\n");
+  expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
+  await Promise.all([waitForRefresh(), changeFile(name, "# Empty\n")]);
+  expect(await session.getStatus("a.yaml")).toMatchObject({ icon: "unchanged", text: "no change · test" });
+  await Promise.all([waitForRefresh(), changeFile(name, text)]);
+  expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);
+});
