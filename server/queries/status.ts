@@ -5,6 +5,7 @@ import { toOneLine } from "../../shared/ownership/words.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Plan } from "../model/plan.ts";
 import type { LocatedMenu, Session } from "../model/session.ts";
+import { listChartCrdsOfFile } from "../units/chartCrds.ts";
 import { listShownFindings } from "../views/findings.ts";
 import { toFileLocation } from "../views/identity.ts";
 import type { QueryContext } from "./context.ts";
@@ -20,7 +21,16 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
   const { analysis, builds, sources, clusters, files, withFile, findPositionAt } = context;
   const { documentCache, pruning } = sources;
 
-  const statusItems = createStatusItems({ analysis, builds, pruning, documentCache, live: sources.live, clusters, files });
+  const statusItems = createStatusItems({
+    analysis,
+    builds,
+    pruning,
+    documentCache,
+    live: sources.live,
+    clusters,
+    files,
+    listChartCrds: (file) => listChartCrdsOfFile(sources, builds, file),
+  });
 
   const statuses = createUnitStatuses(context, statusItems);
 

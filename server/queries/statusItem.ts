@@ -28,6 +28,7 @@ import { findReadableRelease } from "../live/releases.ts";
 import type { LocatedMenu } from "../model/session.ts";
 import { formatNotChecked, listSkippedDocuments } from "../plan/skipping.ts";
 import type { Builds } from "../units/builds.ts";
+import type { ChartCrd } from "../units/chartCrds.ts";
 
 export interface FileStatus extends Status {
   /** The status text without the cluster's name, such as "2 apply conflicts". Present only if the result of the apply is known. */
@@ -49,6 +50,7 @@ export interface StatusItemsOptions {
   readonly live: LiveStore;
   readonly clusters: Pick<Clusters, "listContexts">;
   readonly files: Pick<Files, "getRules">;
+  readonly listChartCrds: (file: OpenFile) => readonly ChartCrd[];
 }
 
 export function createStatusItems(options: StatusItemsOptions): StatusItems {
@@ -56,8 +58,16 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
   const listStatuses = (file: OpenFile): readonly ObjectStatus[] =>
     analysis.getFileAnalysis(file).flatMap(({ statuses }) => statuses.filter((status) => status !== undefined));
 
+  /** Adds a status for each CRD that a chart creates with its objects: its `crds/` folder is not part of the rendered text. */
+  function addCreatedCrds(file: OpenFile, statuses: readonly ObjectStatus[]): readonly ObjectStatus[] {
+    const creation = statuses.find(({ state }) => state === "creates");
+    if (creation === undefined) return statuses;
+    const absentCrds = options.listChartCrds(file).filter(({ key }) => options.live.answer(file.target, key).state === "absent");
+    return [...statuses, ...absentCrds.map(() => creation)];
+  }
+
   function getStatus(file: OpenFile): FileStatus | undefined {
-    const objectStatuses = listStatuses(file);
+    const objectStatuses = addCreatedCrds(file, listStatuses(file));
     const deletionSummary = pruning.summarizeDeletions(file);
     const deletionStatus = {
       state: "deletes",

@@ -45,6 +45,9 @@ export const run: () => Promise<void> = suite({
 
   "the preview of a first install creates the chart's CRDs and their objects": async () => {
     await open("lights/Chart.yaml");
+    await shows(statusItem, "lights: 2 new objects");
+    await shows(lens, "Install of lights: 2 to create");
+    await picture("first-install-status");
     await openPreview("Install of lights: 2 to create", "lights: 2 to create");
     for (const name of ["lamps.example.org", "desk"]) await showsInPreview(`name: ${name}`);
     await eventually("two absent objects", async () =>
