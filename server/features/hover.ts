@@ -51,11 +51,13 @@ export interface Hover {
 /** What a user may want to do from a hover, besides the fixes of its findings. */
 export type HoverAction = "allFields" | "verify" | "refresh" | "connect";
 
-/** The time of the request, passed separately because snapshots stay cached as time passes. */
-export interface RequestTime {
+/** What a hover depends on besides the snapshot, which stays cached as time passes and is shared by all its source files. */
+export interface HoverRequest {
   readonly now: number;
   /** When the live object was last known to be current. */
   readonly readAt?: number | undefined;
+  /** False if deleting the hovered line would not remove the field, as in a patch or a values file. */
+  readonly isLineRemovable?: boolean;
 }
 
 /** The maximum number of hover lines, excluding the line of links. */
@@ -66,7 +68,7 @@ export function buildHover(
   snapshot: Snapshot,
   offset: number,
   findings: readonly Finding[] = [],
-  requestTime: RequestTime = snapshot,
+  request: HoverRequest = snapshot,
 ): Hover | undefined {
   const { document, object, kind } = snapshot;
   if (document.kind !== "objects") return undefined;
@@ -80,7 +82,7 @@ export function buildHover(
   const lines = [
     // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
     ...(isOverDiagnostic ? [] : fieldFindings.slice(0, 1).map(({ message }) => escapeMarkdown(message))),
-    ...buildHoverLines(snapshot, hoveredField, fieldFindings, requestTime),
+    ...buildHoverLines(snapshot, hoveredField, fieldFindings, request),
   ].slice(0, sharedTextPaths.length > 0 ? maxLines - 1 : maxLines);
   if (sharedTextPaths.length > 0) lines.push(`The same text is used for ${formatList(sharedTextPaths)}`);
   const actions = selectHoverActions(snapshot, identifiesObject(path) ? "object" : "field");
@@ -96,11 +98,11 @@ function buildHoverLines(
   snapshot: Snapshot,
   hoveredField: PathAtOffset,
   findings: readonly Finding[],
-  requestTime: RequestTime,
+  request: HoverRequest,
 ): readonly string[] {
-  if (identifiesObject(hoveredField.path)) return describeObject(snapshot, findings, requestTime);
+  if (identifiesObject(hoveredField.path)) return describeObject(snapshot, findings, request);
   if (!isOverriddenByDuplicate(snapshot.object, hoveredField, snapshot.kind.type))
-    return describeField(snapshot, hoveredField.path, findings, requestTime);
+    return describeField(snapshot, hoveredField.path, findings, request);
   return findings.length > 0 ? [] : ["Not sent: the same key appears again below"];
 }
 
@@ -153,7 +155,7 @@ function findHoverRange(object: ManifestObject, type: SchemaType, hoveredField: 
 }
 
 /** Describes the whole object: the apply's effect, field counts per owner, and where and when it was read. */
-function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now, readAt }: RequestTime): string[] {
+function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now, readAt }: HoverRequest): string[] {
   const { live, namespaceProblem } = snapshot;
   const { sentence, state, reason, appliedBy } = describeObjectStatus(snapshot);
   const appliedByNote = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
@@ -191,7 +193,12 @@ function listUncheckedAspects(snapshot: Snapshot): string[] {
 }
 
 /** Describes the apply's effect on a field and its owners. With a finding, gives owner details and the effect of omitting the field. */
-function describeField(snapshot: Snapshot, path: FieldPath, findings: readonly Finding[], { now }: RequestTime): string[] {
+function describeField(
+  snapshot: Snapshot,
+  path: FieldPath,
+  findings: readonly Finding[],
+  { now, isLineRemovable = true }: HoverRequest,
+): string[] {
   const { kind, live } = snapshot;
   if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
   const isReported = findings.length > 0;
@@ -213,7 +220,7 @@ function describeField(snapshot: Snapshot, path: FieldPath, findings: readonly F
     ...effectLines,
     firstOwnerLine,
     ...ignoredNote,
-    ...(isRemovalExplained ? [] : describeRemovalEffect(snapshot, path, liveValue)),
+    ...(isRemovalExplained || !isLineRemovable ? [] : describeRemovalEffect(snapshot, path, liveValue)),
     ...otherOwnerLines,
   ];
 }

@@ -53,7 +53,8 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
         await Promise.race([live.fetch(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
       }
       if (openFiles.get(uri) !== file || file.version !== version) return undefined;
-      const hover = buildObjectHover(analysis, sources, object, position.offset, builds.getProblem(file));
+      const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
+      const hover = buildObjectHover(analysis, sources, object, position.offset, isLineRemovable, builds.getProblem(file));
       if (build !== undefined && hover !== undefined && isRenderedPosition(position))
         return adaptHoverToSource(
           hover,
@@ -101,6 +102,7 @@ function buildObjectHover(
   sources: SnapshotSources,
   object: LocatedObject,
   offset: number,
+  isLineRemovable: boolean,
   problem?: string,
 ): LocatedHover | undefined {
   const { file, yamlDocument, objectIndex, summary } = object;
@@ -117,7 +119,7 @@ function buildObjectHover(
       isReadWithGaps(yamlDocument) ? withoutPrediction(snapshot) : snapshot,
       documentOffset,
       objectFindings.map(({ finding }) => finding),
-      { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key) },
+      { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key), isLineRemovable },
     );
     const locatedHover = locateHover(yamlDocument, hover);
     const [firstFinding] = hover?.findings ?? [];

@@ -8,6 +8,7 @@ import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapOffsetToLastParse } from "../documents/unfinished.ts";
 import { describeOwners } from "../features/ownerNote.ts";
 import type { LocatedOwners, Session } from "../model/session.ts";
+import { appendToPointer, type Source } from "../render/model.ts";
 import type { Build } from "../units/builds.ts";
 import { toFieldPath } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
@@ -59,6 +60,7 @@ function findRenderedOwners(analysis: Analysis, build: Build, file: OpenFile, ra
       const location = source.file === file.path ? source : source.writtenBy;
       const yamlDocument = build.file.parts[index];
       if (location === undefined || location.file !== file.path || yamlDocument === undefined || pointer === "") return [];
+      if (location === source && source.isDeclaration && !isTemplateLineOf(file, source, pointer)) return [];
       const offset = (location.key ?? location.value).start;
       const snapshot = offset >= range.start && offset < range.end ? analysis.getSnapshots(build.file, yamlDocument)[0] : undefined;
       if (snapshot === undefined) return [];
@@ -69,6 +71,14 @@ function findRenderedOwners(analysis: Analysis, build: Build, file: OpenFile, ra
       return owners === undefined ? [] : [{ ...owners, offset }];
     }),
   );
+}
+
+/**
+ * Whether a source is the template line with the field's own key. Other declarations, such as a chart's version, stand for many fields,
+ * and a note there would seem to be about the line's own value.
+ */
+function isTemplateLineOf({ role, text }: OpenFile, { key }: Source, pointer: string): boolean {
+  return role.kind === "template" && key !== undefined && pointer.endsWith(appendToPointer("", text.slice(key.start, key.end)));
 }
 
 function prefixNoteWithOverlay(owners: LocatedOwners, { name }: Build): LocatedOwners {

@@ -48,9 +48,14 @@ function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
 }
 
 /** Describes a conflict, such as "the autoscaler sets replicas (live 5, file 3)". */
-function describeConflict(snapshot: Snapshot, conflict: FieldConflict): string {
+export function describeConflict(
+  snapshot: Snapshot,
+  conflict: FieldConflict,
+  fieldName: string = shortenPath(conflict.path),
+  valuesText: string = formatLiveAndFile(conflict.live, conflict.sent),
+): string {
   const { path, managers, live, sent } = conflict;
-  const [fieldName, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
+  const ownerNames = nameOwners(snapshot, managers);
   if (isFilledAnyway(snapshot, path, managers)) return `${ownerNames} fills in ${fieldName}`;
   if (live === undefined && isGoZeroValue(sent))
     return `${ownerNames} set ${fieldName} too, but ${shortenValue(sent)} is stored as nothing and looks changed`;
@@ -58,7 +63,6 @@ function describeConflict(snapshot: Snapshot, conflict: FieldConflict): string {
   const equivalence = explainEquivalence(snapshot, conflict)?.detail;
   if (equivalence !== undefined) return itemDiff === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
   if (itemDiff === undefined) {
-    const valuesText = formatLiveAndFile(live, sent);
     if (managers.every(({ manager }) => manager === beforeFirstApply))
       return `no field manager is recorded for ${fieldName} (${valuesText})`;
     return isManualEdit(managers)
@@ -116,7 +120,7 @@ export function locateDifferences({ path, live, sent }: FieldConflict): NonNulla
 }
 
 /** The advice for a conflict, if there is a single safe resolution. */
-function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
+export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
   const { path, managers, live } = conflict;
   const { applier } = snapshot;
   if (!applier.decided) return undefined;
@@ -151,12 +155,15 @@ function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advi
   );
 }
 
-/**
- * Advises using the live value or forcing, since only the user knows which value is right. Force is not suggested against an autoscaler,
- * which would write the field again.
- */
-function adviseAcceptOrForce(snapshot: Snapshot, { managers, live, sent }: FieldConflict): string {
-  const forceOption = managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
+/** The option that forces the apply; undefined against an autoscaler, which would write the field again. */
+export function findLastingForceOption(snapshot: Snapshot, { managers }: FieldConflict): string | undefined {
+  return managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
+}
+
+/** Advises using the live value or forcing, since only the user knows which value is right. */
+function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): string {
+  const { live, sent } = conflict;
+  const forceOption = findLastingForceOption(snapshot, conflict);
   const itemDiff = compareCollections(live, sent);
   // Copying the live items into the manifest does not resolve the conflict if the manifest also adds items.
   if (forceOption !== undefined && itemDiff !== undefined && itemDiff.lacks.length > 0 && itemDiff.adds.length > 0)

@@ -4,7 +4,7 @@
  */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isList, isMap } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, stringAt } from "../../shared/fieldpath/value.ts";
 import { findFieldLocations, pathAt } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -29,6 +29,8 @@ export interface RenderedPosition {
   readonly range: Range;
   /** True if this line declares the field, so that deleting the line removes the field. */
   readonly isInDeclaringFile: boolean;
+  /** True if this line only names the chart or remote base that has the object. */
+  readonly isDeclaration: boolean;
   /** True if a finding at this position already names the overlay. */
   readonly hasFinding: boolean;
 }
@@ -60,7 +62,14 @@ export function findRenderedFieldAt(analysis: Analysis, build: Build, file: Open
   const snapshot = part && analysis.getSnapshots(build.file, part)[0];
   if (part === undefined || renderedObject === undefined || object === undefined || snapshot === undefined) return undefined;
   if (innermostField === undefined)
-    return { object, offset: part.start, range: { start: offset, end: offset }, isInDeclaringFile: false, hasFinding: false };
+    return {
+      object,
+      offset: part.start,
+      range: { start: offset, end: offset },
+      isInDeclaringFile: false,
+      isDeclaration: false,
+      hasFinding: false,
+    };
   const location = findFieldLocations(
     snapshot.object,
     toFieldPath(snapshot.object.value, innermostField.at, snapshot.kind.type),
@@ -71,6 +80,7 @@ export function findRenderedFieldAt(analysis: Analysis, build: Build, file: Open
     offset: part.start + (location?.key?.start ?? location?.value.start ?? 0),
     range: innermostField.word,
     isInDeclaringFile: isInObjectsFile(renderedObject, innermostField.source),
+    isDeclaration: innermostField.source.file === file.path && innermostField.source.isDeclaration === true,
     hasFinding: documentsWithFindings.has(innermostField.index),
   };
 }
@@ -84,12 +94,12 @@ export function isGeneratorInput({ rendering }: Build, { path = "" }: OpenFile):
 /** Adapts a build's hover to the source file. `fixes`: the fixes for findings at that position. */
 export function adaptHoverToSource(
   renderedHover: LocatedHover,
-  { range, isInDeclaringFile, hasFinding }: RenderedPosition,
+  { object, range, isDeclaration, hasFinding }: RenderedPosition,
   { name }: Build,
   fixes: LocatedHover["fixes"],
 ): LocatedHover {
-  const lines = renderedHover.markdown.split("  \n").filter((line) => isInDeclaringFile || !line.startsWith("Remove it from the file"));
-  const markdown = lines.join("  \n");
+  const { key } = object.summary;
+  const markdown = `${isDeclaration ? escapeMarkdown(`${key.kind} ${key.name}: `) : ""}${renderedHover.markdown}`;
   return {
     ...renderedHover,
     markdown: hasFinding ? markdown : `${markdown} · in ${escapeMarkdown(name)}`,
@@ -114,8 +124,10 @@ export function describeOverriddenValue(
     documentCache.document(document).objects.find(({ range }) => range.start <= offsetInDocument && offsetInDocument <= range.end);
   if (document === undefined || sourceObject === undefined) return undefined;
   const objectRange = shiftRange(sourceObject.range, document.start);
-  const index = build.rendering.objects.findIndex(({ sources }) => {
+  const index = build.rendering.objects.findIndex(({ sources, value }) => {
     const origin = sources.get("");
+    // A HelmRelease or a generator is the origin of other objects, whose fields do not correspond to its own.
+    if (origin?.isDeclaration || stringAt(value, "kind") !== sourceObject.kind) return false;
     return origin !== undefined && origin.file === file.path && rangesTouch(origin.value, objectRange);
   });
   const [object, renderedDocument] = [build.rendering.objects[index], build.file.parts[index]];

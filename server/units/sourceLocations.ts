@@ -21,6 +21,7 @@ import { findFieldSource, isSetIn, type RenderedObject, type Source } from "../r
 import { invalidValues } from "../rules/invalidValues.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 import type { Build } from "./builds.ts";
+import { isHardCoded, rewordChartFinding } from "./chartFindings.ts";
 
 /** Returns the build's findings that originate in this file. */
 export function listFindingsFromFile(analysis: Analysis, build: Build, file: OpenFile): readonly LocatedFinding[] {
@@ -78,18 +79,24 @@ export function locateFinding(analysis: Analysis, build: Build, finding: Located
   if (valuesError !== undefined)
     return { ...withStatement(finding, { unitName: build.name }), file: valuesError.file, range: valuesError.range, related: [] };
   const [document, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
-  const type = document && analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
+  const snapshot = document && analysis.getSnapshots(build.file, document)[finding.item];
+  const type = snapshot?.kind.type;
   const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
   const displayedSource =
     source && type && (isInOutsideFile(build, source) ? findFallbackLocation(build, object, finding.path, type) : source);
   const { file, range } = displayedSource ? toLocation(displayedSource) : locateOrigin(build, finding.document);
   const notes = [...(source ? describeOutsideSource(build, source) : []), ...describeOtherUnits(build, file)];
   const templateSource = source && !isInOutsideFile(build, source) ? source.writtenBy : undefined;
+  const wording = source && {
+    ...adaptRemovalAdvice(finding, object, source),
+    ...rewordChartFinding(build, object, source, snapshot, finding),
+  };
+  const templateVerb = source && isHardCoded(build, object, source) ? "sets" : "uses";
   return {
-    ...withStatement(finding, { unitName: build.name, notes, ...(source && adaptRemovalAdvice(finding, object, source)) }),
+    ...withStatement(finding, { unitName: build.name, notes, ...wording }),
     file,
     range: locateFirstLine(build.rendering.files.get(file) ?? "", range),
-    related: templateSource === undefined ? [] : [{ message: "the template uses it here", ...toLocation(templateSource) }],
+    related: templateSource === undefined ? [] : [{ message: `the template ${templateVerb} it here`, ...toLocation(templateSource) }],
   };
 }
 
@@ -145,7 +152,8 @@ function isForOtherCluster(analysis: Analysis, { file }: Build): boolean {
 
 /** Whether a source is in the file that declares the object, so that deleting the line removes the field. */
 export function isInObjectsFile({ sources }: RenderedObject, { file }: Source): boolean {
-  return sources.get("")?.file === file;
+  const origin = sources.get("");
+  return origin?.file === file && !origin.isDeclaration;
 }
 
 /** Lists the rendered documents that a file contributes to, so that a large build is not parsed in full for each file. */
@@ -198,8 +206,9 @@ export function listRenderedIndexes({ rendering }: Build, file: OpenFile, docume
 /** Returns the range of an object's declaration or patch in a file. */
 function locateObjectInFile(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
   const origin = sources.get("");
+  // The line that names a chart or a remote base stands for all its objects, and the kustomization's own lens has their verdict.
+  if (file.role.kind === "kustomization") return origin?.file === file.path && !origin?.isDeclaration ? origin?.value : undefined;
   if (origin?.file === file.path) return origin?.value;
-  if (file.role.kind === "kustomization") return undefined;
   const sourceInFile = [...sources.values()].find((source) => source.file === file.path);
   const document = sourceInFile && findDocumentAt(file, sourceInFile.value.start);
   const range = document && documentCache.summary(document).ranges[0];
@@ -214,8 +223,8 @@ function describeOtherUnits(build: Build, file: string): readonly string[] {
 }
 
 /**
- * Adapts advice to remove a field if its source is a patch or a values file, where deleting the line would only restore the underlying
- * value.
+ * Adapts advice to remove a field if its source is a patch, a values file or the line that names a remote source, where deleting the line
+ * would not remove just that field.
  */
 function adaptRemovalAdvice({ removalResult }: Advice, object: RenderedObject, source: Source): Advice {
   if (removalResult === undefined || isInObjectsFile(object, source)) return {};

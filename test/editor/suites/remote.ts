@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
-import { chooseInMenu, open, putCaret, row, squiggles } from "./editor.ts";
-import { click, insist, picture, press, shows } from "./page.ts";
+import { chooseInMenu, open, putCaret, row, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { click, hides, hoverOver, insist, picture, press, shows, textsOf } from "./page.ts";
 import { lens } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -34,14 +34,16 @@ export const run: () => Promise<void> = suite({
     await vscode.commands.executeCommand("notifications.hideList");
     const document = await open("store/Chart.yaml");
     await eventually("the conflict", () => assert.deepEqual(squiggles(document), ["7: version"]));
-    await showsFinding(document, "version: 1.0.0", "mode");
+    await showsFinding(document, "version: 1.0.0", "data.mode of ConfigMap store");
     await picture("remote-chart-version");
   },
 
   "a finding that the remote chart alone decides is at the HelmRelease's version": async () => {
     const document = await open("flux/sessions.yaml");
     await eventually("the finding", () => assert.deepEqual(squiggles(document), ["8: 1.0.0"]));
-    await showsFinding(document, "1.0.0", "mode");
+    await shows(lens, "Upgrade of sessions");
+    await showsFinding(document, "1.0.0", "postRenderers");
+    await shows(".monaco-hover", "ConfigMap sessions: Apply would change");
     await picture("remote-release-version");
   },
 
@@ -58,9 +60,22 @@ export const run: () => Promise<void> = suite({
     await picture("helm-charts-fixes");
     await press("Enter");
     await eventually("the override", () => assert.match(document.getText(), /^ {4}valuesInline:\n {6}size: other\n/m));
-    await shows(lens, "would change nothing");
+    await eventually("one lens", async () => assert.deepEqual(await textsOf(lens), ["Preview search: no change"]));
     assert.deepEqual(squiggles(document), []);
     await picture("helm-charts-fixed");
+  },
+
+  "the status item says that a file is too large to index, until it is gone": async () => {
+    await open("search/kustomization.yaml");
+    await shows(statusItem, "search: 1 apply conflict");
+    const largeFile = workspaceFile("flux/kustomization.yaml");
+    await vscode.workspace.fs.writeFile(largeFile, new TextEncoder().encode("# padding\n".repeat(200_000)));
+    await shows(statusItem, "overlays may be missing");
+    await hoverOver(statusItem, "overlays may be missing");
+    await shows(".monaco-hover", "too large to index");
+    await picture("not-indexed");
+    await vscode.workspace.fs.delete(largeFile);
+    await hides(statusItem, "overlays may be missing");
   },
 
   "the menu says why an overlay cannot be saved for a file outside the workspace": async () => {

@@ -1,6 +1,7 @@
 /** A chart whose release `.field-ownership.yaml` names: findings and hovers are located in its values and templates. */
 import { existsSync } from "node:fs";
 import { afterEach, expect, test, vi } from "vitest";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../support/helm.ts";
 import { type SessionFixture, startSession } from "../../support/session.ts";
@@ -253,4 +254,37 @@ test(".argocd-source.yaml in the chart's folder overrides the Application", asyn
   it.open(web, template);
   await it.session.settled(web);
   expect((await it.session.getStatus(web))?.text).toContain("1 apply conflict");
+});
+
+test("the status of a first install counts the chart's CRDs, as the lens does", async () => {
+  const printCrds = `if (process.argv.includes("--include-crds"))
+  console.log("---\\n# Source: shop/crds/lamps.yaml\\n" + require("node:fs").readFileSync("chart/crds/lamps.yaml", "utf8"));\n`;
+  vi.stubEnv("PATH", pathWithHelm(printCrds + helmText));
+  const crd = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: lamps.example.org}\n";
+  const files = {
+    ...repository,
+    "live/shop.yaml": "",
+    "shop/templates/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n",
+    "shop/crds/lamps.yaml": `${crd}spec: {group: example.org, names: {kind: Lamp}, versions: [{name: v1, served: true}]}\n`,
+  };
+  const { session, open } = startSession(files, { settings, cluster: createFakeCluster().cluster });
+  open(environment, prod);
+  await session.settled(environment);
+  expect(await session.getLenses(environment)).toMatchObject([{ title: "Install of store: 2 to create" }]);
+  expect((await session.getStatus(environment))?.text).toBe("store: 2 new objects · test");
+});
+
+test("the hover of a HelmRelease's value does not advise removing its line", async () => {
+  vi.stubEnv("PATH", pathWithHelm());
+  const text = helmRelease("values:\n    ready: 5");
+  const files = {
+    ...repository,
+    ".field-ownership.yaml": "paths: []\n",
+    "apps/store.yaml": text,
+    [web]: template.replace("minReadySeconds: 5", "minReadySeconds: {{ .Values.ready }}"),
+  };
+  const { session, open } = startSession(files, { settings });
+  open("apps/store.yaml", text);
+  await session.settled("apps/store.yaml");
+  expect((await session.hoverAt("apps/store.yaml", text.indexOf("ready")))?.markdown).toBe("`kubectl-edit` (Update)");
 });
