@@ -29,7 +29,7 @@ import type { Session, SessionOptions } from "../model/session.ts";
 import { createQueries } from "../queries/queries.ts";
 import { createVerifications } from "../queries/verifications.ts";
 import { createBuilds, withBuilds } from "../units/builds.ts";
-import { listChartCrdsOfFile } from "../units/chartCrds.ts";
+import { listChartCrds, listChartCrdsOfFile } from "../units/chartCrds.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
 /** The interval at which the schemas of visible kinds are revalidated. */
@@ -170,7 +170,9 @@ export function createSession(options: SessionOptions): Session {
     if (pruning.invalidate()) scheduleAllReads(maxLiveAgeMs.edit);
   });
   const waitForDiskScan = (): Promise<void> => diskScanner.whenIdleOrTimeout(diskTimeoutMs);
-  const analysisWithBuilds = withBuilds(graph, analysis, builds);
+  const analysisWithBuilds = withBuilds(graph, analysis, builds, (build) =>
+    listChartCrds(snapshotSources, build).map(({ key }) => liveStore.answer(build.file.target, key).state),
+  );
   const changeEvents = createChangeEvents(graph, {
     analysis: analysisWithBuilds,
     listFiles: openFiles.listAll,

@@ -410,8 +410,8 @@ function recoverDirectives({ sources }: RenderedObject, { files }: Rendering): s
   ].join("");
 }
 
-/** Extends an analysis so that a file's dependencies include its builds. */
-export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): Analysis {
+/** Extends an analysis so that a file's dependencies include its builds, and the live state of their charts' CRDs. */
+export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds, listCrdStates: (build: Build) => readonly string[]): Analysis {
   const deriveDependencies = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => {
       const fileBuilds = [builds.getBuild(file) ?? builds.listCandidateBuilds(file), builds.listConfiguredBuilds(file)].flat();
@@ -422,6 +422,7 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds): An
         builds.listDeclaredUnits(file),
         builds.listUnrenderedUnits(file),
         ...fileBuilds.flatMap((build) => [build.rendering, build.closedConfigPath, analysis.dependencies(build.file)]),
+        ...fileBuilds.flatMap(listCrdStates),
       ];
     }, hasSameElements),
   );

@@ -256,18 +256,46 @@ test(".argocd-source.yaml in the chart's folder overrides the Application", asyn
   expect((await it.session.getStatus(web))?.text).toContain("1 apply conflict");
 });
 
-test("the status of a first install counts the chart's CRDs, as the lens does", async () => {
+/** Stubs Helm, and returns a repository whose chart has a ConfigMap and a CRD. */
+function prepareChartWithCrd() {
   const printCrds = `if (process.argv.includes("--include-crds"))
   console.log("---\\n# Source: shop/crds/lamps.yaml\\n" + require("node:fs").readFileSync("chart/crds/lamps.yaml", "utf8"));\n`;
   vi.stubEnv("PATH", pathWithHelm(printCrds + helmText));
   const crd = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: lamps.example.org}\n";
-  const files = {
+  return {
     ...repository,
     "live/shop.yaml": "",
     "shop/templates/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n",
     "shop/crds/lamps.yaml": `${crd}spec: {group: example.org, names: {kind: Lamp}, versions: [{name: v1, served: true}]}\n`,
   };
-  const { session, open } = startSession(files, { settings, cluster: createFakeCluster().cluster });
+}
+
+test("a late answer about a chart's CRD refreshes the file", async () => {
+  const { cluster } = createFakeCluster();
+  const crdResponse = Promise.withResolvers<void>();
+  const get: typeof cluster.get = async (target, key, signal) => {
+    if (key.kind === "CustomResourceDefinition") await crdResponse.promise;
+    return cluster.get(target, key, signal);
+  };
+  const { session, open } = startSession(prepareChartWithCrd(), { settings, cluster: { ...cluster, get } });
+  const waitForLens = (title: string) =>
+    new Promise<void>((resolve) => {
+      const check = async () => {
+        if ((await session.getLenses(environment)).some((lens) => lens.title === title)) resolve();
+      };
+      session.onRefresh(() => void check());
+      void check();
+    });
+  open(environment, prod);
+  await waitForLens("Install of store: 1 to create");
+  const refreshed = waitForLens("Install of store: 2 to create");
+  expect(await session.getLenses(environment)).toMatchObject([{ title: "Install of store: 1 to create" }]);
+  crdResponse.resolve();
+  await refreshed;
+});
+
+test("the status of a first install counts the chart's CRDs, as the lens does", async () => {
+  const { session, open } = startSession(prepareChartWithCrd(), { settings, cluster: createFakeCluster().cluster });
   open(environment, prod);
   await session.settled(environment);
   expect(await session.getLenses(environment)).toMatchObject([{ title: "Install of store: 2 to create" }]);
