@@ -15,6 +15,7 @@ import { compareWithDefault } from "../../shared/ownership/defaults.ts";
 import { survivesIfOmitted } from "../../shared/ownership/droppedFields.ts";
 import { composeMessage, type Finding } from "../../shared/ownership/finding.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
+import { findSchemaCaveat } from "../../shared/ownership/outcome.ts";
 import { describeMergeStrategy, findAtomicAncestor, findOwners } from "../../shared/ownership/owners.ts";
 import { findContestedField, predict } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -263,7 +264,11 @@ function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPa
   const predictedValue = valueAtPath(result?.object, path, kind.type);
   if (predictedValue !== undefined && equalValues(predictedValue, liveValue)) return ["Apply won't change it"];
   const change = describeChange(snapshot, { path, live: liveValue, sent: sentValue });
-  return [escapeMarkdown(verdict === "changes" ? `Apply will change it: ${change}` : capitalize(change))];
+  return [
+    escapeMarkdown(
+      verdict === "changes" && findSchemaCaveat(snapshot) === undefined ? `Apply will change it: ${change}` : capitalize(change),
+    ),
+  ];
 }
 
 /** For a field in a new list item, explains which keys distinguish the item from the live ones. */
