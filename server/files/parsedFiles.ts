@@ -122,7 +122,10 @@ export function createParsedFiles<T>({ parse, maxBytes, maxTotalBytes, onUnread,
       if (changedInScope.length === 0) return false;
       const unchangedFiles = new Map(cache);
       for (const file of changedInScope) unchangedFiles.delete(file);
-      const hasChanged = await rebuildCache(changedInScope.slice(0, Math.max(0, max - unchangedFiles.size)), within, unchangedFiles);
+      const freeSlots = Math.max(0, max - unchangedFiles.size);
+      const firstSkipped = changedInScope[freeSlots];
+      if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
+      const hasChanged = await rebuildCache(changedInScope.slice(0, freeSlots), within, unchangedFiles);
       cache = new Map([...cache].sort(([a], [b]) => (a < b ? -1 : 1)));
       return hasChanged;
     },
