@@ -56,7 +56,7 @@ export function getBareHost({ hostname }: URL): string {
 }
 
 function isLoopback(host: string): boolean {
-  return host === "localhost" || /^127\./.test(host) || host === "::1";
+  return host === "localhost" || (isIP(host) === 4 && host.startsWith("127.")) || host === "::1";
 }
 
 function isInNoProxyList(server: URL, noProxyList: string): boolean {

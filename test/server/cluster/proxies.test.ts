@@ -133,6 +133,7 @@ test.each<[string, object, string | undefined]>([
   ["https://api.example.com", {}, undefined],
   ["https://localhost:6443", env, undefined],
   ["https://127.9.9.9", env, undefined],
+  ["https://127.api.example.com", env, "http://proxy:3128/"],
   ["https://[::1]:6443", env, undefined],
   ["https://api.example.com", { ...env, NO_PROXY: "*" }, undefined],
   ["https://api.example.com", { ...env, NO_PROXY: "example.com" }, undefined],
