@@ -172,7 +172,10 @@ function parseExecCredential(text: string, apiVersion: string): OrProblem<Issued
 function summarizeOutput(text: string, maxCharacters: number): string {
   const line = stripVTControlCharacters(text)
     .replace(/\p{Cc}+/gu, " ")
-    .replace(/\b(bearer\s+|(?:token|secret|password|assertion|code)["']?\s*[:=]\s*["']?)[^\s"']+/gi, "$1[hidden]")
+    .replace(
+      /(\bbearer\s+|\bauthorization["']?:\s*["']?basic\s+|(?:token|secret|password|assertion|\bcode|(?:api|access)[_-]?key)["']?\s*[:=]\s*["']?)[^\s"']+/gi,
+      "$1[hidden]",
+    )
     .replace(/[A-Za-z0-9+=_-][A-Za-z0-9+=_.-]{39,}/g, "[hidden]")
     .trim();
   return line.length <= maxCharacters ? line : `… ${line.slice(-maxCharacters)}`;

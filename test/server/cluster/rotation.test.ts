@@ -224,3 +224,12 @@ function isRunning(pid: number): boolean {
     return false;
   }
 }
+
+test.each(["Authorization: Basic canary", "Bearer canary", "api_key=canary", "access_token: canary"])(
+  "a failing plugin's output is shown without the credential in %s",
+  async (output) => {
+    const { connection } = await start(exec(), { plugin: counting(`echo "refused ${output}" >&2\nexit 1\n`) });
+    const answer = JSON.stringify(await connection.get("/x", never));
+    expect(answer).toContain(`refused ${output.replace("canary", "[hidden]")}`);
+  },
+);
