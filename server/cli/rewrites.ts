@@ -29,6 +29,7 @@ export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedR
     ) {
       const isMerged = (edit: TextEdit): boolean => mergedRewrite.edits.some((mergedEdit) => isDeepStrictEqual(mergedEdit, edit));
       if (!rewrite.edits.every(isMerged)) postponed.push(rewrite);
+      else rewritesByFile.set(rewrite.file, { ...mergedRewrite, resolved: [...mergedRewrite.resolved, ...rewrite.resolved] });
       continue;
     }
     rewritesByFile.set(rewrite.file, {

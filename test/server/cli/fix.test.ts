@@ -142,3 +142,9 @@ test("a rewrite that overlaps an earlier one is postponed, unless it changes not
   const plans = [removeAt(0), removeAt(0), removeAt(0, 4), removeAt(8)].map((rewrite) => ({ rewrites: [rewrite] }));
   expect(mergeRewrites(plans)).toEqual({ rewrites: [removeAt(0, 8)], postponed: [removeAt(0, 4)] });
 });
+
+test("an edit that two units share resolves the findings of both", () => {
+  const rewrite = { file: "a.yaml", text: "01", edits: [{ range: { start: 0, end: 1 }, newText: "" }], fields: [] };
+  const plans = ["prod", "staging"].map((code) => ({ rewrites: [{ ...rewrite, resolved: [{ code, severity: "error" } as never] }] }));
+  expect(mergeRewrites(plans).rewrites).toMatchObject([{ edits: rewrite.edits, resolved: [{ code: "prod" }, { code: "staging" }] }]);
+});
