@@ -100,14 +100,14 @@ function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveO
       : undefined;
   }
   if (applier.with === "server-side") return applier;
-  const manager = serverSideByClientManager[applier.manager] ?? applier.manager;
+  const manager = serverSideByClientManager.get(applier.manager) ?? applier.manager;
   return { ...applier, manager, with: "server-side", force: forcesConflicts(manager, "server-side") };
 }
 
-const serverSideByClientManager: Readonly<Record<string, string>> = {
-  [kubectlClientSideManager]: kubectlManager,
-  "argocd-application-controller": argoManager,
-};
+const serverSideByClientManager: ReadonlyMap<string, string> = new Map([
+  [kubectlClientSideManager, kubectlManager],
+  ["argocd-application-controller", argoManager],
+]);
 
 function simulateMigration(
   snapshot: Snapshot,

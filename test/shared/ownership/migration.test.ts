@@ -167,3 +167,11 @@ test("without a configured applier, kubectl is assumed for what it applied", () 
     records: ["kubectl Apply", "kubectl-last-applied Apply"],
   });
 });
+
+test("a field manager named like a property of Object keeps its name", () => {
+  const live = `${annotated("ConfigMap", '"data":{"a":"1"}', "constructor")}data:\n  a: "1"  # @constructor=Update\n`;
+  const manifest = 'kind: ConfigMap\nmetadata:\n  name: web\ndata:\n  a: "1"\n';
+  expect(previewMigration(`//- manifest  manager=constructor with=client-side\n${manifest}//- live\n${live}`)).toMatchObject({
+    records: expect.arrayContaining(["constructor Apply"]),
+  });
+});
