@@ -41,7 +41,7 @@ export interface VerificationsOptions {
   readonly live: LiveStore;
   /** Returns undefined if cluster access is not allowed. */
   readonly cluster: () => Promise<Cluster> | undefined;
-  /** Whether a rendered file is outdated because a line of its sources is half typed. See `Builds.isHeld`. */
+  /** Whether a rendered file is outdated because a line of its sources is half typed. See `Builds.isKeptWhileTyping`. */
   readonly isHeld: (file: OpenFile) => boolean;
   /** The maximum number of objects verified per file in one run. */
   readonly maxObjects: number;
