@@ -30,6 +30,7 @@ import {
   isSameNames,
   type ObjectLocation,
 } from "./applySet.ts";
+import { explainUncompared } from "./hooks.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
   buildSnapshot,
@@ -210,7 +211,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     for (const snapshot of objectSnapshots) if (snapshot !== undefined) logNotChecked(file, snapshot);
     const fullyParsedSnapshots = objectSnapshots.map((snapshot) => (gaps === undefined ? snapshot : undefined));
     const statuses = listObjects(file, document).map(({ summary }, objectIndex) => {
-      const snapshot = isComparedWithLive(summary, file.role) ? fullyParsedSnapshots[objectIndex] : undefined;
+      const snapshot = explainUncompared(options.live, file, summary) === undefined ? fullyParsedSnapshots[objectIndex] : undefined;
       return snapshot && describeObjectStatus(snapshot);
     });
     const isAbsent = objectSnapshots.every((snapshot) => snapshot?.live.state === "absent");

@@ -50,7 +50,7 @@ export function collectApplySetNames(files: readonly OpenFile[], documentCache: 
     for (const summary of documentCache.listObjects(file).flat()) {
       if (isManifest) for (const id of summary.providedIds) providedIds.add(id);
       const id = getIdInApplySet(file, summary, isSingleCommand);
-      if (seenIds.has(id) && isComparedWithLive(summary, file.role)) duplicateIds.add(id);
+      if (seenIds.has(id) && mayBeDuplicate(summary, file)) duplicateIds.add(id);
       seenIds.add(id);
     }
   }
@@ -72,12 +72,17 @@ export function buildApplySet(
   for (const file of files) {
     for (const document of file.parts) {
       for (const [objectIndex, summary] of documentCache.summary(document).objects.entries()) {
-        if (isComparedWithLive(summary, file.role))
+        if (mayBeDuplicate(summary, file))
           locationsById.get(getIdInApplySet(file, summary, isSingleCommand))?.push({ file, document, objectIndex });
       }
     }
   }
   return { provided, duplicates: indexDuplicates(locationsById.values(), documentCache) };
+}
+
+/** A hook often has the name of another hook or of a regular object, because they exist at different times. */
+function mayBeDuplicate(summary: ObjectSummary, { role }: OpenFile): boolean {
+  return isComparedWithLive(summary, role) && summary.hook === undefined;
 }
 
 function indexDuplicates(locationGroups: Iterable<readonly ObjectLocation[]>, documentCache: DocumentCache): ApplySet["duplicates"] {

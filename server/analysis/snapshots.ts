@@ -15,7 +15,7 @@ import type { DeployerConfig } from "../deployers/deployer.ts";
 import { findOtherUnit } from "../deployers/otherUnit.ts";
 import { resolvePolicy, resolveRemovals } from "../deployers/policy.ts";
 import { optsOutOfVariables } from "../deployers/registry.ts";
-import { type DocumentCache, isComparedWithLive, toKindId, toNamespaceId } from "../documents/documentCache.ts";
+import { type DocumentCache, toKindId, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectHistory } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { getObjectId } from "../documents/targets.ts";
@@ -28,6 +28,7 @@ import type { Namespaces } from "../live/namespaces.ts";
 import type { Releases } from "../live/releases.ts";
 import type { ApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, isSameDuplicate } from "./applySet.ts";
+import { explainUncompared } from "./hooks.ts";
 import type { Pruning } from "./pruning.ts";
 
 export interface SnapshotSources {
@@ -74,19 +75,17 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
  */
 export function resolveObjectApplier({ live, appliers }: SnapshotSources, object: LocatedObject): ResolvedApplier | undefined {
   const { file, summary } = object;
-  if (isReadOnlyView(live, file, summary)) return undefined;
-  if (isComparedWithLive(summary, file.role)) {
-    const answer = live.answer(file.target, summary.key);
-    const deployer = appliers.findDeployer(file, answer);
-    return {
-      applier: appliers.resolve(object),
-      deployerIndex: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
-      timestamps: "live" in answer ? listShownTimestamps(answer) : [],
-    };
-  }
-  const { namelessReason } = summary;
-  if (file.role.kind !== "manifest" || namelessReason === undefined) return undefined;
-  return { applier: { decided: false, ask: false, candidates: [], evidence: namelessReason }, deployerIndex: -1, timestamps: [] };
+  if (isReadOnlyView(live, file, summary) || file.role.kind !== "manifest") return undefined;
+  const evidence = explainUncompared(live, file, summary);
+  if (evidence !== undefined)
+    return { applier: { decided: false, ask: false, candidates: [], evidence }, deployerIndex: -1, timestamps: [] };
+  const answer = live.answer(file.target, summary.key);
+  const deployer = appliers.findDeployer(file, answer);
+  return {
+    applier: appliers.resolve(object),
+    deployerIndex: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
+    timestamps: "live" in answer ? listShownTimestamps(answer) : [],
+  };
 }
 
 /** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
@@ -104,10 +103,11 @@ export function collectSnapshotFacts(
   const { live, crds, namespaces, pruning } = sources;
   const now = sources.clock();
   const { file, yamlDocument, objectIndex, summary } = object;
-  const { key, namelessReason } = summary;
-  // An object whose name is not yet known can be validated, but has no live object to compare with.
-  if (namelessReason !== undefined)
-    return { applier, config: {}, storedAnswer: { state: "off", message: namelessReason }, duplicate: undefined, now, formattedAges: "" };
+  const { key } = summary;
+  const uncomparedReason = explainUncompared(live, file, summary);
+  // A hook, or an object whose name is not yet known, can be validated but has no live object to compare with.
+  if (uncomparedReason !== undefined)
+    return { applier, config: {}, storedAnswer: { state: "off", message: uncomparedReason }, duplicate: undefined, now, formattedAges: "" };
   const storedAnswer = live.stored(file.target, key);
   const replacedObjects = pruning.listReplacedObjects(file, key);
   const liveState = "state" in storedAnswer ? storedAnswer.state : "live";

@@ -203,7 +203,7 @@ function replaceLastValidParses(
   if (!hasSameElements(file.parts, updatedDocuments)) file.parts = updatedDocuments;
 }
 
-/** Whether an object is compared with the live object of its name, in a file of this role. */
+/** Whether the live object of this name is read, in a file of this role. It may then show that the object is a hook. */
 export function isComparedWithLive(object: ObjectSummary, role: FileRole): boolean {
   return role.kind === "manifest" && object.namelessReason === undefined;
 }
@@ -237,11 +237,14 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
   const namespace = findBundledKind(apiVersion, kind)?.namespaced === false ? undefined : object.namespace;
   const key = { apiVersion, kind, namespace, name: name ?? "" };
   const placeholder = [apiVersion, kind, namespace ?? "", name ?? ""].find(isPlaceholderName);
+  const hookDescription = describeHook(value);
+  const isForHelm = stringAt(value, "metadata", "annotations", "helm.sh/hook") !== undefined;
   return {
     key,
     id: getObjectId(key),
     directives,
-    namelessReason: explainMissingName(placeholder, name, generateName) ?? describeHook(value),
+    namelessReason: explainMissingName(placeholder, name, generateName),
+    ...(hookDescription !== undefined && { hook: { description: hookDescription, isForHelm } }),
     providedIds: listProvidedIds(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
     isLiveDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),

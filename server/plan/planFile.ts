@@ -3,9 +3,9 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { explainUncompared } from "../analysis/hooks.ts";
 import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
-import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { LocatedFinding } from "../model/session.ts";
@@ -39,7 +39,7 @@ export function planFile(
     const findings = locatedFindings
       .map(sourceMap.locateFinding)
       .sort((a, b) => a.file.localeCompare(b.file) || a.range.start - b.range.start);
-    const dryRunReport = context.getDryRun(object);
+    const dryRunReport = outcome.unnamed === undefined ? context.getDryRun(object) : undefined;
     const plannedObject: PlannedObject = {
       ...(dryRunReport?.accepted === false ? toRefusedOutcome(outcome) : outcome),
       ...sourceMap.locateObject(document, shiftRange(object.range, object.yamlDocument.start)),
@@ -67,9 +67,10 @@ export function planFile(
     for (const object of analysis.listObjects(file, yamlDocument)) {
       const outcome = analyzedDocuments[document]?.outcomes[object.objectIndex];
       if (outcome === undefined) continue;
-      const reason = isComparedWithLive(object.summary, file.role)
-        ? undefined
-        : skipReasonsByOffset.get(object.range.start + yamlDocument.start);
+      const reason =
+        explainUncompared(sources.live, file, object.summary) === undefined
+          ? undefined
+          : skipReasonsByOffset.get(object.range.start + yamlDocument.start);
       attachedReasons.add(reason);
       const objectFindings = findings.filter(({ item }) => item === object.objectIndex);
       objects.push(planObject(object, document, reason === undefined ? outcome : toUnnamedOutcome(outcome, reason), objectFindings));

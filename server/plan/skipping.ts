@@ -4,6 +4,7 @@ import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex
 import type { Range } from "../../shared/manifest/model.ts";
 import { readPathRules } from "../../shared/manifest/pathRules.ts";
 import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
+import { explainUncompared } from "../analysis/hooks.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
@@ -49,7 +50,7 @@ export function listSkippedDocuments(
   }
   const skippedObjects = objects.flatMap((object, item) => {
     const isLiveObjectView = isReadOnlyView(live, file, object) || file.role.kind === "savedLive";
-    const reason = isLiveObjectView ? "this is a live object" : object.namelessReason;
+    const reason = isLiveObjectView ? "this is a live object" : explainUncompared(live, file, object);
     // A hook or an object with a generated name is new each time, so it cannot conflict.
     const isApplied = !isLiveObjectView && Object.values(object.key).some((name = "") => isPlaceholderName(name));
     return reason === undefined

@@ -141,7 +141,8 @@ describe("exit codes", () => {
     ["a chart without a release", { "Chart.yaml": "name: shop\n", "templates/job.yaml": job("name: once") }, 1],
     ["a kustomization that is refused", { "kustomization.yaml": "helmCharts: [{name: shop}]\n" }, 1],
     ["a remote base", { "kustomization.yaml": "resources: [https://example.org/base.yaml]\n" }, 1],
-    ["a hook", { "job.yaml": job("name: once\n  annotations: {helm.sh/hook: test}") }, 0],
+    ["a hook", { "job.yaml": `# field-manager: helm\n${job("name: once\n  annotations: {helm.sh/hook: test}")}` }, 0],
+    ["a hook annotation under an unknown tool", { "job.yaml": job("name: once\n  annotations: {helm.sh/hook: test}") }, 1],
     ["other YAML", { "mkdocs.yaml": "site_name: shop\n" }, 0],
   ])("a skipped file fails --strict if its apply might conflict: %s", async (_, tree, code) => {
     const strict = await cli(`check -R -f ${folderWith(tree).root} --live examples/live --strict`);

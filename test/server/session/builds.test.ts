@@ -76,7 +76,7 @@ test("a finding is located at the value's source, in the base or the overlay", a
 
 test("a skipped rendered object is reported at its source", async () => {
   const hook = "apiVersion: batch/v1\nkind: Job\nmetadata: {name: seed, annotations: {helm.sh/hook: pre-install}}\n";
-  const text = `${deployment}---\n${hook}`;
+  const text = `${deployment}---\n# field-manager: helm\n${hook}`;
   const it = startSession({ ...repository, [base]: text }, { settings });
   it.open(base, text);
   await it.session.settled(base);

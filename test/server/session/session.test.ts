@@ -385,18 +385,17 @@ test("a query during the analysis of a long file uses its newest text", async ()
   session.dispose();
 });
 
-test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])("a hook is skipped without a request: %s", async (annotation) => {
-  const { cluster, asked } = fakeCluster();
+test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])("a hook of Argo CD is skipped: %s", async (annotation) => {
+  const { cluster } = createFakeCluster();
   const { session, open } = startSession({}, { cluster });
   const hook = manifest.replace("metadata:\n", `metadata:\n  annotations: {${annotation}}\n`);
-  open("web.yaml", `# field-manager: ci\n${hook}`);
+  open("web.yaml", `# field-manager: argocd-controller\n${hook}`);
   session.setVisible(["web.yaml"]);
   await session.settled("web.yaml");
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
   expect((await session.getSkipped("web.yaml")).map(({ reason }) => reason)).toEqual([
     `a hook (${annotation.split(":")[0]}), which runs once and is gone`,
   ]);
-  expect(asked).toEqual([]);
   session.dispose();
 });
 
