@@ -128,6 +128,7 @@ export function createDocumentCache(graph: Graph, { recoversFromErrors, isBatch 
     yamlDocument.summary = {
       kind: parse(yamlDocument).kind,
       lacks: parse(yamlDocument).lacks,
+      hasNestedList: parse(yamlDocument).hasNestedList,
       objects: previousObjects !== undefined && isSameJson(previousObjects, objects) ? previousObjects : objects,
       ranges: ranges.map((range) => mapRangeToCurrentText(lastValidParse, range)),
     };

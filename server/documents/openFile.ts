@@ -50,6 +50,7 @@ export interface LastValidParse {
 export interface DocumentSummary {
   readonly kind: ManifestDocument["kind"];
   readonly lacks?: ManifestDocument["lacks"];
+  readonly hasNestedList?: ManifestDocument["hasNestedList"];
   /** The document's objects. The array keeps its identity until an edit changes an entry. */
   readonly objects: readonly ObjectSummary[];
   /** The range of each object, relative to the document. */

@@ -1,9 +1,12 @@
 /** Why a document, or an object in it, is not checked: one sentence each. */
 
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { readPathRules } from "../../shared/manifest/pathRules.ts";
 import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { explainUncompared } from "../analysis/hooks.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import type { SnapshotSources } from "../analysis/snapshots.ts";
@@ -25,7 +28,7 @@ export function listSkippedDocuments(
   yamlDocument: YamlDocument,
   problem: string | undefined,
 ): readonly SkippedDocument[] {
-  const { kind, objects, ranges, lacks } = documentCache.summary(yamlDocument);
+  const { kind, objects, ranges, lacks, hasNestedList } = documentCache.summary(yamlDocument);
   const documentRange: Range = { start: yamlDocument.start, end: yamlDocument.start + yamlDocument.text.length };
   if (file.role.kind === "rules") return listSkippedConfig(file);
   if (kind === "empty") return [];
@@ -35,8 +38,13 @@ export function listSkippedDocuments(
     const isApplied = problem !== undefined || ["overlayInput", "template", "unread"].includes(file.role.kind);
     return [{ range: documentRange, reason: fileReason, broken: isMisconfigured, isApplied }];
   }
-  const incompleteDocuments = lacks !== undefined && file.role.kind === "manifest" ? [describeIncomplete(lacks, documentRange)] : [];
-  if (kind === "other" && incompleteDocuments.length > 0) return incompleteDocuments;
+  const isManifest = file.role.kind === "manifest";
+  const refusedDocuments = [
+    ...(isManifest && lacks !== undefined ? [describeIncomplete(lacks, documentRange)] : []),
+    ...(isManifest && hasNestedList && !isBuiltByKustomize(file) ? [describeNestedList(documentRange)] : []),
+  ];
+  if (kind === "other" && refusedDocuments.length > 0) return refusedDocuments;
+  if (kind === "other" && isManifest && isStrayDocument(documentCache, file, yamlDocument)) return [describeStray(documentRange)];
   if (kind !== "objects") {
     const isBroken = kind === "broken";
     return [
@@ -57,12 +65,40 @@ export function listSkippedDocuments(
       ? []
       : [{ range: shiftRange(ranges[item] ?? documentRange, yamlDocument.start), reason, broken: false, isApplied }];
   });
-  return [...skippedObjects, ...incompleteDocuments];
+  return [...skippedObjects, ...refusedDocuments];
 }
 
 function describeIncomplete(field: string, range: Range): SkippedDocument {
   return { range, reason: `an object has no ${field}, so it cannot be applied`, nextStep: `Set ${field}`, broken: false, isApplied: true };
 }
+
+function describeNestedList(range: Range): SkippedDocument {
+  const reason = "a List contains another List, which kubectl refuses";
+  return { range, reason, nextStep: "Move its items to the outer List", broken: false, isApplied: true };
+}
+
+function isBuiltByKustomize({ role, deployers }: OpenFile): boolean {
+  return (
+    (role.kind === "manifest" && role.listedBy !== undefined) || (deployers.length > 0 && deployers.every(({ tool }) => tool === "flux"))
+  );
+}
+
+function describeStray(range: Range): SkippedDocument {
+  const reason = "a document lacks apiVersion or kind, so it cannot be applied";
+  return { range, reason, nextStep: "Set both, or remove the --- before it", broken: false, isApplied: true };
+}
+
+/**
+ * Whether a document is sent although it lacks apiVersion or kind: it is rendered, or shares its file with objects. A file without any
+ * object may be a values file or a tool's configuration that nobody applies.
+ */
+function isStrayDocument(documentCache: DocumentCache, file: OpenFile, { text }: YamlDocument): boolean {
+  if (file.rendered === undefined && !hasAnyObject(documentCache.listObjects(file))) return false;
+  const lacksType = (value: Value): boolean => !stringAt(value, "apiVersion") || !stringAt(value, "kind");
+  return readDocumentsAsKubectl(text).documents.some(lacksType);
+}
+
+const hasAnyObject = memoize((objectsPerDocument: readonly (readonly unknown[])[]) => objectsPerDocument.some(({ length }) => length > 0));
 
 /** A `.field-ownership.yaml` is skipped silently, unless it has errors. */
 function listSkippedConfig(file: OpenFile): readonly SkippedDocument[] {

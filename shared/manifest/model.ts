@@ -29,6 +29,8 @@ export interface ManifestDocument {
   readonly objects: readonly ManifestObject[];
   /** The identifying field that an object, or an item of a list, lacks. Such an object is not in `objects`, and no tool can apply it. */
   readonly lacks?: "apiVersion" | "kind" | "metadata.name";
+  /** Set if an item of a list is itself a list. Its items are in `objects`: kustomize flattens it, but kubectl and Helm refuse it. */
+  readonly hasNestedList?: true;
 }
 
 /** A syntax or structure problem in the manifest's text. */

@@ -3,7 +3,7 @@
  * Invariant: never throws, marks at most one line per problem, and ignores documents that are not objects to apply.
  */
 import { printPath } from "../fieldpath/printPath.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { deducedType } from "../schema/deduced.ts";
 import { evaluateYaml, type OverriddenKey } from "../yaml/evaluate.ts";
@@ -49,8 +49,11 @@ export function parseDocument(text: string): ManifestDocument {
   if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops")))) return createObjectlessDocument(text, "encrypted");
   const objects = roots.flatMap(({ node, value }) => listObjects(text, node, value));
   const [missingIdentityField] = roots.flatMap(({ value }) => listMissingIdentity(value));
-  if (objects.length === 0)
-    return { ...createObjectlessDocument(text, "other", problems), ...(missingIdentityField && { lacks: missingIdentityField }) };
+  const defects = {
+    ...(missingIdentityField && { lacks: missingIdentityField }),
+    ...(roots.some(({ value }) => isObjectList(value) && listAt(value, "items").some(isObjectList)) && { hasNestedList: true as const }),
+  };
+  if (objects.length === 0) return { ...createObjectlessDocument(text, "other", problems), ...defects };
   for (const { node, value } of roots) {
     const problem = checkMetadata(value);
     const root = resolveAlias(node);
@@ -65,7 +68,13 @@ export function parseDocument(text: string): ManifestDocument {
       ),
     );
   }
-  return { text, kind: "objects", problems, objects, ...(missingIdentityField && { lacks: missingIdentityField }) };
+  return { text, kind: "objects", problems, objects, ...defects };
+}
+
+function isObjectList(value: Value): boolean {
+  return (
+    stringAt(value, "apiVersion") !== undefined && stringAt(value, "kind")?.endsWith("List") === true && isList(valueAt(value, "items"))
+  );
 }
 
 function createObjectlessDocument(
@@ -88,7 +97,9 @@ function listObjects(text: string, node: YamlNode, value: Value): ManifestObject
   const list = resolveAlias(itemsEntry.value);
   if (list.kind !== "list") return [];
   return list.entries.flatMap((entry, index) => {
-    const item = inheritListType(list.value?.[index] ?? null, kind.replace(/List$/, ""), apiVersion);
+    const itemValue = list.value?.[index] ?? null;
+    if (isObjectList(itemValue)) return listObjects(text, entry.value, itemValue);
+    const item = inheritListType(itemValue, kind.replace(/List$/, ""), apiVersion);
     const itemNode = resolveAlias(entry.value);
     return itemNode.kind === "map" && item !== undefined ? toManifestObject(text, itemNode, item, directives) : [];
   });
@@ -105,7 +116,9 @@ function listMissingIdentity(value: Value): readonly NonNullable<ManifestDocumen
   if (isList(items))
     return apiVersion === "" || kind === ""
       ? []
-      : items.flatMap((item) => listMissingIdentity(inheritListType(item, kind.replace(/List$/, ""), apiVersion) ?? null));
+      : items.flatMap((item) =>
+          listMissingIdentity(isObjectList(item) ? item : (inheritListType(item, kind.replace(/List$/, ""), apiVersion) ?? null)),
+        );
   const hasMetadata = valueAt(value, "metadata") !== undefined;
   const isNamed = ["name", "generateName"].some((key) => (stringAt(value, "metadata", key) ?? "") !== "");
   if (apiVersion === "") return isNamed && /^[A-Z]/.test(kind) && kind !== "Kustomization" ? ["apiVersion"] : [];

@@ -1,5 +1,5 @@
 /** Parses the YAML that Helm reads and prints. Like Helm, it accepts duplicate keys. Invalid input is left for Helm to report. */
-import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { parseDocumentTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
@@ -44,7 +44,7 @@ export function parseOutput(output: string, previousObjects: readonly HelmObject
     const previousMatches = previousByText.get(text);
     if (previousMatches?.length === 1) return previousMatches;
     const roots = parseDocument(text, locateWholeFile("", text));
-    if (roots === undefined) unparsableTemplates.push(template);
+    if (roots === undefined || roots.some(hasNestedList)) unparsableTemplates.push(template);
     return (roots ?? []).flatMap(flattenList).map((part) => ({ locatedValue: part, text, template }));
   });
   return { objects, unparsableTemplates };
@@ -81,6 +81,11 @@ export function readLineEnd(text: string, { key, node }: LocatedValue): string {
   const newlineOffset = text.indexOf("\n", keyEnd);
   const end = newlineOffset < 0 ? text.length : newlineOffset;
   return text.slice(node.kind === "scalar" && node.end <= end ? node.end : keyEnd, end);
+}
+
+/** Helm prints a List within a List, but cannot read it back into objects when it installs them. */
+function hasNestedList({ value }: LocatedValue): boolean {
+  return listAt(value, "items").some((item) => isList(valueAt(item, "items")));
 }
 
 function flattenList(locatedValue: LocatedValue): readonly LocatedValue[] {

@@ -50,3 +50,48 @@ test("a chart that renders an empty name is not checked", async () => {
   expect(stderr).toMatch(/shop\/templates\/web\.yaml:1; an object has no metadata\.name/);
   expect(code).toBe(1);
 });
+
+const web = valid.replace("valid", "web");
+const nestedList =
+  "apiVersion: v1\nkind: List\nitems:\n- apiVersion: v1\n  kind: List\n  items:\n  - {apiVersion: v1, kind: ConfigMap, metadata: {name: web}}\n";
+
+test.each([
+  [`${web}---\nspec: {x: 1}\n`, "other.yaml:4; a document lacks apiVersion or kind"],
+  [`replicas: 3\n---\n${web}`, "other.yaml:1; a document lacks apiVersion or kind"],
+  [nestedList, "other.yaml:1; a List contains another List"],
+])("a document that kubectl refuses is not checked: %j", async (text, note) => {
+  expect(await checkFolder(text)).toMatchObject({ code: 1, stderr: expect.stringContaining(note) });
+});
+
+test.each(["apiVersion: v1\nkind: List\nitems: []\n", "null\n", "apiVersion: kuttl.dev/v1beta1\nkind: TestStep\n"])(
+  "this document beside an object is no gap: %j",
+  async (text) => {
+    expect(await checkFolder(`${web}---\n${text}`)).toMatchObject({ code: 0, stdout: expect.stringContaining("2 to create; no findings") });
+  },
+);
+
+test("kustomize applies the items of a nested List", async () => {
+  const { root } = folderWith({
+    "kustomization.yaml": "resources: [valid.yaml, list.yaml]\n",
+    "valid.yaml": valid,
+    "list.yaml": nestedList,
+  });
+  expect(await cli("check -f valid.yaml -f list.yaml --strict", { cwd: root, cluster })).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("2 to create; no findings"),
+  });
+});
+
+test.each([
+  ["metadata: {name: web}\ndata: {a: b}\n", "a document lacks apiVersion or kind"],
+  [nestedList, "the output of shop/templates/web.yaml cannot be parsed"],
+])("a chart whose output Helm cannot install is not checked: %j", async (text, note) => {
+  const { root } = folderWith({
+    "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+    "shop/values.yaml": '{"dns": "Default"}',
+    "shop/templates/valid.yaml": valid,
+    "shop/templates/web.yaml": text,
+  });
+  const answer = await cli("check --helm shop --release shop --strict", { cwd: root, cluster, variables: { PATH: pathWithHelm() } });
+  expect(answer).toMatchObject({ code: 1, stderr: expect.stringContaining(note) });
+});
