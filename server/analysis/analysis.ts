@@ -31,6 +31,7 @@ import {
   type ObjectLocation,
 } from "./applySet.ts";
 import { explainUncompared } from "./hooks.ts";
+import { reportLateNamespace } from "./lateNamespace.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
   buildSnapshot,
@@ -205,7 +206,10 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     const objectSnapshots = buildSnapshots(file, document, facts);
     const findings = objectSnapshots.flatMap((snapshot, objectIndex) => {
       if (snapshot === undefined) return [];
-      const validFindings = checkSnapshot(snapshot).filter((finding) => gaps === undefined || isValidDespiteGaps(snapshot, finding, gaps));
+      const orderFindings = facts[objectIndex]?.precedesNamespace ? reportLateNamespace(snapshot) : [];
+      const validFindings = [...orderFindings, ...checkSnapshot(snapshot)].filter(
+        (finding) => gaps === undefined || isValidDespiteGaps(snapshot, finding, gaps),
+      );
       return validFindings.map((finding) => toDocumentFinding(finding, file, objectIndex, facts[objectIndex]?.duplicate));
     });
     for (const snapshot of objectSnapshots) if (snapshot !== undefined) logNotChecked(file, snapshot);

@@ -2,7 +2,7 @@
  * Analyzes a set of objects that are applied together: finds duplicates, and the namespaces and kinds that the set creates. Works
  * from document summaries, so unique objects cost nothing.
  */
-import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
+import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { getObjectId } from "../documents/targets.ts";
 
@@ -11,6 +11,8 @@ export interface ApplySet {
   readonly duplicates: ReadonlyMap<YamlDocument, ReadonlyMap<number, DuplicateObject>>;
   /** The namespaces and kinds that the set creates; see `ObjectSummary.providedIds`. */
   readonly provided: ReadonlySet<string>;
+  /** The objects that come before the Namespace that they are in; see `getIdInFile`. */
+  readonly beforeNamespace: ReadonlySet<string>;
 }
 
 /** The location of an object in its file. */
@@ -29,10 +31,10 @@ export interface DuplicateObject {
   readonly laterCount: number;
 }
 
-export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set() };
+export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set(), beforeNamespace: new Set() };
 
 /** The part of an apply set that depends only on object names, which few edits change. */
-export interface ApplySetNames extends Pick<ApplySet, "provided"> {
+export interface ApplySetNames extends Pick<ApplySet, "provided" | "beforeNamespace"> {
   /** IDs of objects that are declared more than once. */
   readonly duplicateIds: ReadonlySet<string>;
 }
@@ -54,20 +56,50 @@ export function collectApplySetNames(files: readonly OpenFile[], documentCache: 
       seenIds.add(id);
     }
   }
-  return { provided: providedIds, duplicateIds };
+  return { provided: providedIds, duplicateIds, beforeNamespace: findObjectsBeforeNamespace(files, documentCache, isSingleCommand) };
+}
+
+/** Finds the objects that kubectl sends before their Namespace. It keeps the order of files and documents, whereas other tools sort. */
+function findObjectsBeforeNamespace(
+  files: readonly OpenFile[],
+  documentCache: DocumentCache,
+  isSingleCommand: boolean,
+): ReadonlySet<string> {
+  const earlyObjectIds = new Set<string>();
+  const objects = files
+    .filter(({ role }) => role.kind === "manifest")
+    .flatMap((file) => documentCache.listObjects(file).flatMap((summaries) => summaries.map((summary) => ({ file, summary }))));
+  const firstDeclarationById = new Map<string, { readonly file: OpenFile; readonly position: number }>();
+  for (const [position, { file, summary }] of objects.entries())
+    for (const id of summary.providedIds) if (!firstDeclarationById.has(id)) firstDeclarationById.set(id, { file, position });
+  for (const [position, { file, summary }] of objects.entries()) {
+    const declaration = firstDeclarationById.get(toNamespaceId(summary.key.namespace ?? file.target.namespace ?? ""));
+    if (declaration === undefined || declaration.position <= position || !(isSingleCommand || declaration.file === file)) continue;
+    if (isAppliedInTextOrder(file) && isAppliedInTextOrder(declaration.file)) earlyObjectIds.add(getIdInFile(file, summary));
+  }
+  return earlyObjectIds;
+}
+
+function isAppliedInTextOrder({ role, rendered, deployers }: OpenFile): boolean {
+  return role.kind === "manifest" && role.listedBy === undefined && rendered === undefined && deployers.length === 0;
+}
+
+/** Identifies an object's declaration among the files of an apply set. */
+export function getIdInFile({ uri }: OpenFile, { id }: ObjectSummary): string {
+  return `${uri}\n${id}`;
 }
 
 export function isSameNames(a: ApplySetNames, b: ApplySetNames): boolean {
-  return isSameSet(a.provided, b.provided) && isSameSet(a.duplicateIds, b.duplicateIds);
+  return isSameSet(a.provided, b.provided) && isSameSet(a.duplicateIds, b.duplicateIds) && isSameSet(a.beforeNamespace, b.beforeNamespace);
 }
 
 export function buildApplySet(
-  { provided, duplicateIds }: ApplySetNames,
+  { duplicateIds, ...names }: ApplySetNames,
   files: readonly OpenFile[],
   documentCache: DocumentCache,
   isSingleCommand: boolean,
 ): ApplySet {
-  if (duplicateIds.size === 0) return { provided, duplicates: emptyApplySet.duplicates };
+  if (duplicateIds.size === 0) return { ...names, duplicates: emptyApplySet.duplicates };
   const locationsById = new Map<string, ObjectLocation[]>([...duplicateIds].map((id) => [id, []]));
   for (const file of files) {
     for (const document of file.parts) {
@@ -77,7 +109,7 @@ export function buildApplySet(
       }
     }
   }
-  return { provided, duplicates: indexDuplicates(locationsById.values(), documentCache) };
+  return { ...names, duplicates: indexDuplicates(locationsById.values(), documentCache) };
 }
 
 /** A hook often has the name of another hook or of a regular object, because they exist at different times. */
@@ -113,7 +145,8 @@ function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSum
 }
 
 export function isSameApplySet(a: ApplySet, b: ApplySet): boolean {
-  if (a.duplicates.size !== b.duplicates.size || !isSameSet(a.provided, b.provided)) return false;
+  if (a.duplicates.size !== b.duplicates.size || !isSameSet(a.provided, b.provided) || !isSameSet(a.beforeNamespace, b.beforeNamespace))
+    return false;
   return [...a.duplicates].every(([document, duplicatesInA]) => {
     const duplicatesInB = b.duplicates.get(document);
     return (

@@ -3,7 +3,7 @@
 import { difference, intersection, isEmpty } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { describeRemovals, findPossibleResets } from "../../shared/ownership/droppedFields.ts";
-import { findSchemaCaveat, getOutcome, isRecreated } from "../../shared/ownership/outcome.ts";
+import { findSchemaCaveat, getOutcome, isRecreated, type Outcome } from "../../shared/ownership/outcome.ts";
 import { findOwnEntry, listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingDemandedKey } from "../../shared/ownership/unknownInputs.ts";
@@ -12,11 +12,13 @@ import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { findDecidingRelease, findReadableRelease } from "../live/releases.ts";
 import type { LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { reportsFailure } from "../rules/check.ts";
+import { listRefusedRedefinitions } from "../rules/sameObjectTwice.ts";
 
 /** Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of the document. */
 export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, hasError: boolean): ObjectOutcome {
   const { applier, live, kind } = snapshot;
-  const outcome = getOutcome(snapshot);
+  const isRedefinitionRefused = listRefusedRedefinitions(snapshot).length > 0;
+  const outcome: Outcome = isRedefinitionRefused ? { verdict: "refused", serverMessage: undefined, uncertain: [] } : getOutcome(snapshot);
   // Without a live object to compare with, the only verdict that can be predicted is that the API server rejects the manifest.
   const isVerdictKnown = outcome.verdict === "refused" || live.state === "live" || live.state === "absent";
   const verdict = isVerdictKnown && isFullyParsed ? outcome.verdict : undefined;

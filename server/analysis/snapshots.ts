@@ -27,7 +27,7 @@ import type { LiveStore, StoredAnswer } from "../live/liveStore.ts";
 import type { Namespaces } from "../live/namespaces.ts";
 import type { Releases } from "../live/releases.ts";
 import type { ApplierResolver } from "./appliers.ts";
-import { type ApplySet, type DuplicateObject, isSameDuplicate } from "./applySet.ts";
+import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
 import { explainUncompared } from "./hooks.ts";
 import type { Pruning } from "./pruning.ts";
 
@@ -61,6 +61,8 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
   readonly replaces?: readonly Value[];
   /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD from a chart's `crds/`. */
   readonly createsKind?: true;
+  /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */
+  readonly precedesNamespace?: true;
   readonly storedAnswer: StoredAnswer;
   readonly duplicate: DuplicateObject | undefined;
   /** When these facts were computed. */
@@ -98,7 +100,7 @@ export function collectSnapshotFacts(
   sources: SnapshotSources,
   object: LocatedObject,
   { applier, deployerIndex, timestamps }: ResolvedApplier,
-  { duplicates, provided }: ApplySet,
+  { duplicates, provided, beforeNamespace }: ApplySet,
 ): SnapshotFacts {
   const { live, crds, namespaces, pruning } = sources;
   const now = sources.clock();
@@ -114,6 +116,8 @@ export function collectSnapshotFacts(
   // Don't report a missing namespace while it is unknown whether the workspace creates it.
   const isNamespaceProvided = (name: string): boolean => provided.has(toNamespaceId(name)) || crds.hasNamespace(name) !== false;
   const namespaceProblem = liveState === "absent" ? namespaces.findProblem({ target: file.target, key }, isNamespaceProvided) : undefined;
+  const precedesNamespace =
+    beforeNamespace.has(getIdInFile(file, summary)) && namespaces.findProblem({ target: file.target, key }, () => false) === "missing";
   const isKindDefined = (): boolean => provided.has(toKindId(key.apiVersion, key.kind)) || crds.hasKind(key.apiVersion, key.kind) !== false;
   const config = sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployerIndex]), { target: file.target, key });
   return {
@@ -125,6 +129,7 @@ export function collectSnapshotFacts(
     config,
     ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
     ...(namespaceProblem !== undefined && { namespaceProblem }),
+    ...(precedesNamespace && { precedesNamespace }),
     ...(liveState === "noSuchKind" && isKindDefined() && !skipsCrd(sources, object) && { definesKind: true }),
     ...(liveState === "noSuchKind" && createsCrd(sources, object) && isKindDefined() && { createsKind: true }),
     ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
@@ -163,6 +168,7 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     hasSameElements(a.replaces ?? [], b.replaces ?? []) &&
     a.formattedAges === b.formattedAges &&
     a.namespaceProblem === b.namespaceProblem &&
+    a.precedesNamespace === b.precedesNamespace &&
     a.definesKind === b.definesKind &&
     a.keepsLiveCrd === b.keepsLiveCrd &&
     a.createsKind === b.createsKind &&

@@ -29,6 +29,9 @@ export const namespaceMismatch: Rule = {
  * The cluster has no namespace of this name, so the API server answers 404 and creates nothing in it. Not reported offline, where you may
  * not read namespaces, or where the Namespace is in the same file, workspace or check.
  *
+ * A warning if plain kubectl reaches the Namespace only after the object, later in the file or in a later file of the command. The first
+ * apply then fails, and a second one succeeds.
+ *
  * What to do: create the namespace first, or correct the name. Not reported either where the deployer creates it: pass
  * `--create-namespace` to the check if your Helm upgrade has it.
  */

@@ -1,10 +1,14 @@
+import { normalizeAsStored } from "../../shared/apply/asStored.ts";
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, iteratePaths, recursiveDifference } from "../../shared/fieldpath/set.ts";
+import { isPlaceholderName, touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { isDeployerMetadata } from "../../shared/ownership/deployers.ts";
 import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
+import { findImmutableChanges, type ImmutableChange } from "../../shared/ownership/immutable.ts";
 import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { convertMaskedStringData } from "../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { pluralize } from "../../shared/ownership/words.ts";
+import { pluralize, shortenPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -12,7 +16,8 @@ import type { Rule } from "./rule.ts";
  * documents are applied one after the other. The later one deletes what only the earlier one sets, and at the next run the earlier one
  * brings it back for a moment.
  *
- * Reported at each document but the first.
+ * Reported at each document but the first. An error if kubectl creates the object from the earlier document, and the later one gives an
+ * immutable field another value.
  *
  * What to do: put them together in one document, or give one of the objects another name.
  */
@@ -22,19 +27,43 @@ export const sameObjectTwice: Rule = {
   check(snapshot, _prediction, report) {
     if (snapshot.duplicates?.before === undefined) return;
     const { beforeIn } = snapshot.duplicates;
+    const earlierSource = beforeIn ?? (snapshot.rendered === undefined ? "this file" : "the rendered output");
+    const finding = { path: fieldPath("metadata", "name"), advice: "Merge the two documents, or rename one object" };
+    const [immutablePath] = listRefusedRedefinitions(snapshot);
+    if (immutablePath !== undefined) {
+      const detail = `${beforeIn ?? "an earlier document"} creates this object first, and ${shortenPath(immutablePath)} can't change after that`;
+      report({ ...finding, severity: "error", verdict: "fails", detail });
+      return;
+    }
     const lostFields = listLostFields(snapshot);
     const detail =
       lostFields.length === 0
-        ? `write this object twice: ${beforeIn ?? "this file"} defines it earlier, and this one wins`
-        : `delete ${formatPaths(lostFields)}: only ${beforeIn === undefined ? "the same object above" : `the same object in ${beforeIn}`} has ${pluralize(lostFields.length, "it", "them")}`;
-    report({
-      path: fieldPath("metadata", "name"),
-      verdict: "changes",
-      detail,
-      advice: "Merge the two documents, or rename one object",
-    });
+        ? `write this object twice: ${earlierSource} defines it earlier, and this one wins`
+        : `delete ${formatPaths(lostFields)}: only ${beforeIn === undefined ? `the same object ${snapshot.rendered === undefined ? "above" : "rendered earlier"}` : `the same object in ${beforeIn}`} has ${pluralize(lostFields.length, "it", "them")}`;
+    report({ ...finding, verdict: "changes", detail });
   },
 };
+
+/**
+ * Lists the immutable fields to which two manifests of a new object give different values. Only for kubectl, which sends both. A field that
+ * one of them omits does not count, since its default may equal the other's value.
+ */
+export function listRefusedRedefinitions(snapshot: Snapshot): readonly FieldPath[] {
+  const { duplicates, live, policy, applier, object, kind } = snapshot;
+  if (duplicates?.before === undefined || live.state !== "absent" || policy !== undefined || !applier.decided) return [];
+  // Either manifest may hold a placeholder, and the two may then turn out equal.
+  const isCertain = ({ path, live: earlierValue, sent }: ImmutableChange): boolean =>
+    [earlierValue, sent].every((value) => typeof value === "string" && !isPlaceholderName(value)) &&
+    !touchesPlaceholder(object, path, kind.type);
+  const createdObject = {
+    object: normalizeAsStored(convertMaskedStringData(duplicates.before), null, kind.type),
+    managedFields: [],
+    problems: [],
+  };
+  return findImmutableChanges({ ...snapshot, live: { state: "live", source: live.source, live: createdObject, readAt: snapshot.now } })
+    .filter(isCertain)
+    .map(({ path }) => path);
+}
 
 /** Lists the fields that the earlier manifest of the same object sets and this manifest lacks. Empty if the schema is deduced. */
 function listLostFields({ duplicates, object, kind }: Snapshot): readonly { readonly path: FieldPath }[] {

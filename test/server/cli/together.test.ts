@@ -55,9 +55,21 @@ test("a missing namespace is an error with the server's message", async () => {
   expect(code).toBe(1);
 });
 
-test("a namespace defined in any checked file, even a later one, is not missing", async () => {
-  const tree = { "a/web.yaml": configMap("web", "gone"), "b/space.yaml": `${configMap("other", "gone")}---\n${namespace("gone")}` };
-  expect(await findings(tree, "-f a -f b")).toEqual([]);
+test("an object that kubectl sends before its new Namespace is a warning", async () => {
+  const tree = { "a.yaml": configMap("web", "gone"), "b.yaml": `${configMap("other", "gone")}---\n${namespace("gone")}` };
+  const message =
+    "namespace-missing: Apply will fail the first time: kubectl sends this object before it creates namespace gone. Put the Namespace first, or apply twice";
+  expect(await findings(tree)).toEqual([`a.yaml ${message}`, `b.yaml ${message}`]);
+  expect(await findings(tree, "-R -f .")).toEqual([`b.yaml ${message}`]);
+  expect(await check(tree)).toMatchObject({ code: 0, stdout: expect.stringContaining("3 to create; 2 warnings") });
+  expect(await findings(tree, "-f .", createFakeCluster().cluster)).toEqual([]);
+  expect(await findings({ ...tree, "kustomization.yaml": "resources: [a.yaml, b.yaml]\n" }, "-f a.yaml -f b.yaml")).toEqual([]);
+  expect((await check(tree, "-f . --field-manager argocd-controller")).stdout).toContain("no findings");
+});
+
+test("a namespace defined in an earlier checked file is not missing", async () => {
+  const tree = { "a/web.yaml": configMap("web", "gone"), "b/space.yaml": `${namespace("gone")}---\n${configMap("other", "gone")}` };
+  expect(await findings(tree, "-f b -f a")).toEqual([]);
   expect(await findings(tree, "-f a")).toHaveLength(1);
   expect(await findings({ ...tree, "b/space.yaml": namespace("another") }, "-f a -f b")).toHaveLength(1);
 });
@@ -152,6 +164,17 @@ describe("one object in two files", () => {
     expect(stdout).toContain("\na.yaml:1:1: note: the first one");
     expect(stdout.match(/same-object-twice/g)).toHaveLength(1);
     expect(code).toBe(0);
+  });
+
+  test("fails if the second changes an immutable field of the object that the first creates", async () => {
+    const secret = (type: string): string => `apiVersion: v1\nkind: Secret\nmetadata: {name: web, namespace: shop}\n${type}\n`;
+    const { code, stdout } = await check({ "a.yaml": secret("type: shop/a"), "b.yaml": secret("type: shop/b") });
+    expect(stdout).toContain(
+      "error: Apply will fail: a.yaml creates this object first, and type can't change after that [same-object-twice]",
+    );
+    expect(stdout).toContain("Apply will fail for 1 of 2 objects");
+    expect(code).toBe(1);
+    expect(await check({ "a.yaml": secret(""), "b.yaml": secret("type: Opaque") })).toMatchObject({ code: 0 });
   });
 
   test("follows the order of the arguments", async () => {
