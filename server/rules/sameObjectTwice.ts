@@ -1,10 +1,11 @@
 import { normalizeAsStored } from "../../shared/apply/asStored.ts";
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, iteratePaths, recursiveDifference } from "../../shared/fieldpath/set.ts";
+import { isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { isPlaceholderName, touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { isDeployerMetadata } from "../../shared/ownership/deployers.ts";
 import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
-import { findImmutableChanges, type ImmutableChange } from "../../shared/ownership/immutable.ts";
+import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
 import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
 import { convertMaskedStringData } from "../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -51,18 +52,21 @@ export const sameObjectTwice: Rule = {
 export function listRefusedRedefinitions(snapshot: Snapshot): readonly FieldPath[] {
   const { duplicates, live, policy, applier, object, kind } = snapshot;
   if (duplicates?.before === undefined || live.state !== "absent" || policy !== undefined || !applier.decided) return [];
-  // Either manifest may hold a placeholder, and the two may then turn out equal.
-  const isCertain = ({ path, live: earlierValue, sent }: ImmutableChange): boolean =>
-    [earlierValue, sent].every((value) => typeof value === "string" && !isPlaceholderName(value)) &&
-    !touchesPlaceholder(object, path, kind.type);
   const createdObject = {
     object: normalizeAsStored(convertMaskedStringData(duplicates.before), null, kind.type),
     managedFields: [],
     problems: [],
   };
   return findImmutableChanges({ ...snapshot, live: { state: "live", source: live.source, live: createdObject, readAt: snapshot.now } })
-    .filter(isCertain)
+    .filter(({ path, live: earlierValue, sent }) => hasConflictingText(earlierValue, sent) && !touchesPlaceholder(object, path, kind.type))
     .map(({ path }) => path);
+}
+
+/** Whether two values have different strings in the same place. A placeholder does not count, since it may turn out equal. */
+function hasConflictingText(a: Value | undefined, b: Value | undefined): boolean {
+  if (a === undefined || b === undefined) return false;
+  if (isMap(a) && isMap(b)) return [...a].some(([key, value]) => hasConflictingText(value, b.get(key)));
+  return typeof a === "string" && typeof b === "string" && a !== b && !isPlaceholderName(a) && !isPlaceholderName(b);
 }
 
 /** Lists the fields that the earlier manifest of the same object sets and this manifest lacks. Empty if the schema is deduced. */

@@ -177,6 +177,15 @@ describe("one object in two files", () => {
     expect(await check({ "a.yaml": secret(""), "b.yaml": secret("type: Opaque") })).toMatchObject({ code: 0 });
   });
 
+  test("fails if the two differ in a selector", async () => {
+    const deployment = (app: string): string =>
+      `apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  selector: {matchLabels: {app: ${app}}}\n  template:\n    metadata: {labels: {app: ${app}}}\n    spec: {containers: [{name: web, image: web}]}\n`;
+    expect(await findings({ "a.yaml": deployment("a"), "b.yaml": deployment("b") })).toEqual([
+      expect.stringMatching(/^b.yaml same-object-twice: Apply will fail: .*selector can't change/),
+    ]);
+    expect(await check({ "a.yaml": deployment("a"), "b.yaml": deployment("a") })).toMatchObject({ code: 0 });
+  });
+
   test("follows the order of the arguments", async () => {
     expect(await findings(tree, "-f b.yaml -f a.yaml")).toEqual([
       expect.stringMatching(/^a.yaml same-object-twice: .* b.yaml defines it earlier/),

@@ -107,14 +107,14 @@ test.each([
 });
 
 test.each([
-  ["the same file", `---\napiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n`, {}],
+  ["the same file", `apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n---\n`, {}],
   ["the workspace", "", { "base/space.yaml": "kind: Other\n---\nkind: Namespace\napiVersion: v1\nmetadata: {name: shop}\n" }],
-])("a namespace defined by %s is not missing", async (_, more, tree) => {
+])("a namespace defined by %s is not missing", async (_, earlier, tree) => {
   const { root } = folderWith(tree);
   const { server, editor, asked } = await start({ folderUri: `file://${root}` });
   server.answer(spacePath, noSpace);
   answerLate(server);
-  await editor.open(uri, `${manifest}${more}${later}`);
+  await editor.open(uri, `${earlier}${manifest}${later}`);
   await onlyLate(editor);
   expect(asked()).toContain(spacePath);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { checkSnapshot } from "../../../server/rules/check.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -59,3 +60,9 @@ kind: ConfigMap
 data:
   b: x
 `));
+
+test("a rendered duplicate is not said to be in the same file", () => {
+  const { snapshots } = readFixture("\n//- manifest\nkind: ConfigMap\ndata: {a: x}\n//- before\nkind: ConfigMap\ndata: {a: z}\n");
+  const findings = snapshots.flatMap((snapshot) => checkSnapshot({ ...snapshot, rendered: "alone" }));
+  expect(findings.map(({ message }) => message)).toEqual([expect.stringContaining("the rendered output defines it earlier")]);
+});
