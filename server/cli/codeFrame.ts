@@ -11,9 +11,10 @@ export interface FrameStyle {
 /** Longer lines are cut to this many UTF-16 units, around the squiggle. */
 const maxWidth = 120;
 
-/** Returns the lines of a code frame. A multi-line range is underlined only on its first line. */
+/** Returns the lines of a code frame. A multi-line range is underlined only on its first line. A blank or hidden line gets no frame. */
 export function formatCodeFrame(lines: LineIndex, range: Range, style: FrameStyle): string[] {
   const start = lines.positionAt(range.start);
+  if (lines.lineText(start.line).trim() === "") return [];
   const end = lines.positionAt(range.end);
   const firstLine = Math.max(start.line - 1, 0);
   const lastLine = Math.min(start.line + 1, lines.lineCount - 1);

@@ -35,7 +35,7 @@ export function listSkippedDocuments(
   const isMisconfigured = file.role.kind === "misconfigured";
   const fileReason = problem ?? describeSkippedRole(file.role);
   if (fileReason !== undefined && (kind === "objects" || (kind !== "broken" && !isMisconfigured))) {
-    const isApplied = problem !== undefined || ["overlayInput", "template", "unread"].includes(file.role.kind);
+    const isApplied = problem !== undefined || ["overlayInput", "kustomization", "template", "unread"].includes(file.role.kind);
     return [{ range: documentRange, reason: fileReason, broken: isMisconfigured, isApplied }];
   }
   const isManifest = file.role.kind === "manifest";

@@ -140,6 +140,7 @@ describe("exit codes", () => {
     ["a placeholder as name", { "job.yaml": job(`name: \${NAME}`) }, 1],
     ["a chart without a release", { "Chart.yaml": "name: shop\n", "templates/job.yaml": job("name: once") }, 1],
     ["a kustomization that is refused", { "kustomization.yaml": "helmCharts: [{name: shop}]\n" }, 1],
+    ["a kustomization that includes itself", { "loop/kustomization.yaml": "resources: [../loop]\n" }, 1],
     ["a remote base", { "kustomization.yaml": "resources: [https://example.org/base.yaml]\n" }, 1],
     ["a hook", { "job.yaml": `# field-manager: helm\n${job("name: once\n  annotations: {helm.sh/hook: test}")}` }, 0],
     ["a hook annotation under an unknown tool", { "job.yaml": job("name: once\n  annotations: {helm.sh/hook: test}") }, 1],

@@ -23,6 +23,10 @@ describe("codeFrame", () => {
     expect(frame("replicas: 2\r\n\r\n", "replicas")).toEqual(["> 1 | replicas: 2", "    | ^^^^^^^^"]);
   });
 
+  test("is empty if the marked line is blank, as a hidden one is", () => {
+    expect(frame("a: 1\n    \nb: 2\n", "    ")).toEqual([]);
+  });
+
   test("right-aligns line numbers of different widths", () => {
     expect(frame(`${"a: 1\n".repeat(8)}b: 1\nc: 2\n`, "b")).toEqual(["   8 | a: 1", ">  9 | b: 1", "     | ^", "  10 | c: 2"]);
   });
