@@ -19,7 +19,7 @@ export interface AppliedFolder {
  */
 export function findAppliedFolders(
   file: string,
-  { listIncludingFolders, isListed, existsIn }: Pick<Kustomizations, "listIncludingFolders" | "isListed" | "existsIn">,
+  { listIncludingFolders, isOutermost, existsIn }: Pick<Kustomizations, "listIncludingFolders" | "isOutermost" | "existsIn">,
   index: Pick<RepositoryIndex, "findNaming">,
 ): readonly AppliedFolder[] {
   const findByReadMode = (targets: readonly string[], ...readModes: readonly DeclaredSource["reads"][]): readonly AppliedFolder[] =>
@@ -59,7 +59,7 @@ export function findAppliedFolders(
     ...(/\.(?:ya?ml|json)$/.test(file) ? plainFolderDeployments : []),
   ];
   const undeployedFolders = includingFolders.filter(
-    (includingFolder) => !isListed(includingFolder.folder) && includingFolder.deployed.length === 0,
+    (includingFolder) => isOutermost(includingFolder.folder) && includingFolder.deployed.length === 0,
   );
   return [
     ...new Map(deployedFolders.map((deployedFolder) => [deployedFolder.declaration, deployedFolder])).values(),

@@ -6,7 +6,9 @@
 import path from "node:path";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { findMatchingFiles, listFolderAndAncestors } from "./findFiles.ts";
+import { findInnerOverlay, type InnerOverlay, type KustomizationGraph, type KustomizationSummary } from "./innerOverlays.ts";
 import { createParsedFiles, type ParsedFile } from "./parsedFiles.ts";
 import { limitExceededCode, type OnUnread } from "./regularFile.ts";
 
@@ -29,8 +31,10 @@ export interface Kustomizations {
   findUsage(file: string): KustomizationUsage | undefined;
   /** Lists the folders of all kustomizations that include a file, nearest first. A kustomization includes itself. */
   listIncludingFolders(file: string): readonly string[];
-  /** Whether any kustomization references this folder. */
-  isListed(folder: string): boolean;
+  /** Whether no kustomization references this folder, or it is part of a cycle, which has no outermost member. */
+  isOutermost(folder: string): boolean;
+  /** Lists the kustomizations that include a file and are included themselves, but may also be applied alone. Nearest first. */
+  listInnerOverlays(file: string): readonly InnerOverlay[];
   /** Whether a kustomization has been found in the folder. */
   existsIn(folder: string): boolean;
 }
@@ -51,16 +55,38 @@ interface PathReference {
   readonly isResource: boolean;
 }
 
+interface ParsedKustomization extends KustomizationSummary {
+  readonly references: readonly PathReference[];
+}
+
 const maxFoldersUp = 12;
 const maxFiles = 50_000;
 const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
 
 /** If `isDiskFixed`, files are assumed not to change, so the repository is searched only once. */
 export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): Kustomizations {
-  const kustomizations = createParsedFiles({ parse: listReferences, maxBytes, maxTotalBytes, onUnread });
+  const kustomizations = createParsedFiles({ parse: parseKustomization, maxBytes, maxTotalBytes, onUnread });
   let usagesByPath: ReadonlyMap<string, readonly KustomizationUsage[]> = new Map();
-  let kustomizationFolders: ReadonlySet<string> = new Set();
+  let kustomizationsByFolder: ReadonlyMap<string, ParsedKustomization | undefined> = new Map();
   let allKustomizationFiles: readonly string[] = [];
+  const cycleFlagsByFolder = new Map<string, boolean>();
+  const innerOverlaysByFolder = new Map<string, readonly InnerOverlay[]>();
+
+  const listDirectIncluders = (target: string): readonly string[] =>
+    (usagesByPath.get(target) ?? []).map(({ kustomization }) => path.dirname(kustomization));
+  const graph: KustomizationGraph = { listDirectIncluders, getSummary: (folder) => kustomizationsByFolder.get(folder) };
+
+  function withIncluders(initialFolders: readonly string[]): ReadonlySet<string> {
+    const folders = new Set(initialFolders);
+    for (const folder of folders) for (const includer of listDirectIncluders(folder)) folders.add(includer);
+    return folders;
+  }
+
+  const listIncludingFolders: Kustomizations["listIncludingFolders"] = (file) => [
+    ...withIncluders(kustomizationNames.includes(path.basename(file)) ? [path.dirname(file)] : listDirectIncluders(file)),
+  ];
+  const isOutermost: Kustomizations["isOutermost"] = (folder) =>
+    !usagesByPath.has(folder) || getOrCompute(cycleFlagsByFolder, folder, () => withIncluders(listDirectIncluders(folder)).has(folder));
 
   return {
     async refresh(folders, repositoryRoots, allowedRoots, searchesAllRoots) {
@@ -72,7 +98,7 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
       if (
         searchesAllRoots ||
         allKustomizationFiles.length > 0 ||
-        nearbyCandidates.some((file) => (kustomizations.get(file) ?? []).length > 0)
+        nearbyCandidates.some((file) => (kustomizations.get(file)?.references ?? []).length > 0)
       ) {
         allKustomizationFiles = await findMatchingFiles([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, allowedRoots, onUnread);
         const firstSkipped = allKustomizationFiles[maxFiles];
@@ -80,7 +106,9 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
         await kustomizations.refresh(new Set([...nearbyCandidates, ...allKustomizationFiles.slice(0, maxFiles)]), allowedRoots);
       }
       usagesByPath = indexUsages(kustomizations.all());
-      kustomizationFolders = new Set(Array.from(kustomizations.all(), ([file]) => path.dirname(file)));
+      kustomizationsByFolder = new Map(Array.from(kustomizations.all(), ([file, { parsed }]) => [path.dirname(file), parsed]));
+      cycleFlagsByFolder.clear();
+      innerOverlaysByFolder.clear();
     },
     findUsage(file) {
       // Follow the file, then the folders of the kustomizations that list it, since overlays reference folders.
@@ -95,28 +123,24 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
       }
       return lastUsage;
     },
-    listIncludingFolders(file) {
-      const isKustomization = kustomizationNames.includes(path.basename(file));
-      const folders = new Set(
-        isKustomization ? [path.dirname(file)] : (usagesByPath.get(file) ?? []).map(({ kustomization }) => path.dirname(kustomization)),
-      );
-      for (const folder of folders)
-        for (const { kustomization } of usagesByPath.get(folder) ?? []) folders.add(path.dirname(kustomization));
-      return [...folders];
-    },
+    listIncludingFolders,
+    isOutermost,
+    listInnerOverlays: (file) =>
+      listIncludingFolders(file).flatMap((folder) =>
+        getOrCompute(innerOverlaysByFolder, folder, () => (isOutermost(folder) ? [] : [findInnerOverlay(folder, graph) ?? []].flat())),
+      ),
     isFragment: (file) => usagesByPath.get(file)?.every(({ isResource }) => !isResource) === true,
-    isListed: (folder) => usagesByPath.has(folder),
-    existsIn: (folder) => kustomizationFolders.has(folder),
+    existsIn: (folder) => kustomizationsByFolder.has(folder),
   };
 }
 
 /** Indexes usages by the path of the referenced file or folder. */
 function indexUsages(
-  parsedKustomizations: Iterable<readonly [file: string, ParsedFile<readonly PathReference[]>]>,
+  parsedKustomizations: Iterable<readonly [file: string, ParsedFile<ParsedKustomization>]>,
 ): Map<string, KustomizationUsage[]> {
   const usagesByPath = new Map<string, KustomizationUsage[]>();
-  for (const [kustomization, { parsed = [] }] of parsedKustomizations) {
-    for (const { path: referencedPath, ...usage } of parsed) {
+  for (const [kustomization, { parsed }] of parsedKustomizations) {
+    for (const { path: referencedPath, ...usage } of parsed?.references ?? []) {
       const pathUsages = usagesByPath.get(referencedPath);
       if (pathUsages === undefined) usagesByPath.set(referencedPath, [{ kustomization, ...usage }]);
       else pathUsages.push({ kustomization, ...usage });
@@ -148,10 +172,22 @@ const inputListFields: readonly string[] = [
   "validators",
 ];
 
-function listReferences(text: string, file: string): readonly PathReference[] {
+function parseKustomization(text: string, file: string): ParsedKustomization | undefined {
   const [kustomization] = readDocumentsAsKubectl(text).documents;
-  if (!isMap(kustomization)) return [];
+  if (!isMap(kustomization)) return undefined;
   const modifiesResources = [...kustomization].some(([name, value]) => !nonModifyingFields.has(name) && !isEmpty(value));
+  const references = listReferences(kustomization, file, modifiesResources);
+  return {
+    references,
+    modifiesResources,
+    resources: references.flatMap((reference) => (reference.isResource ? reference.path : [])),
+    namespace: stringAt(kustomization, "namespace") || undefined,
+    hasNameAffix: Boolean(stringAt(kustomization, "namePrefix") || stringAt(kustomization, "nameSuffix")),
+    isComponent: stringAt(kustomization, "kind") === "Component",
+  };
+}
+
+function listReferences(kustomization: Value, file: string, modifiesResources: boolean): readonly PathReference[] {
   const toReferences = (listFields: readonly string[], changes: boolean): readonly PathReference[] =>
     listFields
       .flatMap((list) => listPathEntries(valueAt(kustomization, list)))

@@ -41,6 +41,7 @@ export interface RepositoryIndex {
   /** Whether kustomizations reference the file only as a patch or another input, never as a resource. */
   isFragment(file: string): boolean;
   readonly listIncludingFolders: Kustomizations["listIncludingFolders"];
+  readonly listInnerOverlays: Kustomizations["listInnerOverlays"];
   /** Lists the files whose declarations are known only after rendering: templates, patches and incomplete objects. */
   listIndirectFiles(): readonly string[];
   /**
@@ -54,7 +55,7 @@ export interface RepositoryIndex {
 
 export interface IndexOptions {
   readonly readers: () => readonly DeclarationReader[];
-  readonly kustomizations: Pick<Kustomizations, "isFragment" | "findUsage" | "listIncludingFolders">;
+  readonly kustomizations: Pick<Kustomizations, "isFragment" | "findUsage" | "listIncludingFolders" | "listInnerOverlays">;
   /** Whether a file holds saved live objects. Such files are not indexed, because they declare no applies. */
   readonly isSavedLive: (file: string) => boolean;
   readonly onUnread: OnUnread;
@@ -197,6 +198,7 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
     findFilesWith: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
     isFragment: kustomizations.isFragment,
     listIncludingFolders: kustomizations.listIncludingFolders,
+    listInnerOverlays: kustomizations.listInnerOverlays,
     listIndirectFiles: () =>
       [...parsedFiles.all()].flatMap(([file, { parsed }]) => {
         if (parsed === undefined) return [];

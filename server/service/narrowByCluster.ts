@@ -6,13 +6,15 @@
 import path from "node:path";
 import { groupBy } from "../common/groupBy.ts";
 import { chooseOverlayByCluster } from "../units/chooseOverlay.ts";
+import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
 import { type Planner, planSelection } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
 /** If a base has more overlays than this, none is ruled out and all are planned. */
 const maxCandidates = 10;
 
-export async function narrowByCluster(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
+export async function narrowByCluster(planner: Planner, allSelections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
+  const selections = await confirmInnerOverlays(planner, allSelections);
   const overlaysByBaseFiles = groupBy(selections.filter(isReachedThroughBase), ({ inputs }) => inputs.map(({ name }) => name).join("\n"));
   const excludedSelections = new Set<UnitSelection>();
   for (const candidates of overlaysByBaseFiles.values()) {

@@ -1,6 +1,8 @@
 /** Decides which apply units the input files belong to, and whether to plan all of each unit or only some of its objects. */
 import path from "node:path";
+import { findInnerUnits, type InnerUnit } from "../catalog/innerUnits.ts";
 import type { UnitCatalog } from "../catalog/model.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { type ApplyUnit, createFilesUnit, relativeName } from "../deployers/applyUnit.ts";
 import type { Files } from "../files/files.ts";
 import type { NamedText } from "../model/plan.ts";
@@ -14,6 +16,8 @@ export interface UnitSelection {
    * set.
    */
   readonly isWhole: boolean;
+  /** Set for an overlay that others include. It is planned only if `confirmInnerOverlays` finds that it is a unit of its own. */
+  readonly inner?: InnerUnit;
 }
 
 export interface Workspace {
@@ -70,11 +74,20 @@ function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedTex
       group.inputs.push(input);
     }
   }
-  return [...groupsByUnitKey.values()].map(({ unit, inputs }) =>
+  const selections = [...groupsByUnitKey.values()].map(({ unit, inputs }) =>
     typeof unit === "string"
       ? { unit: createPlainUnit(inputs, files.getScope().repositoryRoots), inputs, isWhole: true }
       : { unit, inputs, isWhole: wholeUnitIds.has(unit.id) },
   );
+  const innerUsages = unitsPerInput.flatMap(({ input, units }) =>
+    findInnerUnits(files, input.path ?? "", units).map((inner) => ({ input, inner })),
+  );
+  const innerSelections = [...groupBy(innerUsages, ({ inner }) => inner.unit.id).values()].map((usages) => {
+    const [{ inner }] = usages;
+    const usedInputs = usages.map(({ input }) => input);
+    return { unit: inner.unit, inner, inputs: usedInputs, isWhole: usedInputs.some((input) => selectsWholeUnit(input, inner.unit)) };
+  });
+  return [...selections, ...innerSelections];
 }
 
 /** Creates a unit of plain manifests, named after its only file, or else after the folder of its first file. */

@@ -55,3 +55,70 @@ test("a base is checked as part of the chosen overlay only, and a named overlay 
   expect(stdout).toBe("1 object in 2 files: 1 unchanged; no findings\n");
   expect((await cli(check.replace("repository", "repository/prod"), { cwd: root })).code).toBe(1);
 });
+
+/** The names of the units that a check of these paths plans. */
+async function listUnits(files: Readonly<Record<string, string>>, flags: string): Promise<readonly string[]> {
+  const { root } = folderWith({ ".git/config": "", "live/other.yaml": live("other", "a"), ...files });
+  const { stdout } = await cli(`check ${flags} --live live --field-manager ci -o json`, { cwd: root });
+  return (JSON.parse(stdout) as { units: { name: string }[] }).units.map(({ name }) => name).sort();
+}
+
+const layers = {
+  "apps/base/kustomization.yaml": "resources: [settings.yaml]\n",
+  "apps/base/settings.yaml": settings("a"),
+  "apps/prod/kustomization.yaml": "resources: [../base]\nnamespace: prod\n",
+};
+const staging = { "apps/staging/kustomization.yaml": "resources: [../prod]\nnamespace: staging\n" };
+const liveProd = { "live/prod.yaml": live("prod", "c") };
+
+test.each(["-f apps -R", "-f apps/prod", "-f apps/prod/kustomization.yaml", "-f apps/base/settings.yaml"])(
+  "%s checks a live overlay that another one copies into its own namespace",
+  async (flags) => {
+    const { root } = folderWith({ ".git/config": "", ...layers, ...staging, ...liveProd });
+    const { stdout, code } = await cli(`check ${flags} --live live --field-manager ci`, { cwd: root });
+    expect(stdout).toContain("error: Apply of apps/prod will fail");
+    expect(code).toBe(1);
+  },
+);
+
+test.each<[string, Readonly<Record<string, string>>, readonly string[]]>([
+  ["its objects do not exist", staging, ["apps/staging"]],
+  [
+    "an includer patches it in place",
+    { ...staging, ...liveProd, "apps/eu/kustomization.yaml": "resources: [../prod]\nlabels: [{pairs: {a: b}}]\n" },
+    ["apps/eu", "apps/staging"],
+  ],
+  [
+    "an includer passes it on",
+    { ...staging, ...liveProd, "apps/all/kustomization.yaml": "resources: [../prod]\n" },
+    ["apps/all", "apps/staging"],
+  ],
+  [
+    "it is a base that a broken overlay would patch",
+    {
+      ...liveProd,
+      "apps/base/kustomization.yaml": "resources: [settings.yaml]\nnamespace: prod\n",
+      "apps/prod/kustomization.yaml": "resources: [../base]\npatches: [{path: missing.yaml}]\n",
+    },
+    ["apps/prod"],
+  ],
+])("an included kustomization is not checked alone if %s", async (_, files, units) => {
+  expect(await listUnits({ ...layers, ...files }, "-f apps -R")).toEqual(units);
+});
+
+test.each(["resources: [../prod, missing.yaml]\n", "resources: [../prod]\npatches: [{path: missing.yaml}]\n"])(
+  "a broken includer does not hide an overlay: %j",
+  async (text) => {
+    expect(await listUnits({ ...layers, "apps/broken/kustomization.yaml": text }, "-f apps -R")).toEqual(["apps/broken", "apps/prod"]);
+  },
+);
+
+test.each([
+  { "apps/a/kustomization.yaml": "resources: [settings.yaml, .]\n", "apps/a/settings.yaml": settings("a") },
+  { "apps/a/kustomization.yaml": "resources: [../b]\n", "apps/b/kustomization.yaml": "resources: [../a]\n" },
+])("a cycle of kustomizations is not checked: %j", async (files) => {
+  const { root } = folderWith({ ...layers, ...files, "live/prod.yaml": live("prod", "a") });
+  const { stdout, code } = await cli("check -f apps -R --strict --live live --field-manager ci", { cwd: root });
+  expect(stdout).toContain("not checked (kustomize refuses a kustomization that uses itself");
+  expect(code).toBe(1);
+});
