@@ -1,25 +1,17 @@
 /**
  * Renders simple kustomizations without running kustomize: those that only list resources or set a namespace, labels or images.
- * Everything else, including special cases of these fields, falls back to kustomize.
+ * Whatever `knownShapes.ts` does not list, and special cases of these fields, fall back to kustomize.
  * Models a subset of kustomize's namespace, label and image filters.
  */
 import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import { resolveAlias } from "../../../shared/yaml/node.ts";
+import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { appendToPointer, Refused, type RenderedObject, type Source } from "../model.ts";
+import { isKnownKustomization, isKnownManifest } from "./knownShapes.ts";
 import { isLayer, type Layer } from "./layerModel.ts";
 import { getImageName } from "./sentinels.ts";
 import { toValueSource } from "./sources.ts";
-
-/** Kustomization fields that do not modify any object. */
-const nonModifyingFields: ReadonlySet<string> = new Set([
-  ...["apiVersion", "kind", "metadata", "resources", "bases", "components", "sortOptions", "crds", "openapi", "generatorOptions"],
-]);
-
-/** Fields that modify objects and are implemented here. */
-const implementedFields: ReadonlySet<string> = new Set(["namespace", "labels", "images"]);
 
 /** Fields that don't affect CRDs unless they target one. */
 const fieldsNotAffectingCrds: ReadonlySet<string> = new Set([
@@ -31,6 +23,8 @@ const fieldsNotAffectingCrds: ReadonlySet<string> = new Set([
 export interface TransformedObject {
   value: Value;
   readonly sources: Map<string, Source>;
+  /** True once a kustomization has set its namespace. kustomize then rewrites the references to it. */
+  isMoved?: boolean;
 }
 
 /** Thrown to abandon in-process rendering and fall back to running kustomize. */
@@ -86,7 +80,8 @@ function tryRender(renderObjects: () => readonly TransformedObject[]): readonly 
   try {
     const objects = renderObjects();
     refuseDuplicates(objects);
-    return objects;
+    if (hasReferenceToRewrite(objects)) throw needsKustomizeError;
+    return objects.map(({ value, sources }) => ({ value, sources }));
   } catch (error) {
     if (error === needsKustomizeError) return undefined;
     throw error;
@@ -109,91 +104,110 @@ function refuseDuplicates(objects: readonly TransformedObject[]): void {
   }
 }
 
+/** To kustomize, two versions of an object are two objects, and no namespace is the same as `default`. */
 function getObjectId(object: Value): string {
-  const group = stringAt(object, "apiVersion")?.replace(/\/?[^/]*$/, "");
-  return [group, stringAt(object, "kind"), stringAt(object, "metadata", "namespace"), stringAt(object, "metadata", "name")].join(" ");
+  const namespace = isClusterScoped(object) ? "" : stringAt(object, "metadata", "namespace") || "default";
+  return [stringAt(object, "apiVersion"), stringAt(object, "kind"), namespace, stringAt(object, "metadata", "name")].join(" ");
 }
 
 /** Renders one kustomization. For a component, `parentObjects` are the including layer's objects, which the component also modifies. */
 function renderLayer(layer: Layer, parentObjects: readonly TransformedObject[], onlyCrds: boolean): readonly TransformedObject[] {
-  const hasNoEffect = (name: string): boolean => nonModifyingFields.has(name) || (onlyCrds && fieldsNotAffectingCrds.has(name));
-  const modifyingFields = [...layer.fields].filter(([name, { value }]) => !hasNoEffect(name) && !isEmpty(value));
-  if (modifyingFields.some(([name]) => !implementedFields.has(name))) throw needsKustomizeError;
+  if (!isKnownKustomization(layer, onlyCrds ? fieldsNotAffectingCrds : new Set())) throw needsKustomizeError;
   const ownObjects = layer.resources.flatMap((resource) => {
     if (isLayer(resource)) return renderLayer(resource, [], onlyCrds);
     return onlyCrds && !containsOnlyCrds(resource.documents) ? [] : resource.documents.map(toTransformedObject);
   });
   let objects: readonly TransformedObject[] = [...parentObjects, ...ownObjects];
   for (const component of layer.components) objects = renderLayer(component, objects, onlyCrds);
-  for (const [name, field] of modifyingFields) {
-    if (name === "namespace") for (const object of objects) setNamespace(object, field);
+  for (const [name, field] of layer.fields) {
+    if (name === "namespace" && field.value) for (const object of objects) setNamespace(object, field);
     if (name === "labels") for (const entry of listItems(field)) setLabels(objects, entry, onlyCrds);
     if (name === "images") for (const entry of listItems(field)) for (const object of objects) setImage(object, entry);
   }
   return objects;
 }
 
-function isEmpty(value: Value): boolean {
-  return value === null || value === "" || (isList(value) && value.length === 0) || (isMap(value) && value.size === 0);
-}
-
 function toTransformedObject(document: LocatedValue): TransformedObject {
-  const { value } = document;
-  const [kind, name] = [stringAt(value, "kind") ?? "", stringAt(value, "metadata", "name") ?? ""];
-  // kustomize flattens Lists, which is not implemented here.
-  if (name === "" || kind === "" || (stringAt(value, "apiVersion") ?? "") === "" || kind.endsWith("List")) throw needsKustomizeError;
-  const annotations = valueAt(value, "metadata", "annotations");
-  // These annotations have special meaning to kustomize.
-  if (
-    isMap(annotations) &&
-    [...annotations.keys()].some((annotationKey) => /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(annotationKey))
-  )
-    throw needsKustomizeError;
+  if (!isKnownManifest(document)) throw needsKustomizeError;
   const sources = new Map<string, Source>();
   addSources(document, "", sources);
-  return { value, sources };
+  return { value: dropEmptyAnnotations(document.value), sources };
+}
+
+function dropEmptyAnnotations(object: Value): Value {
+  const [metadata, annotations] = [valueAt(object, "metadata"), valueAt(object, "metadata", "annotations")];
+  if (!isMap(object) || !isMap(metadata) || annotations === undefined || (isMap(annotations) && annotations.size > 0)) return object;
+  return new Map([...object, ["metadata", new Map([...metadata].filter(([name]) => name !== "annotations"))]]);
 }
 
 function addSources(locatedValue: LocatedValue, pointer: string, sources: Map<string, Source>): void {
-  const node = resolveAlias(locatedValue.node);
-  // kustomize parses some scalars differently: `yes` is a string, a date is a timestamp, and folded text gains line breaks.
-  if (node.kind === "scalar" && node.style === "plain" && /^(?:y|n|yes|no|on|off|[\d-]+-\d+.*|0\d.*)$/i.test(node.text))
-    throw needsKustomizeError;
-  if (node.kind === "scalar" && node.style === "folded" && /\n\s/.test(node.text)) throw needsKustomizeError;
   sources.set(pointer, toValueSource(locatedValue, locatedValue.value));
   for (const [name, field] of getFields(locatedValue)) addSources(field, appendToPointer(pointer, name), sources);
-  for (const [index, item] of listItems(locatedValue).entries()) {
-    if (item.value === null) throw needsKustomizeError;
-    addSources(item, `${pointer}/${index}`, sources);
-  }
+  for (const [index, item] of listItems(locatedValue).entries()) addSources(item, `${pointer}/${index}`, sources);
 }
 
-/** Kinds with namespace references that kustomize also rewrites. */
-const kindsWithNamespaceReferences =
-  /^(?:(?:Cluster)?RoleBinding|\w+WebhookConfiguration|APIService|CustomResourceDefinition|PersistentVolume)$/;
+/** The kinds that kustomize knows to have no namespace. It sets one on all others, which the API server ignores where there is none. */
+const clusterScopedKinds: readonly RegExp[] = [
+  /^v1 (?:Namespace|Node|PersistentVolume|ComponentStatus)$/,
+  /^rbac\.authorization\.k8s\.io\/v1(?:beta1)? ClusterRole(?:Binding)?$/,
+  /^admissionregistration\.k8s\.io\/v1(?:beta1)? (?:Mutating|Validating)WebhookConfiguration$/,
+  /^admissionregistration\.k8s\.io\/v1 ValidatingAdmissionPolicy(?:Binding)?$/,
+  /^api(?:extensions|registration)\.k8s\.io\/v1(?:beta1)? (?:CustomResourceDefinition|APIService)$/,
+  /^(?:networking|node|scheduling)\.k8s\.io\/v1(?:beta1)? (?:Ingress|Runtime|Priority)Class$/,
+  /^storage\.k8s\.io\/v1(?:beta1)? (?:CSIDriver|CSINode|StorageClass|VolumeAttachment)$/,
+  /^certificates\.k8s\.io\/v1(?:beta1)? CertificateSigningRequest$/,
+  /^(?:policy|flowcontrol\.apiserver\.k8s\.io)\/v1beta1 (?:PodSecurityPolicy|FlowSchema|PriorityLevelConfiguration)$/,
+];
+
+function isClusterScoped(object: Value): boolean {
+  const type = `${stringAt(object, "apiVersion")} ${stringAt(object, "kind")}`;
+  return clusterScopedKinds.some((pattern) => pattern.test(type));
+}
 
 function setNamespace(object: TransformedObject, namespaceField: LocatedValue): void {
   const [apiVersion, kind] = [stringAt(object.value, "apiVersion") ?? "", stringAt(object.value, "kind") ?? ""];
   const namespace = namespaceField.value;
   if (apiVersion === "v1" && kind === "Namespace") setAt(object, ["metadata", "name"], namespace, toValueSource(namespaceField, namespace));
-  if (kindsWithNamespaceReferences.test(kind) && refersToOtherNamespace(object.value, namespace)) throw needsKustomizeError;
-  if (findBundledKind(apiVersion, kind)?.namespaced !== false)
-    setAt(object, ["metadata", "namespace"], namespace, toValueSource(namespaceField, namespace));
+  // kustomize gives a namespace to any subject named `default`.
+  const isRewritten = (reference: Value): boolean =>
+    valueAt(reference, "namespace") !== namespace &&
+    (!/^(?:User|Group)$/.test(stringAt(reference, "kind") ?? "") || stringAt(reference, "name") === "default");
+  if (listReferences(object.value).some(isRewritten)) throw needsKustomizeError;
+  if (kind === "APIService" && !isMap(valueAt(object.value, "spec", "service"))) throw needsKustomizeError;
+  if (!isClusterScoped(object.value)) setAt(object, ["metadata", "namespace"], namespace, toValueSource(namespaceField, namespace));
+  object.isMoved = true;
 }
 
-/** Whether a value references an object in another or an unspecified namespace. `name` is the value's key in its parent map. */
-function refersToOtherNamespace(value: Value, namespace: Value, name = ""): boolean {
-  if (isList(value)) return value.some((item) => refersToOtherNamespace(item, namespace, name));
-  if (!isMap(value) || name === "schema") return false;
-  const isReference = name === "service" || name === "claimRef" || (name === "subjects" && value.get("kind") === "ServiceAccount");
-  if (isReference && value.get("namespace") !== namespace) return true;
-  return [...value].some(([key, child]) => refersToOtherNamespace(child, namespace, key));
+/** Lists an object's references whose namespace kustomize may rewrite. */
+function listReferences(object: Value): readonly Value[] {
+  const kind = stringAt(object, "kind") ?? "";
+  const listItemsOf = (name: string): readonly Value[] => [valueAt(object, name) ?? []].flat();
+  const referenceAt = (parent: Value, ...names: readonly string[]): readonly Value[] => [valueAt(parent, ...names) ?? []].flat();
+  if (kind.endsWith("RoleBinding")) return listItemsOf("subjects");
+  if (kind.endsWith("WebhookConfiguration")) return listItemsOf("webhooks").flatMap((hook) => referenceAt(hook, "clientConfig", "service"));
+  if (kind === "CustomResourceDefinition") return referenceAt(object, "spec", "conversion", "webhook", "clientConfig", "service");
+  if (kind === "Node") return referenceAt(object, "spec", "configSource", "configMap");
+  return kind === "APIService" ? referenceAt(object, "spec", "service") : [];
+}
+
+/** Whether a reference names a moved object and another namespace than its new one. It may stand in a kustomization that sets none. */
+function hasReferenceToRewrite(objects: readonly TransformedObject[]): boolean {
+  const movedObjects = objects.filter(
+    ({ isMoved, value }) => isMoved && /^(?:Service|ServiceAccount|ConfigMap)$/.test(stringAt(value, "kind") ?? ""),
+  );
+  const movedByName = groupBy(movedObjects, ({ value }) => stringAt(value, "metadata", "name"));
+  return objects
+    .flatMap(({ value }) => listReferences(value))
+    .some((reference) =>
+      movedByName
+        .get(stringAt(reference, "name"))
+        ?.some(({ value }) => stringAt(value, "metadata", "namespace") !== stringAt(reference, "namespace")),
+    );
 }
 
 function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, onlyCrds: boolean): void {
   const fields = getFields(entry);
-  const setsOnlyPairs = [...fields].every(([name, { value }]) => name === "pairs" || isEmpty(value) || value === false);
-  if (!setsOnlyPairs && !(onlyCrds && !fields.has("fields"))) throw needsKustomizeError;
+  if (!onlyCrds && [...fields.values()].some(({ value }) => value === true)) throw needsKustomizeError;
   const pairs = fields.get("pairs");
   if (pairs === undefined) return;
   for (const [name, label] of getFields(pairs))
@@ -203,22 +217,20 @@ function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, o
 function setImage(object: TransformedObject, entry: LocatedValue): void {
   if (isCrd(object.value)) return;
   const fields = getFields(entry);
-  const readStringField = (name: string): string => {
-    const value = fields.get(name)?.value ?? "";
-    if (typeof value !== "string") throw needsKustomizeError;
-    return value;
-  };
+  const readStringField = (name: string): string => stringAt(entry.value, name) ?? "";
   const [name, newName, newTag, digest] = [
     readStringField("name"),
     readStringField("newName"),
     readStringField("newTag"),
     readStringField("digest"),
   ];
-  // kustomize treats the image name as a regular expression.
-  if (fields.has("tagSuffix") || name === "" || !/^[\w./:-]+$/.test(name)) throw needsKustomizeError;
+  // kustomize treats the name as a regular expression, which may also match a tag.
+  if (!/^[\w./:-]+$/.test(name) || getImageName(name) !== name) throw needsKustomizeError;
+  const namePattern = new RegExp(`^${name}(?:[:@]|$)`);
   for (const { path, image } of listImages(object.value, [], "")) {
+    if (!namePattern.test(image)) continue;
     const currentName = getImageName(image);
-    if (currentName !== name) continue;
+    if (currentName !== name || !/^(?::[\w.-]+)?(?:@sha256:\w+)?$/.test(image.slice(name.length))) throw needsKustomizeError;
     const version = newTag + digest === "" ? image.slice(currentName.length) : `${newTag && ":"}${newTag}${digest && "@"}${digest}`;
     const finalName = newName || currentName;
     const sourceField = fields.get(newTag !== "" ? "newTag" : digest !== "" ? "digest" : "newName");
@@ -234,6 +246,8 @@ function* listImages(
   name: string,
 ): Generator<{ readonly path: readonly string[]; readonly image: string }> {
   const isContainers = isList(value) && (name === "containers" || name === "initContainers");
+  // kustomize fills in an empty value on its way to an image.
+  if (value === null && /^(?:spec|template|containers|initContainers|volumes)$/.test(name)) throw needsKustomizeError;
   if (!isMap(value) && !isList(value)) return;
   for (const [key, child] of value.entries()) {
     const image = isContainers ? valueAt(child, "image") : undefined;

@@ -94,6 +94,38 @@ export function refuseUnknownKeys(fields: ReadonlyMap<string, LocatedValue>): vo
   }
 }
 
+/** The fields that hold lists. */
+export const listFieldNames: readonly string[] = [
+  ...["resources", "bases", "components", "crds", "configurations", "transformers", "generators", "validators", "buildMetadata"],
+  ...["patches", "patchesStrategicMerge", "patchesJson6902", "replacements", "configMapGenerator", "secretGenerator"],
+  ...["labels", "images", "imageTags", "replicas", "vars", "helmCharts"],
+];
+
+/** Refuses what kustomize would reject but never sees, because the copy on which it runs has its lists regenerated. */
+export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>): void {
+  const refuseNonLists = (mapFields: ReadonlyMap<string, LocatedValue>, names: readonly string[]): void => {
+    for (const [name, field] of mapFields)
+      if (names.includes(name) && field.value !== null && !isList(field.value)) refuseInput("broken", `${name} must be a list`, field);
+  };
+  refuseNonLists(fields, listFieldNames);
+  for (const [name, field] of fields) {
+    for (const entry of listItems(field)) {
+      if (name === "configMapGenerator" || name === "secretGenerator") refuseNonLists(getFields(entry), ["literals", "files", "envs"]);
+      const isPathList = name === "resources" || name === "bases" || name === "components";
+      if (isPathList && (typeof entry.value !== "string" || entry.value === ""))
+        refuseInput("broken", `each entry of ${name} must be a path`, entry);
+    }
+  }
+}
+
+/** Whether kustomize rejects a kustomization as empty. An empty list is enough for it. */
+export function hasNoContent(fields: ReadonlyMap<string, LocatedValue>): boolean {
+  return [...fields].every(
+    ([name, { value }]) =>
+      name === "apiVersion" || name === "kind" || value === null || value === "" || (name === "bases" && isEmpty(value)),
+  );
+}
+
 function isEmpty(value: Value): boolean {
   return value === null || (isList(value) && value.length === 0);
 }

@@ -11,11 +11,13 @@ import { Refused } from "../model.ts";
 import type { ChartInflater } from "./helmCharts.ts";
 import { createInputFiles, describeReadError, isFile, maxInputBytes, refuseInput } from "./inputFiles.ts";
 import {
+  hasNoContent,
   isHarmlessTransformer,
   isInlinePatch,
   isRemote,
   listReferences,
   type PathReference,
+  refuseMalformedLists,
   refuseUnknownKeys,
 } from "./kustomizationFields.ts";
 import { type BuildOverrides, isLayer, type Layer, type ReadOptions, type ReferencedFile } from "./layerModel.ts";
@@ -216,6 +218,9 @@ async function createLayerReader(options: ReadOptions, { remotes, charts }: Exte
       const { fields: originalFields, ...kustomization } = await readKustomization(folder, referrer, overrides);
       const fields = overrides?.edit(originalFields) ?? originalFields;
       refuseUnknownKeys(fields);
+      refuseMalformedLists(fields);
+      if (referrer !== undefined && hasNoContent(fields))
+        throw new Refused("broken", "kustomize refuses an empty kustomization", kustomization.file);
       const transformers = fields.get("transformers");
       for (const entry of transformers === undefined ? [] : listItems(transformers)) await refusePlugin(entry, folder);
       const references = listReferences(fields);

@@ -1,0 +1,44 @@
+/**
+ * Whether we build a kustomization in process or through a copy, the result is that of `kubectl kustomize`: the same objects, or a failure.
+ * `KUSTOMIZE_CASES` sets the number of random cases, and `PROPERTY_SEED` picks others.
+ */
+import path from "node:path";
+import fc from "fast-check";
+import { expect, inject, test } from "vitest";
+import { createRenderer } from "../../server/render/kustomize/renderer.ts";
+import { printJson } from "../../shared/fieldpath/json.ts";
+import type { Value } from "../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { folderWith } from "../support/folder.ts";
+import { type Mutation, mutateTree, mutationLists, pitfalls } from "./mutatedKustomizations.ts";
+import { runProgram } from "./runProgram.ts";
+
+const kubectl = inject("clusterAddress").kubectlPath;
+const [numRuns, seed] = [Number(process.env.KUSTOMIZE_CASES ?? 60), Number(process.env.PROPERTY_SEED ?? 1)];
+const printObjects = (objects: readonly Value[]): readonly string[] => objects.map((value) => printJson(value)).sort();
+
+function render(root: string, trusted: boolean) {
+  const options = { top: root, roots: [root], trusted, env: { PATH: path.dirname(kubectl) }, maxMs: 600_000, trace: "objects" } as const;
+  return createRenderer().render(path.join(root, "overlay"), options);
+}
+
+async function expectAgreement(mutations: readonly Mutation[]): Promise<void> {
+  const { root } = folderWith(mutateTree(mutations));
+  const [{ objects, refusal }, { code, stdout, stderr }] = await Promise.all([
+    render(root, true),
+    runProgram(kubectl, ["kustomize", path.join(root, "overlay")]),
+  ]);
+  expect(refusal ? "fails" : printObjects(objects.map(({ value }) => value)), `${refusal?.message ?? ""}${stderr}`).toEqual(
+    code === 0 ? printObjects(readDocumentsAsKubectl(stdout).documents) : "fails",
+  );
+}
+
+test("the tree without mutations is built in process", async () => {
+  expect((await render(folderWith(mutateTree([])).root, false)).refusal).toBeUndefined();
+  await expectAgreement([]);
+});
+
+test.for(pitfalls)("%s with %j", (mutation) => expectAgreement([mutation]));
+
+for (const mutations of fc.sample(mutationLists, { numRuns, seed }))
+  test(`random case ${JSON.stringify(mutations)}`, () => expectAgreement(mutations));
