@@ -272,9 +272,12 @@ function prepareChartWithCrd() {
 
 test("a late answer about a chart's CRD refreshes the file", async () => {
   const { cluster } = createFakeCluster();
-  const crdResponse = Promise.withResolvers<void>();
+  let answerCrd = (): void => undefined;
+  const crdResponse = new Promise<void>((resolve) => {
+    answerCrd = resolve;
+  });
   const get: typeof cluster.get = async (target, key, signal) => {
-    if (key.kind === "CustomResourceDefinition") await crdResponse.promise;
+    if (key.kind === "CustomResourceDefinition") await crdResponse;
     return cluster.get(target, key, signal);
   };
   const { session, open } = startSession(prepareChartWithCrd(), { settings, cluster: { ...cluster, get } });
@@ -290,7 +293,7 @@ test("a late answer about a chart's CRD refreshes the file", async () => {
   await waitForLens("Install of store: 1 to create");
   const refreshed = waitForLens("Install of store: 2 to create");
   expect(await session.getLenses(environment)).toMatchObject([{ title: "Install of store: 1 to create" }]);
-  crdResponse.resolve();
+  answerCrd();
   await refreshed;
 });
 
