@@ -10,8 +10,9 @@ import { toRelease } from "../deployers/helm/configuredRelease.ts";
 import { createReleaseUnit } from "../deployers/helm/discovery.ts";
 import type { Files } from "../files/files.ts";
 import { findReleasesEditedBy, setsContent } from "./configuredUnits.ts";
+import { findInnerUnits, isAppliedAlone, replacesIncluders } from "./innerUnits.ts";
 import type { UnitCatalog } from "./model.ts";
-import type { RenderedUnit, Renderings, UnitLookup } from "./renderings.ts";
+import type { RenderedInnerUnit, RenderedUnit, Renderings, UnitLookup } from "./renderings.ts";
 import { listAncestors, type UnitFinder } from "./unitFinder.ts";
 import { createKustomizationUnit } from "./units.ts";
 
@@ -35,7 +36,22 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
     ["chart", "values", "template"].includes(role) && finder.findUnitsUsing(file).some(({ source }) => source.kind === "kustomization");
 
   async function findUnitOfFile(file: string, openTexts: TextsByPath): Promise<UnitLookup | undefined> {
-    const availableUnits = finder.findUnitsUsing(file).filter(({ source }) => source.kind !== "unavailable");
+    const outerUnits = finder.findUnitsUsing(file).filter(({ source }) => source.kind !== "unavailable");
+    const replacingUnits: ApplyUnit[] = [];
+    const innerUnits: RenderedInnerUnit[] = [];
+    for (const inner of outerUnits.length > maxCandidates ? [] : findInnerUnits(files, file, outerUnits).slice(-maxCandidates)) {
+      const includerRenderings = await Promise.all(inner.includers.map(async (unit) => (await render(unit, openTexts)).rendering));
+      const isReplacing = replacesIncluders(inner, includerRenderings);
+      const renderedUnit = isReplacing || inner.isRenamed ? await render(inner.unit, openTexts) : undefined;
+      if (renderedUnit === undefined || renderedUnit.rendering.refusal !== undefined) continue;
+      if (isReplacing) replacingUnits.push(inner.unit);
+      else innerUnits.push({ ...renderedUnit, isAppliedAlone: (objects) => isAppliedAlone(inner, objects, includerRenderings) });
+    }
+    const unitLookup = await chooseUnit(file, [...outerUnits, ...replacingUnits], openTexts);
+    return unitLookup && innerUnits.length > 0 ? { ...unitLookup, innerUnits } : unitLookup;
+  }
+
+  async function chooseUnit(file: string, availableUnits: readonly ApplyUnit[], openTexts: TextsByPath): Promise<UnitLookup | undefined> {
     // If several releases in .field-ownership.yaml use the file, the last one wins.
     const units = availableUnits.every(({ source, declaration }) => source.kind === "chart" && !declaration)
       ? availableUnits.slice(-1)

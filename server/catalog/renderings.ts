@@ -7,6 +7,7 @@ import type { Release } from "../render/helm/release.ts";
 import { readLayers } from "../render/kustomize/layers.ts";
 import { canRenderLocalPart } from "../render/kustomize/renderer.ts";
 import { type Refusal, Refused, type Rendering } from "../render/model.ts";
+import type { ObjectInCluster } from "./innerUnits.ts";
 
 /** Provides what a chart needs to know about its unit's target cluster. */
 export interface ChartTargets {
@@ -37,7 +38,12 @@ export interface Renderings extends Partial<ChartTargetConsumer> {
 }
 
 /** The unit that a file belongs to, or why that is unknown. */
-export type UnitLookup = RenderedUnit | UnresolvedUnit;
+export type UnitLookup = (RenderedUnit | UnresolvedUnit) & { readonly innerUnits?: readonly RenderedInnerUnit[] };
+
+/** An overlay that others include. The file belongs to it too, if the live objects show that it is applied alone. */
+export interface RenderedInnerUnit extends RenderedUnit {
+  isAppliedAlone(objects: readonly ObjectInCluster[]): boolean;
+}
 
 interface UnresolvedUnit {
   readonly problem: string;

@@ -84,8 +84,12 @@ async function findAffectedUnitIds(
   const mayAffectAnyUnit =
     changes.some((change) => mayReachOtherUnits(change, selections) || isIncludedByLink(change)) ||
     (await changedDeclarations.reachesOtherUnits());
-  const isDirectlyAffected = ({ unit }: UnitSelection): boolean =>
-    affectedIds.has(unit.id) || changes.some((change) => affectsUnitDirectly(change, unit));
+  // The index lists only the outermost overlays for a file.
+  const includingFolders = new Set(changes.flatMap(({ file }) => files.index.listIncludingFolders(file)));
+  const isDirectlyAffected = ({ unit, inner }: UnitSelection): boolean =>
+    affectedIds.has(unit.id) ||
+    (inner !== undefined && includingFolders.has(inner.folder)) ||
+    changes.some((change) => affectsUnitDirectly(change, unit));
   const changedPaths = new Set(changes.map(({ file }) => file));
   const deletedFiles = changes.flatMap(({ file, text }) => (text === undefined ? file : []));
   const foldersWithDeletions = new Set(

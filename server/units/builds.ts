@@ -10,7 +10,7 @@ import { parseDirectives } from "../../shared/manifest/parseDocument.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
 import type { Analysis } from "../analysis/analysis.ts";
-import type { RenderedUnit } from "../catalog/renderings.ts";
+import type { RenderedInnerUnit, RenderedUnit } from "../catalog/renderings.ts";
 import { type Graph, hasSameElements, isSameJson } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
@@ -49,6 +49,8 @@ export interface Builds {
   listSourceFiles(buildFile: OpenFile): readonly OpenFile[];
   /** The file's build under each candidate overlay, if the overlay is ambiguous. */
   listCandidateBuilds(file: OpenFile): readonly Build[];
+  /** The file's builds under the overlays that others include, whether or not the cluster shows that they are applied alone. */
+  listInnerBuilds(file: OpenFile): readonly Build[];
   /** Lists the builds whose fields are set by Flux or Argo CD objects in this file. */
   listConfiguredBuilds(file: OpenFile): readonly Build[];
   /** The units that the file configures and that have no build because all or a part of them could not be rendered. */
@@ -75,7 +77,8 @@ export interface Build extends RenderedUnit {
   readonly closedConfigPath?: string | undefined;
 }
 
-type CachedBuild = { readonly build: Build } | UnresolvedBuild;
+type InnerBuild = Build & Pick<RenderedInnerUnit, "isAppliedAlone">;
+type CachedBuild = ({ readonly build: Build } | UnresolvedBuild) & { readonly innerBuilds?: readonly InnerBuild[] };
 
 interface UnresolvedBuild {
   readonly problem?: string;
@@ -123,13 +126,35 @@ export function createBuilds(
   const unindexedUnit = graph.input<ApplyUnit | undefined>(undefined, isSameJson);
   let pinnedBuild: { readonly build: Build; readonly complete: RenderedUnit } | undefined;
 
-  const listAllBuilds = (file: OpenFile): readonly Build[] => [...listBuilds(getCachedBuild(file)), ...listConfiguredBuilds(file)];
+  const listAllBuilds = (file: OpenFile): readonly Build[] => [
+    ...listBuilds(getCachedBuild(file)),
+    ...listInnerBuilds(file),
+    ...listConfiguredBuilds(file),
+  ];
+  const listInnerBuilds = (file: OpenFile): readonly InnerBuild[] => getCachedBuild(file).innerBuilds ?? noUnits;
+  const deriveAppliedInnerBuilds = memoize((file: OpenFile) =>
+    graph.derived<readonly Build[]>(
+      () =>
+        listInnerBuilds(file).filter(({ file: buildFile, rendering, isAppliedAlone }) =>
+          isAppliedAlone(getLiveAnswers(buildFile).map((live, index) => ({ live, value: rendering.objects[index]?.value ?? null }))),
+        ),
+      hasSameElements,
+    ),
+  );
+  /** Like `getCachedBuild`, with the included overlays that are applied alone as further candidates. */
+  function resolveBuild(file: OpenFile): CachedBuild {
+    const cachedBuild = getCachedBuild(file);
+    const innerBuilds = deriveAppliedInnerBuilds(file).get();
+    if (innerBuilds.length === 0) return cachedBuild;
+    const candidates = [...innerBuilds, ...listBuilds(cachedBuild)];
+    return { problem: `it is part of ${candidates.map(({ name }) => name).join(", ")}`, candidates };
+  }
   /** The texts of the open source files, cached until a file changes in the editor or on disk. */
   let openTextsByPath: ReadonlyMap<string, string> | undefined;
   let filesKeptWhileTyping: ReadonlySet<OpenFile> = new Set();
   const deriveChosenOverlay = memoize((file: OpenFile) =>
     graph.derived(() => {
-      const cachedBuild = getCachedBuild(file);
+      const cachedBuild = resolveBuild(file);
       const candidates = "build" in cachedBuild ? [] : (cachedBuild.candidates ?? []);
       return chooseOverlayByCluster(
         candidates.map((candidate) => ({
@@ -141,7 +166,7 @@ export function createBuilds(
     }),
   );
   function getBuild(file: OpenFile): Build | undefined {
-    const cachedBuild = getCachedBuild(file);
+    const cachedBuild = resolveBuild(file);
     return "build" in cachedBuild ? cachedBuild.build : cachedBuild.candidates?.[deriveChosenOverlay(file).get() ?? -1];
   }
 
@@ -215,14 +240,14 @@ export function createBuilds(
         const rendering = updateRendering(oldRendering, file.path ?? "", file.text);
         const text = serializeRendering(rendering);
         if (buildFile.text !== text) buildFile.updateText(text, buildFile.version + 1);
-        const withRendering = (build: Build): Build => (build.file === buildFile ? { ...build, rendering } : build);
+        const withRendering = <Kept extends Build>(build: Kept): Kept => (build.file === buildFile ? { ...build, rendering } : build);
         for (const sourceFile of listSourceFiles(buildFile)) {
           const cachedBuild = getCachedBuild(sourceFile);
           const updatedBuild =
             "build" in cachedBuild
               ? { build: withRendering(cachedBuild.build) }
               : { ...cachedBuild, ...(cachedBuild.candidates && { candidates: cachedBuild.candidates.map(withRendering) }) };
-          cachedBuilds.set(sourceFile.path ?? "", updatedBuild);
+          cachedBuilds.set(sourceFile.path ?? "", { ...updatedBuild, innerBuilds: listInnerBuilds(sourceFile).map(withRendering) });
           configuredBuilds.set(sourceFile.path ?? "", listConfiguredBuilds(sourceFile).map(withRendering));
         }
       }
@@ -280,8 +305,18 @@ export function createBuilds(
                 ),
               }
             : renderResult && { build: openBuild(renderResult, `${buildUriPrefix}${renderResult.unit.id}`) };
+        const innerBuilds = (renderResult?.innerUnits ?? []).map((innerUnit) => ({
+          ...openPartialBuild(restrictToFile(innerUnit, path)),
+          isAppliedAlone: innerUnit.isAppliedAlone,
+        }));
         if (nextBuild === undefined) cachedBuilds.delete(path);
-        else if (!tryKeepPreviousBuilds(listBuilds(getCachedBuild(file)), listBuilds(nextBuild))) cachedBuilds.set(path, nextBuild);
+        else if (
+          !tryKeepPreviousBuilds(
+            [...listBuilds(getCachedBuild(file)), ...listInnerBuilds(file)],
+            [...listBuilds(nextBuild), ...innerBuilds],
+          )
+        )
+          cachedBuilds.set(path, { ...nextBuild, innerBuilds });
         const unitsConfiguredByFile = configuredUnits?.get(path) ?? [];
         const partialBuilds = unitsConfiguredByFile.filter(needsBuild).map(openPartialBuild);
         if (tryKeepPreviousBuilds(listConfiguredBuilds(file), partialBuilds)) continue;
@@ -319,8 +354,9 @@ export function createBuilds(
     },
     isKeptWhileTyping: (buildFile) => filesKeptWhileTyping.has(buildFile),
     isPartial: ({ uri }) => uri.startsWith(partialUriPrefix),
+    listInnerBuilds,
     listCandidateBuilds(file) {
-      const cachedBuild = getCachedBuild(file);
+      const cachedBuild = resolveBuild(file);
       return "build" in cachedBuild || getBuild(file) !== undefined ? [] : (cachedBuild.candidates ?? []);
     },
     listFolders(file) {
@@ -328,7 +364,7 @@ export function createBuilds(
       return ("build" in cachedBuild ? cachedBuild.build.folders : cachedBuild.folders) ?? [];
     },
     getProblem(file) {
-      const cachedBuild = getCachedBuild(file);
+      const cachedBuild = resolveBuild(file);
       return "problem" in cachedBuild && getBuild(file) === undefined ? cachedBuild.problem : undefined;
     },
   };
@@ -438,6 +474,7 @@ export function withBuilds(graph: Graph, analysis: Analysis, builds: Builds, lis
 }
 
 function isSameCachedBuild(before: CachedBuild, after: CachedBuild): boolean {
+  if (!areSameBuilds(before.innerBuilds ?? [], after.innerBuilds ?? [])) return false;
   if ("build" in before && "build" in after) return isSameBuild(before.build, after.build);
   if ("build" in before || "build" in after) return false;
   return (

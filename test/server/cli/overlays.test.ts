@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
+import { repositoryWith } from "../../support/repository.ts";
 
 const settings = (word: string): string => `apiVersion: v1
 kind: ConfigMap
@@ -121,4 +122,15 @@ test.each([
   const { stdout, code } = await cli("check -f apps -R --strict --live live --field-manager ci", { cwd: root });
   expect(stdout).toContain("not checked (kustomize refuses a kustomization that uses itself");
   expect(code).toBe(1);
+});
+
+test("a change to a base affects a live overlay that another one includes", async () => {
+  const { root, write, commit } = repositoryWith();
+  const account = "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: web}\n";
+  const files = { ...layers, ...staging, ...liveProd, "apps/base/kustomization.yaml": "resources: [settings.yaml, account.yaml]\n" };
+  for (const [name, text] of Object.entries({ ...files, "apps/base/account.yaml": account })) write(name, text);
+  commit();
+  write("apps/base/account.yaml", account.replace("web", "api"));
+  const { stdout } = await cli("check -f apps -R --changed-since main --live live --field-manager ci", { cwd: root });
+  expect(stdout).toContain("error: Apply of apps/prod will fail");
 });

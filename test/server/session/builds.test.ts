@@ -450,3 +450,21 @@ test("the first diagnostics do not wait for the rest of the overlay, and later c
   await eventually(() => expect(shown).toEqual([]));
   it.session.dispose();
 });
+
+test.each([
+  ["copies it into another namespace", "resources: [../prod]\nnamespace: staging\n"],
+  ["is broken", "resources: [../prod, missing.yaml]\n"],
+])("a live overlay is checked although its includer %s", async (_, text) => {
+  const it = startSession({ ...repository, "overlays/staging/kustomization.yaml": text }, { settings });
+  it.open(base, deployment);
+  it.open(prod, overlay("1.5.0", "shop"));
+  expect(await told(it, base, deployment)).toEqual([expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/)]);
+  expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([expect.stringMatching(/^newTag: Apply of overlays\/prod will fail/)]);
+});
+
+test("a base with a namespace of its own is checked only through its overlay", async () => {
+  const it = startSession({ ...repository, "base/kustomization.yaml": "resources: [deployment.yaml]\nnamespace: none\n" }, { settings });
+  it.open(base, deployment);
+  expect(await told(it, base, deployment)).toEqual([expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/)]);
+  expect(await it.session.getSkipped(base)).toEqual([]);
+});
