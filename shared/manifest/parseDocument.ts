@@ -117,7 +117,7 @@ function listMissingIdentity(value: Value): readonly NonNullable<ManifestDocumen
     return apiVersion === "" || kind === ""
       ? []
       : items.flatMap((item) =>
-          listMissingIdentity(isObjectList(item) ? item : (inheritListType(item, kind.replace(/List$/, ""), apiVersion) ?? null)),
+          listMissingIdentity(isObjectList(item) ? item : (inheritListType(item, kind.replace(/List$/, ""), apiVersion) ?? item)),
         );
   const hasMetadata = valueAt(value, "metadata") !== undefined;
   const isNamed = ["name", "generateName"].some((key) => (stringAt(value, "metadata", key) ?? "") !== "");

@@ -19,6 +19,7 @@ test.each([
   ["metadata.name", "apiVersion: v1\nkind: ConfigMapList\nitems:\n- metadata: {name: web}\n- metadata: {}\n"],
   ["kind", "apiVersion: v1\nmetadata: {name: web}\n"],
   ["apiVersion", "kind: ConfigMap\nmetadata: {name: web}\n"],
+  ["apiVersion", "apiVersion: v1\nkind: List\nitems:\n- {kind: ConfigMap, metadata: {name: web}}\n"],
 ])("an object without %s is not checked: %j", async (field, text) => {
   const { code, stdout, stderr } = await checkFolder(text);
   expect(stderr).toContain(`other.yaml:1; an object has no ${field}, so it cannot be applied. Set ${field}`);
