@@ -21,6 +21,8 @@ export interface UnknownInput {
   readonly incomplete: readonly string[];
   /** Set if this input decides whether the object is rendered at all, so the real apply may omit the object. */
   readonly decidesExistence?: true;
+  /** Set if the input may differ from that of the last apply, so that a rendering that equals the live object proves nothing. */
+  readonly isVolatile?: true;
   /** The keys that the chart may require the live Secret to have. `isGenerated`: no chart value supplies the key instead. */
   readonly demandedKeys?: readonly { readonly key: string; readonly isGenerated: boolean }[];
 }

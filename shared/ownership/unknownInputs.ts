@@ -99,8 +99,8 @@ function isWhollyUnknown({ renderFacts }: Snapshot): boolean {
 }
 
 /**
- * Changes the verdict to "undecided" if it rests only on fields that depend on unknown inputs. `findRefusedPaths` lists the fields that the
- * server rejects.
+ * Changes the verdict to "undecided" if it rests only on fields that depend on unknown inputs, or if it is "unchanged" and a field depends
+ * on a volatile one. `findRefusedPaths` lists the fields that the server rejects.
  */
 export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefusedPaths: () => readonly FieldPath[]): Outcome {
   if (snapshot.renderFacts === undefined) return outcome;
@@ -112,8 +112,13 @@ export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefused
     uncertain: [reason, ...outcome.uncertain],
   });
   const inputDecidingExistence = unknownInputs.find(({ decidesExistence }) => decidesExistence);
-  if (outcome.verdict === "unchanged")
-    return inputDecidingExistence ? createUndecidedOutcome(`whether it is kept depends on ${inputDecidingExistence.name}`) : outcome;
+  const volatileInput = unknownInputs.find(({ isVolatile }) => isVolatile);
+  function qualifyUnchanged(): Outcome {
+    if (inputDecidingExistence) return createUndecidedOutcome(`whether it is kept depends on ${inputDecidingExistence.name}`);
+    if (volatileInput) return createUndecidedOutcome(`whether it changes depends on ${volatileInput.name}`);
+    return { ...outcome, verdict: "unchanged" };
+  }
+  if (outcome.verdict === "unchanged") return qualifyUnchanged();
   if (outcome.verdict === "undecided") {
     const [input] = outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs : [];
     return input ? { ...outcome, uncertain: [`whether it changes depends on ${input.name}`, ...outcome.uncertain.slice(1)] } : outcome;
@@ -130,8 +135,7 @@ export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefused
   }
   if (inputNames.includes(undefined))
     return inputNames.some((input) => input !== undefined) ? { ...outcome, serverMessage: undefined } : outcome;
-  if (outcome.verdict === "changes" && paths.every((path) => lacksBuildMetadata(snapshot, path)))
-    return { ...outcome, verdict: "unchanged" };
+  if (outcome.verdict === "changes" && paths.every((path) => lacksBuildMetadata(snapshot, path))) return qualifyUnchanged();
   return createUndecidedOutcome(`${shortenPath(firstPath)} depends on ${inputNames[0]}`);
 }
 

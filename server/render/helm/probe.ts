@@ -110,11 +110,13 @@ export function markUnknownFields(objects: readonly HelmObject[], probe: Probe, 
     const unknownInputs = [...dependentsPerInput, randomDependents]
       .map((input, inputIndex): UnknownInput => {
         const body = topLevelBodiesPerInput[inputIndex]?.get(template?.name ?? "");
+        const kind = taintedInputs[inputIndex]?.kind;
         const demandedKeys = body && bodiesWithLookupChecks.has(body) ? listSecretKeys(value, input.fields) : [];
         return {
           ...input,
           ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && { fields: [""], incomplete: [] }),
-          ...(input.fields.includes("/kind") && taintedInputs[inputIndex]?.kind === "lookup" && { decidesExistence: true }),
+          ...(input.fields.includes("/kind") && kind === "lookup" && { decidesExistence: true }),
+          ...((kind === "lookup" || kind === "time") && { isVolatile: true }),
           ...(demandedKeys.length > 0 && { demandedKeys }),
         };
       })
