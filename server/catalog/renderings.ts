@@ -1,5 +1,5 @@
 /** Rendered units, and the editor's queries about them. */
-import type { Capabilities } from "../cluster/ports.ts";
+import type { Capabilities, HelmRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { FileRole } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
@@ -14,6 +14,8 @@ export interface ChartTargets {
   findCapabilities(unit: ApplyUnit): Promise<Capabilities>;
   /** Returns the namespace for a release of the helm command, which takes it from a flag or the context. */
   findNamespace(unit: ApplyUnit, release: string): Promise<string | undefined>;
+  /** Whether the release exists; undefined if that is unknown. */
+  hasRelease(unit: ApplyUnit, release: HelmRelease): Promise<boolean | undefined>;
 }
 
 export interface ChartTargetConsumer {

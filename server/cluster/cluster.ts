@@ -15,6 +15,7 @@ import { createLiveObjectReader, type LiveObjectReader } from "./liveObjects.ts"
 import { defaultLimits, type OrProblem, type RequestLimits } from "./model.ts";
 import { createOpenApiClient, type OpenApiClient } from "./openapi.ts";
 import type { Cluster, ClusterAnswer, ClusterKind, ClusterTarget, Log, ObjectKey } from "./ports.ts";
+import { createReleaseExistenceReader, type ReleaseExistenceReader } from "./releaseExistence.ts";
 import { createReleaseObjectFinder, type ReleaseObjectFinder } from "./releaseObjects.ts";
 import { withRequestLog } from "./requestLog.ts";
 import { abortedAnswer, type RestLocation, resolveRestLocation } from "./restLocation.ts";
@@ -31,6 +32,7 @@ interface ClusterClient {
   readonly watcher: Watcher;
   readonly dryRuns: DryRunClient;
   readonly releaseObjects: ReleaseObjectFinder;
+  readonly releaseExistence: ReleaseExistenceReader;
 }
 
 /** Caps cached connections, so that a kubeconfig rewritten with new tokens doesn't accumulate them. */
@@ -163,6 +165,10 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       const clientResult = getClient(target);
       return "problem" in clientResult ? clientResult : clientResult.value.client.releaseObjects.find(release, namespaces, signal);
     },
+    async hasRelease(target, release, signal) {
+      const clientResult = getClient(target);
+      return "problem" in clientResult ? undefined : clientResult.value.client.releaseExistence.exists(release, signal);
+    },
     async readStoredRelease(target, release, signal) {
       const clientResult = getClient(target);
       if ("problem" in clientResult) return clientResult;
@@ -174,6 +180,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
         client.discovery.invalidate();
         client.openApi.refresh();
         client.releaseObjects.clear();
+        client.releaseExistence.clear();
       }
     },
     dispose() {
@@ -209,6 +216,7 @@ function createClient(
     log,
   });
   const liveObjects = createLiveObjectReader(connection);
+  const releaseObjects = createReleaseObjectFinder(connection, discovery);
   return {
     value: {
       connection,
@@ -217,7 +225,8 @@ function createClient(
       openApi,
       objects: liveObjects,
       watcher: createWatcher(connection, liveObjects, watchSlots),
-      releaseObjects: createReleaseObjectFinder(connection, discovery),
+      releaseObjects,
+      releaseExistence: createReleaseExistenceReader(connection, releaseObjects),
       dryRuns: createDryRunClient(connection, openApi),
     },
   };

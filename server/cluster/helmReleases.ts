@@ -52,9 +52,7 @@ export async function readStoredRelease(
   signal: AbortSignal,
 ): Promise<ReleaseAnswer> {
   const { name, namespace } = release;
-  // Validate the release name and namespace, since they come from untrusted annotations.
-  if (![name, namespace].every((identifier) => /^[a-z0-9](?:[-.a-z0-9]{0,61}[a-z0-9])?$/.test(identifier)))
-    return { problem: "the object is marked with a release whose name Helm does not allow" };
+  if (!isValidRelease(release)) return { problem: "the object is marked with a release whose name Helm does not allow" };
   for (const status of releaseStatuses) {
     const labelSelector = encodeURIComponent(`owner=helm,name=${name},status=${status}`);
     const response = await connection.get(`/api/v1/namespaces/${namespace}/secrets?labelSelector=${labelSelector}`, signal);
@@ -68,6 +66,11 @@ export async function readStoredRelease(
     );
   }
   return { problem: `namespace ${namespace} has no Secret of a release ${name}: Helm may keep it elsewhere (HELM_DRIVER)` };
+}
+
+/** Whether the release's name and namespace are safe in a request. They come from untrusted annotations and files. */
+export function isValidRelease({ name, namespace }: HelmRelease): boolean {
+  return [name, namespace].every((identifier) => /^[a-z0-9](?:[-.a-z0-9]{0,61}[a-z0-9])?$/.test(identifier));
 }
 
 function describeListFailure(response: UnsuccessfulAnswer, { name, namespace }: HelmRelease): string {

@@ -217,6 +217,8 @@ export interface Cluster {
     namespaces: readonly string[],
     signal: AbortSignal,
   ): Promise<ReleaseObjects>;
+  /** Whether a Helm release exists, found by listing metadata only; undefined if that is unknown. */
+  hasRelease(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
   /** Reads a Helm release from its Secret in `release.namespace`. Call only at the user's request. */
   readStoredRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<ReleaseAnswer>;
   /** Lists the metadata and spec of a resource's objects in `namespace`, or else in all. A resource that is not served has none. */

@@ -30,7 +30,7 @@ const perNamespaceKinds = new Set(["Secret", "Pod", "ReplicaSet", "ControllerRev
 /** Kinds that no Helm chart creates. */
 const skippedKinds = new Set(["Event", "Node", "CSINode", "VolumeAttachment", "IPAddress"]);
 /** The Accept header for metadata-only lists. It has no plain JSON fallback, so that no server sends Secret data. */
-const metadataOnlyAccept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+export const metadataOnlyAccept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 const helmLabelQuery = `labelSelector=${encodeURIComponent("app.kubernetes.io/managed-by=Helm")}&limit=250`;
 const [maxKinds, maxPages, cacheTtlMs] = [2_000, 100, 60_000];
 

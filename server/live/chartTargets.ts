@@ -1,6 +1,6 @@
 /**
- * Provides the inputs for rendering a unit's Helm charts: capabilities, namespace and stored values. They come from flags, saved files or
- * the unit's cluster.
+ * Provides the inputs for rendering a unit's Helm charts: capabilities, namespace, stored values and whether the release exists. They come
+ * from flags, saved files or the unit's cluster.
  */
 import { isList, stringAt, stringsAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations, releaseNameAnnotation } from "../../shared/manifest/helmMetadata.ts";
@@ -11,6 +11,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { TargetResolver } from "../documents/targets.ts";
 import type { Files } from "../files/files.ts";
 import type { Clusters } from "./clusters.ts";
+import { belongsToRelease } from "./inventories.ts";
 import { describeRelease } from "./releases.ts";
 
 interface ChartTargetsOptions {
@@ -37,7 +38,7 @@ export interface ReleasePrefetcher {
   prefetchRelease(unit: ApplyUnit, release: string, signal: AbortSignal): Promise<void>;
 }
 
-/** The timeout for reading capabilities, so that an unresponsive cluster does not delay rendering for long. */
+/** The timeout for the reads that a rendering waits for, so that an unresponsive cluster does not delay rendering for long. */
 const maxWaitMs = 10_000;
 
 export function createChartTargets({
@@ -79,6 +80,12 @@ export function createChartTargets({
       if (firstNamespace !== undefined && secondNamespace === undefined) return firstNamespace;
       const description = (await loadCluster())?.describe(target);
       return description === undefined || "problem" in description ? undefined : description.namespace;
+    },
+    async hasRelease(unit, { name, namespace }) {
+      const { target, loadCluster } = resolveTarget(unit);
+      const savedObjects = target.insteadOf === undefined ? files.findSavedMentioning(releaseNameAnnotation) : [];
+      if (savedObjects.some((object) => belongsToRelease({ name, namespace }, object))) return true;
+      return (await loadCluster())?.hasRelease(target, { name, namespace }, AbortSignal.timeout(maxWaitMs));
     },
     async prefetchRelease(unit, name, signal) {
       const { target, loadCluster } = resolveTarget(unit);

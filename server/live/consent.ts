@@ -126,6 +126,10 @@ export function createConsent({ connected: initialIdentities, onQuery, ...option
         const { target, refusal } = checkConsent(cluster, requestedTarget);
         return target === undefined ? { problem: refusal.message } : cluster.findReleaseObjects(target, release, namespaces, signal);
       },
+      async hasRelease(requestedTarget, release, signal) {
+        const { target } = checkConsent(cluster, requestedTarget);
+        return target && cluster.hasRelease(target, release, signal);
+      },
       async readStoredRelease(requestedTarget, release, signal) {
         const { target, refusal } = checkConsent(cluster, requestedTarget);
         return target === undefined ? { problem: refusal.message } : cluster.readStoredRelease(target, release, signal);

@@ -32,3 +32,36 @@ test("an object that depends on a lookup or the revision is not checked, even if
     "ConfigMap migrate-1": "notChecked",
   });
 });
+
+const seedOrUpgrade = `{{ if .Release.IsInstall }}\n${configMap("seed", "{{ .Release.Revision }}")}{{ else }}\n${configMap("up")}{{ end }}\n`;
+
+test("a chart is rendered as an install exactly while its release does not exist", async () => {
+  const project = await createProject(seedOrUpgrade);
+  const installPlan = { code: 0, actions: { "ConfigMap seed": "create" } };
+  expect(await project.check(checkLine)).toMatchObject(installPlan);
+  await project.helm("install shop chart");
+  expect((await project.check(checkLine)).actions).toEqual({ "ConfigMap seed": "delete", "ConfigMap up": "create" });
+  await project.helm("upgrade shop chart");
+  await project.helm("uninstall shop --keep-history");
+  expect(await project.check(checkLine)).toMatchObject(installPlan);
+});
+
+test("an object that only the install creates collides with an existing one", async () => {
+  const project = await createProject(seedOrUpgrade);
+  await project.kubectl("create configmap seed");
+  expect((await project.check(checkLine)).findings).toEqual([expect.stringContaining("error release-ownership")]);
+  expect((await project.tryHelm("install shop chart")).stderr).toContain("invalid ownership metadata");
+});
+
+test("an object of the release that was recreated by hand is no error", async () => {
+  const project = await createProject(configMap("web"));
+  await project.helm("install shop chart");
+  await project.kubectl("delete configmap web");
+  await project.kubectl("create configmap web --from-literal=a=x");
+  expect(await project.check(checkLine)).toMatchObject({
+    findings: [expect.stringContaining("warning release-ownership")],
+    actions: { "ConfigMap web": "notChecked" },
+  });
+  expect(await project.check(`${checkLine} --read-release`)).toMatchObject({ code: 0, findings: [] });
+  await project.helm("upgrade shop chart");
+});

@@ -84,6 +84,7 @@ export function createFakeCluster(namespaces: Readonly<Record<string, "missing" 
     listObjects: async () => ({ objects: [] }),
     listHelmReleases: async () => [],
     findReleaseObjects: async () => ({ objects: [], unlistedKinds: [] }),
+    hasRelease: async () => undefined,
     readStoredRelease: async () => ({ problem: "not played" }),
     refresh: () => undefined,
     dispose: () => undefined,

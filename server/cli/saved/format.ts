@@ -15,6 +15,8 @@ export interface SavedCluster {
   readonly objects: Map<string, SavedAnswer>;
   readonly kinds: Map<string, Omit<ClusterKind, "type"> & { readonly type: ClusterKind["type"] | "bundled" }>;
   readonly releases: Map<string, ReleaseObjects>;
+  /** Whether each release exists, if that was known. Absent in older files. */
+  readonly releaseExistence?: Map<string, boolean>;
   /** The complete lists, keyed by `toListId`. */
   readonly lists: Map<string, readonly Value[]>;
   /** Absent in older files, which hold an empty list instead of a failure. */

@@ -25,6 +25,7 @@ export function createRecorder(namespace: string | undefined): Recorder {
     objects: new Map(),
     kinds: new Map(),
     releases: new Map(),
+    releaseExistence: new Map(),
     lists: new Map(),
     listFailures: new Map(),
   };
@@ -72,6 +73,11 @@ export function createRecorder(namespace: string | undefined): Recorder {
       const releaseObjects = await cluster.findReleaseObjects(target, release, namespaces, signal);
       saved.releases.set(toRequestId(release.namespace, release.name), releaseObjects);
       return releaseObjects;
+    },
+    async hasRelease(target, release, signal) {
+      const exists = await cluster.hasRelease(target, release, signal);
+      if (exists !== undefined) saved.releaseExistence.set(toRequestId(release.namespace, release.name), exists);
+      return exists;
     },
     async listObjects(target, resource, listedNamespace, signal) {
       const list = await cluster.listObjects(target, resource, listedNamespace, signal);

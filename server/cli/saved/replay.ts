@@ -29,6 +29,7 @@ export function replayCluster(savedCluster: SavedCluster, file: string): Cluster
     getCapabilities: async () => savedCluster.capabilities,
     findReleaseObjects: async (_target, { namespace, name }) =>
       savedCluster.releases.get(toRequestId(namespace, name)) ?? { problem: notSavedMessage },
+    hasRelease: async (_target, { namespace, name }) => savedCluster.releaseExistence?.get(toRequestId(namespace, name)),
     listObjects: async (_target, resource, namespace) => findSavedList(savedCluster, resource, namespace) ?? { problem: notSavedMessage },
     findKindByName: async () => undefined,
     listHelmReleases: async () => [],

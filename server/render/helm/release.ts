@@ -23,8 +23,8 @@ export interface Release {
   readonly name: string;
   readonly namespace: string;
   /**
-   * The Helm command to simulate; `upgrade` by default. Argo CD and kustomize run `template`, where `.Release.IsInstall` is true and
-   * `lookup` finds nothing.
+   * The Helm command to simulate; by default `upgrade`, or `install` if the release is known not to exist. Argo CD and kustomize run
+   * `template`, where `.Release.IsInstall` is true and `lookup` finds nothing.
    */
   readonly operation?: "upgrade" | "install" | "template";
   /** True if the objects in `crds/` are applied along with the templates. */

@@ -13,6 +13,7 @@ import { createLocator } from "./locator.ts";
 import { type Manifest, renderManifest, runBesideFirstRun } from "./manifest.ts";
 import type { HelmInputs, HelmRun } from "./model.ts";
 import type { Release } from "./release.ts";
+import { addLastReleaseInput, dependsOnOperation } from "./releaseState.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
 import { traceFields } from "./trace.ts";
@@ -23,6 +24,8 @@ export interface ChartOptions extends RenderContext, Omit<IsolationOptions, "sig
   readonly top: string;
   /** Nothing is run until the workspace is trusted. */
   readonly trusted: boolean;
+  /** Finds out whether the release exists. It is rendered as an upgrade unless the answer is false. */
+  readonly hasRelease?: () => Promise<boolean | undefined>;
 }
 
 const maxCachedReleases = 64;
@@ -57,32 +60,34 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
   }
 
   return {
-    async render(release, options) {
-      const remoteDeclaration = release.remote?.declaredAt;
+    async render(requestedRelease, options) {
+      const remoteDeclaration = requestedRelease.remote?.declaredAt;
       let files: Rendering["files"] = new Map(remoteDeclaration && [[remoteDeclaration.file, remoteDeclaration.text]]);
       try {
         const loadOptions = { ...options, fetchedChartCache, reader: createChartReader(options.open) };
-        const chart = await loadChart(release, loadOptions);
-        const { layers, storedValues } = await addStoredValues(
-          release,
-          await readValues(release, chart, loadOptions),
-          options.readLastRelease,
-        );
-        const loadedInputs = { release, chart, templates: listFiles(chart, "templates/"), layers };
+        const chart = await loadChart(requestedRelease, loadOptions);
+        const [templates, givenLayers] = [listFiles(chart, "templates/"), await readValues(requestedRelease, chart, loadOptions)];
+        const existencePromise = requestedRelease.operation === undefined ? options.hasRelease?.().catch(() => undefined) : undefined;
+        // Helm runs without waiting for the cluster, unless the answer can change its output.
+        const isInstall =
+          dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers }) && (await existencePromise) === false;
+        const release: Release = isInstall ? { ...requestedRelease, operation: "install" } : requestedRelease;
+        const { layers, storedValues } = await addStoredValues(release, givenLayers, options.readLastRelease);
+        const loadedInputs = { release, chart, templates, layers };
         files = collectTexts(loadedInputs);
         const { file, range } = chart.declaredAt;
         if (!options.trusted) throw new Refused("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
+        const capabilities = await resolveCapabilities(loadedInputs, options.capabilities);
+        const rendering = await renderInputs({ ...loadedInputs, capabilities }, options);
         return {
-          ...(await renderInputs(
-            { ...loadedInputs, capabilities: await resolveCapabilities(loadedInputs, options.capabilities) },
-            options,
-          )),
+          ...rendering,
+          ...((await existencePromise) && { objects: rendering.objects.map(addLastReleaseInput) }),
           files,
           ...(storedValues && { storedValues }),
         };
       } catch (error) {
         if (options.signal?.aborted)
-          return { objects: [], files, refusal: new Refused("kubectl", "it was cancelled", release.chart).refusal };
+          return { objects: [], files, refusal: new Refused("kubectl", "it was cancelled", requestedRelease.chart).refusal };
         if (error instanceof Refused) return { objects: [], files, refusal: error.refusal };
         throw error;
       }

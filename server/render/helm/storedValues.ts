@@ -27,6 +27,7 @@ export async function addStoredValues(
   const defaultLayers = layers.filter(({ name }) => name.startsWith("chart/"));
   const userLayers = layers.slice(defaultLayers.length);
   const isEmpty = (layer: ValuesLayer): boolean => !layer.unknown && layer.documents().every(({ value }) => isMap(value) && !value.size);
+  if (release.operation === "install") return { layers };
   if (policy === "reset" || (policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty)))) return { layers };
 
   const lastRelease = await readLastRelease?.(release);
