@@ -76,6 +76,7 @@ export function createUnitRenderer(
         release,
         rendering: await helmRenderer.render(release, {
           ...buildRenderOptions(unit, context),
+          isHelmCommand: isHelmCliRelease && unit.tool === "helm",
           hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
           top: rootFolder ?? findRoot(path.dirname(entryFile)),
         }),

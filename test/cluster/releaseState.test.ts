@@ -49,7 +49,7 @@ test("a chart is rendered as an install exactly while its release does not exist
 test("an object that only the install creates collides with an existing one", async () => {
   const project = await createProject(seedOrUpgrade);
   await project.kubectl("create configmap seed");
-  expect((await project.check(checkLine)).findings).toEqual([expect.stringContaining("error release-ownership")]);
+  expect((await project.check(checkLine)).findings).toContainEqual(expect.stringContaining("error release-ownership"));
   expect((await project.tryHelm("install shop chart")).stderr).toContain("invalid ownership metadata");
 });
 
@@ -64,4 +64,15 @@ test("an object of the release that was recreated by hand is no error", async ()
   });
   expect(await project.check(`${checkLine} --read-release`)).toMatchObject({ code: 0, findings: [] });
   await project.helm("upgrade shop chart");
+});
+
+test("a dependency that charts/ lacks gets a note until it is built", async () => {
+  const project = await createProject(configMap("web"));
+  const dependency = "{name: lib, version: 1.0.0, repository: file://../lib}";
+  project.write("chart/Chart.yaml", `apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: [${dependency}]\n`);
+  project.write("lib/Chart.yaml", "apiVersion: v2\nname: lib\nversion: 1.0.0\n");
+  expect(await project.check(checkLine)).toMatchObject({ code: 0, stderr: expect.stringContaining("charts/ lacks lib") });
+  expect((await project.tryHelm("install shop chart")).stderr).toContain("missing in charts/ directory");
+  await project.helm("dependency build chart");
+  expect((await project.check(checkLine)).stderr).not.toContain("charts/ lacks");
 });

@@ -1,5 +1,6 @@
 /** Assembles a chart with its dependencies in memory, as `helm dependency build` would on disk. The user's folder is never written to. */
 import path from "node:path";
+import { formatList } from "../../../shared/ownership/words.ts";
 import type { LruCache } from "../../common/lruCache.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import { isInRange, isRange } from "../../sources/versionRanges.ts";
@@ -37,6 +38,8 @@ export interface ChartScope {
 export interface LoadOptions extends Pick<RenderContext, "sources" | "signal"> {
   /** The repository's root. */
   readonly top: string;
+  /** True for the plain helm command, which unlike the other deployers does not build missing dependencies. */
+  readonly isHelmCommand?: boolean;
   readonly reader: ChartReader;
   /** Caches the files of fetched charts. They do not change, so all releases of a chart share them. */
   readonly fetchedChartCache: LruCache<string, Promise<ChartFiles>>;
@@ -54,7 +57,7 @@ const updateDependenciesStep = 'Run "helm dependency update"';
 /** Loads a release's chart with all its dependencies. Throws `Refused` if that is not possible. */
 export async function loadChart(
   { chart, remote }: Release,
-  { top, reader, fetchedChartCache, sources, signal }: LoadOptions,
+  { top, isHelmCommand, reader, fetchedChartCache, sources, signal }: LoadOptions,
 ): Promise<Chart> {
   const files = new Map<string, ChartFile>();
   const fetchedFolders = new Set<string>();
@@ -158,6 +161,9 @@ export async function loadChart(
     if (dependencyCount > maxSubcharts || depth > maxDependencyDepth)
       throwRemoteRefusal(contents.remoteDeclaration ?? firstDependency.declaredAt, "the chart has too many or circular dependencies");
     const missingDependencies = listMissingDependencies(contents, dependencies);
+    const missingNames = [...new Set(missingDependencies.map(({ name }) => name))];
+    if (isHelmCommand && depth === 0 && contents.remoteDeclaration === undefined && missingNames.length > 0)
+      notes.push(`charts/ lacks ${formatList(missingNames)}: run "helm dependency build" before the upgrade`);
     // Read all at once, so that one consent prompt covers all their hosts.
     const subcharts = await Promise.all(missingDependencies.map((dependency) => readDependency(dependency, contents)));
     for (const [index, subchart] of subcharts.entries())

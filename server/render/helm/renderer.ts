@@ -19,7 +19,7 @@ import { addStoredValues } from "./storedValues.ts";
 import { traceFields } from "./trace.ts";
 import { readValues } from "./values.ts";
 
-export interface ChartOptions extends RenderContext, Omit<IsolationOptions, "signal"> {
+export interface ChartOptions extends RenderContext, Pick<LoadOptions, "isHelmCommand">, Omit<IsolationOptions, "signal"> {
   /** The repository's root, which the chart's links and dependencies may not leave. */
   readonly top: string;
   /** Nothing is run until the workspace is trusted. */
