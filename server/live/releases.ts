@@ -9,7 +9,6 @@ import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { mayApply } from "../../shared/ownership/managers.ts";
-import { isReleaseInstalled } from "../../shared/ownership/releaseOwnership.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, DiscoveredRelease, HelmRelease, ObjectKey, ReleaseAnswer } from "../cluster/ports.ts";
 import type { Derived, Graph } from "../common/graph.ts";
@@ -90,10 +89,9 @@ export function createReleases(graph: Graph, { given, upgradeFlags, live, cluste
       if ("problem" in answer) return answer.problem;
       const releaseIdentity = { name, namespace, target };
       const parsedRelease = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
-      const findRelease = (object: TargetedKey): Tracker | undefined =>
-        readReleaseAnnotations(findLiveObject(object)?.object) ??
-        (parsedRelease.find(object.key) === undefined ? undefined : { name, namespace });
-      const members = objects().filter((object) => isSameReleaseInCluster(releaseIdentity, object.target, findRelease(object)));
+      const members = objects().filter((object) =>
+        isSameReleaseInCluster(releaseIdentity, object.target, readReleaseAnnotations(findLiveObject(object)?.object)),
+      );
       const lastWriteTimes = members.map((member) => findLastWriteTime(findLiveObject(member)));
       const isUpgraded = (): boolean =>
         members.some((member, index) => findLastWriteTime(findLiveObject(member)) > (lastWriteTimes[index] ?? ""));
@@ -127,13 +125,10 @@ export function findDecidingRelease({ applier, live, released }: Snapshot): Deci
 }
 
 /** Finds the Helm release that applies the object, client-side or server-side, and the namespace of its release Secret. */
-export function findReadableRelease(snapshot: Snapshot): ReadableRelease | undefined {
-  const { applier, live, policy, released } = snapshot;
+export function findReadableRelease({ applier, live, policy, released }: Snapshot): ReadableRelease | undefined {
   if (!applier.decided || !helmCommand.isApplier(applier) || live.state !== "live") return undefined;
   const { object } = live.live;
-  // An object without the annotations may still be in the last release.
-  const { name, namespace } = (isReleaseInstalled(snapshot) ? policy?.release : undefined) ?? {};
-  const release = readReleaseAnnotations(object) ?? (name === undefined || namespace === undefined ? undefined : { name, namespace });
+  const release = readReleaseAnnotations(object);
   if (release === undefined || !isSameTracker(release, policy?.release ?? release)) return undefined;
   return {
     ...release,

@@ -2,16 +2,13 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { composeKubectl, formatResourceArgument, type LiveTarget } from "../../shared/ownership/kubectlCommands.ts";
-import { findOwnershipErrors, type MetadataEntry, mayBeInLastRelease } from "../../shared/ownership/releaseOwnership.ts";
+import { findOwnershipErrors, type MetadataEntry } from "../../shared/ownership/releaseOwnership.ts";
 import type { Rule } from "./rule.ts";
 
 /**
  * The chart adds an object that exists already and does not belong to this release. Helm stops with "invalid ownership metadata" before it
  * applies anything. An object belongs to a release if it has the label `app.kubernetes.io/managed-by: Helm` and the annotations
  * `meta.helm.sh/release-name` and `meta.helm.sh/release-namespace`. Flux skips this check unless `disableTakeOwnership` is set.
- *
- * Helm does not check an object that is in the last release, such as one that was recreated by hand. If the release exists and was not read,
- * this is therefore a warning, unless the object names another release. `--read-release` decides it.
  *
  * What to do: adopt the object with the commands in the message, or pass `--take-ownership` to Helm (3.17 or newer) and to the check. If
  * another release has the object, rename it in one of them. To move it instead, annotate it with `helm.sh/resource-policy: keep` and remove
@@ -33,15 +30,6 @@ export const releaseOwnership: Rule = {
         : `belongs to release ${otherRelease.name} in namespace ${otherRelease.namespace}`;
     const command = buildAdoptionCommand({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, errors);
     const adoptionAdvice = `${policy?.advice?.takeOwnership}${command === undefined ? "" : `, or adopt it with \`${command}\``}`;
-    if (mayBeInLastRelease(snapshot))
-      return report({
-        path: fieldPath("kind"),
-        verdict: "possiblyFails",
-        severity: "warning",
-        certainty: { kind: "serverDecides", reason: "it depends on the last release" },
-        detail: `${object.kind} ${object.name} exists without the metadata of release ${policy?.release?.name} (invalid ownership metadata, unless the last release has it)`,
-        advice: `${adoptionAdvice}. To be sure, read the release with --read-release or from the status bar`,
-      });
     report({
       path: fieldPath("kind"),
       verdict: "fails",

@@ -12,7 +12,7 @@ import { memoize } from "./memoize.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "./missingIgnoredFields.ts";
 import { listSnapshotsPerApplier } from "./possibleAppliers.ts";
 import { listRefusedPaths, type Prediction, predict } from "./predict.ts";
-import { findOwnershipErrors, mayBeInLastRelease, unknownMembershipCaveat } from "./releaseOwnership.ts";
+import { findOwnershipErrors } from "./releaseOwnership.ts";
 import { findFatalValidationErrors, getSchemaCertainty, isServerSide } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { clearsResourceVersion, findLateFinalizers, findRemovedStoredVersions } from "./stateRefusals.ts";
@@ -51,8 +51,7 @@ export const findVersionCaveat: (snapshot: Snapshot) => string | undefined = mem
 });
 
 const computeOutcome: (snapshot: Snapshot) => Outcome = memoize((snapshot) => {
-  if (findOwnershipErrors(snapshot).length > 0 && !mayBeInLastRelease(snapshot))
-    return { verdict: "refused", serverMessage: undefined, uncertain: [] };
+  if (findOwnershipErrors(snapshot).length > 0) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
   const outcomesPerApplier = listSnapshotsPerApplier(snapshot).map(getOutcome);
@@ -80,7 +79,6 @@ function qualifyByPolicy(snapshot: Snapshot, prediction: Prediction): Outcome {
   const { policy, released } = snapshot;
   const possibleFailures = (policy?.warnings ?? []).filter(({ verdict }) => verdict === "mayFail").map(({ detail }) => detail);
   const reasons = [...(policy?.unmodelled ?? []), ...possibleFailures];
-  if (findOwnershipErrors(snapshot).length > 0) reasons.push(unknownMembershipCaveat);
   if (released === undefined && findUnpatchedFields(snapshot).length > 0) {
     // The previous release is unknown. Try the extreme case: it held only apiVersion, kind and metadata, so Helm 3's patch sends every
     // other field.

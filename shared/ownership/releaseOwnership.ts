@@ -33,27 +33,11 @@ export function findOwnershipErrors(snapshot: Snapshot): readonly MetadataEntry[
   const mismatchedMetadata = listReleaseMetadata(snapshot).filter(
     ({ section, key, value }) => stringAt(object, "metadata", section, key) !== value,
   );
+  const belongsToOtherRelease = mismatchedMetadata.some(
+    ({ section, key }) => section === "annotations" && stringAt(object, "metadata", section, key) !== undefined,
+  );
   // Helm checks only objects that are new to the release. If the last release is unknown, a managedFields entry from Helm shows that the
   // object is not new.
-  const isAlreadyInRelease =
-    isInLastRelease ?? (!namesOtherRelease(snapshot) && managedFields.some(({ manager }) => isHelmManager(manager)));
+  const isAlreadyInRelease = isInLastRelease ?? (!belongsToOtherRelease && managedFields.some(({ manager }) => isHelmManager(manager)));
   return isAlreadyInRelease ? [] : mismatchedMetadata;
-}
-
-export const unknownMembershipCaveat = "it lacks Helm's metadata, and the last release was not read";
-
-/** Whether the release exists and was not read. It may then list an object that was recreated by hand, which Helm does not check. */
-export function mayBeInLastRelease(snapshot: Snapshot): boolean {
-  return snapshot.isInLastRelease === undefined && isReleaseInstalled(snapshot) && !namesOtherRelease(snapshot);
-}
-
-export function isReleaseInstalled({ renderFacts }: Snapshot): boolean {
-  return renderFacts?.unknownInputs?.some(({ decidesMembership }) => decidesMembership) === true;
-}
-
-function namesOtherRelease(snapshot: Snapshot): boolean {
-  const object = getCurrentObject(snapshot.live);
-  return listReleaseMetadata(snapshot).some(
-    ({ section, key, value }) => section === "annotations" && (stringAt(object, "metadata", section, key) ?? value) !== value,
-  );
 }

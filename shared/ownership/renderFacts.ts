@@ -23,8 +23,6 @@ export interface UnknownInput {
   readonly decidesExistence?: true;
   /** Set if the input may differ from that of the last apply, so that a rendering that equals the live object proves nothing. */
   readonly isVolatile?: true;
-  /** Set if the input is the last manifest of an existing release, which may list the object even if the live one lacks Helm's metadata. */
-  readonly decidesMembership?: true;
   /** The keys that the chart may require the live Secret to have. `isGenerated`: no chart value supplies the key instead. */
   readonly demandedKeys?: readonly { readonly key: string; readonly isGenerated: boolean }[];
 }

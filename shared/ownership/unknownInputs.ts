@@ -120,8 +120,7 @@ export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefused
   }
   if (outcome.verdict === "unchanged") return qualifyUnchanged();
   if (outcome.verdict === "undecided") {
-    const [input] =
-      outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs.filter(({ decidesMembership }) => !decidesMembership) : [];
+    const [input] = outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs : [];
     return input ? { ...outcome, uncertain: [`whether it changes depends on ${input.name}`, ...outcome.uncertain.slice(1)] } : outcome;
   }
   const paths =

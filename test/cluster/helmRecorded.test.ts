@@ -24,7 +24,7 @@ test.each([
   ["existing-claim", "helm helm3", ["warning removes-object prod.yaml"]],
   ["empty-map-helm3", "helm helm3", []],
   ["null-annotations-helm3", "helm helm3", ["warning null-value web.yaml"]],
-  ["exists-unowned", "helm server-side", ["warning release-ownership cm.yaml"]],
+  ["exists-unowned", "helm server-side", ["error release-ownership cm.yaml"]],
   ["made-by-hand", "helm server-side", ["error release-ownership outside.yaml"]],
   ["read-release-helm4", "helm server-side", ["error apply-conflict values.yaml"]],
   ["recreate-helm4", "helm server-side", [expect.stringMatching(/^error invalid-field/)]],

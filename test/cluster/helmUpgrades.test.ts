@@ -79,8 +79,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     const release = await installRelease(helm, "adopts", configMap("base") + template, "first: false\nsecond: false\n");
     for (const name of ["first", "second"]) await release.kubectl("create", "configmap", name, "--from-literal=a=x");
     release.writeValues("first: true\n");
-    expect(codesOf(await release.check())).toEqual(["warning release-ownership"]);
-    const [unowned] = await release.upgrade({ fails: true, needsRelease: true });
+    const [unowned] = await release.upgrade({ fails: true });
     const advice = unowned?.findings.find(({ code }) => code === "release-ownership")?.advice ?? "";
     await release.paste(advice.split("`")[1] ?? "false");
 

@@ -53,19 +53,6 @@ test("an object that only the install creates collides with an existing one", as
   expect((await project.tryHelm("install shop chart")).stderr).toContain("invalid ownership metadata");
 });
 
-test("an object of the release that was recreated by hand is no error", async () => {
-  const project = await createProject(configMap("web"));
-  await project.helm("install shop chart");
-  await project.kubectl("delete configmap web");
-  await project.kubectl("create configmap web --from-literal=a=x");
-  expect(await project.check(checkLine)).toMatchObject({
-    findings: [expect.stringContaining("warning release-ownership")],
-    actions: { "ConfigMap web": "notChecked" },
-  });
-  expect(await project.check(`${checkLine} --read-release`)).toMatchObject({ code: 0, findings: [] });
-  await project.helm("upgrade shop chart");
-});
-
 test("a dependency that charts/ lacks gets a note until it is built", async () => {
   const project = await createProject(configMap("web"));
   const dependency = "{name: lib, version: 1.0.0, repository: file://../lib}";

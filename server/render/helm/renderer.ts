@@ -12,8 +12,8 @@ import { type ChartFile, createChartReader, getText } from "./chartFiles.ts";
 import { createLocator } from "./locator.ts";
 import { type Manifest, renderManifest, runBesideFirstRun } from "./manifest.ts";
 import type { HelmInputs, HelmRun } from "./model.ts";
+import { dependsOnOperation } from "./operation.ts";
 import type { Release } from "./release.ts";
-import { addLastReleaseInput, dependsOnOperation } from "./releaseState.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
 import { traceFields } from "./trace.ts";
@@ -67,10 +67,9 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         const loadOptions = { ...options, fetchedChartCache, reader: createChartReader(options.open) };
         const chart = await loadChart(requestedRelease, loadOptions);
         const [templates, givenLayers] = [listFiles(chart, "templates/"), await readValues(requestedRelease, chart, loadOptions)];
-        const existencePromise = requestedRelease.operation === undefined ? options.hasRelease?.().catch(() => undefined) : undefined;
-        // Helm runs without waiting for the cluster, unless the answer can change its output.
-        const isInstall =
-          dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers }) && (await existencePromise) === false;
+        const mayBeInstall =
+          requestedRelease.operation === undefined && dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers });
+        const isInstall = mayBeInstall && (await options.hasRelease?.().catch(() => undefined)) === false;
         const release: Release = isInstall ? { ...requestedRelease, operation: "install" } : requestedRelease;
         const { layers, storedValues } = await addStoredValues(release, givenLayers, options.readLastRelease);
         const loadedInputs = { release, chart, templates, layers };
@@ -81,7 +80,6 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         const rendering = await renderInputs({ ...loadedInputs, capabilities }, options);
         return {
           ...rendering,
-          ...((await existencePromise) && { objects: rendering.objects.map(addLastReleaseInput) }),
           files,
           ...(storedValues && { storedValues }),
         };
