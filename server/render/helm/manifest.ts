@@ -4,6 +4,7 @@ import { type Refusal, Refused, type Rendering } from "../model.ts";
 import { type ChartScope, findScopes, findTemplate, isManifestTemplate } from "./chart.ts";
 import { type ChartFile, getText } from "./chartFiles.ts";
 import { createRefusal, describeFailure } from "./failures.ts";
+import { separateHooks } from "./hooks.ts";
 import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
 import { markUnknownFields, type ProbedObject, runProbe } from "./probe.ts";
 import type { Declaration } from "./release.ts";
@@ -35,7 +36,10 @@ interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" |
 /** Renders a release's objects and marks the fields that depend on unknown inputs. Throws `Refused` if Helm fails. */
 export async function renderManifest(inputs: HelmInputs, runHelm: HelmRun): Promise<Manifest> {
   const candidateInputs = findUnknownInputsCached(inputs);
-  const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => ({ ...result, ...parseOutput(result.output) }));
+  const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
+    const { output, notes } = separateHooks(result.output, inputs.release);
+    return { ...result, output, notes: [...result.notes, ...notes], ...parseOutput(output) };
+  });
   const objectsPromise = rendering.then(({ objects }) => objects);
   const [{ objects, unparsableTemplates, ...renderedOutput }, probe] = await Promise.all([
     rendering,
@@ -78,7 +82,7 @@ export async function runBesideFirstRun<T>(
 }
 
 async function renderOutput(inputs: HelmInputs, taintedInputs: readonly TaintedInput[], runHelm: HelmRun): Promise<RenderedOutput> {
-  const run: HelmRun = (changes) => runHelm({ ...changes, listsCrds: true });
+  const run: HelmRun = (changes) => runHelm({ ...changes, listsExtras: true });
   const { chart, release, layers } = inputs;
   const schemas = release.skipSchemaValidation ? [] : [...chart.files].filter(([name]) => isSchemaFile(name));
   const validate = schemas.length > 0 && layers.every((layer) => layer.unknown === undefined);

@@ -27,8 +27,8 @@ export interface RunChanges {
   readonly values?: ReadonlyMap<string, string>;
   /** Whether Helm checks the values against the charts' schemas. */
   readonly validate?: boolean;
-  /** Whether the result has `crds`. They can be megabytes, so only the first run asks for them. */
-  readonly listsCrds?: boolean;
+  /** Whether Helm also prints `crds/` and hooks. They can be megabytes, so only the first run asks for them. */
+  readonly listsExtras?: boolean;
 }
 
 /** Helm's output, or its failure. `crds` holds the `crds/` files of the enabled charts, unless they are left in `output`. */

@@ -32,13 +32,13 @@ export async function runHelm(inputs: HelmInputs, changes: RunChanges, options: 
   return inputs.release.includeCrds ? { output: result.output.toString("utf8") } : separateCrdFiles(result.output, inputs.chart);
 }
 
-function createArguments(inputs: HelmInputs, { validate, listsCrds }: RunChanges): readonly string[] {
+function createArguments(inputs: HelmInputs, { validate, listsExtras }: RunChanges): readonly string[] {
   const { operation = "upgrade", includeCrds, includeHooks, namespace, flags, name } = inputs.release;
   return [
     "template",
     ...(operation === "upgrade" ? ["--is-upgrade"] : []),
-    ...(includeCrds || listsCrds ? ["--include-crds"] : []),
-    ...(includeHooks ? [] : ["--no-hooks"]),
+    ...(includeCrds || listsExtras ? ["--include-crds"] : []),
+    ...(includeHooks || listsExtras ? [] : ["--no-hooks"]),
     ...(validate ? [] : ["--skip-schema-validation"]),
     `--namespace=${namespace}`,
     ...createCapabilityFlags(inputs),

@@ -30,7 +30,7 @@ test("an ordinary chart takes one run", async () => {
 
 test("the run that finds random values starts before the first has ended, and does not print crds/", async () => {
   const { runs, manifest } = await startRendering("{{ randAlpha 3 }}");
-  await vi.waitFor(() => expect(runs.map(({ changes }) => changes.listsCrds)).toEqual([true, undefined]));
+  await vi.waitFor(() => expect(runs.map(({ changes }) => changes.listsExtras)).toEqual([true, undefined]));
   runs[1]?.finish(print("xyz"));
   runs[0]?.finish(print("abc"));
   expect((await manifest).objects[0]?.unknownInputs).toEqual([{ name: "a random value", fields: ["/data/key"], incomplete: [] }]);
