@@ -31,74 +31,74 @@ export type StringMode = "slices" | "copies";
 
 export class JsonReader {
   readonly #text: string;
-  readonly #numbers: NumberMode;
-  readonly #strings: StringMode;
-  #at = 0;
+  readonly #numberMode: NumberMode;
+  readonly #stringMode: StringMode;
+  #offset = 0;
   #depth = 0;
   /** The number of values that may still be read. */
-  #left: number;
+  #remainingValueCount: number;
   /** The cached offset of the next backslash or control character; stale once the reader has passed it. */
-  #special = -1;
+  #nextSpecialCharOffset = -1;
 
   constructor(text: string, numberMode: NumberMode, stringMode: StringMode = "slices", maxValues: number = Number.POSITIVE_INFINITY) {
     // Lone surrogates become U+FFFD, as in Go.
     this.#text = text.toWellFormed();
-    this.#numbers = numberMode;
-    this.#strings = stringMode;
-    this.#left = maxValues;
+    this.#numberMode = numberMode;
+    this.#stringMode = stringMode;
+    this.#remainingValueCount = maxValues;
   }
 
   /** Reads the next value. */
   readValue(): Value {
-    if (--this.#left < 0) throw new JsonError(tooManyValuesMessage);
-    switch (this.#peek()) {
+    if (--this.#remainingValueCount < 0) throw new JsonError(tooManyValuesMessage);
+    switch (this.#peekCharCode()) {
       case 0x7b:
-        return this.#map();
+        return this.#readMap();
       case 0x5b:
-        return this.#list();
+        return this.#readList();
       case 0x22:
-        return this.#string();
+        return this.#readString();
       case 0x74:
-        this.#word("true");
+        this.#expectKeyword("true");
         return true;
       case 0x66:
-        this.#word("false");
+        this.#expectKeyword("false");
         return false;
       case 0x6e:
-        this.#word("null");
+        this.#expectKeyword("null");
         return null;
       default:
-        return this.#number();
+        return this.#readNumber();
     }
   }
 
   isAtObject(): boolean {
-    return this.#peek() === 0x7b;
+    return this.#peekCharCode() === 0x7b;
   }
 
   /** Skips the next value and returns its source text. An object or array is only checked for balanced brackets. */
   skipValue(): string {
-    const firstCharCode = this.#peek();
-    const start = this.#at;
+    const firstCharCode = this.#peekCharCode();
+    const start = this.#offset;
     if (firstCharCode !== 0x7b && firstCharCode !== 0x5b) this.readValue();
-    else if (--this.#left < 0) throw new JsonError(tooManyValuesMessage);
+    else if (--this.#remainingValueCount < 0) throw new JsonError(tooManyValuesMessage);
     else this.#skipCollection();
-    return this.#text.slice(start, this.#at);
+    return this.#text.slice(start, this.#offset);
   }
 
   #skipCollection(): void {
     let depth = 0;
     for (;;) {
-      const code = this.#text.charCodeAt(this.#at);
+      const code = this.#text.charCodeAt(this.#offset);
       if (code === 0x7b || code === 0x5b) depth++;
       else if (code === 0x7d || code === 0x5d) depth--;
-      else if (code === 0x22) this.#at = this.#findClosingQuote(this.#at + 1);
-      else if (Number.isNaN(code)) throw this.#unexpected();
-      this.#at++;
+      else if (code === 0x22) this.#offset = this.#findClosingQuote(this.#offset + 1);
+      else if (Number.isNaN(code)) throw this.#createUnexpectedCharError();
+      this.#offset++;
       if (depth === 0) return;
-      skipToBracketPattern.lastIndex = this.#at;
+      skipToBracketPattern.lastIndex = this.#offset;
       skipToBracketPattern.test(this.#text);
-      this.#at = skipToBracketPattern.lastIndex;
+      this.#offset = skipToBracketPattern.lastIndex;
     }
   }
 
@@ -114,127 +114,127 @@ export class JsonReader {
 
   /** Enters an object and reads its first key. If it is empty, consumes it and returns undefined. */
   readFirstKey(): string | undefined {
-    this.#open(0x7b);
-    if (this.#peek() !== 0x7d) return this.#key();
-    this.#at++;
+    this.#enterCollection(0x7b);
+    if (this.#peekCharCode() !== 0x7d) return this.#readKey();
+    this.#offset++;
     this.#depth--;
     return undefined;
   }
 
   /** Reads the next key after a value. At the end of the object, consumes the brace and returns undefined. */
   readNextKey(): string | undefined {
-    return this.#another(0x7d) ? this.#key() : undefined;
+    return this.#advanceToNextEntry(0x7d) ? this.#readKey() : undefined;
   }
 
   /** Consumes `null` or `{}` if it comes next. */
   skipNullOrEmptyObject(): boolean {
-    const nextCharCode = this.#peek();
-    if (nextCharCode === 0x6e) this.#word("null");
-    else if (nextCharCode === 0x7b && this.#depth < maxNestingDepth && this.#text.charCodeAt(this.#at + 1) === 0x7d) this.#at += 2;
+    const nextCharCode = this.#peekCharCode();
+    if (nextCharCode === 0x6e) this.#expectKeyword("null");
+    else if (nextCharCode === 0x7b && this.#depth < maxNestingDepth && this.#text.charCodeAt(this.#offset + 1) === 0x7d) this.#offset += 2;
     else return false;
     return true;
   }
 
   /** The reader's current offset in the JSON text. */
   get place(): number {
-    return this.#at;
+    return this.#offset;
   }
 
   /** The text that was read since an offset. */
   textSince(startOffset: number): string {
-    return this.#text.slice(startOffset, this.#at);
+    return this.#text.slice(startOffset, this.#offset);
   }
 
   /** Consumes `text`, a previously parsed value, if it comes next. */
   skipIfNext(text: string): boolean {
-    if (!this.#text.startsWith(text, this.#at)) return false;
-    this.#at += text.length;
+    if (!this.#text.startsWith(text, this.#offset)) return false;
+    this.#offset += text.length;
     return true;
   }
 
   /** Throws unless only whitespace remains in the input. */
   expectEnd(): void {
-    if (!Number.isNaN(this.#peek())) throw new JsonError(`unexpected data after the JSON value at offset ${this.#at}`);
+    if (!Number.isNaN(this.#peekCharCode())) throw new JsonError(`unexpected data after the JSON value at offset ${this.#offset}`);
   }
 
   /** Skips whitespace and returns the next character's code without consuming it; NaN at the end of the input. */
-  #peek(): number {
+  #peekCharCode(): number {
     for (;;) {
-      const code = this.#text.charCodeAt(this.#at);
+      const code = this.#text.charCodeAt(this.#offset);
       if (code !== 0x20 && code !== 0x0a && code !== 0x0d && code !== 0x09) return code;
-      this.#at++;
+      this.#offset++;
     }
   }
 
-  #map(): ValueMap {
+  #readMap(): ValueMap {
     const map = new Map<string, Value>();
     for (let key = this.readFirstKey(); key !== undefined; key = this.readNextKey()) map.set(key, this.readValue());
     return map;
   }
 
-  #key(): string {
-    if (this.#peek() !== 0x22) throw this.#unexpected();
-    const key = internKey(this.#string());
-    this.#expect(0x3a);
+  #readKey(): string {
+    if (this.#peekCharCode() !== 0x22) throw this.#createUnexpectedCharError();
+    const key = internKey(this.#readString());
+    this.#expectChar(0x3a);
     return key;
   }
 
-  #list(): ValueList {
+  #readList(): ValueList {
     const list: Value[] = [];
-    this.#open(0x5b);
-    if (this.#peek() === 0x5d) {
-      this.#at++;
+    this.#enterCollection(0x5b);
+    if (this.#peekCharCode() === 0x5d) {
+      this.#offset++;
       this.#depth--;
       return list;
     }
     do list.push(this.readValue());
-    while (this.#another(0x5d));
+    while (this.#advanceToNextEntry(0x5d));
     return list;
   }
 
-  #open(bracket: number): void {
-    this.#expect(bracket);
-    if (++this.#depth > maxNestingDepth) throw new JsonError(`nested deeper than ${maxNestingDepth} levels at offset ${this.#at}`);
+  #enterCollection(bracket: number): void {
+    this.#expectChar(bracket);
+    if (++this.#depth > maxNestingDepth) throw new JsonError(`nested deeper than ${maxNestingDepth} levels at offset ${this.#offset}`);
   }
 
   /** Consumes `,` or the closing bracket, and returns whether another entry follows. */
-  #another(closingBracket: number): boolean {
-    const code = this.#peek();
-    if (code !== 0x2c && code !== closingBracket) throw this.#unexpected();
-    this.#at++;
+  #advanceToNextEntry(closingBracket: number): boolean {
+    const code = this.#peekCharCode();
+    if (code !== 0x2c && code !== closingBracket) throw this.#createUnexpectedCharError();
+    this.#offset++;
     if (code === closingBracket) this.#depth--;
     return code !== closingBracket;
   }
 
-  #expect(code: number): void {
-    if (this.#peek() !== code) throw this.#unexpected();
-    this.#at++;
+  #expectChar(code: number): void {
+    if (this.#peekCharCode() !== code) throw this.#createUnexpectedCharError();
+    this.#offset++;
   }
 
-  #word(keyword: string): void {
-    this.#peek();
-    if (!this.#text.startsWith(keyword, this.#at)) throw this.#unexpected();
-    this.#at += keyword.length;
+  #expectKeyword(keyword: string): void {
+    this.#peekCharCode();
+    if (!this.#text.startsWith(keyword, this.#offset)) throw this.#createUnexpectedCharError();
+    this.#offset += keyword.length;
   }
 
   /** Reads a string. Most have no escapes, and `indexOf` finds the closing quote much faster than a loop. */
-  #string(): string {
+  #readString(): string {
     const text = this.#text;
-    const start = this.#at + 1;
+    const start = this.#offset + 1;
     const end = text.indexOf('"', start);
-    if (this.#special < start) this.#special = findSpecialCharOffset(text, start);
-    if (end < 0 || this.#special < end) return this.#specialString(start);
-    this.#at = end + 1;
-    if (this.#strings === "slices" || end - start < minSlicedStringLength) return text.slice(start, end);
+    if (this.#nextSpecialCharOffset < start) this.#nextSpecialCharOffset = findSpecialCharOffset(text, start);
+    if (end < 0 || this.#nextSpecialCharOffset < end) return this.#readStringWithEscapes(start);
+    this.#offset = end + 1;
+    if (this.#stringMode === "slices" || end - start < minSlicedStringLength) return text.slice(start, end);
     return JSON.parse(text.slice(start - 1, end + 1)) as string;
   }
 
   /** Reads a string that contains backslash escapes or control characters. */
-  #specialString(start: number): string {
+  #readStringWithEscapes(start: number): string {
     const text = this.#text;
-    if (this.#numbers === "exact") {
-      this.#at = this.#findClosingQuote(start) + 1;
-      const quotedText = text.slice(start - 1, this.#at);
+    if (this.#numberMode === "exact") {
+      this.#offset = this.#findClosingQuote(start) + 1;
+      const quotedText = text.slice(start - 1, this.#offset);
       if (!controlCharPattern.test(quotedText)) return this.#unescape(quotedText);
     }
     let hasSeenEscape = false;
@@ -242,7 +242,7 @@ export class JsonReader {
     for (let i = start; i < text.length; i++) {
       const code = text.charCodeAt(i);
       if (code === 0x22) {
-        this.#at = i + 1;
+        this.#offset = i + 1;
         const quotedText = text.slice(start - 1, i + 1);
         return this.#unescape(
           hasControlChars ? quotedText.replace(/\p{Cc}/gu, (control) => JSON.stringify(control).slice(1, -1)) : quotedText,
@@ -250,7 +250,7 @@ export class JsonReader {
       }
       // json-iterator, which reads FieldsV1 in Go, looks for raw control characters only up to the first escape.
       if (code < 0x20) {
-        if (!hasSeenEscape || this.#numbers !== "float") break;
+        if (!hasSeenEscape || this.#numberMode !== "float") break;
         hasControlChars = true;
       }
       if (code === 0x5c) {
@@ -262,32 +262,32 @@ export class JsonReader {
   }
 
   #unescape(quotedText: string): string {
-    const text = this.#numbers === "float" && /\\ud[89a-f]/i.test(quotedText) ? replaceBrokenSurrogates(quotedText) : quotedText;
+    const text = this.#numberMode === "float" && /\\ud[89a-f]/i.test(quotedText) ? replaceBrokenSurrogates(quotedText) : quotedText;
     try {
       return (JSON.parse(text) as string).toWellFormed();
     } catch {
-      throw new JsonError(`bad escape in the string before offset ${this.#at}`);
+      throw new JsonError(`bad escape in the string before offset ${this.#offset}`);
     }
   }
 
-  #number(): number | bigint {
-    numberPattern.lastIndex = this.#at;
-    if (!numberPattern.test(this.#text)) throw this.#unexpected();
-    const text = this.#text.slice(this.#at, numberPattern.lastIndex);
-    this.#at = numberPattern.lastIndex;
+  #readNumber(): number | bigint {
+    numberPattern.lastIndex = this.#offset;
+    if (!numberPattern.test(this.#text)) throw this.#createUnexpectedCharError();
+    const text = this.#text.slice(this.#offset, numberPattern.lastIndex);
+    this.#offset = numberPattern.lastIndex;
     const number = Number(text);
     if (!Number.isFinite(number)) throw new JsonError(`number ${truncateForMessage(text)} is out of range`);
-    if (this.#numbers === "float") return number;
+    if (this.#numberMode === "float") return number;
     if (Number.isSafeInteger(number)) return text === "-0" ? 0 : number;
     if (/[.eE]/.test(text)) return number;
     const integer = BigInt(text);
     return BigInt.asIntN(64, integer) === integer ? integer : number;
   }
 
-  #unexpected(): JsonError {
-    const codePoint = this.#text.codePointAt(this.#at);
+  #createUnexpectedCharError(): JsonError {
+    const codePoint = this.#text.codePointAt(this.#offset);
     const description = codePoint === undefined ? "end of text" : JSON.stringify(String.fromCodePoint(codePoint));
-    return new JsonError(`unexpected ${description} at offset ${this.#at}`);
+    return new JsonError(`unexpected ${description} at offset ${this.#offset}`);
   }
 }
 

@@ -11,30 +11,30 @@ export class FieldSetBuilder {
   readonly #members: PathElement[] = [];
   readonly #children: FieldSetChild[] = [];
   /** True while all elements were added in ascending order. That is the usual case, and lets `build` skip sorting. */
-  #inOrder = true;
+  #isSorted = true;
 
   addMember(element: PathElement): void {
-    this.#note(this.#members.at(-1), element);
+    this.#trackSortOrder(this.#members.at(-1), element);
     this.#members.push(element);
   }
 
   addChild(element: PathElement, set: FieldSet): void {
     if (isEmpty(set)) return;
-    this.#note(this.#children.at(-1)?.element, element);
+    this.#trackSortOrder(this.#children.at(-1)?.element, element);
     this.#children.push({ element, set });
   }
 
   build(): FieldSet {
     if (this.#members.length === 0 && this.#children.length === 0) return emptySet;
-    if (this.#inOrder) return { members: this.#members, children: this.#children };
+    if (this.#isSorted) return { members: this.#members, children: this.#children };
     return {
       members: sortAndDeduplicate(this.#members, getMemberElement, getMemberElement),
       children: sortAndDeduplicate(this.#children, getChildElement, keepLaterSubset),
     };
   }
 
-  #note(previousElement: PathElement | undefined, nextElement: PathElement): void {
-    if (previousElement !== undefined && comparePathElements(previousElement, nextElement) >= 0) this.#inOrder = false;
+  #trackSortOrder(previousElement: PathElement | undefined, nextElement: PathElement): void {
+    if (previousElement !== undefined && comparePathElements(previousElement, nextElement) >= 0) this.#isSorted = false;
   }
 }
 

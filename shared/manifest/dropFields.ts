@@ -62,34 +62,34 @@ export function computeRemovalEdits(object: ManifestObject, removals: readonly F
 /** Tracks the removed entries and their count per collection. Additions since the last commit can be rolled back. */
 class RemovedEntryTracker {
   readonly entries = new Set<CollectionEntry>();
-  readonly #counts = new Map<CollectionNode, number>();
-  #fresh: { readonly container: CollectionNode; readonly entry: CollectionEntry }[] = [];
+  readonly #removedCountsByContainer = new Map<CollectionNode, number>();
+  #uncommittedEntries: { readonly container: CollectionNode; readonly entry: CollectionEntry }[] = [];
 
   add(container: CollectionNode, entry: CollectionEntry): void {
     if (this.entries.has(entry)) return;
     this.entries.add(entry);
-    this.#counts.set(container, this.#count(container) + 1);
-    this.#fresh.push({ container, entry });
+    this.#removedCountsByContainer.set(container, this.#getRemovedCount(container) + 1);
+    this.#uncommittedEntries.push({ container, entry });
   }
 
   isEmpty(container: CollectionNode): boolean {
-    return this.#count(container) === container.entries.length;
+    return this.#getRemovedCount(container) === container.entries.length;
   }
 
   commit(): void {
-    this.#fresh = [];
+    this.#uncommittedEntries = [];
   }
 
   rollBack(): void {
-    for (const { container, entry } of this.#fresh) {
+    for (const { container, entry } of this.#uncommittedEntries) {
       this.entries.delete(entry);
-      this.#counts.set(container, this.#count(container) - 1);
+      this.#removedCountsByContainer.set(container, this.#getRemovedCount(container) - 1);
     }
-    this.#fresh = [];
+    this.#uncommittedEntries = [];
   }
 
-  #count(container: CollectionNode): number {
-    return this.#counts.get(container) ?? 0;
+  #getRemovedCount(container: CollectionNode): number {
+    return this.#removedCountsByContainer.get(container) ?? 0;
   }
 }
 

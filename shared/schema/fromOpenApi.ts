@@ -69,12 +69,12 @@ const atomOverridesByName: ReadonlyMap<string, Atom> = new Map([
 
 /** Converts a definition whose keywords are well formed. */
 class DefinitionConverter {
-  readonly #reportAt: ProblemReporter;
+  readonly #reportProblemAt: ProblemReporter;
   /** The path from the definition to the schema that is being converted. */
-  readonly #steps: string[] = [];
+  readonly #schemaPath: string[] = [];
 
   constructor(reportAt: ProblemReporter) {
-    this.#reportAt = reportAt;
+    this.#reportProblemAt = reportAt;
   }
 
   /** Converts one schema. Inline schemas inherit `x-kubernetes-preserve-unknown-fields` from their parent; referenced types do not. */
@@ -85,13 +85,13 @@ class DefinitionConverter {
       case undefined:
         return {
           scalar: "untyped",
-          list: this.#list(definition, preservesUnknownFields, false),
-          map: this.#map(definition, preservesUnknownFields),
+          list: this.#convertListType(definition, preservesUnknownFields, false),
+          map: this.#convertMapType(definition, preservesUnknownFields),
         };
       case "object":
-        return { map: this.#map(definition, preservesUnknownFields) };
+        return { map: this.#convertMapType(definition, preservesUnknownFields) };
       case "array":
-        return { list: this.#list(definition, preservesUnknownFields, true) };
+        return { list: this.#convertListType(definition, preservesUnknownFields, true) };
       case "integer":
       case "number":
         return { scalar: "numeric" };
@@ -100,19 +100,19 @@ class DefinitionConverter {
       case "string":
         return { scalar: isPlainStringFormat(stringAt(definition, "format")) ? "string" : "untyped" };
       default:
-        this.#report(`unrecognized type ${JSON.stringify(type)}`);
+        this.#reportProblem(`unrecognized type ${JSON.stringify(type)}`);
         return { scalar: "untyped" };
     }
   }
 
-  #refAt(step: string, definition: Value, preservesUnknownFields: boolean): TypeRef {
-    this.#steps.push(step);
-    const ref = this.#ref(definition, preservesUnknownFields);
-    this.#steps.pop();
+  #convertChildTypeRef(step: string, definition: Value, preservesUnknownFields: boolean): TypeRef {
+    this.#schemaPath.push(step);
+    const ref = this.#convertTypeRef(definition, preservesUnknownFields);
+    this.#schemaPath.pop();
     return ref;
   }
 
-  #ref(definition: Value, preservesUnknownFields: boolean): TypeRef {
+  #convertTypeRef(definition: Value, preservesUnknownFields: boolean): TypeRef {
     const named = findReferencedTypeName(definition);
     const bounds = new Map([...(isMap(definition) ? definition : [])].filter(([keyword]) => constraintKeywords.has(keyword)));
     const constraints = {
@@ -121,11 +121,11 @@ class DefinitionConverter {
       ...readImmutabilityRules(definition),
     };
     if (named === undefined) return { inlined: this.convertAtom(definition, preservesUnknownFields), ...constraints };
-    const relationship = readMapRelationship(definition, this.#report);
+    const relationship = readMapRelationship(definition, this.#reportProblem);
     return { named, ...(relationship !== undefined && { relationship }), ...constraints };
   }
 
-  #map(definition: Value, preservesUnknownFields: boolean): MapType {
+  #convertMapType(definition: Value, preservesUnknownFields: boolean): MapType {
     const fields = new Map<string, StructField>();
     const properties = valueAt(definition, "properties") ?? null;
     const requiredList = valueAt(definition, "required");
@@ -133,7 +133,7 @@ class DefinitionConverter {
     for (const [name, property] of isMap(properties) ? properties : []) {
       const defaultValue = valueAt(property, "default");
       const hasDefault = defaultValue !== undefined && defaultValue !== null;
-      const type = this.#refAt(`properties.${name}`, property, preservesUnknownFields);
+      const type = this.#convertChildTypeRef(`properties.${name}`, property, preservesUnknownFields);
       const patch = readPatchMeta(property);
       fields.set(name, {
         name,
@@ -143,35 +143,35 @@ class DefinitionConverter {
         ...(patch !== undefined && { patch }),
       });
     }
-    const element = this.#otherKeys(definition, preservesUnknownFields || fields.size === 0, preservesUnknownFields);
+    const element = this.#convertAdditionalProperties(definition, preservesUnknownFields || fields.size === 0, preservesUnknownFields);
     return {
       fields,
       ...(element !== undefined && { element }),
-      relationship: readMapRelationship(definition, this.#report) ?? "separable",
+      relationship: readMapRelationship(definition, this.#reportProblem) ?? "separable",
     };
   }
 
-  #otherKeys(definition: Value, allowsUndeclaredKeys: boolean, preservesUnknownFields: boolean): TypeRef | undefined {
+  #convertAdditionalProperties(definition: Value, allowsUndeclaredKeys: boolean, preservesUnknownFields: boolean): TypeRef | undefined {
     const additionalProperties = valueAt(definition, "additionalProperties");
-    if (isMap(additionalProperties)) return this.#refAt("additionalProperties", additionalProperties, preservesUnknownFields);
+    if (isMap(additionalProperties)) return this.#convertChildTypeRef("additionalProperties", additionalProperties, preservesUnknownFields);
     if (typeof additionalProperties === "boolean") return additionalProperties ? deducedRef : undefined;
     return allowsUndeclaredKeys ? deducedRef : undefined;
   }
 
-  #list(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): ListType {
-    return { element: this.#items(definition, preservesUnknownFields, itemsRequired), ...readListRelationship(definition, this.#report) };
+  #convertListType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): ListType {
+    return { element: this.#convertItemType(definition, preservesUnknownFields, itemsRequired), ...readListRelationship(definition, this.#reportProblem) };
   }
 
-  #items(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): TypeRef {
+  #convertItemType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): TypeRef {
     const items = valueAt(definition, "items") ?? null;
-    if (isMap(items)) return this.#refAt("items", items, preservesUnknownFields);
-    if (items !== null) this.#report("arrays must have exactly one type of item");
-    else if (itemsRequired) this.#report("`items` must be specified on arrays");
+    if (isMap(items)) return this.#convertChildTypeRef("items", items, preservesUnknownFields);
+    if (items !== null) this.#reportProblem("arrays must have exactly one type of item");
+    else if (itemsRequired) this.#reportProblem("`items` must be specified on arrays");
     return items === null ? untypedRef : deducedRef;
   }
 
-  readonly #report = (message: string): void => {
-    this.#reportAt(this.#steps, message);
+  readonly #reportProblem = (message: string): void => {
+    this.#reportProblemAt(this.#schemaPath, message);
   };
 }
 

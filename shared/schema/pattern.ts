@@ -110,43 +110,43 @@ function runProgram(program: NfaProgram, text: string): boolean {
 /** A recursive-descent parser for regular expressions in Go's syntax. */
 class PatternParser {
   readonly #pattern: string;
-  #at = 0;
-  #depth = 0;
+  #offset = 0;
+  #groupDepth = 0;
 
   constructor(pattern: string) {
     this.#pattern = pattern;
   }
 
   parsePattern(): PatternNode {
-    const rootNode = this.#choice();
-    if (this.#at < this.#pattern.length) throw new UnsupportedPatternError();
+    const rootNode = this.#parseAlternatives();
+    if (this.#offset < this.#pattern.length) throw new UnsupportedPatternError();
     return rootNode;
   }
 
   /** Consumes a match of the sticky `expression` at the current offset. */
-  #take(expression: RegExp): RegExpExecArray | undefined {
-    expression.lastIndex = this.#at;
+  #consumeMatch(expression: RegExp): RegExpExecArray | undefined {
+    expression.lastIndex = this.#offset;
     const match = expression.exec(this.#pattern) ?? undefined;
-    this.#at += match?.[0].length ?? 0;
+    this.#offset += match?.[0].length ?? 0;
     return match;
   }
 
-  #choice(): PatternNode {
-    if (++this.#depth > maxDepth) throw new UnsupportedPatternError();
-    const alternatives = [this.#sequence()];
-    while (this.#take(/\|/y) !== undefined) alternatives.push(this.#sequence());
-    this.#depth--;
+  #parseAlternatives(): PatternNode {
+    if (++this.#groupDepth > maxDepth) throw new UnsupportedPatternError();
+    const alternatives = [this.#parseSequence()];
+    while (this.#consumeMatch(/\|/y) !== undefined) alternatives.push(this.#parseSequence());
+    this.#groupDepth--;
     return { kind: "any", parts: alternatives };
   }
 
-  #sequence(): PatternNode {
+  #parseSequence(): PatternNode {
     const nodes: PatternNode[] = [];
-    while (this.#at < this.#pattern.length && !/[|)]/.test(this.#pattern[this.#at] ?? "")) nodes.push(this.#repeated(this.#atom()));
+    while (this.#offset < this.#pattern.length && !/[|)]/.test(this.#pattern[this.#offset] ?? "")) nodes.push(this.#parseQuantifier(this.#parseAtom()));
     return { kind: "all", parts: nodes };
   }
 
-  #repeated(part: PatternNode): PatternNode {
-    const match = this.#take(/(?:([*+?])|\{(\d+)(?:(,)(\d*))?\})\??/y);
+  #parseQuantifier(part: PatternNode): PatternNode {
+    const match = this.#consumeMatch(/(?:([*+?])|\{(\d+)(?:(,)(\d*))?\})\??/y);
     if (match === undefined) return part;
     const [, quantifier, min = "", comma = "", max = ""] = match;
     if (quantifier !== undefined) {
@@ -157,16 +157,16 @@ class PatternParser {
     return { kind: "repeat", part, min: Number(min), max: maxRepetitions };
   }
 
-  #atom(): PatternNode {
-    if (this.#take(/\((?:\?:|\?P?<\w+>|(?!\?))/y) !== undefined) {
-      const part = this.#choice();
-      if (this.#take(/\)/y) === undefined) throw new UnsupportedPatternError();
+  #parseAtom(): PatternNode {
+    if (this.#consumeMatch(/\((?:\?:|\?P?<\w+>|(?!\?))/y) !== undefined) {
+      const part = this.#parseAlternatives();
+      if (this.#consumeMatch(/\)/y) === undefined) throw new UnsupportedPatternError();
       return part;
     }
-    if (this.#take(/\^|\\A/y) !== undefined) return { kind: "start" };
-    if (this.#take(/\$|\\z/y) !== undefined) return { kind: "end" };
-    if (this.#take(/\./y) !== undefined) return { kind: "character", characterTest: /^[^\n]$/u };
-    const [characterSource] = this.#take(/\[\^?\]?(?:\\.|\[:\w+:\]|[^\]\\])*\]|\\[dDwWsS]|\\[^\w]|\\[tnrfv]|[^\\[(*+?{]/sy) ?? [];
+    if (this.#consumeMatch(/\^|\\A/y) !== undefined) return { kind: "start" };
+    if (this.#consumeMatch(/\$|\\z/y) !== undefined) return { kind: "end" };
+    if (this.#consumeMatch(/\./y) !== undefined) return { kind: "character", characterTest: /^[^\n]$/u };
+    const [characterSource] = this.#consumeMatch(/\[\^?\]?(?:\\.|\[:\w+:\]|[^\]\\])*\]|\\[dDwWsS]|\\[^\w]|\\[tnrfv]|[^\\[(*+?{]/sy) ?? [];
     if (characterSource === undefined) throw new UnsupportedPatternError();
     return { kind: "character", characterTest: compileCharacterTest(characterSource) };
   }

@@ -47,19 +47,19 @@ class PruningReducer {
     const shape = atom && selectShape(atom, value);
     let reducedValue: ReducedValue = { value, survivesPruning: true };
     if (shape?.kind === "map" && shape.map.relationship !== "atomic" && value instanceof Map && value.size > 0) {
-      reducedValue = this.#map(value, sets, shape.map, mergeKeys);
+      reducedValue = this.#reduceMap(value, sets, shape.map, mergeKeys);
     } else if (shape?.kind === "list" && shape.list.relationship !== "atomic" && Array.isArray(value)) {
-      reducedValue = this.#list(value, sets, shape.list);
+      reducedValue = this.#reduceList(value, sets, shape.list);
     }
     return reducedValue.survivesPruning ? reducedValue : { value, survivesPruning: false };
   }
 
   /** List items keep their merge keys, so that their paths stay the same. */
-  #map(value: ValueMap, sets: PruningSets, map: MapType, mergeKeys: readonly string[]): ReducedValue {
+  #reduceMap(value: ValueMap, sets: PruningSets, map: MapType, mergeKeys: readonly string[]): ReducedValue {
     const keptEntries = new Map<string, Value>();
     let survivesPruning = false;
     for (const [key, child] of value) {
-      const reducedChild: ReducedValue | undefined = this.#at(field(key), child, sets, findKeyType(map, key) ?? {}, [], survivesPruning);
+      const reducedChild: ReducedValue | undefined = this.#reduceChild(field(key), child, sets, findKeyType(map, key) ?? {}, [], survivesPruning);
       if (reducedChild !== undefined) keptEntries.set(key, reducedChild.value);
       else if (mergeKeys.includes(key)) keptEntries.set(key, child);
       survivesPruning ||= reducedChild?.survivesPruning === true;
@@ -67,12 +67,12 @@ class PruningReducer {
     return { value: keptEntries, survivesPruning };
   }
 
-  #list(value: ValueList, sets: PruningSets, list: ListType): ReducedValue {
+  #reduceList(value: ValueList, sets: PruningSets, list: ListType): ReducedValue {
     const keptItems: Value[] = [];
     let survivesPruning = false;
     for (const [index, elementResult] of getItemElements(value, list, this.#schema).entries()) {
       if (isElementProblem(elementResult)) continue;
-      const reducedItem: ReducedValue | undefined = this.#at(
+      const reducedItem: ReducedValue | undefined = this.#reduceChild(
         elementResult.element,
         value[index] ?? null,
         sets,
@@ -87,7 +87,7 @@ class PruningReducer {
   }
 
   /** Reduces one map entry or list item. Returns undefined if it is irrelevant to pruning. */
-  #at(
+  #reduceChild(
     element: PathElement,
     child: Value,
     sets: PruningSets,

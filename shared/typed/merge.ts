@@ -43,58 +43,58 @@ class MergingWalker {
   /** Whether a non-empty, unmergeable list was found. */
   hasUnmergeableList = false;
   /** The list item nesting depth. Inside an item, Go swallows errors and drops the failing value. */
-  #items = 0;
+  #listItemDepth = 0;
   readonly #schema: Schema;
   /** Whether to traverse live-only content, which is needed if the schema has unmergeable lists. */
-  readonly #walksLive: boolean;
+  readonly #visitsLiveOnlyContent: boolean;
 
   constructor(type: SchemaType) {
     this.#schema = type.schema;
-    this.#walksLive = mayHoldUnmergeable(type);
+    this.#visitsLiveOnlyContent = mayHoldUnmergeable(type);
   }
 
   /** Returns undefined if neither side has a value or the schema has no matching type. */
   mergeValue(live: OptionalValue, config: OptionalValue, ref: TypeRef): OptionalValue {
-    if ((config === undefined || config === live) && !(this.#walksLive && live !== undefined)) return live;
+    if ((config === undefined || config === live) && !(this.#visitsLiveOnlyContent && live !== undefined)) return live;
     const atom = resolveRef(this.#schema, ref);
     const shape = atom && selectShape(atom, config === undefined ? live : config);
     // Live content of a different shape is discarded, but Go still visits it and may fail.
-    const liveShape = this.#walksLive && atom && live !== undefined && config !== undefined ? selectShape(atom, live) : undefined;
-    if (liveShape !== undefined && liveShape.kind !== shape?.kind) this.#shape(liveShape, live, undefined);
-    return shape && this.#shape(shape, live, config);
+    const liveShape = this.#visitsLiveOnlyContent && atom && live !== undefined && config !== undefined ? selectShape(atom, live) : undefined;
+    if (liveShape !== undefined && liveShape.kind !== shape?.kind) this.#mergeAsMapListOrScalar(liveShape, live, undefined);
+    return shape && this.#mergeAsMapListOrScalar(shape, live, config);
   }
 
   /**
    * Merges both values as a map, list or scalar. The configuration's value determines the shape; a live value of another shape is
    * discarded.
    */
-  #shape(shape: Shape, live: OptionalValue, config: OptionalValue): OptionalValue {
+  #mergeAsMapListOrScalar(shape: Shape, live: OptionalValue, config: OptionalValue): OptionalValue {
     if (shape.kind === "map" && shape.map.relationship !== "atomic") {
       const liveMap = live instanceof Map ? (live as ValueMap) : emptyMap;
       const configMap = config instanceof Map ? (config as ValueMap) : emptyMap;
-      if (liveMap.size > 0 || configMap.size > 0) return this.#maps(liveMap, configMap, shape.map);
+      if (liveMap.size > 0 || configMap.size > 0) return this.#mergeMaps(liveMap, configMap, shape.map);
     } else if (shape.kind === "list" && shape.list.relationship !== "atomic") {
       const liveList = Array.isArray(live) ? (live as ValueList) : emptyList;
       const configList = Array.isArray(config) ? (config as ValueList) : emptyList;
       if (liveList.length > 0 || configList.length > 0) {
         return shape.list.relationship === "separable"
-          ? this.#unmergeableList(live, config)
-          : this.#lists(liveList, configList, shape.list);
+          ? this.#handleUnmergeableList(live, config)
+          : this.#mergeLists(liveList, configList, shape.list);
       }
     }
     if (config === undefined) return live;
     return live !== undefined && equalValues(live, config) ? live : config;
   }
 
-  #unmergeableList(live: OptionalValue, config: OptionalValue): OptionalValue {
-    if (this.#items > 0) return undefined;
+  #handleUnmergeableList(live: OptionalValue, config: OptionalValue): OptionalValue {
+    if (this.#listItemDepth > 0) return undefined;
     this.hasUnmergeableList = true;
     return config === undefined ? live : config;
   }
 
-  #maps(live: ValueMap, config: ValueMap, map: MapType): OptionalValue {
+  #mergeMaps(live: ValueMap, config: ValueMap, map: MapType): OptionalValue {
     let changedCopy: Map<string, Value> | undefined;
-    for (const key of this.#walksLive ? new Set([...live.keys(), ...config.keys()]) : config.keys()) {
+    for (const key of this.#visitsLiveOnlyContent ? new Set([...live.keys(), ...config.keys()]) : config.keys()) {
       const liveChild = live.get(key);
       const mergedChild = this.mergeValue(liveChild, config.get(key), findKeyType(map, key) ?? {});
       if (mergedChild === liveChild) continue;
@@ -107,7 +107,7 @@ class MergingWalker {
   }
 
   /** Merges two associative lists. Items in both lists follow the configuration's order; live-only items keep their relative position. */
-  #lists(live: ValueList, config: ValueList, list: ListType): OptionalValue {
+  #mergeLists(live: ValueList, config: ValueList, list: ListType): OptionalValue {
     const liveItems = listItemsWithIds(live, list, this.#schema);
     const configItems = listItemsWithIds(config, list, this.#schema);
     const liveValuesById = new Map<string, OptionalValue>();
@@ -115,7 +115,7 @@ class MergingWalker {
     for (const { id, value } of liveItems) liveValuesById.set(id, liveValuesById.has(id) ? undefined : value);
     const configIds = new Set(configItems.map((item) => item.id));
     if (configIds.size < configItems.length) {
-      this.hasDuplicateItem ||= this.#items === 0;
+      this.hasDuplicateItem ||= this.#listItemDepth === 0;
       return undefined;
     }
     const sharedIds = configItems.map((item) => item.id).filter((id) => liveValuesById.has(id));
@@ -123,7 +123,7 @@ class MergingWalker {
     const mergedItems: Value[] = [];
     let nextSharedIndex = 0;
     const emitConfigItem = (item: IdentifiedItem): void => {
-      const value = this.#item(liveValuesById.get(item.id), item.value, list.element);
+      const value = this.#mergeListItem(liveValuesById.get(item.id), item.value, list.element);
       if (value !== undefined) mergedItems.push(value);
       emittedIds.add(item.id);
       if (sharedIds[nextSharedIndex] === item.id) nextSharedIndex++;
@@ -147,7 +147,7 @@ class MergingWalker {
         }
       }
       if (liveItem !== undefined && !configIds.has(liveItem.id)) {
-        const value = this.#item(liveItem.value, undefined, list.element);
+        const value = this.#mergeListItem(liveItem.value, undefined, list.element);
         if (value !== undefined) mergedItems.push(value);
         liveIndex++;
         continue;
@@ -162,10 +162,10 @@ class MergingWalker {
     return mergedItems.length === live.length && mergedItems.every((value, index) => value === live[index]) ? live : mergedItems;
   }
 
-  #item(live: OptionalValue, config: OptionalValue, ref: TypeRef): OptionalValue {
-    this.#items++;
+  #mergeListItem(live: OptionalValue, config: OptionalValue, ref: TypeRef): OptionalValue {
+    this.#listItemDepth++;
     const value = this.mergeValue(live, config, ref);
-    this.#items--;
+    this.#listItemDepth--;
     return value;
   }
 }

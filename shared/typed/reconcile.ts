@@ -31,22 +31,22 @@ class ReconcileWalker {
 
   /** The reconciled subset below a node, or "whole" if the node is now atomic. */
   reconcileSet(set: FieldSet, ref: TypeRef): FieldSet | "whole" {
-    const atom = this.#resolve(ref);
+    const atom = this.#resolveTypeRef(ref);
     if (atom?.map !== undefined) {
       const { map } = atom;
       if (isDeduced(map)) return set;
       if (map.relationship === "atomic") return isEmpty(set) ? set : "whole";
-      return this.#entries(set, (element) => (element.kind === "field" ? findKeyType(map, element.name) : map.element));
+      return this.#reconcileChildren(set, (element) => (element.kind === "field" ? findKeyType(map, element.name) : map.element));
     }
     if (atom?.scalar !== undefined || atom?.list === undefined) return set;
     const { list } = atom;
-    return list.relationship === "atomic" ? "whole" : this.#entries(set, () => list.element);
+    return list.relationship === "atomic" ? "whole" : this.#reconcileChildren(set, () => list.element);
   }
 
-  #entries(set: FieldSet, getChildType: (element: PathElement) => TypeRef | undefined): FieldSet {
+  #reconcileChildren(set: FieldSet, getChildType: (element: PathElement) => TypeRef | undefined): FieldSet {
     for (const member of set.members) {
       const ref = childAt(set, member) === undefined ? getChildType(member) : undefined;
-      if (ref !== undefined) this.#resolve(ref);
+      if (ref !== undefined) this.#resolveTypeRef(ref);
     }
     const builder = new FieldSetBuilder();
     let hasChanged = false;
@@ -62,7 +62,7 @@ class ReconcileWalker {
     return builder.build();
   }
 
-  #resolve(ref: TypeRef): Atom | undefined {
+  #resolveTypeRef(ref: TypeRef): Atom | undefined {
     const atom = resolveRef(this.#schema, ref);
     if (atom === undefined) this.problem ??= `could not resolve ${ref.named ?? "inlined"}`;
     return atom;

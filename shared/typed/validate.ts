@@ -48,55 +48,55 @@ export function listValidationErrors(value: Value, type: SchemaType): readonly V
 class ValidatingWalker {
   readonly #schema: Schema;
   readonly #allowDuplicates: boolean;
-  readonly #goesOn: boolean;
+  readonly #continuesAfterError: boolean;
   readonly #report: (validationError: ValidationError) => void;
 
   constructor(schema: Schema, allowDuplicates: boolean, continuesAfterError: boolean, report: (validationError: ValidationError) => void) {
     this.#schema = schema;
     this.#allowDuplicates = allowDuplicates;
-    this.#goesOn = continuesAfterError;
+    this.#continuesAfterError = continuesAfterError;
     this.#report = report;
   }
 
   validateValue(value: Value, ref: TypeRef, path: FieldPath): void {
     const atom = resolveRef(this.#schema, ref);
     const shape = atom && selectShape(atom, value);
-    if (path.length > maxNestingDepth) this.#found("tooDeep", path, `nested deeper than ${maxNestingDepth} levels`);
-    else if (atom === undefined) this.#found("schema", path, `schema error: no type found matching: ${ref.named ?? "inlined"}`);
-    else if (shape === undefined) this.#found("schema", path, `schema error: invalid atom: ${ref.named ?? "inlined"}`);
-    else if (value !== null) this.#shape(value, shape, path);
+    if (path.length > maxNestingDepth) this.#reportError("tooDeep", path, `nested deeper than ${maxNestingDepth} levels`);
+    else if (atom === undefined) this.#reportError("schema", path, `schema error: no type found matching: ${ref.named ?? "inlined"}`);
+    else if (shape === undefined) this.#reportError("schema", path, `schema error: invalid atom: ${ref.named ?? "inlined"}`);
+    else if (value !== null) this.#validateAsMapListOrScalar(value, shape, path);
   }
 
-  #shape(value: Value, shape: Shape, path: FieldPath): void {
+  #validateAsMapListOrScalar(value: Value, shape: Shape, path: FieldPath): void {
     switch (shape.kind) {
       case "scalar":
         if (!fitsScalar(shape.scalar, value))
-          this.#found("wrongType", path, `expected ${scalarNames[shape.scalar]}, got ${describeValueType(value)}`);
+          this.#reportError("wrongType", path, `expected ${scalarNames[shape.scalar]}, got ${describeValueType(value)}`);
         return;
       case "list":
-        if (Array.isArray(value)) this.#list(value, shape.list, path);
-        else this.#found("wrongType", path, `expected list, got ${describeValueType(value)}`);
+        if (Array.isArray(value)) this.#validateList(value, shape.list, path);
+        else this.#reportError("wrongType", path, `expected list, got ${describeValueType(value)}`);
         return;
       case "map":
-        if (value instanceof Map) this.#map(value, shape.map, path);
-        else this.#found("wrongType", path, `expected map, got ${describeValueType(value)}`);
+        if (value instanceof Map) this.#validateMap(value, shape.map, path);
+        else this.#reportError("wrongType", path, `expected map, got ${describeValueType(value)}`);
     }
   }
 
-  #map(value: ValueMap, map: MapType, path: FieldPath): void {
+  #validateMap(value: ValueMap, map: MapType, path: FieldPath): void {
     for (const [key, child] of value) {
       const childPath = [...path, field(key)];
       const type = findKeyType(map, key);
       if (type === undefined) {
-        this.#found("undeclared", childPath, "field not declared in schema");
-        if (this.#goesOn) continue;
+        this.#reportError("undeclared", childPath, "field not declared in schema");
+        if (this.#continuesAfterError) continue;
         return;
       }
       this.validateValue(child, type, childPath);
     }
   }
 
-  #list(value: ValueList, list: ListType, path: FieldPath): void {
+  #validateList(value: ValueList, list: ListType, path: FieldPath): void {
     const countsByItemId = new Map<string, number>();
     const elements = list.relationship === "associative" ? getItemElements(value, list, this.#schema) : [];
     for (const [index, item] of value.entries()) {
@@ -110,7 +110,7 @@ class ValidatingWalker {
             message: `element ${index}: ${elementResult.problem}`,
             item: { element, earlierDuplicateCount: 0 },
           });
-          if (this.#goesOn) continue;
+          if (this.#continuesAfterError) continue;
           return;
         }
         element = elementResult.element;
@@ -125,7 +125,7 @@ class ValidatingWalker {
     }
   }
 
-  #found(kind: ValidationError["kind"], path: FieldPath, message: string): void {
+  #reportError(kind: ValidationError["kind"], path: FieldPath, message: string): void {
     this.#report({ kind, path, message });
   }
 }
