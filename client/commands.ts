@@ -3,41 +3,41 @@ import * as vscode from "vscode";
 import {
   type ApplyFixParams,
   applyFixCommand,
-  type CopyParams,
+  type CopyToClipboardParams,
   connectCommand,
-  copyCommand,
+  copyToClipboardCommand,
   type DocumentPositionParams,
   dryRunCommand,
-  menuCommand,
   openLiveObjectCommand,
   previewMigrationCommand,
   refreshCommand,
+  showStatusMenuCommand,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
-import { createComparison } from "./comparison.ts";
-import type { Connections } from "./connections.ts";
+import { createBeforeAfterView } from "./comparison.ts";
+import type { ConnectionStore } from "./connections.ts";
 import { isSyncedWithServer } from "./documents.ts";
 import { explainWrite } from "./explainWrite.ts";
-import type { LiveObjects } from "./liveObjects.ts";
-import { showMenu } from "./menu.ts";
+import type { LiveObjectViewer } from "./liveObjects.ts";
+import { showStatusMenu } from "./menu.ts";
 import { createMigrationPreviews } from "./migration.ts";
-import { askForManifest, confirm, escapeUiText, notify } from "./plainText.ts";
+import { confirm, escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
 import type { DiffView } from "./preview/diffView.ts";
-import type { Server } from "./server.ts";
+import type { LanguageServerProxy } from "./server.ts";
 
 export interface CommandOptions {
   readonly log: vscode.LogOutputChannel;
-  readonly connections: Connections;
-  readonly liveObjects: LiveObjects;
+  readonly connections: ConnectionStore;
+  readonly liveObjects: LiveObjectViewer;
   readonly diffView: DiffView;
   /** Returns the language server, or undefined until the first manifest is opened and starts it. */
-  readonly getServer: () => Server | undefined;
+  readonly getServer: () => LanguageServerProxy | undefined;
 }
 
 export function registerCommands({ log, connections, liveObjects, diffView, getServer }: CommandOptions): vscode.Disposable {
   const { registerCommand } = vscode.commands;
   const confirmedClusters = new Set<string>();
-  const comparison = createComparison(diffView);
+  const comparison = createBeforeAfterView(diffView);
   const migrations = createMigrationPreviews(comparison);
   /** Previews the migration to server-side apply. `origin` is the Explorer item or an object's position, and defaults to the cursor. */
   const previewMigration = async (
@@ -45,7 +45,7 @@ export function registerCommands({ log, connections, liveObjects, diffView, getS
     selectedUris: readonly vscode.Uri[] = [],
   ): Promise<void> => {
     const runningServer = getServer();
-    if (runningServer === undefined) return askForManifest();
+    if (runningServer === undefined) return promptToOpenManifest();
     if (origin instanceof vscode.Uri) await migrations.previewAll(runningServer, selectedUris.length > 0 ? selectedUris : [origin]);
     else await migrations.preview(runningServer, origin ?? getParamsAtCursor());
   };
@@ -53,35 +53,35 @@ export function registerCommands({ log, connections, liveObjects, diffView, getS
     registerCommand(connectCommand, (link?: DocumentPositionParams) => connect(getServer(), connections, link)),
     registerCommand("fieldOwnership.disconnect", () => disconnect(connections)),
     registerCommand(openLiveObjectCommand, (link?: DocumentPositionParams) =>
-      liveObjects.open(link ?? (isInManifest() ? getParamsAtCursor() : undefined)),
+      liveObjects.open(link ?? (isActiveEditorSynced() ? getParamsAtCursor() : undefined)),
     ),
     comparison,
     migrations,
     registerCommand(previewMigrationCommand, previewMigration),
     registerCommand("fieldOwnership.explainWrite", () => explainWrite(getServer(), getParamsAtCursor(), comparison)),
     registerCommand(dryRunCommand, (lens?: DocumentPositionParams) => tryDryRun(getServer(), confirmedClusters, lens)),
-    registerCommand(menuCommand, (lens?: DocumentPositionParams) => openMenu(getServer(), connections, lens)),
+    registerCommand(showStatusMenuCommand, (lens?: DocumentPositionParams) => openStatusMenu(getServer(), connections, lens)),
     registerCommand(refreshCommand, () => getServer()?.refresh()),
     registerCommand("fieldOwnership.showLog", () => log.show()),
     registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(getServer(), params)),
-    registerCommand(copyCommand, copyText),
+    registerCommand(copyToClipboardCommand, copyFixCommand),
   );
 }
 
-async function openMenu(
-  server: Server | undefined,
-  connections: Connections,
+async function openStatusMenu(
+  server: LanguageServerProxy | undefined,
+  connections: ConnectionStore,
   lensLocation: DocumentPositionParams | undefined,
 ): Promise<void> {
   const location = lensLocation ?? getParamsAtCursor();
-  if (location === undefined || server === undefined) return void askForManifest();
-  await showMenu({ server, connections, location });
+  if (location === undefined || server === undefined) return void promptToOpenManifest();
+  await showStatusMenu({ server, connections, location });
 }
 
 /** "Connect to Cluster": shows which programs, files and hosts are involved before connecting. */
 async function connect(
-  server: Server | undefined,
-  connections: Connections,
+  server: LanguageServerProxy | undefined,
+  connections: ConnectionStore,
   linkLocation: DocumentPositionParams | undefined,
 ): Promise<void> {
   // A hover link belongs to the editor under the mouse, which may not be the active one. When invoked from the walkthrough, no
@@ -89,13 +89,13 @@ async function connect(
   const editor = vscode.window.activeTextEditor ?? vscode.window.visibleTextEditors[0];
   const uri = linkLocation === undefined ? editor?.document.uri : vscode.Uri.parse(linkLocation.uri);
   const target = await (uri && server?.getTarget(uri));
-  if (target === undefined) void askForManifest();
+  if (target === undefined) void promptToOpenManifest();
   else if ("problem" in target) void notify(`Cannot connect: ${target.problem}.`);
   else if (target.connected) void notify(`Already connected to context ${target.context} (${target.server}).`);
   else if (await confirm(target.question, target.detail, "Connect")) await connections.add(target);
 }
 
-async function disconnect(connections: Connections): Promise<void> {
+async function disconnect(connections: ConnectionStore): Promise<void> {
   const items = connections
     .list()
     .map((connection) => ({ label: escapeUiText(connection.context), description: escapeUiText(connection.server), connection }));
@@ -106,12 +106,12 @@ async function disconnect(connections: Connections): Promise<void> {
 
 /** "Try a Dry Run" for the object of a lens or at the cursor. Asks for confirmation once per cluster and editor session. */
 async function tryDryRun(
-  server: Server | undefined,
+  server: LanguageServerProxy | undefined,
   confirmedClusters: Set<string>,
   params: DocumentPositionParams | undefined,
 ): Promise<void> {
   const location = params ?? getParamsAtCursor();
-  if (location === undefined || server === undefined) return void askForManifest();
+  if (location === undefined || server === undefined) return void promptToOpenManifest();
   const dryRunProposal = await server.planDryRun(location);
   if ("problem" in dryRunProposal) return void notify(`Can't try a dry run: ${dryRunProposal.problem}.`);
   const clusterKey = JSON.stringify([dryRunProposal.plan.context, dryRunProposal.plan.server]);
@@ -125,7 +125,7 @@ async function tryDryRun(
   if (!isCursorUnmoved || severity === "warning") void notify(summary, { isWarning: severity === "warning" });
 }
 
-function isInManifest(): boolean {
+function isActiveEditorSynced(): boolean {
   const document = vscode.window.activeTextEditor?.document;
   return document !== undefined && isSyncedWithServer(document);
 }
@@ -138,13 +138,13 @@ function getParamsAtCursor(): DocumentPositionParams | undefined {
 }
 
 /** Handles a fix link in a hover. The server applies the edits if the fix is still valid. */
-async function applyFix(server: Server | undefined, params: ApplyFixParams): Promise<void> {
+async function applyFix(server: LanguageServerProxy | undefined, params: ApplyFixParams): Promise<void> {
   const problem = await server?.applyFix(params);
   if (problem) void notify(`${problem}.`);
 }
 
 /** Copies a fix's command to the clipboard without running it. */
-async function copyText({ text }: CopyParams): Promise<void> {
+async function copyFixCommand({ text }: CopyToClipboardParams): Promise<void> {
   await vscode.env.clipboard.writeText(text);
   vscode.window.setStatusBarMessage("Copied. Review it, then run it in your terminal", 10_000);
 }

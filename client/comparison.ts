@@ -2,28 +2,28 @@
 import * as vscode from "vscode";
 import type { BeforeAfterPreview, DocumentPositionParams, MigrateFilesResponse } from "../shared/messages.ts";
 import { offerNextStep } from "./liveObjects.ts";
-import { askForManifest } from "./plainText.ts";
+import { promptToOpenManifest } from "./plainText.ts";
 import type { DiffView } from "./preview/diffView.ts";
 import { createReadOnlyTextProvider } from "./readOnlyTexts.ts";
 
 const scheme = "field-ownership-script";
 
-export interface Comparison extends vscode.Disposable {
+export interface BeforeAfterView extends vscode.Disposable {
   /** Shows one diff. `location` is the object's position, if there is an editor; `operation` appears in the title. */
   show(location: DocumentPositionParams | undefined, states: BeforeAfterPreview | undefined, operation: string): Promise<void>;
   /** Shows the diffs of several objects in one multi-diff editor. */
-  showAll(states: readonly FileStates[], title: string): Promise<void>;
+  showAll(states: readonly ObjectBeforeAfter[], title: string): Promise<void>;
   /** Opens a script for the user to run in their own terminal. */
   showScript(text: string, name: string): Promise<void>;
 }
 
-type FileStates = Extract<MigrateFilesResponse, { readonly states: unknown }>["states"][number];
+type ObjectBeforeAfter = Extract<MigrateFilesResponse, { readonly states: unknown }>["states"][number];
 
-export function createComparison(view: DiffView): Comparison {
+export function createBeforeAfterView(view: DiffView): BeforeAfterView {
   const scriptProvider = createReadOnlyTextProvider(scheme);
   return {
     async show(location, states, operation) {
-      if (location === undefined || states === undefined) return void askForManifest();
+      if (location === undefined || states === undefined) return void promptToOpenManifest();
       // Don't await the notification, or the command would run until it is dismissed.
       if ("problem" in states) return void offerNextStep(states, location);
       const title = `${states.title}: before and after ${operation}`;

@@ -3,12 +3,12 @@ import os from "node:os";
 import * as vscode from "vscode";
 import type { TargetCluster } from "../shared/messages.ts";
 
-export type Connection = Pick<TargetCluster, "context" | "server" | "identity">;
+export type ClusterConnection = Pick<TargetCluster, "context" | "server" | "identity">;
 
-export interface Connections {
-  list(): readonly Connection[];
-  add(connection: Connection): Promise<void>;
-  remove(connection: Connection): Promise<void>;
+export interface ConnectionStore {
+  list(): readonly ClusterConnection[];
+  add(connection: ClusterConnection): Promise<void>;
+  remove(connection: ClusterConnection): Promise<void>;
   readonly onChange: vscode.Event<void>;
   /** This workspace's context overrides, keyed by the context that they replace. */
   getContextOverrides(): Readonly<Record<string, string>>;
@@ -17,7 +17,7 @@ export interface Connections {
   readonly onContextChange: vscode.Event<void>;
 }
 
-interface StoredConnection extends Connection {
+interface StoredConnection extends ClusterConnection {
   /** The hostname on which the connection was approved. VS Code shares one global state between the local machine and remote ones. */
   readonly machine: string;
 }
@@ -28,31 +28,34 @@ interface StoredConnection extends Connection {
  */
 const connectionsKey = "agreedConnections";
 
-const contextsKey = "chosenContexts";
+const contextOverridesKey = "chosenContexts";
 
-export function openConnections(globalState: vscode.Memento, workspaceState: vscode.Memento): Connections & vscode.Disposable {
+export function openConnectionStore(globalState: vscode.Memento, workspaceState: vscode.Memento): ConnectionStore & vscode.Disposable {
   const connectionsEmitter = new vscode.EventEmitter<void>();
   const contextEmitter = new vscode.EventEmitter<void>();
-  const getContextOverrides = (): Readonly<Record<string, string>> => workspaceState.get(contextsKey, {});
+  const getContextOverrides = (): Readonly<Record<string, string>> => workspaceState.get(contextOverridesKey, {});
   const hostname = os.hostname();
-  const listStored = (): readonly StoredConnection[] => globalState.get<readonly StoredConnection[]>(connectionsKey, []);
-  const listStoredExcept = (identity: string): readonly StoredConnection[] =>
-    listStored().filter((connection) => connection.machine !== hostname || connection.identity !== identity);
+  const listStoredConnections = (): readonly StoredConnection[] => globalState.get<readonly StoredConnection[]>(connectionsKey, []);
+  const listConnectionsExcept = (identity: string): readonly StoredConnection[] =>
+    listStoredConnections().filter((connection) => connection.machine !== hostname || connection.identity !== identity);
   const saveConnections = async (connections: readonly StoredConnection[]): Promise<void> => {
     await globalState.update("connections", undefined);
     await globalState.update(connectionsKey, connections);
     connectionsEmitter.fire();
   };
   return {
-    list: () => listStored().filter((connection) => connection.machine === hostname),
+    list: () => listStoredConnections().filter((connection) => connection.machine === hostname),
     add: ({ context, server, identity }) =>
-      saveConnections([...listStoredExcept(identity), { context, server, identity, machine: hostname }]),
-    remove: ({ identity }) => saveConnections(listStoredExcept(identity)),
+      saveConnections([...listConnectionsExcept(identity), { context, server, identity, machine: hostname }]),
+    remove: ({ identity }) => saveConnections(listConnectionsExcept(identity)),
     onChange: connectionsEmitter.event,
     getContextOverrides,
     async chooseContext(replacedContext, context) {
       const { [replacedContext]: _, ...otherOverrides } = getContextOverrides();
-      await workspaceState.update(contextsKey, context === undefined ? otherOverrides : { ...otherOverrides, [replacedContext]: context });
+      await workspaceState.update(
+        contextOverridesKey,
+        context === undefined ? otherOverrides : { ...otherOverrides, [replacedContext]: context },
+      );
       contextEmitter.fire();
     },
     onContextChange: contextEmitter.event,

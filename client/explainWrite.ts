@@ -4,9 +4,9 @@
  */
 import * as vscode from "vscode";
 import type { DocumentPositionParams, ExplainWriteParams } from "../shared/messages.ts";
-import type { Comparison } from "./comparison.ts";
-import { askForManifest } from "./plainText.ts";
-import type { Server } from "./server.ts";
+import type { BeforeAfterView } from "./comparison.ts";
+import { promptToOpenManifest } from "./plainText.ts";
+import type { LanguageServerProxy } from "./server.ts";
 
 /** A kind of write offered in the quick pick. */
 interface WriteKindItem extends vscode.QuickPickItem, Pick<ExplainWriteParams, "how"> {
@@ -22,22 +22,22 @@ const writeKinds: readonly WriteKindItem[] = [
   { label: "Replace it with this object", description: "PUT, as most controllers do", how: "replace", manager: "my-controller" },
   { label: "Apply this object", description: "server-side", how: "apply", manager: "my-controller" },
   { label: "Apply this object by force", description: "as Flux and operators do", how: "apply", force: true, manager: "my-controller" },
-  { label: "Merge patch from a file…", description: "", how: "merge", manager: "kubectl-patch", promptForBody: askForFile },
+  { label: "Merge patch from a file…", description: "", how: "merge", manager: "kubectl-patch", promptForBody: askForPatchFileText },
   {
     label: "Strategic merge patch from a file…",
     description: "as kubectl patch and kubectl edit do",
     how: "strategic",
     manager: "kubectl-patch",
-    promptForBody: askForFile,
+    promptForBody: askForPatchFileText,
   },
-  { label: "JSON patch from a file…", description: "", how: "json", manager: "kubectl-patch", promptForBody: askForFile },
+  { label: "JSON patch from a file…", description: "", how: "json", manager: "kubectl-patch", promptForBody: askForPatchFileText },
   {
     label: "Status from a file…",
     description: "a merge patch",
     how: "merge",
     subresource: "status",
     manager: "my-controller",
-    promptForBody: askForFile,
+    promptForBody: askForPatchFileText,
   },
   {
     label: "Scale to a number of replicas…",
@@ -45,17 +45,17 @@ const writeKinds: readonly WriteKindItem[] = [
     how: "merge",
     subresource: "scale",
     manager: "my-autoscaler",
-    promptForBody: askForReplicas,
+    promptForBody: askForReplicasPatch,
   },
 ];
 
 /** `location` is the object's position; undefined if there is no editor. */
 export async function explainWrite(
-  server: Server | undefined,
+  server: LanguageServerProxy | undefined,
   location: DocumentPositionParams | undefined,
-  comparison: Comparison,
+  comparison: BeforeAfterView,
 ): Promise<void> {
-  if (location === undefined || server === undefined) return void askForManifest();
+  if (location === undefined || server === undefined) return void promptToOpenManifest();
   const writeKind = await vscode.window.showQuickPick(writeKinds, {
     title: "What is written to the live object?",
     matchOnDescription: true,
@@ -76,7 +76,7 @@ export async function explainWrite(
   await comparison.show(location, answer, "the write");
 }
 
-async function askForFile(): Promise<string | undefined> {
+async function askForPatchFileText(): Promise<string | undefined> {
   const files = await vscode.window.showOpenDialog({
     title: "Choose the patch file",
     filters: { "YAML and JSON": ["yaml", "yml", "json"] },
@@ -85,7 +85,7 @@ async function askForFile(): Promise<string | undefined> {
   return file && (await vscode.workspace.openTextDocument(file)).getText();
 }
 
-async function askForReplicas(): Promise<string | undefined> {
+async function askForReplicasPatch(): Promise<string | undefined> {
   const validateInput = (text: string): string | undefined => (/^\d{1,9}$/.test(text) ? undefined : "A number of replicas");
   const replicas = await vscode.window.showInputBox({ title: "How many replicas?", validateInput });
   return replicas && `{"spec": {"replicas": ${replicas}}}`;

@@ -4,31 +4,31 @@
  */
 
 import * as vscode from "vscode";
-import { type CheckProgress, plannedLiveObjectRequest } from "../shared/protocol/units.ts";
+import { treeNodeLiveObjectRequest, type WorkspaceCheckProgress } from "../shared/protocol/units.ts";
 import { registerCommands } from "./commands.ts";
-import { openConnections } from "./connections.ts";
+import { openConnectionStore } from "./connections.ts";
 import { isManifest, mayBeHelmValues } from "./documents.ts";
 import { registerExplainError } from "./explain/applyError.ts";
-import { registerNamedObjectCommands } from "./explain/namedObject.ts";
+import { registerLiveObjectCommands } from "./explain/namedObject.ts";
 import type { FeatureHost } from "./feature.ts";
 import { registerFetchConsent } from "./fetchConsent.ts";
 import { registerFixCommands } from "./fixes/removeUnowned.ts";
-import { createLiveObjects } from "./liveObjects.ts";
+import { createLiveObjectViewer } from "./liveObjects.ts";
 import { createManagerColors } from "./owners/colors.ts";
 import { registerOwnerDecorations } from "./owners/decorations.ts";
 import { registerConflictChoices } from "./preview/choices.ts";
 import { createDiffView } from "./preview/diffView.ts";
-import { isVisible, registerPreviews } from "./preview/previews.ts";
+import { isPreviewVisible, registerApplyPreviews } from "./preview/previews.ts";
 import { registerSample } from "./sample.ts";
-import type { Server } from "./server.ts";
+import type { LanguageServerProxy } from "./server.ts";
 import { registerUnitView } from "./units/view.ts";
 
 export function activate(context: vscode.ExtensionContext): void {
   const log = vscode.window.createOutputChannel("Field Ownership", { log: true });
-  const connections = openConnections(context.globalState, context.workspaceState);
-  let server: Server | undefined;
-  const liveObjects = createLiveObjects((params) =>
-    "id" in params || "position" in params ? server?.getLiveObject(params) : server?.request(plannedLiveObjectRequest, params),
+  const connections = openConnectionStore(context.globalState, context.workspaceState);
+  let server: LanguageServerProxy | undefined;
+  const liveObjects = createLiveObjectViewer((params) =>
+    "id" in params || "position" in params ? server?.getLiveObject(params) : server?.request(treeNodeLiveObjectRequest, params),
   );
   const diffView = createDiffView();
   const commands = registerCommands({ log, connections, liveObjects, diffView, getServer: () => server });
@@ -36,50 +36,50 @@ export function activate(context: vscode.ExtensionContext): void {
   context.subscriptions.push(log, fetchConsent, connections, liveObjects, diffView, commands, registerSample(context));
 
   const answersChangedEmitter = new vscode.EventEmitter<void>();
-  const checkProgressEmitter = new vscode.EventEmitter<CheckProgress>();
-  const loadServer = async (): Promise<Server> => {
+  const checkProgressEmitter = new vscode.EventEmitter<WorkspaceCheckProgress>();
+  const loadServer = async (): Promise<LanguageServerProxy> => {
     await new Promise((resolve) => setImmediate(resolve));
     const { startServer } = await import("./server.ts");
     server = startServer({
-      module: context.asAbsolutePath("dist/server.cjs"),
+      serverModulePath: context.asAbsolutePath("dist/server.cjs"),
       ruleDocs: vscode.Uri.joinPath(context.extensionUri, "docs/rules"),
       log,
       connections,
       onHostNeeded: fetchConsent.onHostNeeded,
       liveObjects,
-      onAnswersChanged: () => answersChangedEmitter.fire(),
+      onServerResultsChanged: () => answersChangedEmitter.fire(),
       onCheckProgress: (progress) => checkProgressEmitter.fire(progress),
       listPreviewedFiles: () =>
         previews
           .list()
-          .filter(isVisible)
+          .filter(isPreviewVisible)
           .map(({ target }) => vscode.Uri.parse(target.uri)),
     });
     context.subscriptions.push(server);
     return server;
   };
-  let serverPromise: Promise<Server> | undefined;
-  const ensureServer = (): Promise<Server> => {
+  let serverPromise: Promise<LanguageServerProxy> | undefined;
+  const ensureServer = (): Promise<LanguageServerProxy> => {
     serverPromise ??= loadServer();
     return serverPromise;
   };
   const host: FeatureHost = {
     isServerStarted: () => server !== undefined,
     request: async (type, params, token) => (await ensureServer()).request(type, params, token),
-    onDidChangeAnswers: answersChangedEmitter.event,
+    onDidChangeServerResults: answersChangedEmitter.event,
     onCheckProgress: checkProgressEmitter.event,
     logError: (error) => log.warn("A view could not be updated.", String(error)),
   };
   const colors = createManagerColors(context.workspaceState);
-  const previews = registerPreviews(host, diffView);
+  const previews = registerApplyPreviews(host, diffView);
   context.subscriptions.push(
     answersChangedEmitter,
     checkProgressEmitter,
     previews,
     registerConflictChoices(host, previews),
     registerExplainError(host),
-    registerNamedObjectCommands(host, liveObjects),
-    registerUnitView(host, { colors, previews, liveObjects, connections }),
+    registerLiveObjectCommands(host, liveObjects),
+    registerUnitView(host, { getManagerColor: colors, previews, liveObjects, connections }),
     registerFixCommands(host),
     registerOwnerDecorations(host, colors),
   );

@@ -17,7 +17,7 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
   let timer: ReturnType<typeof setTimeout> | undefined;
   const listPendingHosts = (): readonly string[] => [...neededHosts].filter((host) => !listAllowedHosts().includes(host)).sort();
   const listAskedHosts = (): readonly string[] => workspaceState.get<readonly string[]>(askedHostsKey, []);
-  const markAsked = (hosts: readonly string[]): Thenable<void> =>
+  const markHostsAsked = (hosts: readonly string[]): Thenable<void> =>
     workspaceState.update(askedHostsKey, [...new Set([...listAskedHosts(), ...hosts])]);
 
   /**
@@ -26,7 +26,7 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
   async function promptForNewHosts(): Promise<void> {
     const hosts = listPendingHosts();
     if (hosts.every((host) => listAskedHosts().includes(host))) return;
-    await markAsked(hosts);
+    await markHostsAsked(hosts);
     const canListHosts = hosts.join(", ").length <= maxHostListChars;
     const question = `Download charts and bases from ${canListHosts ? hosts.join(", ") : `${hosts.length} hosts`} to check them? This uses your helm and git logins, and applies to all trusted workspaces.`;
     const answer = await vscode.window.showInformationMessage(question, ...(canListHosts ? ["Allow"] : []), "Choose Hosts…", "Don't Allow");
@@ -45,7 +45,7 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
 
   async function pickHostsToRevoke(): Promise<void> {
     const hosts = await pickHosts(listAllowedHosts(), "Stop downloading from these hosts", "No host is allowed.");
-    await markAsked(hosts);
+    await markHostsAsked(hosts);
     if (hosts.length > 0) await saveAllowedHosts(listAllowedHosts().filter((host) => !hosts.includes(host)));
   }
 

@@ -5,9 +5,9 @@ import {
   type DocumentPositionParams,
   type LiveObjectParams,
   type LiveObjectResponse,
-  type NoLiveObject,
+  type LiveObjectUnavailable,
 } from "../shared/messages.ts";
-import type { PlannedLiveObjectParams } from "../shared/protocol/units.ts";
+import type { TreeNodeLiveObjectParams } from "../shared/protocol/units.ts";
 import { notify } from "./plainText.ts";
 import { createReadOnlyTextProvider } from "./readOnlyTexts.ts";
 
@@ -16,13 +16,13 @@ export const openByNameCommand = "fieldOwnership.openLiveObjectByName";
 const scheme = "field-ownership";
 const liveObjectLanguageId = "kubernetes-live-object";
 
-export interface LiveObjects extends vscode.Disposable {
+export interface LiveObjectViewer extends vscode.Disposable {
   /** Refreshes the open live-object documents of these manifests. */
   refresh(manifests: readonly vscode.Uri[]): Promise<void>;
   /** Opens the live object for a manifest position and reveals that field. `location` is undefined if there is no editor. */
   open(location: DocumentPositionParams | undefined): Promise<void>;
   /** Like `open`, for an object of the Field Ownership view, whose files may be closed. */
-  openPlanned(params: PlannedLiveObjectParams): Promise<void>;
+  openFromPlan(params: TreeNodeLiveObjectParams): Promise<void>;
   /**
    * Re-reads the live object that a live-object document shows. With `manager`, returns only that manager's fields as a manifest. Undefined
    * for other documents.
@@ -31,9 +31,9 @@ export interface LiveObjects extends vscode.Disposable {
 }
 
 /** Requests a live object from the language server, if it is running. */
-type LiveObjectRequester = (params: LiveObjectParams | PlannedLiveObjectParams) => Promise<LiveObjectResponse> | undefined;
+type LiveObjectRequester = (params: LiveObjectParams | TreeNodeLiveObjectParams) => Promise<LiveObjectResponse> | undefined;
 
-export function createLiveObjects(requestLiveObject: LiveObjectRequester): LiveObjects {
+export function createLiveObjectViewer(requestLiveObject: LiveObjectRequester): LiveObjectViewer {
   const contentProvider = createReadOnlyTextProvider(scheme);
   const listOpenDocuments = (manifest: vscode.Uri): readonly vscode.Uri[] =>
     vscode.workspace.textDocuments.map(({ uri }) => uri).filter((uri) => findManifestOfLiveObject(uri)?.toString() === manifest.toString());
@@ -55,7 +55,7 @@ export function createLiveObjects(requestLiveObject: LiveObjectRequester): LiveO
 
   /** Opens the read-only document for a live object. `params` are stored in its URI, so that it can be refreshed. */
   async function showDocument(
-    answer: Exclude<LiveObjectResponse, NoLiveObject>,
+    answer: Exclude<LiveObjectResponse, LiveObjectUnavailable>,
     params: Parameters<LiveObjectRequester>[0],
   ): Promise<void> {
     const uri = vscode.Uri.from({ scheme, path: `/${answer.title} (live)`, query: JSON.stringify(params) });
@@ -83,7 +83,7 @@ export function createLiveObjects(requestLiveObject: LiveObjectRequester): LiveO
       const params: LiveObjectParams = { uri: location.uri, id: answer.id };
       await showDocument(answer, params);
     },
-    async openPlanned({ path = [], ...target }) {
+    async openFromPlan({ path = [], ...target }) {
       const answer = await requestLiveObject({ ...target, path });
       if (answer !== undefined) await ("problem" in answer ? notify(`${answer.problem}.`) : showDocument(answer, target));
     },
@@ -92,7 +92,7 @@ export function createLiveObjects(requestLiveObject: LiveObjectRequester): LiveO
 }
 
 /** Shows why there is no live object, with a button for the next step. */
-export async function offerNextStep({ problem, next }: NoLiveObject, location: DocumentPositionParams): Promise<void> {
+export async function offerNextStep({ problem, next }: LiveObjectUnavailable, location: DocumentPositionParams): Promise<void> {
   const step = next && nextSteps[next];
   const wasClicked = await notify(`${problem}.`, step && { button: step.button });
   if (wasClicked && step) await vscode.commands.executeCommand(step.command, step.argument ?? location);

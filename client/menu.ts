@@ -10,35 +10,35 @@ import {
   connectCommand,
   type DocumentPositionParams,
   dryRunCommand,
-  type FileChoice,
   type OverlayChoice,
   openLiveObjectCommand,
   previewMigrationCommand,
   refreshCommand,
   type StatusMenu,
+  type StatusMenuChoice,
   type TextPosition,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
-import type { Connections } from "./connections.ts";
-import { askForManifest, escapeUiText, notify } from "./plainText.ts";
+import type { ConnectionStore } from "./connections.ts";
+import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
 import { saveInProjectConfig } from "./projectConfig.ts";
 import { createSeparator, pickAndRun, type QuickPickRow } from "./quickPick.ts";
-import { prepareReleaseSetup } from "./releases.ts";
-import type { Server } from "./server.ts";
+import { createHelmReleasePicker } from "./releases.ts";
+import type { LanguageServerProxy } from "./server.ts";
 
-export interface MenuOptions {
-  readonly server: Server;
-  readonly connections: Connections;
+export interface StatusMenuOptions {
+  readonly server: LanguageServerProxy;
+  readonly connections: ConnectionStore;
   /** The document, and the cursor or the object that the menu was opened for. */
   readonly location: DocumentPositionParams;
 }
 
 /** Shows the menu, preselecting the row that the status item asks about. */
-export async function showMenu(options: MenuOptions): Promise<void> {
-  const menu = await options.server.getMenu(options.location);
-  if (menu === null) return void askForManifest();
-  const releaseSetup = await prepareReleaseSetup(options.server, options.location, menu.ruleFile, menu.opensAt === "release");
-  if (menu.opensAt === "release" && (await releaseSetup?.adoptOnlyRelease())) return;
+export async function showStatusMenu(options: StatusMenuOptions): Promise<void> {
+  const menu = await options.server.getStatusMenu(options.location);
+  if (menu === null) return void promptToOpenManifest();
+  const releaseSetup = await createHelmReleasePicker(options.server, options.location, menu.ruleFile, menu.opensAt === "release");
+  if (menu.opensAt === "release" && (await releaseSetup?.saveReleaseIfUnique())) return;
   const { appliedBy, comparedWith } = menu;
   const errorRows = menu.errors.map(({ message, uri, position }): QuickPickRow => {
     const description = escapeUiText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
@@ -47,7 +47,7 @@ export async function showMenu(options: MenuOptions): Promise<void> {
   const applierRow: QuickPickRow | undefined = appliedBy && {
     label: "Applied by",
     description: escapeUiText(`${appliedBy.text} (${appliedBy.evidence})`),
-    run: () => chooseApplier(options, menu, appliedBy),
+    run: () => chooseApplyTool(options, menu, appliedBy),
   };
   const clusterRow: QuickPickRow = {
     label: "Compared with",
@@ -74,7 +74,7 @@ export async function showMenu(options: MenuOptions): Promise<void> {
   const lastReleaseRow: QuickPickRow | undefined = menu.release && {
     label: "Helm's last release",
     description: escapeUiText(`${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`),
-    run: () => readRelease(options, menu.release?.name ?? ""),
+    run: () => readHelmRelease(options, menu.release?.name ?? ""),
   };
   const rowsByTopic = { appliedBy: applierRow, comparedWith: connectRow ?? clusterRow, overlay: overlayRow, release: chartRow };
   const rows = [
@@ -97,7 +97,7 @@ export async function showMenu(options: MenuOptions): Promise<void> {
 }
 
 function listActionRows(
-  { location, connections }: MenuOptions,
+  { location, connections }: StatusMenuOptions,
   { canCheck, canMove, hasLive, ruleFile }: StatusMenu,
 ): readonly QuickPickRow[] {
   const { executeCommand } = vscode.commands;
@@ -126,15 +126,15 @@ function listActionRows(
 }
 
 /** Reads the Helm release. The server then refreshes the file's results itself. */
-async function readRelease({ server, location }: MenuOptions, name: string): Promise<void> {
+async function readHelmRelease({ server, location }: StatusMenuOptions, name: string): Promise<void> {
   const problem = await server.readRelease(location);
   if (problem !== null) return void notify(`Release ${name} can't be read: ${problem}.`);
   vscode.window.setStatusBarMessage(escapeUiText(`Read what Helm sent last with ${name}`), 10_000);
 }
 
-async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: StatusMenu, appliedBy: ApplierMenuRow): Promise<void> {
+async function chooseApplyTool(options: StatusMenuOptions, { ruleFile, partOf }: StatusMenu, appliedBy: ApplierMenuRow): Promise<void> {
   const { comment, choices, isSetByProjectConfig } = appliedBy;
-  const saveApplier = ({ manager, applyWith }: Applier): Promise<void> =>
+  const saveApplier = ({ manager, applyWith }: FieldManagerChoice): Promise<void> =>
     saveChoice(options, { manager, applyWith }, { projectConfigPath: ruleFile, isSetByProjectConfig, partOf });
   // A directive comment in the manifest overrides any other choice of field manager, so jump to the comment instead of offering choices.
   if (comment !== undefined) return jumpTo(options.location, comment);
@@ -151,7 +151,7 @@ async function chooseApplier(options: MenuOptions, { ruleFile, partOf }: StatusM
 }
 
 /** Lets the user choose which of several overlays a file is checked with. */
-async function chooseOverlay(options: MenuOptions, { ruleFile }: StatusMenu, overlays: readonly OverlayChoice[]): Promise<void> {
+async function chooseOverlay(options: StatusMenuOptions, { ruleFile }: StatusMenu, overlays: readonly OverlayChoice[]): Promise<void> {
   const rows = overlays.map(
     ({ path: overlay, isNow, would = "" }): QuickPickRow => ({
       label: escapeUiText(toRelativePath(overlay) ?? ""),
@@ -166,7 +166,7 @@ function toRelativePath(file: string | undefined): string | undefined {
   return file === undefined ? undefined : vscode.workspace.asRelativePath(file, false);
 }
 
-async function askForManagerName(saveApplier: (applier: Applier) => Promise<void>): Promise<void> {
+async function askForManagerName(saveApplier: (applier: FieldManagerChoice) => Promise<void>): Promise<void> {
   const manager = await vscode.window.showInputBox({
     title: "Which tool applies this file?",
     prompt: "The name that your apply sends as --field-manager",
@@ -175,10 +175,10 @@ async function askForManagerName(saveApplier: (applier: Applier) => Promise<void
   if (manager !== undefined) await saveApplier({ manager: manager.trim(), applyWith: "server-side" });
 }
 
-type Applier = Extract<FileChoice, { readonly manager: string }>;
+type FieldManagerChoice = Extract<StatusMenuChoice, { readonly manager: string }>;
 
 /** Where a choice can be saved. `isSetByProjectConfig`: `.field-ownership.yaml` already sets it, so a setting would have no effect. */
-interface SaveTargets {
+interface ChoiceSaveTargets {
   readonly projectConfigPath: string | undefined;
   readonly isSetByProjectConfig: boolean;
   readonly partOf: string | undefined;
@@ -186,9 +186,9 @@ interface SaveTargets {
 
 /** Asks where to save the choice, and saves it. */
 async function saveChoice(
-  { server, location }: MenuOptions,
-  choice: FileChoice,
-  { projectConfigPath, isSetByProjectConfig, partOf }: SaveTargets,
+  { server, location }: StatusMenuOptions,
+  choice: StatusMenuChoice,
+  { projectConfigPath, isSetByProjectConfig, partOf }: ChoiceSaveTargets,
 ): Promise<void> {
   const uri = partOf === undefined ? vscode.Uri.parse(location.uri) : vscode.Uri.file(partOf);
   const folder = vscode.workspace.getWorkspaceFolder(uri);
@@ -215,7 +215,7 @@ async function saveChoice(
   await pickAndRun("Use this choice for which files?", isSetByProjectConfig ? rows : [...rows, settingsRow]);
 }
 
-async function saveInSettings(uri: vscode.Uri, choice: FileChoice, target: vscode.ConfigurationTarget): Promise<void> {
+async function saveInSettings(uri: vscode.Uri, choice: StatusMenuChoice, target: vscode.ConfigurationTarget): Promise<void> {
   const settings = vscode.workspace.getConfiguration("fieldOwnership", uri);
   if ("overlay" in choice || "release" in choice)
     return void notify("Not saved: this file is outside the workspace. Open the repository's folder and choose again.", {
@@ -226,7 +226,7 @@ async function saveInSettings(uri: vscode.Uri, choice: FileChoice, target: vscod
   await settings.update("apply.with", choice.applyWith, target);
 }
 
-async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, partOf }: StatusMenu): Promise<void> {
+async function chooseCluster(options: StatusMenuOptions, { comparedWith, ruleFile, partOf }: StatusMenu): Promise<void> {
   const { connections, server, location } = options;
   const { contexts, context: currentContext, insteadOf, isChosen, namespace } = comparedWith;
   const switchContext = async (context: string | undefined): Promise<void> => {
@@ -256,9 +256,9 @@ async function chooseCluster(options: MenuOptions, { comparedWith, ruleFile, par
 }
 
 function createNamespaceRow(
-  options: MenuOptions,
+  options: StatusMenuOptions,
   { name: value, text, isSetByProjectConfig }: NamespaceChoice,
-  saveTargets: Omit<SaveTargets, "isSetByProjectConfig">,
+  saveTargets: Omit<ChoiceSaveTargets, "isSetByProjectConfig">,
 ): QuickPickRow {
   const promptForNamespace = async (): Promise<void> => {
     const namespace = await vscode.window.showInputBox({

@@ -5,16 +5,16 @@
 import path from "node:path";
 import * as vscode from "vscode";
 import type { DocumentPositionParams } from "../shared/messages.ts";
-import type { Comparison } from "./comparison.ts";
+import type { BeforeAfterView } from "./comparison.ts";
 import { offerNextStep } from "./liveObjects.ts";
-import { askForManifest, escapeUiText, notify } from "./plainText.ts";
-import type { Server } from "./server.ts";
+import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
+import type { LanguageServerProxy } from "./server.ts";
 
 export interface MigrationPreviews extends vscode.Disposable {
   /** Asks for the scope and previews it. `location` is the cursor position, if there is an editor. */
-  preview(server: Server, location: DocumentPositionParams | undefined): Promise<void>;
+  preview(server: LanguageServerProxy, location: DocumentPositionParams | undefined): Promise<void>;
   /** Previews all manifests in these files and folders. */
-  previewAll(server: Server, selectedUris: readonly vscode.Uri[]): Promise<void>;
+  previewAll(server: LanguageServerProxy, selectedUris: readonly vscode.Uri[]): Promise<void>;
 }
 
 interface MigrationScopeItem extends vscode.QuickPickItem {
@@ -24,7 +24,7 @@ interface MigrationScopeItem extends vscode.QuickPickItem {
 /** A cap on previewed files. Repositories of charts and fixtures can hold far more than a user would review. */
 const maxFiles = 2_000;
 
-export function createMigrationPreviews(comparison: Comparison): MigrationPreviews {
+export function createMigrationPreviews(comparison: BeforeAfterView): MigrationPreviews {
   /** The most recent preview and its migration commands. */
   let lastPreview: { readonly title: string; readonly showCommands: () => Promise<void> } | undefined;
   /**
@@ -43,7 +43,7 @@ export function createMigrationPreviews(comparison: Comparison): MigrationPrevie
     vscode.commands.registerCommand("fieldOwnership.showMoveCommands", () => lastPreview?.showCommands()),
   );
 
-  async function previewAll(server: Server, selectedUris: readonly vscode.Uri[]): Promise<void> {
+  async function previewAll(server: LanguageServerProxy, selectedUris: readonly vscode.Uri[]): Promise<void> {
     const uris = (await Promise.all(selectedUris.map(findManifests))).flat();
     const [firstUri] = uris;
     const selectionLabel = selectedUris.map((uri) => vscode.workspace.asRelativePath(uri)).join(", ");
@@ -85,13 +85,13 @@ export function createMigrationPreviews(comparison: Comparison): MigrationPrevie
   return {
     previewAll,
     async preview(server, location) {
-      if (location === undefined) return askForManifest();
+      if (location === undefined) return promptToOpenManifest();
       const uri = vscode.Uri.parse(location.uri);
       const previewObject = async (): Promise<void> => comparison.show(location, await server.previewMigration(location), operationName);
       if (uri.scheme !== "file") return previewObject();
       const scopes: readonly MigrationScopeItem[] = [
         { label: "The object at the cursor", show: previewObject },
-        ...listScopes(uri).map(({ scopeUri, ...item }) => ({ ...item, show: () => previewAll(server, [scopeUri]) })),
+        ...listMigrationScopes(uri).map(({ scopeUri, ...item }) => ({ ...item, show: () => previewAll(server, [scopeUri]) })),
       ];
       const pickedScope = await vscode.window.showQuickPick(scopes, {
         title: "What do you want to migrate to server-side apply?",
@@ -106,7 +106,7 @@ export function createMigrationPreviews(comparison: Comparison): MigrationPrevie
 const operationName = "the migration to server-side apply";
 
 /** Lists the selectable scopes: the file, its folder and the workspace. */
-function listScopes(file: vscode.Uri): readonly (vscode.QuickPickItem & { readonly scopeUri: vscode.Uri })[] {
+function listMigrationScopes(file: vscode.Uri): readonly (vscode.QuickPickItem & { readonly scopeUri: vscode.Uri })[] {
   const folder = vscode.Uri.joinPath(file, "..");
   const workspace = vscode.workspace.getWorkspaceFolder(file);
   const isWorkspaceRoot = workspace?.uri.fsPath === folder.fsPath;

@@ -16,7 +16,7 @@ export async function notify(text: string, { button, isWarning = false }: { butt
 }
 
 /** Tells the user that a command needs an open manifest, and offers the sample. */
-export async function askForManifest(): Promise<void> {
+export async function promptToOpenManifest(): Promise<void> {
   if (await notify("Open a manifest first.", { button: "Open Sample" })) await vscode.commands.executeCommand("fieldOwnership.openSample");
 }
 
@@ -24,7 +24,7 @@ export async function askForManifest(): Promise<void> {
  * A trace channel that logs only message names. A workspace setting could otherwise make the language client log whole messages,
  * including Secret values.
  */
-export function createNameOnlyTrace(log: vscode.LogOutputChannel): vscode.LogOutputChannel {
+export function createRedactedTraceChannel(log: vscode.LogOutputChannel): vscode.LogOutputChannel {
   return { ...log, trace: (message) => log.trace(message.split(/[\n{]/, 1)[0] ?? "") };
 }
 

@@ -1,12 +1,17 @@
 /** Saves a choice in `.field-ownership.yaml`. */
 import * as vscode from "vscode";
-import type { FileChoice } from "../shared/messages.ts";
+import type { StatusMenuChoice } from "../shared/messages.ts";
 import { toRange } from "./documents.ts";
 import { notify } from "./plainText.ts";
-import type { Server } from "./server.ts";
+import type { LanguageServerProxy } from "./server.ts";
 
 /** Edits the project config, opens it in an editor beside the manifest, and saves it, since only the saved file takes effect. */
-export async function saveInProjectConfig(server: Server, configFile: vscode.Uri, pattern: string, choice: FileChoice): Promise<void> {
+export async function saveInProjectConfig(
+  server: LanguageServerProxy,
+  configFile: vscode.Uri,
+  pattern: string,
+  choice: StatusMenuChoice,
+): Promise<void> {
   // Check the disk first: VS Code caches a deleted file for a while, and its old text must not be restored.
   const existingDocument = await vscode.workspace.fs
     .stat(configFile)

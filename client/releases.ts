@@ -1,16 +1,16 @@
 /** Chooses the Helm release of a chart or a values file, and saves it in `.field-ownership.yaml`. */
 import path from "node:path";
 import * as vscode from "vscode";
-import { type ClusterHelmRelease, connectCommand, type DocumentPositionParams, type FileChoice } from "../shared/messages.ts";
+import { type ClusterHelmRelease, connectCommand, type DocumentPositionParams, type StatusMenuChoice } from "../shared/messages.ts";
 import { listEnclosingFolders, readTextIfExists } from "./documents.ts";
 import { escapeUiText } from "./plainText.ts";
 import { saveInProjectConfig } from "./projectConfig.ts";
 import { pickAndRun, type QuickPickRow } from "./quickPick.ts";
-import type { Server } from "./server.ts";
+import type { LanguageServerProxy } from "./server.ts";
 
-export interface ReleaseSetup {
+export interface HelmReleasePicker {
   /** If the cluster has exactly one release of the chart, saves it in the project config. Returns whether it did. */
-  adoptOnlyRelease(): Promise<boolean>;
+  saveReleaseIfUnique(): Promise<boolean>;
   chooseRelease(): Promise<void>;
 }
 
@@ -19,18 +19,18 @@ interface LocalChart {
   readonly name: string;
 }
 
-type ReleaseChoice = Extract<FileChoice, { readonly release: string }>;
+type ReleaseChoice = Extract<StatusMenuChoice, { readonly release: string }>;
 
 const maxValuesFiles = 200;
 const releasePromptTitle = "Which Helm release is this?";
 
 /** Prepares the release picker. Returns undefined unless the file is in a chart or is a values file. */
-export async function prepareReleaseSetup(
-  server: Server,
+export async function createHelmReleasePicker(
+  server: LanguageServerProxy,
   location: DocumentPositionParams,
   projectConfigPath: string | undefined,
   isValuesFile: boolean,
-): Promise<ReleaseSetup | undefined> {
+): Promise<HelmReleasePicker | undefined> {
   const file = vscode.Uri.parse(location.uri);
   const workspace = vscode.workspace.getWorkspaceFolder(file);
   const chart = await findEnclosingChart(file);
@@ -49,9 +49,9 @@ export async function prepareReleaseSetup(
     });
   }
 
-  const completeChoice = async (choice: ReleaseChoice, chartLabel?: string): Promise<void> => {
+  const completeReleaseChoice = async (choice: ReleaseChoice, chartLabel?: string): Promise<void> => {
     if (chart === undefined) {
-      const source = await askForChart(chartLabel);
+      const source = await askForChartSource(chartLabel);
       return source && saveInProjectConfig(server, configUri, relativeToConfig(file), { ...choice, ...source });
     }
     if (isValuesOverride) return saveLocalChartRelease(chart, choice, file);
@@ -74,7 +74,7 @@ export async function prepareReleaseSetup(
       value: chart?.name ?? "",
       validateInput: (name) => (/^[a-z0-9][a-z0-9.-]{0,52}$/.test(name) ? undefined : "Use lowercase letters, digits, dots and dashes"),
     });
-    if (release !== undefined) await completeChoice({ release });
+    if (release !== undefined) await completeReleaseChoice({ release });
   }
 
   async function listReleases(): Promise<Record<"all" | "chartReleases", readonly ClusterHelmRelease[]>> {
@@ -90,7 +90,7 @@ export async function prepareReleaseSetup(
       ({ name, namespace, chart: label }): QuickPickRow => ({
         label: escapeUiText(name),
         description: escapeUiText([`namespace ${namespace}`, label ?? []].flat().join(" · ")),
-        run: () => completeChoice({ release: name, namespace }, label),
+        run: () => completeReleaseChoice({ release: name, namespace }, label),
       }),
     );
     const target = await server.getTarget(file);
@@ -107,7 +107,7 @@ export async function prepareReleaseSetup(
 
   return {
     chooseRelease,
-    async adoptOnlyRelease() {
+    async saveReleaseIfUnique() {
       // If the config already names a release, an additional values file is probably meant for another cluster.
       if (chart === undefined || (isValuesOverride && (await readTextIfExists(configUri))?.includes("release:"))) return false;
       const [firstRelease, secondRelease] = (await listReleases()).chartReleases;
@@ -123,7 +123,7 @@ export async function prepareReleaseSetup(
 }
 
 /** Prompts for the chart's source. A release in the cluster records the chart's name and version, but not its repository. */
-async function askForChart(chartLabel: string | undefined): Promise<Pick<ReleaseChoice, "chart" | "version"> | undefined> {
+async function askForChartSource(chartLabel: string | undefined): Promise<Pick<ReleaseChoice, "chart" | "version"> | undefined> {
   const { name = "NAME", version } = parseChartLabel(chartLabel);
   const chart = await vscode.window.showInputBox({
     title: "Where does its chart come from?",

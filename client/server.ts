@@ -36,23 +36,23 @@ import {
   type InitializationOptions,
   type LiveObjectParams,
   type LiveObjectResponse,
-  type LiveObjectsParams,
+  type LiveObjectsStaleParams,
   liveObjectRequest,
-  liveObjectsNotification,
+  liveObjectsStaleNotification,
   type MigrateFilesParams,
   type MigrateFilesResponse,
-  menuRequest,
   migrateFilesRequest,
   migrationRequest,
   openLiveObjectCommand,
-  type RuleEditsParams,
-  type RuleEditsResponse,
+  type ProjectConfigEditsParams,
+  type ProjectConfigEditsResponse,
+  projectConfigEditsRequest,
   readReleaseRequest,
   refreshCommand,
   refreshNotification,
-  ruleEditsRequest,
   type StatusMenu,
   serverNodeFlags,
+  statusMenuRequest,
   type TargetClusterParams,
   type TargetClusterResponse,
   targetClusterRequest,
@@ -60,23 +60,23 @@ import {
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../shared/messages.ts";
-import { type HostNeededParams, hostNeededNotification } from "../shared/protocol/fetch.ts";
-import { type CheckProgress, checkProgressNotification } from "../shared/protocol/units.ts";
-import type { Connections } from "./connections.ts";
+import { type FetchHostNotAllowedParams, fetchHostNotAllowedNotification } from "../shared/protocol/fetch.ts";
+import { checkProgressNotification, type WorkspaceCheckProgress } from "../shared/protocol/units.ts";
+import type { ConnectionStore } from "./connections.ts";
 import { supportedLanguageIds } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
-import { findManifestOfLiveObject, type LiveObjects } from "./liveObjects.ts";
-import { createNameOnlyTrace } from "./plainText.ts";
-import { showStatus } from "./statusBar.ts";
-import { watchServer } from "./watchServer.ts";
+import { findManifestOfLiveObject, type LiveObjectViewer } from "./liveObjects.ts";
+import { createRedactedTraceChannel } from "./plainText.ts";
+import { registerStatusBarItem } from "./statusBar.ts";
+import { createServerHangMonitor } from "./watchServer.ts";
 
-export interface Server extends vscode.Disposable, Pick<FeatureHost, "request"> {
+export interface LanguageServerProxy extends vscode.Disposable, Pick<FeatureHost, "request"> {
   /** The cluster that a document is compared with. */
   getTarget(uri: vscode.Uri): Promise<TargetClusterResponse>;
   /** Returns the status item's menu; null if the server doesn't handle the document. */
-  getMenu(params: DocumentPositionParams): Promise<StatusMenu | null>;
+  getStatusMenu(params: DocumentPositionParams): Promise<StatusMenu | null>;
   /** Returns the edits that save an applier choice in `.field-ownership.yaml`. */
-  getProjectConfigEdits(params: RuleEditsParams): Promise<RuleEditsResponse>;
+  getProjectConfigEdits(params: ProjectConfigEditsParams): Promise<ProjectConfigEditsResponse>;
   /** Reloads cached live objects, schemas and files. */
   refresh(): void;
   getLiveObject(params: LiveObjectParams): Promise<LiveObjectResponse>;
@@ -99,15 +99,15 @@ export interface Server extends vscode.Disposable, Pick<FeatureHost, "request"> 
 
 export interface ServerOptions {
   /** The path of the language server's bundled script. */
-  readonly module: string;
+  readonly serverModulePath: string;
   /** The folder with a page for each rule. */
   readonly ruleDocs: vscode.Uri;
   readonly log: vscode.LogOutputChannel;
   readonly onHostNeeded: (host: string) => void;
-  readonly connections: Connections;
-  readonly liveObjects: LiveObjects;
-  readonly onAnswersChanged: () => void;
-  readonly onCheckProgress: (progress: CheckProgress) => void;
+  readonly connections: ConnectionStore;
+  readonly liveObjects: LiveObjectViewer;
+  readonly onServerResultsChanged: () => void;
+  readonly onCheckProgress: (progress: WorkspaceCheckProgress) => void;
   /** Returns the source files of the visible previews. The server tracks their live objects as it does for visible files. */
   readonly listPreviewedFiles: () => readonly vscode.Uri[];
 }
@@ -116,24 +116,24 @@ const settingsSection = "fieldOwnership";
 
 /** Starts the language server, and stops it when disposed. */
 export function startServer({
-  module,
+  serverModulePath,
   ruleDocs,
   log,
   connections,
   liveObjects,
-  onAnswersChanged,
+  onServerResultsChanged,
   onHostNeeded,
   onCheckProgress,
   listPreviewedFiles,
-}: ServerOptions): Server {
-  const serverWatch = watchServer(log);
+}: ServerOptions): LanguageServerProxy {
+  const serverWatch = createServerHangMonitor(log);
   const listClusterIdentities = (): readonly string[] => connections.list().map(({ identity }) => identity);
   // Evaluated on every start, since the state may have changed before a crashed server restarts.
   const initializationOptions = (): InitializationOptions => ({
     trusted: vscode.workspace.isTrusted,
     connected: listClusterIdentities(),
     contexts: connections.getContextOverrides(),
-    settings: annotateClusterChoice(vscode.workspace.getConfiguration(settingsSection), undefined),
+    settings: markWorkspaceClusterOverride(vscode.workspace.getConfiguration(settingsSection), undefined),
     ruleDocs: ruleDocs.toString(),
     leftAlone: serverWatch.listSkippedUris(),
   });
@@ -141,15 +141,19 @@ export function startServer({
     "fieldOwnership",
     "Field Ownership",
     {
-      run: { module, transport: TransportKind.ipc, options: { execArgv: [...serverNodeFlags], env: getServerEnvironment(module) } },
+      run: {
+        module: serverModulePath,
+        transport: TransportKind.ipc,
+        options: { execArgv: [...serverNodeFlags], env: getServerEnvironment(serverModulePath) },
+      },
       // Used when debugging the extension; .vscode/launch.json attaches to this port.
-      debug: { module, transport: TransportKind.ipc, options: { execArgv: [...serverNodeFlags, "--inspect=6009"] } },
+      debug: { module: serverModulePath, transport: TransportKind.ipc, options: { execArgv: [...serverNodeFlags, "--inspect=6009"] } },
     },
     {
       documentSelector: supportedLanguageIds.flatMap((language) => ["file", "untitled"].map((scheme) => ({ language, scheme }))),
       initializationOptions,
       outputChannel: log,
-      traceOutputChannel: createNameOnlyTrace(log),
+      traceOutputChannel: createRedactedTraceChannel(log),
       revealOutputChannelOn: RevealOutputChannelOn.Never,
       synchronize: { configurationSection: settingsSection },
       middleware: {
@@ -163,7 +167,7 @@ export function startServer({
             return sections.map((settings: unknown, index) => {
               const item = items[index];
               const scope = item?.scopeUri === undefined ? undefined : client.protocol2CodeConverter.asUri(item.scopeUri);
-              return item?.section === settingsSection ? annotateClusterChoice(settings, scope) : settings;
+              return item?.section === settingsSection ? markWorkspaceClusterOverride(settings, scope) : settings;
             });
           },
         },
@@ -181,15 +185,15 @@ export function startServer({
     sendNotification(visibleDocumentsNotification, { uris: [...new Set(uris)] } satisfies VisibleDocumentsParams);
   };
   const subscriptions = vscode.Disposable.from(
-    showStatus(client),
+    registerStatusBarItem(client),
     serverWatch.start(client),
     client.onNotification(checkProgressNotification, onCheckProgress),
     vscode.window.tabGroups.onDidChangeTabs(() => {
       if (client.isRunning() && listPreviewedFiles().length > 0) sendVisibleFiles();
     }),
-    client.onNotification(hostNeededNotification, ({ host }: HostNeededParams) => onHostNeeded(host)),
-    client.onNotification(liveObjectsNotification, ({ uris }: LiveObjectsParams) => {
-      onAnswersChanged();
+    client.onNotification(fetchHostNotAllowedNotification, ({ host }: FetchHostNotAllowedParams) => onHostNeeded(host)),
+    client.onNotification(liveObjectsStaleNotification, ({ uris }: LiveObjectsStaleParams) => {
+      onServerResultsChanged();
       return liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri)));
     }),
     connections.onChange(() =>
@@ -205,7 +209,7 @@ export function startServer({
     client.onDidChangeState(({ newState }) => {
       if (newState !== State.Running) return;
       sendVisibleFiles();
-      onAnswersChanged();
+      onServerResultsChanged();
     }),
   );
   client.start().catch((error: unknown) => log.error("The language server did not start.", String(error)));
@@ -216,8 +220,8 @@ export function startServer({
       const params: TargetClusterParams = { uri: client.code2ProtocolConverter.asUri(uri) };
       return client.sendRequest(targetClusterRequest, params);
     },
-    getMenu: (params) => client.sendRequest(menuRequest, params),
-    getProjectConfigEdits: (params) => client.sendRequest(ruleEditsRequest, params),
+    getStatusMenu: (params) => client.sendRequest(statusMenuRequest, params),
+    getProjectConfigEdits: (params) => client.sendRequest(projectConfigEditsRequest, params),
     refresh: () => sendNotification(refreshNotification),
     getLiveObject: (params) => client.sendRequest(liveObjectRequest, params),
     previewMigration: (params) => client.sendRequest(migrationRequest, params),
@@ -239,7 +243,7 @@ export function startServer({
  * Adds `cluster.chosenByWorkspace` to the settings: which of kubeconfig and context the workspace overrides, since that needs separate
  * consent.
  */
-function annotateClusterChoice(settings: unknown, scope: vscode.Uri | undefined): unknown {
+function markWorkspaceClusterOverride(settings: unknown, scope: vscode.Uri | undefined): unknown {
   if (typeof settings !== "object" || settings === null) return settings;
   const configuration = vscode.workspace.getConfiguration(settingsSection, scope);
   const chosenByWorkspace = (["kubeconfig", "context"] as const).find((name) => {

@@ -1,15 +1,21 @@
 /** Shows the server's status for the active document in the status bar, or hides the item if there is none. A click opens its menu. */
 import * as vscode from "vscode";
 import type { LanguageClient } from "vscode-languageclient/node";
-import { menuCommand, type Status, type StatusIcon, type StatusParams, statusNotification } from "../shared/messages.ts";
+import {
+  type StatusBarParams,
+  type StatusBarState,
+  type StatusIcon,
+  showStatusMenuCommand,
+  statusNotification,
+} from "../shared/messages.ts";
 import { escapeUiText } from "./plainText.ts";
 
-export function showStatus(client: LanguageClient): vscode.Disposable {
+export function registerStatusBarItem(client: LanguageClient): vscode.Disposable {
   const item = vscode.window.createStatusBarItem("fieldOwnership.status", vscode.StatusBarAlignment.Right, 100);
   item.name = "Field Ownership";
-  item.command = menuCommand;
+  item.command = showStatusMenuCommand;
 
-  const statusByUri = new Map<string, Status>();
+  const statusByUri = new Map<string, StatusBarState>();
   const updateStatusItem = (): void => {
     const uri = vscode.window.activeTextEditor?.document.uri;
     const status = uri && statusByUri.get(uri.toString());
@@ -20,7 +26,7 @@ export function showStatus(client: LanguageClient): vscode.Disposable {
     if (status) renderStatus(item, status);
     else item.hide();
   };
-  const onStatusNotification = ({ uri, status }: StatusParams): void => {
+  const onStatusNotification = ({ uri, status }: StatusBarParams): void => {
     const key = client.protocol2CodeConverter.asUri(uri).toString();
     if (status) statusByUri.set(key, status);
     else statusByUri.delete(key);
@@ -34,7 +40,7 @@ export function showStatus(client: LanguageClient): vscode.Disposable {
   );
 }
 
-function renderStatus(item: vscode.StatusBarItem, { icon, text, tooltip }: Status): void {
+function renderStatus(item: vscode.StatusBarItem, { icon, text, tooltip }: StatusBarState): void {
   item.text = `$(${codiconByStatus[icon]}) ${escapeUiText(text)}`;
   item.tooltip = tooltip;
   item.accessibilityInformation = { label: escapeUiText(`Field Ownership: ${text.replace(" · ", ", ")}. ${tooltip}`), role: "button" };

@@ -4,7 +4,7 @@ import { type LanguageClient, type Middleware, State } from "vscode-languageclie
 import { livenessRequest } from "../shared/messages.ts";
 import { createWatchdog, terminateProcess } from "./watchdog.ts";
 
-export interface ServerWatch {
+export interface ServerHangMonitor {
   /** Observes every message that the client sends. */
   readonly middleware: Pick<Middleware, "sendRequest" | "sendNotification">;
   /** Returns the URIs of the documents that made the server hang. They are skipped until they are edited. */
@@ -12,7 +12,7 @@ export interface ServerWatch {
   start(client: LanguageClient): vscode.Disposable;
 }
 
-export function watchServer(log: vscode.LogOutputChannel): ServerWatch {
+export function createServerHangMonitor(log: vscode.LogOutputChannel): ServerHangMonitor {
   const skippedUris = new Set<string>();
   let client: LanguageClient | undefined;
   const watchdog = createWatchdog({

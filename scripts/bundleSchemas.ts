@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { parseJson } from "../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../shared/fieldpath/value.ts";
-import { type EncodedAtom, encodeAtom, type SchemaBundle } from "../shared/schema/bundleFormat.ts";
+import { type EncodedTypeDefinition, encodeAtom, type SchemaBundle } from "../shared/schema/bundleFormat.ts";
 import { schemaFromOpenApi, toKindKey } from "../shared/schema/fromOpenApi.ts";
 import type { Atom } from "../shared/schema/model.ts";
 
@@ -34,7 +34,7 @@ export function bundleSchemas(): string {
 
 function encode(atoms: ReadonlyMap<string, Atom>, typeOfKind: ReadonlyMap<string, string>, resources: ValueMap): string {
   const names: string[] = [];
-  const types: EncodedAtom[] = [];
+  const types: EncodedTypeDefinition[] = [];
   const indexOf = (name: string): number => {
     const known = names.indexOf(name);
     if (known >= 0) return known;

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { diff, stripVTControlCharacters, styleText } from "node:util";
-import { run } from "../server/cli/run.ts";
+import { runCommandLine } from "../server/cli/run.ts";
 import { toWorkspaceOptions } from "../server/cli/workspaceOptions.ts";
 import type { LocatedFix, Session } from "../server/model/session.ts";
 import { openSession } from "../server/service/factory.ts";
@@ -25,16 +25,16 @@ const print = (text: string): void => console.log(colored ? text : stripVTContro
 const texts = new Map<string, string>();
 for (const file of files) texts.set(file, await readFile(path.join(root, file), "utf8"));
 const session = open(texts);
-for (const file of files) await session.settled(file);
+for (const file of files) await session.waitForLiveReads(file);
 
 heading("1. Who sets what", "in VS Code you see it when you point at a field");
 for (const { file, text } of hovered) await showHover(file, text);
 
 heading("2. Will the apply work?", "$ kubectl ownership check -f examples/shop --live examples/live");
-await run(["check", "-f", "examples/shop", "--live", "examples/live", `--color=${colored ? "always" : "never"}`], {
+await runCommandLine(["check", "-f", "examples/shop", "--live", "examples/live", `--color=${colored ? "always" : "never"}`], {
   cwd: root,
   variables: process.env,
-  terminal: colored,
+  isStdoutTerminal: colored,
   stdout: (text) => process.stdout.write(text),
   stderr: (text) => process.stdout.write(paint("dim", text)),
   stdin: async () => new Uint8Array(),
@@ -69,7 +69,7 @@ function open(contents: ReadonlyMap<string, string>): Session {
         live: "examples/live",
         recursive: false,
         context: undefined,
-        useFileContext: false,
+        allowsProjectConfigContext: false,
         namespace: undefined,
         kubeconfig: undefined,
         fieldManager: undefined,
@@ -144,7 +144,7 @@ async function errorsOf(contents: ReadonlyMap<string, string>): Promise<readonly
   const again = open(contents);
   const errors: string[] = [];
   for (const file of contents.keys()) {
-    await again.settled(file);
+    await again.waitForLiveReads(file);
     const findings = await again.getDiagnostics(file);
     errors.push(...findings.filter(({ severity }) => severity === "error").map(({ message }) => message));
   }

@@ -14,12 +14,12 @@ export function getServerEnvironment(bundlePath: string): Readonly<Record<string
 
 /** Server to client: what the status bar shows for a document; sent when it changes. */
 export const statusNotification = "fieldOwnership/status";
-export interface StatusParams {
+export interface StatusBarParams {
   readonly uri: string;
   /** Absent if the status bar has nothing to show for this document. */
-  readonly status?: Status;
+  readonly status?: StatusBarState;
 }
-export interface Status {
+export interface StatusBarState {
   readonly icon: StatusIcon;
   /** The status bar text, such as "4 apply conflicts · prod-eu". */
   readonly text: string;
@@ -32,7 +32,7 @@ export interface Status {
 export type StatusIcon = "fails" | "changes" | "unchanged" | "question" | "notConnected" | "unreachable" | "information";
 
 /** Client to server: get the content of the status bar item's menu for a document. The cursor position selects the object. */
-export const menuRequest = "fieldOwnership/menu";
+export const statusMenuRequest = "fieldOwnership/menu";
 export interface StatusMenu {
   /** The menu row that needs the user's input. */
   readonly opensAt?: "appliedBy" | "comparedWith" | "overlay" | "release";
@@ -112,20 +112,22 @@ export interface TextPosition {
 }
 
 /** A choice that the user made in a file's menu. */
-export type FileChoice =
+export type StatusMenuChoice =
   | Pick<ApplierChoice, "manager" | "applyWith">
   | { readonly namespace: string }
   | { readonly overlay: string }
   | { readonly release: string; readonly namespace?: string; readonly values?: string; readonly chart?: string; readonly version?: string };
 
 /** Client to server: compute the edits that save a choice in `.field-ownership.yaml`. Returns null if the file is invalid. */
-export const ruleEditsRequest = "fieldOwnership/ruleEdits";
-export interface RuleEditsParams {
+export const projectConfigEditsRequest = "fieldOwnership/ruleEdits";
+export interface ProjectConfigEditsParams {
   readonly text: string;
   readonly path: string;
-  readonly chosen: FileChoice;
+  readonly chosen: StatusMenuChoice;
 }
-export type RuleEditsResponse = readonly { readonly start: TextPosition; readonly end: TextPosition; readonly newText: string }[] | null;
+export type ProjectConfigEditsResponse =
+  | readonly { readonly start: TextPosition; readonly end: TextPosition; readonly newText: string }[]
+  | null;
 
 /** Client to server: the user's local context overrides, keyed by the context that each replaces ("" for the current one). */
 export const chosenContextsNotification = "fieldOwnership/chosenContexts";
@@ -214,7 +216,7 @@ export interface DryRunResponse {
 /** The command that sends a server-side dry run. It is used by the CodeLens above an object and by a link in hovers. */
 export const dryRunCommand = "fieldOwnership.verify";
 /** The command that opens the menu, from the status bar item or an object's CodeLens. Takes DocumentPositionParams. */
-export const menuCommand = "fieldOwnership.showMenu";
+export const showStatusMenuCommand = "fieldOwnership.showMenu";
 
 /** The command that shows the live object with its field owners. Takes DocumentPositionParams, or defaults to the cursor. */
 export const openLiveObjectCommand = "fieldOwnership.openLiveObject";
@@ -239,8 +241,8 @@ export type LiveObjectResponse =
       /** The lines that the editor folds when it opens the document. */
       readonly folded: readonly number[];
     }
-  | NoLiveObject;
-export interface NoLiveObject {
+  | LiveObjectUnavailable;
+export interface LiveObjectUnavailable {
   /** One sentence on why there is no live object and what to do. */
   readonly problem: string;
   /** The action to offer as a button. */
@@ -261,7 +263,7 @@ export type BeforeAfterPreview =
       /** The predicted object, preceded by a summary of the changes. */
       readonly after: string;
     }
-  | NoLiveObject;
+  | LiveObjectUnavailable;
 
 /** Client to server: predict the migration of all objects in these saved files. Reads their live objects. */
 export const migrateFilesRequest = "fieldOwnership/moveFiles";
@@ -277,12 +279,12 @@ export type MigrateFilesResponse =
       /** The overall result, such as "The migration to server-side apply will remove fields from 3 of 12 objects". */
       readonly summary: string;
       /** The objects that change, with the file that each is from. */
-      readonly states: readonly (Exclude<BeforeAfterPreview, NoLiveObject> & { readonly file: string })[];
+      readonly states: readonly (Exclude<BeforeAfterPreview, LiveObjectUnavailable> & { readonly file: string })[];
       readonly hasCommands: boolean;
       /** The commands in order, with explanatory comments. Present only if requested. */
       readonly script?: string;
     }
-  | NoLiveObject;
+  | LiveObjectUnavailable;
 
 /** Client to server: list the Helm releases in a document's cluster. Empty if the user has not connected to it. */
 export const helmReleasesRequest = "fieldOwnership/helmReleases";
@@ -311,8 +313,8 @@ export interface ExplainWriteParams extends DocumentPositionParams {
   readonly force: boolean;
 }
 /** Server to client: the live objects previously sent for these documents may be out of date. */
-export const liveObjectsNotification = "fieldOwnership/liveObjects";
-export interface LiveObjectsParams {
+export const liveObjectsStaleNotification = "fieldOwnership/liveObjects";
+export interface LiveObjectsStaleParams {
   readonly uris: readonly string[];
 }
 
@@ -328,8 +330,8 @@ export interface ApplyFixParams extends DocumentPositionParams {
 }
 
 /** The command that copies a fix's command line to the clipboard. Takes CopyParams. */
-export const copyCommand = "fieldOwnership.copyText";
-export interface CopyParams {
+export const copyToClipboardCommand = "fieldOwnership.copyText";
+export interface CopyToClipboardParams {
   readonly text: string;
 }
 

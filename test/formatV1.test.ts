@@ -26,7 +26,7 @@ test("a remembered connection is still connected", () => {
     { context: atHome(contexts.get("prod")), cluster: atHome(clusters.get("prod")), user: atHome(users.get("me")) },
     {},
   );
-  const consent = createConsent({ connected: [remembered], mode: "ask", folders: [], onQuery: () => undefined });
+  const consent = createConsent({ connected: [remembered], mode: "ask", folders: [], onTargetQueried: () => undefined });
   const described = {
     ...terms,
     context: "prod",
@@ -36,5 +36,5 @@ test("a remembered connection is still connected", () => {
     namespaceFrom: "default",
     contexts: 1,
   } as const;
-  expect(consent.describe({ kubeconfig: undefined, context: undefined, namespace: undefined }, described).allowed).toBe(true);
+  expect(consent.describeConnection({ kubeconfig: undefined, context: undefined, namespace: undefined }, described).allowed).toBe(true);
 });

@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 import { countColumns, sanitizeLine } from "../server/cli/printable.ts";
 import { escapeMarkdown, formatCode } from "../server/features/markdown.ts";
 import { findUnparsableValues } from "../shared/apply/goValues.ts";
-import { findNearestName } from "../shared/ownership/nearestName.ts";
+import { findMostSimilarName } from "../shared/ownership/nearestName.ts";
 import { maskSecret } from "../shared/ownership/secrets.ts";
 import { findBundledType } from "../shared/schema/bundled.ts";
 import type { SchemaType } from "../shared/schema/model.ts";
@@ -26,7 +26,7 @@ const others: Readonly<Record<string, Reader>> = {
   printable: sanitizeLine,
   code: formatCode,
   escaped: escapeMarkdown,
-  nearestName: (text) => findNearestName(text, [text.slice(1), "replicas"]),
+  nearestName: (text) => findMostSimilarName(text, [text.slice(1), "replicas"]),
   "unreadableValues of a quantity": (text) => findUnparsableValues(text, quantity),
   "maskSecret of a value": (text) =>
     maskSecret(

@@ -3,7 +3,7 @@
  * line.
  */
 import * as vscode from "vscode";
-import { type ErrorSource, type ExplainedError, explainErrorRequest } from "../../shared/protocol/explain.ts";
+import { type ApplyErrorSourceLocation, type ExplainedError, explainErrorRequest } from "../../shared/protocol/explain.ts";
 import { revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify } from "../plainText.ts";
@@ -11,7 +11,7 @@ import { findWorkspaceFiles } from "../units/checkWorkspace.ts";
 
 interface ErrorRow extends vscode.QuickPickItem {
   readonly error: ExplainedError;
-  readonly source?: ErrorSource;
+  readonly source?: ApplyErrorSourceLocation;
 }
 
 export function registerExplainError(host: FeatureHost): vscode.Disposable {
@@ -34,7 +34,7 @@ export function registerExplainError(host: FeatureHost): vscode.Disposable {
     const answer =
       selectionAnswer && "errors" in selectionAnswer ? selectionAnswer : await requestExplanation(await vscode.env.clipboard.readText());
     if ("problem" in answer) return void notify(`${answer.problem}. Select or copy it, then run this command again.`);
-    const rows = answer.errors.flatMap(toRows);
+    const rows = answer.errors.flatMap(toErrorRows);
     const options = { title: "Why the apply failed", placeHolder: "Choose an error to go to its line", matchOnDetail: true };
     const pickedRow =
       rows.length === 1 && rows[0]?.source?.isCertain !== false ? rows[0] : await vscode.window.showQuickPick(rows, options);
@@ -49,7 +49,7 @@ export function registerExplainError(host: FeatureHost): vscode.Disposable {
  * Builds one quick pick row per source location of an error. The field path and the manager name can both be long, so they go on separate
  * lines.
  */
-function toRows(error: ExplainedError): readonly ErrorRow[] {
+function toErrorRows(error: ExplainedError): readonly ErrorRow[] {
   const { path, manager, summary, advice, sources } = error;
   const row = {
     error,

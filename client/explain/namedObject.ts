@@ -1,26 +1,27 @@
 /** Two commands: "Open Live Object" by kind and name, and "Extract Manager's Fields" from an open live object. */
 import * as vscode from "vscode";
 import { connectCommand } from "../../shared/messages.ts";
-import { namedObjectRequest } from "../../shared/protocol/explain.ts";
+import { liveObjectByNameRequest } from "../../shared/protocol/explain.ts";
 import type { FeatureHost } from "../feature.ts";
-import { type LiveObjects, openByNameCommand } from "../liveObjects.ts";
+import { type LiveObjectViewer, openByNameCommand } from "../liveObjects.ts";
 import { escapeUiText, notify } from "../plainText.ts";
 
-const referencePattern = /^([\w.-]+)[/ ]([^\s/]+)(?: (?:-n|--namespace)[ =]([\w-]+))?$/;
+const objectReferencePattern = /^([\w.-]+)[/ ]([^\s/]+)(?: (?:-n|--namespace)[ =]([\w-]+))?$/;
 
-export function registerNamedObjectCommands(host: FeatureHost, liveObjects: LiveObjects): vscode.Disposable {
-  async function openByName(): Promise<void> {
+export function registerLiveObjectCommands(host: FeatureHost, liveObjects: LiveObjectViewer): vscode.Disposable {
+  async function openLiveObjectByName(): Promise<void> {
     const reference = await vscode.window.showInputBox({
       title: "Open Live Object",
       prompt: "Kind and name, as for kubectl get",
       placeHolder: "deployment/web -n shop",
-      validateInput: (text) => (referencePattern.test(text.trim()) ? undefined : "Enter TYPE/NAME, optionally followed by -n NAMESPACE"),
+      validateInput: (text) =>
+        objectReferencePattern.test(text.trim()) ? undefined : "Enter TYPE/NAME, optionally followed by -n NAMESPACE",
     });
-    const [match, type = "", name = "", namespace] = referencePattern.exec(reference?.trim() ?? "") ?? [];
+    const [match, type = "", name = "", namespace] = objectReferencePattern.exec(reference?.trim() ?? "") ?? [];
     if (match === undefined) return;
     const uri = vscode.Uri.from({ scheme: "field-ownership-object", path: `/${type}/${namespace ?? "-"}/${name}` }).toString();
     const location = { uri, position: { line: 0, character: 0 } };
-    const requestObject = () => host.request(namedObjectRequest, { uri, type, name, namespace });
+    const requestObject = () => host.request(liveObjectByNameRequest, { uri, type, name, namespace });
     let answer = await requestObject();
     if ("problem" in answer && answer.next === "connect") {
       await vscode.commands.executeCommand(connectCommand, location);
@@ -45,7 +46,7 @@ export function registerNamedObjectCommands(host: FeatureHost, liveObjects: Live
   }
 
   return vscode.Disposable.from(
-    vscode.commands.registerCommand(openByNameCommand, openByName),
+    vscode.commands.registerCommand(openByNameCommand, openLiveObjectByName),
     vscode.commands.registerCommand("fieldOwnership.extractFields", extractManagerFields),
   );
 }

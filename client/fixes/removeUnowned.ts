@@ -4,21 +4,21 @@
  */
 import * as vscode from "vscode";
 import {
-  removeUnownedCommand,
+  removeUnownedFieldsCommand,
   type UnownedFieldsPreview,
   type UnownedFieldsScope,
   unownedFieldsRequest,
 } from "../../shared/protocol/fixes.ts";
 import type { FeatureHost } from "../feature.ts";
-import { askForManifest, escapeUiText, notify } from "../plainText.ts";
+import { escapeUiText, notify, promptToOpenManifest } from "../plainText.ts";
 import { createFixPreviews, type FixPreview } from "./fixPreview.ts";
-import { buildFieldItems, type FieldItem } from "./unownedTree.ts";
+import { buildFieldItems, type UnownedFieldItem } from "./unownedTree.ts";
 
 const viewId = "fieldOwnership.unownedFields";
 /** package.json shows the view while this context key is set. */
 const contextKey = "fieldOwnership.choosesFields";
 
-interface FieldSelection {
+interface FieldRemovalSelection {
   readonly scope: UnownedFieldsScope;
   readonly checkedFieldIds: Set<string>;
   readonly preview: FixPreview;
@@ -27,9 +27,9 @@ interface FieldSelection {
 export function registerFixCommands(host: FeatureHost): vscode.Disposable {
   const previews = createFixPreviews();
   const treeChangeEmitter = new vscode.EventEmitter<void>();
-  let items: readonly FieldItem[] = [];
-  let selection: FieldSelection | undefined;
-  const view = vscode.window.createTreeView<FieldItem>(viewId, {
+  let items: readonly UnownedFieldItem[] = [];
+  let selection: FieldRemovalSelection | undefined;
+  const view = vscode.window.createTreeView<UnownedFieldItem>(viewId, {
     manageCheckboxStateManually: true,
     treeDataProvider: {
       onDidChangeTreeData: treeChangeEmitter.event,
@@ -44,13 +44,13 @@ export function registerFixCommands(host: FeatureHost): vscode.Disposable {
     treeChangeEmitter.fire();
   }
 
-  async function startSelection(scope: UnownedFieldsScope | undefined): Promise<void> {
-    if (scope === undefined) return void askForManifest();
+  async function startFieldSelection(scope: UnownedFieldsScope | undefined): Promise<void> {
+    if (scope === undefined) return void promptToOpenManifest();
     const progressOptions = { location: vscode.ProgressLocation.Window, title: "Reading field owners" };
     const answer = await vscode.window.withProgress(progressOptions, () => host.request(unownedFieldsRequest, scope));
     if ("problem" in answer) return void notify(`${answer.problem}.`);
     await selection?.preview.close();
-    const preview = await previews.open(answer, endSelection);
+    const preview = await previews.open(answer, endFieldSelection);
     if (preview === undefined) return;
     selection = { scope, preview, checkedFieldIds: new Set(answer.fields.flatMap(({ id, state }) => (state === "ticked" ? [id] : []))) };
     showFields(answer);
@@ -58,14 +58,14 @@ export function registerFixCommands(host: FeatureHost): vscode.Disposable {
     await vscode.commands.executeCommand(`${viewId}.focus`);
   }
 
-  function endSelection(): void {
+  function endFieldSelection(): void {
     selection = undefined;
     // Close the panel: if it stayed open after this view is hidden, VS Code would start a terminal in it.
     if (view.visible) void vscode.commands.executeCommand("workbench.action.closePanel");
     void vscode.commands.executeCommand("setContext", contextKey, false);
   }
 
-  function onCheckboxChange(event: vscode.TreeCheckboxChangeEvent<FieldItem>): void {
+  function onCheckboxChange(event: vscode.TreeCheckboxChangeEvent<UnownedFieldItem>): void {
     if (selection === undefined) return;
     const { scope, checkedFieldIds, preview } = selection;
     for (const [{ fieldIds }, state] of event.items) {
@@ -86,11 +86,11 @@ export function registerFixCommands(host: FeatureHost): vscode.Disposable {
     view,
     view.onDidChangeCheckboxState(onCheckboxChange),
     // An editor's context menu passes the URI of its file.
-    vscode.commands.registerCommand(removeUnownedCommand, (origin?: UnownedFieldsScope | vscode.Uri) => {
+    vscode.commands.registerCommand(removeUnownedFieldsCommand, (origin?: UnownedFieldsScope | vscode.Uri) => {
       const target = origin ?? vscode.window.activeTextEditor?.document.uri;
-      return startSelection(target instanceof vscode.Uri ? { uri: target.toString() } : target);
+      return startFieldSelection(target instanceof vscode.Uri ? { uri: target.toString() } : target);
     }),
-    vscode.commands.registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => startSelection(findObjectAtCursor())),
+    vscode.commands.registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => startFieldSelection(findObjectAtCursor())),
     vscode.commands.registerCommand("fieldOwnership.writeChosenFields", () => selection?.preview.write()),
     // The keybinding has a separate command. If it shared the button's command, the panel would print the shortcut under the button's
     // label.

@@ -6,10 +6,10 @@ import * as vscode from "vscode";
 import type { UnownedFieldRow } from "../../shared/protocol/fixes.ts";
 import { escapeUiText } from "../plainText.ts";
 
-export interface FieldItem extends vscode.TreeItem {
+export interface UnownedFieldItem extends vscode.TreeItem {
   /** The IDs of the fields that this item's checkbox toggles. */
   readonly fieldIds: readonly string[];
-  readonly children: readonly FieldItem[];
+  readonly children: readonly UnownedFieldItem[];
 }
 
 const collapsedGroups = [
@@ -17,16 +17,16 @@ const collapsedGroups = [
   { cause: "default", label: "Defaults that the server fills in again" },
 ] as const;
 
-export function buildFieldItems(fields: readonly UnownedFieldRow[]): readonly FieldItem[] {
+export function buildFieldItems(fields: readonly UnownedFieldRow[]): readonly UnownedFieldItem[] {
   const hasSeveralObjects = new Set(fields.map(({ object }) => object)).size > 1;
-  const toItem = (field: UnownedFieldRow): FieldItem => {
+  const toItem = (field: UnownedFieldRow): UnownedFieldItem => {
     const description = escapeUiText([hasSeveralObjects ? field.object : "", field.reason].filter(Boolean).join(" · "));
     const label = escapeUiText(field.name);
     const checkboxOrLock =
       field.state === "locked" ? { iconPath: new vscode.ThemeIcon("lock") } : { checkboxState: toCheckboxState([field]) };
     return { id: field.id, label, description, tooltip: `${label}\n${description}`, ...checkboxOrLock, fieldIds: [field.id], children: [] };
   };
-  const groupItems = collapsedGroups.flatMap(({ cause, label }): readonly FieldItem[] => {
+  const groupItems = collapsedGroups.flatMap(({ cause, label }): readonly UnownedFieldItem[] => {
     const groupFields = fields.filter((field) => field.cause === cause && field.reason === "");
     if (groupFields.length === 0) return [];
     return [

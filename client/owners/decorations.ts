@@ -26,7 +26,7 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
   let isColumnVisible = false;
 
   /** Updates one editor's decorations, and returns whether any of the requested lines has a field manager. */
-  async function decorate(editor: vscode.TextEditor, isCurrent: () => boolean): Promise<boolean> {
+  async function decorateEditor(editor: vscode.TextEditor, isCurrent: () => boolean): Promise<boolean> {
     const { document } = editor;
     const inlineMode = vscode.workspace.getConfiguration("fieldOwnership").get<Settings["owners.inline"]>("owners.inline");
     const cursorLine = editor.selection.active.line;
@@ -41,13 +41,13 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     );
     editor.setDecorations(
       noteDecoration,
-      linesWithNotes.flatMap((line) => toNote(document, line)),
+      linesWithNotes.flatMap((line) => toInlineOwnerNote(document, line)),
     );
     const ownersByLine = new Map(isColumnVisible ? owners.map((lineOwners) => [lineOwners.line, lineOwners]) : []);
     const columnLines = ownersByLine.size === 0 ? [] : Array.from({ length: lastLine - firstLine + 1 }, (_, index) => firstLine + index);
     editor.setDecorations(
       columnDecoration,
-      columnLines.map((line) => toColumnCell(line, ownersByLine.get(line), getColor)),
+      columnLines.map((line) => toOwnerColumnCell(line, ownersByLine.get(line), getColor)),
     );
     const selectedManager = ownersByLine.get(cursorLine)?.others[0];
     const highlightedLines = selectedManager === undefined ? [] : owners.filter(({ others }) => others.includes(selectedManager));
@@ -58,18 +58,18 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     return owners.length > 0;
   }
 
-  async function decorateAll(isCurrent: () => boolean): Promise<boolean> {
+  async function decorateVisibleEditors(isCurrent: () => boolean): Promise<boolean> {
     const editors = host.isServerStarted() ? vscode.window.visibleTextEditors.filter(({ document }) => isSyncedWithServer(document)) : [];
-    return (await Promise.all(editors.map((editor) => decorate(editor, isCurrent)))).includes(true);
+    return (await Promise.all(editors.map((editor) => decorateEditor(editor, isCurrent)))).includes(true);
   }
 
-  async function toggleColumn(): Promise<void> {
+  async function toggleOwnerColumn(): Promise<void> {
     isColumnVisible = !isColumnVisible;
-    const hasOwners = await decorateAll(() => true);
+    const hasOwners = await decorateVisibleEditors(() => true);
     if (isColumnVisible && !hasOwners) void notify("No owners to show yet. They appear once a manifest is compared with its live object.");
   }
 
-  const debouncedUpdate = debounce(debounceMs, async (isCurrent) => void (await decorateAll(isCurrent)), host.logError);
+  const debouncedUpdate = debounce(debounceMs, async (isCurrent) => void (await decorateVisibleEditors(isCurrent)), host.logError);
   const scheduleUpdateFor = (document: vscode.TextDocument): void =>
     isSyncedWithServer(document) ? debouncedUpdate.schedule() : undefined;
   return vscode.Disposable.from(
@@ -77,8 +77,8 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     columnDecoration,
     highlightDecoration,
     debouncedUpdate,
-    vscode.commands.registerCommand("fieldOwnership.toggleOwners", toggleColumn),
-    host.onDidChangeAnswers(debouncedUpdate.schedule),
+    vscode.commands.registerCommand("fieldOwnership.toggleOwners", toggleOwnerColumn),
+    host.onDidChangeServerResults(debouncedUpdate.schedule),
     vscode.window.onDidChangeVisibleTextEditors(debouncedUpdate.schedule),
     vscode.window.onDidChangeTextEditorSelection(({ textEditor }) => scheduleUpdateFor(textEditor.document)),
     vscode.window.onDidChangeTextEditorVisibleRanges(({ textEditor }) => scheduleUpdateFor(textEditor.document)),
@@ -92,13 +92,13 @@ function getLinesAroundViewport({ visibleRanges, document }: vscode.TextEditor):
   return [Math.max(0, firstVisibleLine - marginLines), Math.min(document.lineCount - 1, lastVisibleLine + marginLines)];
 }
 
-function toNote(document: vscode.TextDocument, { line, note }: LineOwners): vscode.DecorationOptions[] {
+function toInlineOwnerNote(document: vscode.TextDocument, { line, note }: LineOwners): vscode.DecorationOptions[] {
   const { end } = document.lineAt(line).range;
   return note === undefined ? [] : [{ range: new vscode.Range(end, end), renderOptions: { after: { contentText: note } } }];
 }
 
 /** Lines without a manager get an empty cell, which keeps the text aligned. */
-function toColumnCell(line: number, owners: LineOwners | undefined, getColor: ManagerColorLookup): vscode.DecorationOptions {
+function toOwnerColumnCell(line: number, owners: LineOwners | undefined, getColor: ManagerColorLookup): vscode.DecorationOptions {
   const otherManager = owners?.others[0];
   const contentText = owners === undefined ? "\u00a0" : `▎${formatManagerNames(owners)}`;
   const before = { contentText, color: getColor(otherManager), fontWeight: otherManager === undefined ? "normal" : "bold" };

@@ -1,26 +1,26 @@
 /** The "Preview Apply" command: opens diff previews and refreshes them when the source or the cluster changes. */
 import * as vscode from "vscode";
-import type { NoLiveObject } from "../../shared/messages.ts";
+import type { LiveObjectUnavailable } from "../../shared/messages.ts";
 import {
   type ApplyPreview,
   type ObjectDiff,
   type PreviewApplyParams,
   type PreviewTarget,
   previewApplyCommand,
-  previewRequest,
+  previewApplyRequest,
 } from "../../shared/protocol/preview.ts";
 import { debounce } from "../debounce.ts";
 import { isSyncedWithServer } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { offerNextStep } from "../liveObjects.ts";
-import { askForManifest } from "../plainText.ts";
+import { promptToOpenManifest } from "../plainText.ts";
 import { type DiffTab, type DiffView, findEditorTabs } from "./diffView.ts";
 
 export interface OpenPreview extends DiffTab {
   readonly target: PreviewTarget;
 }
 
-export interface Previews extends vscode.Disposable {
+export interface ApplyPreviews extends vscode.Disposable {
   /** Returns the previews that are still open in an editor tab. */
   list(): readonly OpenPreview[];
   find(id: string): OpenPreview | undefined;
@@ -31,18 +31,18 @@ export interface Previews extends vscode.Disposable {
 
 const debounceMs = 150;
 
-export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
+export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyPreviews {
   const previewsById = new Map<string, OpenPreview>();
   const shownStateByTarget = new WeakMap<PreviewTarget, string>();
   const changeEmitter = new vscode.EventEmitter<void>();
   const list = (): readonly OpenPreview[] => [...previewsById.values()].filter((preview) => findEditorTabs(preview).length > 0);
 
-  async function fetchPreview(params: PreviewApplyParams): Promise<ApplyPreview | NoLiveObject> {
+  async function fetchPreview(params: PreviewApplyParams): Promise<ApplyPreview | LiveObjectUnavailable> {
     // The language server tracks only open documents, so open the file first. If it was deleted, the server answers that there is nothing
     // to preview.
     const uri = vscode.Uri.parse(params.uri);
     if (uri.scheme === "file") await vscode.workspace.openTextDocument(uri).then(undefined, () => undefined);
-    return host.request(previewRequest, { ...params, uri: uri.toString() });
+    return host.request(previewApplyRequest, { ...params, uri: uri.toString() });
   }
 
   async function showPreview({ title, target, diffs }: ApplyPreview): Promise<void> {
@@ -60,7 +60,7 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
       (candidate) => candidate && isSyncedWithServer(candidate.document),
     );
     const origin = argument ?? editor?.document.uri;
-    if (origin === undefined) return void askForManifest();
+    if (origin === undefined) return void promptToOpenManifest();
     const params = origin instanceof vscode.Uri ? { uri: origin.toString() } : origin;
     const answer = await fetchPreview(params);
     if ("problem" in answer) void offerNextStep(answer, { uri: params.uri, position: { line: 0, character: 0 } });
@@ -74,11 +74,11 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
     const freshDiffs = "problem" in answer ? [] : answer.diffs;
     // Files cannot be added to an open diff editor. Reopening it steals the focus, so do that only when the preview is already focused.
     const hasNewDiffs = freshDiffs.some(({ id }) => !shownDiffIds.includes(id));
-    if (hasNewDiffs && "diffs" in answer && isFocused(preview)) return showPreview(answer);
+    if (hasNewDiffs && "diffs" in answer && isPreviewFocused(preview)) return showPreview(answer);
     const reason = "problem" in answer ? answer.problem : "This object is no longer part of the apply";
     const diffs = preview.diffs
       .map(({ id, title }) => freshDiffs.find((diff) => diff.id === id) ?? { id, title, before: "", after: `# ${reason}\n` })
-      .map((diff) => (hasNewDiffs ? addNotice(diff, "⚠ More objects change now. Click here to show them") : diff));
+      .map((diff) => (hasNewDiffs ? prependNoticeComment(diff, "⚠ More objects change now. Click here to show them") : diff));
     // VS Code loses a click on a lens that is being replaced, so lenses are replaced only when something changed.
     const serializedState = JSON.stringify([
       diffs,
@@ -92,7 +92,7 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
   }
 
   async function refresh(isCurrent: () => boolean = () => true): Promise<void> {
-    for (const preview of list().filter(isVisible)) await refreshPreview(preview, isCurrent);
+    for (const preview of list().filter(isPreviewVisible)) await refreshPreview(preview, isCurrent);
   }
 
   const debouncedRefresh = debounce(debounceMs, refresh, host.logError);
@@ -102,7 +102,7 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
     changeEmitter,
     debouncedRefresh,
     vscode.commands.registerCommand(previewApplyCommand, openPreview),
-    host.onDidChangeAnswers(debouncedRefresh.schedule),
+    host.onDidChangeServerResults(debouncedRefresh.schedule),
     vscode.window.tabGroups.onDidChangeTabs(debouncedRefresh.schedule),
     vscode.window.tabGroups.onDidChangeTabGroups(debouncedRefresh.schedule),
     vscode.workspace.onDidChangeTextDocument(({ document }) => scheduleRefreshFor(document)),
@@ -121,15 +121,15 @@ export function registerPreviews(host: FeatureHost, view: DiffView): Previews {
   };
 }
 
-export function isVisible(preview: OpenPreview): boolean {
+export function isPreviewVisible(preview: OpenPreview): boolean {
   return findEditorTabs(preview).some(({ isActive }) => isActive);
 }
 
-export function isFocused(preview: OpenPreview): boolean {
+export function isPreviewFocused(preview: OpenPreview): boolean {
   return findEditorTabs(preview).some(({ isActive, group }) => isActive && group.isActive);
 }
 
-function addNotice(diff: ObjectDiff, notice: string): ObjectDiff {
+function prependNoticeComment(diff: ObjectDiff, notice: string): ObjectDiff {
   const problems = (diff.problems ?? []).map((problem) => ({ ...problem, line: problem.line + 1 }));
   return { ...diff, after: `# ${notice}\n${diff.after}`, problems };
 }

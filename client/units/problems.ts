@@ -2,12 +2,12 @@
  * Shows the findings of whole apply units in the Problems panel. The language client itself shows diagnostics only for files open in a tab.
  */
 import * as vscode from "vscode";
-import type { UnitProblem } from "../../shared/protocol/units.ts";
+import type { ApplyUnitDiagnostic } from "../../shared/protocol/units.ts";
 import { toRange } from "../documents.ts";
 
 const vscodeSeverityNames = { error: "Error", warning: "Warning", information: "Information", hint: "Hint" } as const;
 
-export function showProblems(collection: vscode.DiagnosticCollection, problems: readonly UnitProblem[]): void {
+export function showProblems(collection: vscode.DiagnosticCollection, problems: readonly ApplyUnitDiagnostic[]): void {
   // One call replaces everything, so the panel does not flicker: an entry without diagnostics clears its file.
   const entries: [vscode.Uri, vscode.Diagnostic[] | undefined][] = [...collection].map(([uri]) => [uri, undefined]);
   for (const { uri, range, message, severity, code, page } of problems) {

@@ -1,12 +1,12 @@
 /** How the nodes of the Field Ownership view look, and what a click on each does. */
 import * as vscode from "vscode";
-import type { TreeNode } from "../../shared/protocol/units.ts";
+import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 import type { ManagerColorLookup } from "../owners/colors.ts";
 import { escapeUiText } from "../plainText.ts";
 
 export const revealNodeCommand = "fieldOwnership.revealNode";
 
-const outcomeIcons: Readonly<Record<NonNullable<TreeNode["outcome"]>, readonly [icon: string, color: string]>> = {
+const outcomeIcons: Readonly<Record<NonNullable<OwnershipTreeNode["outcome"]>, readonly [icon: string, color: string]>> = {
   fail: ["error", "list.errorForeground"],
   delete: ["trash", "list.warningForeground"],
   replace: ["replace", "list.warningForeground"],
@@ -16,7 +16,7 @@ const outcomeIcons: Readonly<Record<NonNullable<TreeNode["outcome"]>, readonly [
   unchanged: ["check", "descriptionForeground"],
 };
 
-export function toTreeItem(node: TreeNode, getColor: ManagerColorLookup): vscode.TreeItem {
+export function toTreeItem(node: OwnershipTreeNode, getColor: ManagerColorLookup): vscode.TreeItem {
   const { id, kind, label, description, tooltip, source, livePath } = node;
   return {
     id,
@@ -32,14 +32,14 @@ export function toTreeItem(node: TreeNode, getColor: ManagerColorLookup): vscode
   };
 }
 
-function chooseIcon({ kind, outcome, label, isOwn, livePath }: TreeNode, getColor: ManagerColorLookup): vscode.ThemeIcon {
+function chooseIcon({ kind, outcome, label, isOwn, livePath }: OwnershipTreeNode, getColor: ManagerColorLookup): vscode.ThemeIcon {
   if (outcome !== undefined) return new vscode.ThemeIcon(outcomeIcons[outcome][0], new vscode.ThemeColor(outcomeIcons[outcome][1]));
   if (kind === "manager") return new vscode.ThemeIcon("circle-filled", getColor(isOwn ? undefined : label));
   if (livePath !== undefined) return new vscode.ThemeIcon("cloud", new vscode.ThemeColor("disabledForeground"));
   return new vscode.ThemeIcon(kind === "field" ? "symbol-field" : "info");
 }
 
-function chooseCollapsibleState({ kind, outcome, children = [], isLive }: TreeNode): vscode.TreeItemCollapsibleState {
+function chooseCollapsibleState({ kind, outcome, children = [], isLive }: OwnershipTreeNode): vscode.TreeItemCollapsibleState {
   if (children.length === 0 && !isLive) return vscode.TreeItemCollapsibleState.None;
   return kind === "unit" && outcome !== "unchanged" ? vscode.TreeItemCollapsibleState.Expanded : vscode.TreeItemCollapsibleState.Collapsed;
 }

@@ -2,40 +2,45 @@
  * The nodes of the Field Ownership view. VS Code drops clicks while it reloads a tree, so new nodes are fetched first, and the
  * tree is reloaded only if they differ.
  */
-import { managerTreeRequest, type OpenFilesParams, type TreeNode, unitTreeRequest } from "../../shared/protocol/units.ts";
+import {
+  applyUnitTreeRequest,
+  fieldManagerTreeRequest,
+  type OpenFilesParams,
+  type OwnershipTreeNode,
+} from "../../shared/protocol/units.ts";
 import type { FeatureHost } from "../feature.ts";
 
 export interface TreeModel {
-  getChildren(parent?: TreeNode): Promise<TreeNode[]>;
+  getChildren(parent?: OwnershipTreeNode): Promise<OwnershipTreeNode[]>;
   /** Fetches the nodes for the open files, and returns whether they changed, so that the tree must be reloaded. */
   update(openFiles: OpenFilesParams): Promise<boolean>;
 }
 
 export function createTreeModel(host: FeatureHost): TreeModel {
-  let unitNodes: readonly TreeNode[] = [];
-  let managerNodesByObject = new Map<string, readonly TreeNode[]>();
+  let unitNodes: readonly OwnershipTreeNode[] = [];
+  let managerNodesByObject = new Map<string, readonly OwnershipTreeNode[]>();
   /** The ids of the objects whose managers VS Code has asked for since the last reload. */
   const expandedObjectIds = new Set<string>();
   let latestUpdateId = 0;
 
-  const fetchManagers = async ({ target }: TreeNode): Promise<readonly TreeNode[]> =>
-    target ? host.request(managerTreeRequest, target) : [];
+  const fetchManagerNodes = async ({ target }: OwnershipTreeNode): Promise<readonly OwnershipTreeNode[]> =>
+    target ? host.request(fieldManagerTreeRequest, target) : [];
 
   return {
     async getChildren(parent) {
       if (parent === undefined) return [...unitNodes];
-      if (parent.children !== undefined) return qualifyIds(parent, parent.children);
+      if (parent.children !== undefined) return prefixIdsWithParent(parent, parent.children);
       expandedObjectIds.add(parent.id);
-      const children = managerNodesByObject.get(parent.id) ?? (await fetchManagers(parent));
+      const children = managerNodesByObject.get(parent.id) ?? (await fetchManagerNodes(parent));
       managerNodesByObject.set(parent.id, children);
-      return qualifyIds(parent, children);
+      return prefixIdsWithParent(parent, children);
     },
     async update(openFiles) {
       const updateId = ++latestUpdateId;
-      const newUnits = await host.request(unitTreeRequest, openFiles);
-      const newManagers = new Map<string, readonly TreeNode[]>();
-      for (const object of newUnits.flatMap((unit) => qualifyIds(unit, unit.children ?? []))) {
-        if (expandedObjectIds.has(object.id)) newManagers.set(object.id, await fetchManagers(object));
+      const newUnits = await host.request(applyUnitTreeRequest, openFiles);
+      const newManagers = new Map<string, readonly OwnershipTreeNode[]>();
+      for (const object of newUnits.flatMap((unit) => prefixIdsWithParent(unit, unit.children ?? []))) {
+        if (expandedObjectIds.has(object.id)) newManagers.set(object.id, await fetchManagerNodes(object));
       }
       if (updateId !== latestUpdateId) return false;
       const oldManagers = [...newManagers.keys()].map((id) => managerNodesByObject.get(id));
@@ -48,6 +53,6 @@ export function createTreeModel(host: FeatureHost): TreeModel {
 }
 
 /** Prefixes each child's ID with its parent's, since VS Code needs IDs that are unique in the whole tree. */
-function qualifyIds(parent: TreeNode, children: readonly TreeNode[]): TreeNode[] {
+function prefixIdsWithParent(parent: OwnershipTreeNode, children: readonly OwnershipTreeNode[]): OwnershipTreeNode[] {
   return children.map((child) => ({ ...child, id: `${parent.id}\n${child.id}` }));
 }

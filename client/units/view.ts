@@ -1,14 +1,14 @@
 /** The Field Ownership tree view (apply unit > object > field manager > field), and those units' entries in the Problems panel. */
 import * as vscode from "vscode";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
-import { checkWorkspaceRequest, type OpenFilesParams, type TreeNode, unitProblemsRequest } from "../../shared/protocol/units.ts";
-import type { Connections } from "../connections.ts";
+import { checkWorkspaceRequest, type OpenFilesParams, type OwnershipTreeNode, unitProblemsRequest } from "../../shared/protocol/units.ts";
+import type { ConnectionStore } from "../connections.ts";
 import { debounce } from "../debounce.ts";
 import { isSyncedWithServer, revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
-import type { LiveObjects } from "../liveObjects.ts";
+import type { LiveObjectViewer } from "../liveObjects.ts";
 import type { ManagerColorLookup } from "../owners/colors.ts";
-import type { Previews } from "../preview/previews.ts";
+import type { ApplyPreviews } from "../preview/previews.ts";
 import { checkWorkspace } from "./checkWorkspace.ts";
 import { showProblems } from "./problems.ts";
 import { revealNodeCommand, toTreeItem } from "./treeItems.ts";
@@ -18,13 +18,16 @@ const viewId = "fieldOwnership.units";
 const debounceMs = 300;
 
 export interface UnitViewOptions {
-  readonly colors: ManagerColorLookup;
-  readonly previews: Previews;
-  readonly liveObjects: LiveObjects;
-  readonly connections: Connections;
+  readonly getManagerColor: ManagerColorLookup;
+  readonly previews: ApplyPreviews;
+  readonly liveObjects: LiveObjectViewer;
+  readonly connections: ConnectionStore;
 }
 
-export function registerUnitView(host: FeatureHost, { colors, previews, liveObjects, connections }: UnitViewOptions): vscode.Disposable {
+export function registerUnitView(
+  host: FeatureHost,
+  { getManagerColor, previews, liveObjects, connections }: UnitViewOptions,
+): vscode.Disposable {
   const treeChangeEmitter = new vscode.EventEmitter<undefined>();
   const diagnosticCollection = vscode.languages.createDiagnosticCollection("field-ownership-units");
   const listOpenFiles = (): OpenFilesParams => ({ tabs: listTabUris(), previewed: previews.list().map(({ target }) => target.uri) });
@@ -32,10 +35,10 @@ export function registerUnitView(host: FeatureHost, { colors, previews, liveObje
   let workspaceCheck: { isRunning: boolean } | undefined;
 
   const model = createTreeModel(host);
-  const view = vscode.window.createTreeView<TreeNode>(viewId, {
+  const view = vscode.window.createTreeView<OwnershipTreeNode>(viewId, {
     treeDataProvider: {
       getChildren: model.getChildren,
-      getTreeItem: (node) => toTreeItem(node, colors),
+      getTreeItem: (node) => toTreeItem(node, getManagerColor),
       onDidChangeTreeData: treeChangeEmitter.event,
     },
     showCollapseAll: true,
@@ -80,11 +83,11 @@ export function registerUnitView(host: FeatureHost, { colors, previews, liveObje
     debouncedRefresh.schedule();
   }
 
-  async function revealNode({ source, target, livePath }: TreeNode): Promise<void> {
+  async function revealNode({ source, target, livePath }: OwnershipTreeNode): Promise<void> {
     // Pin the active editor tab. The view lists only the units of open files, so replacing a preview tab would remove this node.
     if (workspaceCheck === undefined) await vscode.commands.executeCommand("workbench.action.keepEditor");
     if (source !== undefined) await revealSource(source);
-    else if (target !== undefined) await liveObjects.openPlanned({ ...target, path: livePath ?? [] });
+    else if (target !== undefined) await liveObjects.openFromPlan({ ...target, path: livePath ?? [] });
   }
 
   const { registerCommand } = vscode.commands;
@@ -99,11 +102,11 @@ export function registerUnitView(host: FeatureHost, { colors, previews, liveObje
     registerCommand("fieldOwnership.clearWorkspaceCheck", clearWorkspaceCheck),
     registerCommand(
       "fieldOwnership.previewNode",
-      (node?: TreeNode) => node && vscode.commands.executeCommand(previewApplyCommand, node.target),
+      (node?: OwnershipTreeNode) => node && vscode.commands.executeCommand(previewApplyCommand, node.target),
     ),
     registerCommand(revealNodeCommand, revealNode),
     view.onDidChangeVisibility(() => refreshTree().catch(host.logError)),
-    host.onDidChangeAnswers(debouncedRefresh.schedule),
+    host.onDidChangeServerResults(debouncedRefresh.schedule),
     connections.onChange(clearWorkspaceCheck),
     connections.onContextChange(clearWorkspaceCheck),
     vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership") && clearWorkspaceCheck()),

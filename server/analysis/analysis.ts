@@ -7,27 +7,27 @@
 
 import type { Finding } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { getOutcome } from "../../shared/ownership/outcome.ts";
+import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { nameInNamespace } from "../../shared/ownership/words.ts";
+import { getObjectNameWithoutContext } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
-import { type Derived, type Graph, hasSameElements, type Input, isSameJson } from "../common/graph.ts";
+import { type Derived, type GraphInput, hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { createPerDocumentCache, isComparedWithLive, longTextLength } from "../documents/documentCache.ts";
+import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { isValidDespiteGaps } from "../documents/unfinished.ts";
-import { describeObjectStatus, type ObjectStatus } from "../features/objectStatus.ts";
+import { isValidDespiteSyntaxErrors } from "../documents/unfinished.ts";
+import { describeObjectStatus, type ObjectApplyStatus } from "../features/objectStatus.ts";
 import type { ObjectOutcome } from "../model/plan.ts";
 import { checkSnapshot } from "../rules/check.ts";
 import { sameObjectTwice } from "../rules/sameObjectTwice.ts";
 import {
   type ApplySet,
   buildApplySet,
-  collectApplySetNames,
+  collectApplySetIds,
   type DuplicateObject,
   emptyApplySet,
   isSameApplySet,
-  isSameNames,
+  isSameApplySetIds,
   type ObjectLocation,
 } from "./applySet.ts";
 import { explainUncompared } from "./hooks.ts";
@@ -38,8 +38,8 @@ import {
   collectSnapshotFacts,
   isSameFacts,
   resolveObjectApplier,
+  type SnapshotDependencies,
   type SnapshotFacts,
-  type SnapshotSources,
 } from "./snapshots.ts";
 
 /** The analysis of one YAML document. Offsets are relative to the document. */
@@ -48,7 +48,7 @@ export interface DocumentAnalysis {
   /** Each object's outcome, by its index in the document; undefined for a saved live object. */
   readonly outcomes: readonly (ObjectOutcome | undefined)[];
   /** The display status of each object, by index; undefined while the document is only partly parsed. */
-  readonly statuses: readonly (ObjectStatus | undefined)[];
+  readonly statuses: readonly (ObjectApplyStatus | undefined)[];
   /** True if none of the document's objects exist in the cluster. */
   readonly isAbsent: boolean;
 }
@@ -60,7 +60,7 @@ export interface DocumentFinding {
   readonly relatedObjects?: readonly { readonly location: ObjectLocation; readonly message: string; readonly uri?: string }[];
 }
 
-export interface Analysis {
+export interface FileAnalyzer {
   /** Analyzes a file's changes without blocking the event loop, so that later queries hit the cache. */
   bringUpToDate(file: OpenFile): Promise<void>;
   /** Call when a file closes, to drop cached data that may belong to it. */
@@ -78,11 +78,11 @@ export interface Analysis {
   getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[];
 }
 
-export interface AnalysisOptions extends SnapshotSources {
+export interface AnalysisOptions extends SnapshotDependencies {
   /** Returns the files that are checked together with `file`, including itself. */
-  readonly listCompanionFiles: (file: OpenFile) => readonly OpenFile[];
+  readonly listFilesCheckedWith: (file: OpenFile) => readonly OpenFile[];
   /** True if a single command applies all companion files. */
-  readonly isSingleCommand: boolean;
+  readonly areFilesAppliedTogether: boolean;
   /** Whether to cache more snapshots, because all will be requested after the analysis. See `SessionOptions.keepsSnapshots`. */
   readonly keepsSnapshots: boolean;
   readonly debounceMs: number;
@@ -91,30 +91,30 @@ export interface AnalysisOptions extends SnapshotSources {
 
 /** The derived values of one document. */
 interface DerivedDocument {
-  readonly facts: Derived<readonly (SnapshotFacts | undefined)[]>;
+  readonly snapshotFacts: Derived<readonly (SnapshotFacts | undefined)[]>;
   readonly analysis: Derived<DocumentAnalysis>;
 }
 
 /** The derived values of one file: its analyses per document and combined. */
 interface DerivedFile {
-  readonly perDocument: Derived<readonly Derived<DocumentAnalysis>[]>;
+  readonly documentAnalyses: Derived<readonly Derived<DocumentAnalysis>[]>;
   readonly allAnalyses: Derived<readonly DocumentAnalysis[]>;
 }
 
 /** The apply set shared by all files of one command. */
 interface SharedApplySet {
-  readonly computed: Derived<ApplySet>;
-  readonly published: Input<ApplySet>;
+  readonly computedApplySet: Derived<ApplySet>;
+  readonly publishedApplySet: GraphInput<ApplySet>;
   /** The in-progress scan that summarizes all documents of the apply set. Its files share one scan. */
   pendingScan: Promise<boolean> | undefined;
 }
 
 /** How long a slice of work may keep other requests waiting. */
-const sliceMs = 10;
+const timeSliceMs = 10;
 const maxLoggedReasons = 1_000;
 
-export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis {
-  const { documentCache, appliers, listCompanionFiles, isSingleCommand } = options;
+export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOptions): FileAnalyzer {
+  const { documentCache, appliers, listFilesCheckedWith, areFilesAppliedTogether } = options;
   const derivedByDocument = new WeakMap<YamlDocument, DerivedDocument>();
   /** The last logged reason why each object was not checked, to avoid repeating it. */
   const loggedReasons = createLruCache<string, string>(maxLoggedReasons);
@@ -126,24 +126,27 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   let sliceDeadline = 0;
 
   function listObjects(file: OpenFile, document: YamlDocument): readonly LocatedObject[] {
-    const { objects, ranges } = documentCache.summary(document);
+    const { objects, objectRanges } = documentCache.summary(document);
     return objects.map((summary, objectIndex) => ({
       file,
       yamlDocument: document,
       objectIndex,
       summary,
-      range: ranges[objectIndex] ?? { start: 0, end: 0 },
+      range: objectRanges[objectIndex] ?? { start: 0, end: 0 },
     }));
   }
 
   const deriveFile = memoize((file: OpenFile): DerivedFile => {
     const perDocument = graph.derived(() => file.parts.map((document) => getDerivedDocument(file, document).analysis), hasSameElements);
-    return { perDocument, allAnalyses: graph.derived(() => perDocument.get().map((analysis) => analysis.get()), hasSameElements) };
+    return {
+      documentAnalyses: perDocument,
+      allAnalyses: graph.derived(() => perDocument.get().map((analysis) => analysis.get()), hasSameElements),
+    };
   });
 
-  const deriveDependencies = memoize((file: OpenFile) =>
+  const deriveChangeToken = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(
-      () => [file.role, file.ruleWarnings, options.pruning.getRemovals(file), deriveFile(file).allAnalyses.get()],
+      () => [file.role, file.configWarnings, options.pruning.getRemovals(file), deriveFile(file).allAnalyses.get()],
       hasSameElements,
     ),
   );
@@ -163,7 +166,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     );
     const facts = graph.derived(
       () => {
-        const applySet = getSharedApplySet(file).published.get();
+        const applySet = getSharedApplySet(file).publishedApplySet.get();
         return listObjects(file, document).map((object, objectIndex) => {
           const applier = resolvedAppliers.get()[objectIndex];
           return applier && collectSnapshotFacts(options, object, applier, applySet);
@@ -172,20 +175,23 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
       (before, after) =>
         before.length === after.length && before.every((objectFacts, objectIndex) => isSameFacts(objectFacts, after[objectIndex])),
     );
-    return { facts, analysis: graph.derived(() => analyzeDocument(file, document, facts.get())) };
+    return { snapshotFacts: facts, analysis: graph.derived(() => analyzeDocument(file, document, facts.get())) };
   }
 
-  const getSharedApplySet = (file: OpenFile): SharedApplySet => deriveApplySet(listCompanionFiles(file)[0] ?? file);
+  const getSharedApplySet = (file: OpenFile): SharedApplySet => deriveApplySet(listFilesCheckedWith(file)[0] ?? file);
 
   /** Files that are applied together share one state, keyed by the first file. */
   const deriveApplySet = memoize((firstFile: OpenFile): SharedApplySet => {
-    const names = graph.derived(() => collectApplySetNames(listCompanionFiles(firstFile), documentCache, isSingleCommand), isSameNames);
+    const applySetIds = graph.derived(
+      () => collectApplySetIds(listFilesCheckedWith(firstFile), documentCache, areFilesAppliedTogether),
+      isSameApplySetIds,
+    );
     return {
-      computed: graph.derived(
-        () => buildApplySet(names.get(), listCompanionFiles(firstFile), documentCache, isSingleCommand),
+      computedApplySet: graph.derived(
+        () => buildApplySet(applySetIds.get(), listFilesCheckedWith(firstFile), documentCache, areFilesAppliedTogether),
         isSameApplySet,
       ),
-      published: graph.input(emptyApplySet, isSameApplySet),
+      publishedApplySet: graph.input(emptyApplySet, isSameApplySet),
       pendingScan: undefined,
     };
   });
@@ -208,7 +214,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
       if (snapshot === undefined) return [];
       const orderFindings = facts[objectIndex]?.precedesNamespace ? reportLateNamespace(snapshot) : [];
       const validFindings = [...orderFindings, ...checkSnapshot(snapshot)].filter(
-        (finding) => gaps === undefined || isValidDespiteGaps(snapshot, finding, gaps),
+        (finding) => gaps === undefined || isValidDespiteSyntaxErrors(snapshot, finding, gaps),
       );
       return validFindings.map((finding) => toDocumentFinding(finding, file, objectIndex, facts[objectIndex]?.duplicate));
     });
@@ -232,22 +238,22 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   function logNotChecked({ uri, path = uri }: OpenFile, snapshot: Snapshot): void {
     const { live } = snapshot;
     if (live.state === "pending") return;
-    const { verdict, uncertain } = getOutcome(snapshot);
+    const { verdict, uncertain } = getFinalApplyOutcome(snapshot);
     // Leave out a stale object's age, which would produce a new log line every minute.
     const failure = live.state === "live" ? live.stale : "message" in live ? live : undefined;
     const reasons = failure !== undefined ? [failure.message] : verdict === "undecided" ? uncertain : [];
-    const objectKey = `${uri}\n${nameInNamespace(snapshot)}`;
+    const objectKey = `${uri}\n${getObjectNameWithoutContext(snapshot)}`;
     const reasonText = reasons.join("; ");
     if (reasonText !== "" && reasonText !== loggedReasons.get(objectKey))
-      options.log("info", `${path}: ${nameInNamespace(snapshot)} is not checked: ${reasonText}`);
+      options.log("info", `${path}: ${getObjectNameWithoutContext(snapshot)} is not checked: ${reasonText}`);
     loggedReasons.set(objectKey, reasonText);
   }
 
   function getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[] {
-    const { facts, analysis } = getDerivedDocument(file, document);
+    const { snapshotFacts, analysis } = getDerivedDocument(file, document);
     const documentAnalysis = analysis.get();
     const objectSnapshots =
-      snapshotCache.get(documentAnalysis) ?? buildSnapshots(file, documentCache.getDocumentToAnalyze(document), facts.get());
+      snapshotCache.get(documentAnalysis) ?? buildSnapshots(file, documentCache.getDocumentToAnalyze(document), snapshotFacts.get());
     snapshotCache.set(documentAnalysis, objectSnapshots);
     return objectSnapshots;
   }
@@ -261,14 +267,14 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
       nextSliceByFile.get(file) ??
       new Promise((resolve) => setImmediate(resolve)).then(() => {
         nextSliceByFile.delete(file);
-        sliceDeadline = performance.now() + sliceMs;
+        sliceDeadline = performance.now() + timeSliceMs;
       });
     nextSliceByFile.set(file, slice);
     return slice;
   }
 
   /** Runs the steps in time slices. Returns false if an edit made the work obsolete. */
-  async function runInSlices(file: OpenFile, steps: Iterable<void>): Promise<boolean> {
+  async function runInTimeSlices(file: OpenFile, steps: Iterable<void>): Promise<boolean> {
     const { version } = file;
     for (const _ of steps) {
       if (performance.now() < sliceDeadline) continue;
@@ -282,7 +288,7 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     // Analyze each document right after parsing it. Building the full list first would parse most documents twice.
     for (const document of file.parts)
       if (document.lastValidParse === undefined) yield void getDerivedDocument(file, document).analysis.get();
-    for (const analysis of deriveFile(file).perDocument.get()) if (!analysis.isFresh()) yield void analysis.get();
+    for (const analysis of deriveFile(file).documentAnalyses.get()) if (!analysis.isFresh()) yield void analysis.get();
   }
 
   function* summarizeInSteps(files: readonly OpenFile[]): Iterable<void> {
@@ -291,16 +297,16 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
   }
 
   /** Publishes cross-document results. Returns false if an edit made them obsolete. */
-  async function publishSharedResults(file: OpenFile): Promise<boolean> {
+  async function publishCrossDocumentResults(file: OpenFile): Promise<boolean> {
     const sharedApplySet = getSharedApplySet(file);
-    if (!sharedApplySet.computed.isFresh()) {
-      sharedApplySet.pendingScan ??= runInSlices(file, summarizeInSteps(listCompanionFiles(file))).finally(() => {
+    if (!sharedApplySet.computedApplySet.isFresh()) {
+      sharedApplySet.pendingScan ??= runInTimeSlices(file, summarizeInSteps(listFilesCheckedWith(file))).finally(() => {
         sharedApplySet.pendingScan = undefined;
       });
       if (!(await sharedApplySet.pendingScan)) return false;
     }
-    sharedApplySet.published.set(sharedApplySet.computed.get());
-    appliers.countVotes(file);
+    sharedApplySet.publishedApplySet.set(sharedApplySet.computedApplySet.get());
+    appliers.countApplierVotes(file);
     return true;
   }
 
@@ -310,18 +316,18 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
     onFileClosed: snapshotCache.clear,
     getFileAnalysis: (file) => deriveFile(file).allAnalyses.get(),
     getDocumentAnalysis: (file, part) => getDerivedDocument(file, part).analysis.get(),
-    dependencies: (file) => deriveDependencies(file).get(),
+    dependencies: (file) => deriveChangeToken(file).get(),
     getSnapshot: ({ file, yamlDocument, objectIndex, summary }) =>
       isComparedWithLive(summary, file.role) ? getSnapshots(file, yamlDocument)[objectIndex] : undefined,
     async bringUpToDate(file) {
       do {
-        if (file.parts.some((part) => part.text.length > longTextLength && part.summary === undefined))
+        if (file.parts.some((part) => part.text.length > deferredParseMinLength && part.summary === undefined))
           await waitForDebounce(file, options.debounceMs);
         // Compute findings while each document is still parsed, then redo those that depend on cross-document results.
       } while (
-        !(await runInSlices(file, analyzeInSteps(file))) ||
-        !(await publishSharedResults(file)) ||
-        !(await runInSlices(file, analyzeInSteps(file)))
+        !(await runInTimeSlices(file, analyzeInSteps(file))) ||
+        !(await publishCrossDocumentResults(file)) ||
+        !(await runInTimeSlices(file, analyzeInSteps(file)))
       );
     },
   };
@@ -329,11 +335,13 @@ export function createAnalysis(graph: Graph, options: AnalysisOptions): Analysis
 
 function toDocumentFinding(finding: Finding, file: OpenFile, objectIndex: number, duplicate: DuplicateObject | undefined): DocumentFinding {
   if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, objectIndex };
-  const { first } = duplicate;
+  const { firstOccurrence } = duplicate;
   return {
     finding,
     objectIndex,
-    relatedObjects: [{ location: first, message: "the first one", ...(first.file !== file && { uri: first.file.uri }) }],
+    relatedObjects: [
+      { location: firstOccurrence, message: "the first one", ...(firstOccurrence.file !== file && { uri: firstOccurrence.file.uri }) },
+    ],
   };
 }
 

@@ -5,12 +5,12 @@
 
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { chooseApplier } from "../../shared/ownership/applier.ts";
-import { createFolderVotes, type MajorityApplier } from "../../shared/ownership/folderVotes.ts";
-import { inferApplier, inferFirstApplier } from "../../shared/ownership/inferApplier.ts";
+import { createFolderApplierTally, type MajorityApplier } from "../../shared/ownership/folderVotes.ts";
+import { inferApplier, inferApplierForFirstApply } from "../../shared/ownership/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import type { Applier, LiveAnswer } from "../../shared/ownership/snapshot.ts";
-import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
-import { type Derived, type Graph, hasSameElements } from "../common/graph.ts";
+import type { Applier, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
+import { type Derived, hasSameElements, type IncrementalGraph } from "../common/graph.ts";
 import {
   belongsToOtherCluster,
   findTrackingController,
@@ -19,36 +19,36 @@ import {
   readLiveController,
 } from "../deployers/deployedBy.ts";
 import { describeController } from "../deployers/deployer.ts";
-import { findUnitApplier, resolveApplier } from "../deployers/policy.ts";
+import { adjustApplierForDeployer, findUnitApplier } from "../deployers/policy.ts";
 import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../documents/openFile.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import type { Kinds } from "../live/kinds.ts";
-import type { LiveStore } from "../live/liveStore.ts";
-import type { Releases } from "../live/releases.ts";
+import type { KindSchemaResolver } from "../live/kinds.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { HelmReleaseStore } from "../live/releases.ts";
 
 export interface ApplierResolver {
   resolve(object: LocatedObject): Applier;
   /** Returns the Flux or Argo CD object that applies the object, if there is exactly one candidate. */
-  findDeployer(file: OpenFile, answer: LiveAnswer): DeployerObject | undefined;
+  findDeployer(file: OpenFile, answer: LiveLookupResult): DeployerObject | undefined;
   /** Whether the deployer applies the file to a different cluster. */
   appliesToOtherCluster(file: OpenFile, deployer: DeployerObject): boolean;
   /** Recounts a file's votes after all its objects are analyzed. Until then the previous count applies. */
-  countVotes(file: OpenFile): void;
+  countApplierVotes(file: OpenFile): void;
   /** Call on save: drops cached appliers of objects that the file no longer contains. */
   forgetRemovedObjects(file: OpenFile): void;
   /** Call on close. The file's vote is kept while its folder has open files, so that their results don't change. */
   onFileClosed(file: OpenFile, openFiles: readonly OpenFile[]): void;
   /** Removes the vote of a file that no longer exists. */
-  removeVote(file: OpenFile): void;
+  removeApplierVote(file: OpenFile): void;
   /** Resets all inferences after a switch to another cluster. */
   reset(): void;
 }
 
 export interface ApplierResolverOptions {
-  readonly live: LiveStore;
-  readonly kinds: Kinds;
-  readonly releases: Pick<Releases, "complete">;
+  readonly live: LiveObjectStore;
+  readonly kinds: KindSchemaResolver;
+  readonly releases: Pick<HelmReleaseStore, "complete">;
   readonly documentCache: DocumentCache;
 }
 
@@ -58,7 +58,10 @@ interface InferredApplier {
   readonly managersKey: string | undefined;
 }
 
-export function createApplierResolver(graph: Graph, { live, kinds, releases, documentCache }: ApplierResolverOptions): ApplierResolver {
+export function createApplierResolver(
+  graph: IncrementalGraph,
+  { live, kinds, releases, documentCache }: ApplierResolverOptions,
+): ApplierResolver {
   const getInferenceCache = memoize((_: OpenFile) => new Map<string, Derived<InferredApplier>>());
   const voteStateByFolder = new Map<string, ReturnType<typeof createFolderVoteState>>();
   const closedFiles = new WeakSet<OpenFile>();
@@ -66,9 +69,9 @@ export function createApplierResolver(graph: Graph, { live, kinds, releases, doc
   function createFolderVoteState() {
     // Ignore the vote count: it only appears in a message, and opening any file would otherwise invalidate all others.
     const isSameVote = (before: MajorityApplier | undefined, after: MajorityApplier | undefined): boolean =>
-      before?.manager === after?.manager && before?.with === after?.with && before?.isClear === after?.isClear;
+      before?.manager === after?.manager && before?.with === after?.with && before?.isClearMajority === after?.isClearMajority;
     return {
-      votes: createFolderVotes(),
+      votes: createFolderApplierTally(),
       byFile: new Map<string, readonly Applier[]>(),
       vote: graph.input<MajorityApplier | undefined>(undefined, isSameVote),
     };
@@ -84,7 +87,7 @@ export function createApplierResolver(graph: Graph, { live, kinds, releases, doc
    * Infers the applier from the object's own managedFields. Uses the saved text and is cached until the live object's managers
    * change, so that the result doesn't flicker during typing.
    */
-  function inferFromOwnEntries(file: OpenFile, { id, key }: ObjectSummary): Applier {
+  function inferFromManagedFields(file: OpenFile, { id, key }: ObjectSummary): Applier {
     const inferenceCache = getInferenceCache(file);
     const inference =
       inferenceCache.get(id) ??
@@ -101,15 +104,15 @@ export function createApplierResolver(graph: Graph, { live, kinds, releases, doc
   function inferObjectApplier(
     file: OpenFile,
     { id, key }: Pick<ObjectSummary, "id" | "key">,
-    answer: LiveAnswer,
+    answer: LiveLookupResult,
     vote: MajorityApplier | undefined,
   ): Applier {
     const isLive = answer.state === "live" || answer.state === "ownersUnknown";
     // Without a live object, inference does not read the manifest, so skip parsing it.
     const savedManifests = isLive ? documentCache.findObjectValues(file.savedParts, id) : [null];
-    const kind = kinds.info(file.target, key.apiVersion, key.kind);
+    const kind = kinds.getKindInfo(file.target, key.apiVersion, key.kind);
     return inferApplier({
-      objects: savedManifests.length > 0 ? savedManifests : documentCache.findObjectValues(file.parts, id),
+      manifestObjects: savedManifests.length > 0 ? savedManifests : documentCache.findObjectValues(file.parts, id),
       live: isLive ? answer.live : undefined,
       kind,
       isNamespaceAssumed: kind.namespaced && (key.namespace ?? file.target.namespace) === undefined,
@@ -117,20 +120,20 @@ export function createApplierResolver(graph: Graph, { live, kinds, releases, doc
     });
   }
 
-  const deriveVoters = memoize((file: OpenFile) =>
+  const deriveApplierVotes = memoize((file: OpenFile) =>
     graph.derived<readonly Applier[]>(() => {
       const objects = documentCache
         .listObjects(file)
         .flatMap((documentObjects) => documentObjects.filter((object) => isComparedWithLive(object, file.role)));
       return [
-        ...new Set(objects.filter((object) => !belongsToOtherRelease(file, object)).map((object) => inferFromOwnEntries(file, object))),
+        ...new Set(objects.filter((object) => !belongsToOtherRelease(file, object)).map((object) => inferFromManagedFields(file, object))),
       ];
     }, hasSameElements),
   );
 
   function belongsToOtherRelease({ unit, target }: OpenFile, { key }: ObjectSummary): boolean {
     if (unit?.source.kind !== "chart") return false;
-    const owningRelease = readReleaseAnnotations(getCurrentObject(live.answer(target, key)));
+    const owningRelease = readReleaseAnnotations(getUpToDateLiveObject(live.answer(target, key)));
     return owningRelease !== undefined && owningRelease.name !== unit.source.release.name;
   }
 
@@ -139,7 +142,7 @@ export function createApplierResolver(graph: Graph, { live, kinds, releases, doc
     return key !== undefined && belongsToOtherCluster(deployer, live.answer(target, key));
   }
 
-  function findDeployer({ deployers, target }: OpenFile, answer: LiveAnswer): DeployerObject | undefined {
+  function findDeployer({ deployers, target }: OpenFile, answer: LiveLookupResult): DeployerObject | undefined {
     const object = "live" in answer ? answer.live.object : undefined;
     const isInCluster = (deployer: DeployerObject): boolean => readLiveController(live, target, deployer) !== undefined;
     const trackingDeployer = findTrackingController(deployers, object);
@@ -172,7 +175,7 @@ export function createApplierResolver(graph: Graph, { live, kinds, releases, doc
           candidates: [],
           evidence: `${describeController(deployer)} applies another folder in this cluster`,
         };
-      const applierFromEntries = inferFromOwnEntries(file, summary);
+      const applierFromEntries = inferFromManagedFields(file, summary);
       const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
       const config = releases.complete(readDeployerConfig(live, file, deployer), { target: file.target, key: summary.key });
       const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
@@ -185,17 +188,17 @@ export function createApplierResolver(graph: Graph, { live, kinds, releases, doc
       const createdBy = detectedApplier.decided ? undefined : detectedApplier.createdBy;
       const isFirstApply = !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined);
       const inferredApplier = isFirstApply
-        ? inferFirstApplier(vote, createdBy)
+        ? inferApplierForFirstApply(vote, createdBy)
         : vote === undefined
           ? detectedApplier
           : inferObjectApplier(file, summary, answer, vote);
       const directives = { ...file.head, ...summary.directives };
       const chosenApplier = chooseApplier(directives, file.applier, inferredApplier);
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
-      return resolveApplier(chosenApplier, request, isMethodConfigured);
+      return adjustApplierForDeployer(chosenApplier, request, isMethodConfigured);
     },
-    countVotes(file) {
-      if (!closedFiles.has(file)) replaceVotes(file, deriveVoters(file).get());
+    countApplierVotes(file) {
+      if (!closedFiles.has(file)) replaceVotes(file, deriveApplierVotes(file).get());
     },
     forgetRemovedObjects(file) {
       const declaredIds = new Set(
@@ -207,7 +210,7 @@ export function createApplierResolver(graph: Graph, { live, kinds, releases, doc
       closedFiles.add(file);
       if (!openFiles.some((openFile) => getFolderKey(openFile) === getFolderKey(file))) voteStateByFolder.delete(getFolderKey(file));
     },
-    removeVote(file) {
+    removeApplierVote(file) {
       closedFiles.add(file);
       replaceVotes(file, []);
     },
@@ -219,10 +222,10 @@ export function createApplierResolver(graph: Graph, { live, kinds, releases, doc
 }
 
 /** A cache key for the live object's managers. Omits timestamps and fields, which change with every write. */
-function getManagersKey(answer: LiveAnswer): string | undefined {
+function getManagersKey(answer: LiveLookupResult): string | undefined {
   if (answer.state !== "live") return undefined;
-  const names = answer.live.managedFields.map(({ manager, operation, subresource }) => `${manager}/${operation}/${subresource}`);
-  return names.sort().join("\n");
+  const managerKeys = answer.live.managedFields.map(({ manager, operation, subresource }) => `${manager}/${operation}/${subresource}`);
+  return managerKeys.sort().join("\n");
 }
 
 /** Returns the key that groups files for the vote: their folder. A file without a path forms a group of its own. */

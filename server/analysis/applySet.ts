@@ -24,11 +24,11 @@ export interface ObjectLocation {
 
 /** One occurrence of an object that is declared several times, in apply order. */
 export interface DuplicateObject {
-  readonly first: ObjectLocation;
+  readonly firstOccurrence: ObjectLocation;
   /** The previous occurrence; undefined for the first. */
-  readonly previous: ObjectLocation | undefined;
+  readonly previousOccurrence: ObjectLocation | undefined;
   /** The number of later occurrences. */
-  readonly laterCount: number;
+  readonly laterOccurrenceCount: number;
 }
 
 export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set(), beforeNamespace: new Set() };
@@ -43,20 +43,28 @@ export interface ApplySetNames extends Pick<ApplySet, "provided" | "beforeNamesp
  * Collects the duplicate object IDs, and the namespaces and kinds that the files create. `isSingleCommand`: one command applies all files,
  * except those listed in a kustomization.
  */
-export function collectApplySetNames(files: readonly OpenFile[], documentCache: DocumentCache, isSingleCommand: boolean): ApplySetNames {
+export function collectApplySetIds(
+  files: readonly OpenFile[],
+  documentCache: DocumentCache,
+  areFilesAppliedTogether: boolean,
+): ApplySetNames {
   const providedIds = new Set<string>();
   const seenIds = new Set<string>();
   const duplicateIds = new Set<string>();
   for (const file of files) {
     const isManifest = file.role.kind === "manifest";
     for (const summary of documentCache.listObjects(file).flat()) {
-      if (isManifest) for (const id of summary.providedIds) providedIds.add(id);
-      const id = getIdInApplySet(file, summary, isSingleCommand);
+      if (isManifest) for (const id of summary.definedNamespaceAndKindIds) providedIds.add(id);
+      const id = getIdInApplySet(file, summary, areFilesAppliedTogether);
       if (seenIds.has(id) && mayBeDuplicate(summary, file)) duplicateIds.add(id);
       seenIds.add(id);
     }
   }
-  return { provided: providedIds, duplicateIds, beforeNamespace: findObjectsBeforeNamespace(files, documentCache, isSingleCommand) };
+  return {
+    provided: providedIds,
+    duplicateIds,
+    beforeNamespace: findObjectsBeforeNamespace(files, documentCache, areFilesAppliedTogether),
+  };
 }
 
 /** Finds the objects that kubectl sends before their Namespace. It keeps the order of files and documents, whereas other tools sort. */
@@ -71,7 +79,8 @@ function findObjectsBeforeNamespace(
     .flatMap((file) => documentCache.listObjects(file).flatMap((summaries) => summaries.map((summary) => ({ file, summary }))));
   const firstDeclarationById = new Map<string, { readonly file: OpenFile; readonly position: number }>();
   for (const [position, { file, summary }] of objects.entries())
-    for (const id of summary.providedIds) if (!firstDeclarationById.has(id)) firstDeclarationById.set(id, { file, position });
+    for (const id of summary.definedNamespaceAndKindIds)
+      if (!firstDeclarationById.has(id)) firstDeclarationById.set(id, { file, position });
   for (const [position, { file, summary }] of objects.entries()) {
     const declaration = firstDeclarationById.get(toNamespaceId(summary.key.namespace ?? file.target.namespace ?? ""));
     if (declaration === undefined || declaration.position <= position || !(isSingleCommand || declaration.file === file)) continue;
@@ -89,7 +98,7 @@ export function getIdInFile({ uri }: OpenFile, { id }: ObjectSummary): string {
   return `${uri}\n${id}`;
 }
 
-export function isSameNames(a: ApplySetNames, b: ApplySetNames): boolean {
+export function isSameApplySetIds(a: ApplySetNames, b: ApplySetNames): boolean {
   return isSameSet(a.provided, b.provided) && isSameSet(a.duplicateIds, b.duplicateIds) && isSameSet(a.beforeNamespace, b.beforeNamespace);
 }
 
@@ -97,7 +106,7 @@ export function buildApplySet(
   { duplicateIds, ...names }: ApplySetNames,
   files: readonly OpenFile[],
   documentCache: DocumentCache,
-  isSingleCommand: boolean,
+  areFilesAppliedTogether: boolean,
 ): ApplySet {
   if (duplicateIds.size === 0) return { ...names, duplicates: emptyApplySet.duplicates };
   const locationsById = new Map<string, ObjectLocation[]>([...duplicateIds].map((id) => [id, []]));
@@ -105,7 +114,7 @@ export function buildApplySet(
     for (const document of file.parts) {
       for (const [objectIndex, summary] of documentCache.summary(document).objects.entries()) {
         if (mayBeDuplicate(summary, file))
-          locationsById.get(getIdInApplySet(file, summary, isSingleCommand))?.push({ file, document, objectIndex });
+          locationsById.get(getIdInApplySet(file, summary, areFilesAppliedTogether))?.push({ file, document, objectIndex });
       }
     }
   }
@@ -127,7 +136,11 @@ function indexDuplicates(locationGroups: Iterable<readonly ObjectLocation[]>, do
       const duplicatesByIndex = duplicates.get(analyzedDocument) ?? new Map<number, DuplicateObject>();
       duplicates.set(
         analyzedDocument,
-        duplicatesByIndex.set(objectIndex, { first, previous: locations[index - 1], laterCount: locations.length - 1 - index }),
+        duplicatesByIndex.set(objectIndex, {
+          firstOccurrence: first,
+          previousOccurrence: locations[index - 1],
+          laterOccurrenceCount: locations.length - 1 - index,
+        }),
       );
     }
   }
@@ -135,9 +148,9 @@ function indexDuplicates(locationGroups: Iterable<readonly ObjectLocation[]>, do
 }
 
 /** An ID that is equal for two declarations of one object within an apply set. */
-function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, isSingleCommand: boolean): string {
+function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, areFilesAppliedTogether: boolean): string {
   const isInKustomization = role.kind === "manifest" && role.listedBy !== undefined;
-  const applyScope = isInKustomization ? role.listedBy : isSingleCommand ? "" : uri;
+  const applyScope = isInKustomization ? role.listedBy : areFilesAppliedTogether ? "" : uri;
   // An object without a namespace gets the namespace of its file's target.
   const namespacedId =
     key.namespace !== undefined || target.namespace === undefined ? id : getObjectId({ ...key, namespace: target.namespace });
@@ -158,7 +171,11 @@ export function isSameApplySet(a: ApplySet, b: ApplySet): boolean {
 
 export function isSameDuplicate(a: DuplicateObject | undefined, b: DuplicateObject | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
-  return isSameLocation(a.first, b.first) && isSameLocation(a.previous, b.previous) && a.laterCount > 0 === b.laterCount > 0;
+  return (
+    isSameLocation(a.firstOccurrence, b.firstOccurrence) &&
+    isSameLocation(a.previousOccurrence, b.previousOccurrence) &&
+    a.laterOccurrenceCount > 0 === b.laterOccurrenceCount > 0
+  );
 }
 
 function isSameLocation(a: ObjectLocation | undefined, b: ObjectLocation | undefined): boolean {

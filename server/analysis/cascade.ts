@@ -1,19 +1,19 @@
 /** Finds cascading deletions: deleting a deployer's object can delete everything that it deployed, including further deployer objects. */
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
-import { getGroupKind, indexKeys } from "../deployers/inventory.ts";
-import { findCascade, hasCascade } from "../deployers/registry.ts";
-import type { LiveStore } from "../live/liveStore.ts";
-import type { Removal } from "./removalFindings.ts";
+import { getGroupKind, indexObjectKeys } from "../deployers/inventory.ts";
+import { findCascadingDeletion, hasCascadingDeletion } from "../deployers/registry.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { RemovedObject } from "./removalFindings.ts";
 
 export interface CascadedRemovals {
   /** The objects deleted by cascade. Each has the source location of the removal that causes it. */
-  readonly objects: readonly Removal[];
+  readonly objects: readonly RemovedObject[];
   /** The keys of the objects that the caller must read from the cluster. Their live state may reveal more cascaded objects. */
-  readonly keys: readonly ObjectKey[];
+  readonly keysToRead: readonly ObjectKey[];
   readonly gap: NotCheckedReason | undefined;
 }
 
@@ -21,28 +21,28 @@ export interface CascadedRemovals {
 const [maxObjects, maxRounds] = [5_000, 10];
 
 /** Finds the objects that `removals` delete by cascade. `renderedKeys` are the unit's current objects, which it adopts before it prunes. */
-export function followCascades(
-  live: Pick<LiveStore, "answer">,
+export function findCascadedRemovals(
+  live: Pick<LiveObjectStore, "answer">,
   target: ClusterTarget,
-  removals: readonly Removal[],
+  removals: readonly RemovedObject[],
   renderedKeys: readonly ObjectKey[],
 ): CascadedRemovals {
-  const deletions = removals.filter(({ keptBecause }) => keptBecause === undefined);
+  const deletions = removals.filter(({ notPrunedReason }) => notPrunedReason === undefined);
   const directCount = deletions.length;
   const seenIds = new Set(deletions.map(({ key }) => toIdentityKey(key)));
-  const adoptedKeys = indexKeys(directCount === 0 ? [] : renderedKeys);
+  const adoptedKeys = indexObjectKeys(directCount === 0 ? [] : renderedKeys);
   const keysToRead: ObjectKey[] = [];
   const incompleteOwners = new Set<string>();
   for (const { key: ownerKey, live: owner, file, range } of deletions) {
-    const cascade = findCascade(owner);
+    const cascade = findCascadingDeletion(owner);
     if (cascade === undefined) continue;
     const ownerName = formatObjectKey(ownerKey);
-    if (cascade.keys === undefined) incompleteOwners.add(ownerName);
-    for (const key of cascade.keys ?? []) {
+    if (cascade.managedObjectKeys === undefined) incompleteOwners.add(ownerName);
+    for (const key of cascade.managedObjectKeys ?? []) {
       if (seenIds.has(toIdentityKey(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;
       const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
       if (answer !== undefined) keysToRead.push(key);
-      const object = answer && getCurrentObject(answer);
+      const object = answer && getUpToDateLiveObject(answer);
       if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind") incompleteOwners.add(ownerName);
       if (object === undefined || answer === undefined || !("source" in answer)) continue;
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !cascade.deletesObject(object)) continue;
@@ -50,9 +50,9 @@ export function followCascades(
       deletions.push({
         ...cascade.policy,
         unit: ownerName,
-        keptBecause: undefined,
+        notPrunedReason: undefined,
         cause: `it goes with ${ownerName}`,
-        cascades: hasCascade(object),
+        cascades: hasCascadingDeletion(object),
         ...{ key, live: object, source: answer.source, successor: undefined, file, ...(range && { range }) },
       });
     }
@@ -61,11 +61,11 @@ export function followCascades(
     reason: `not all objects that go with ${formatList([...incompleteOwners])} are known`,
     nextStep: "Look for volumes and other data among them before you apply",
   };
-  return { objects: deletions.slice(directCount), keys: keysToRead, gap: incompleteOwners.size === 0 ? undefined : gap };
+  return { objects: deletions.slice(directCount), keysToRead, gap: incompleteOwners.size === 0 ? undefined : gap };
 }
 
 /** Alternates between listing objects and reading the new ones, until no more appear or `maxRounds` is reached. */
-export async function readInRounds<T>(
+export async function readUntilNoNewObjects<T>(
   listObjects: () => readonly T[],
   readObjects: (objects: readonly T[]) => Promise<unknown>,
 ): Promise<void> {

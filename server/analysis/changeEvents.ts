@@ -1,8 +1,8 @@
 /** Notifies listeners of files whose results changed since they were last delivered. */
 
-import type { Graph } from "../common/graph.ts";
+import type { IncrementalGraph } from "../common/graph.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import type { Analysis } from "./analysis.ts";
+import type { FileAnalyzer } from "./analysis.ts";
 
 export interface ChangeEvents {
   listen(listener: (uris: readonly string[]) => void): () => void;
@@ -18,7 +18,7 @@ export interface ChangeEvents {
 }
 
 export interface ChangeEventsOptions {
-  readonly analysis: Pick<Analysis, "bringUpToDate" | "dependencies">;
+  readonly analysis: Pick<FileAnalyzer, "bringUpToDate" | "dependencies">;
   readonly listFiles: () => readonly OpenFile[];
   /** Resolves when disk reads have finished or timed out. */
   readonly waitForDiskReads: () => Promise<void>;
@@ -27,7 +27,7 @@ export interface ChangeEventsOptions {
 /** Changes within this window are batched into one event. */
 const batchMs = 15;
 
-export function createChangeEvents(graph: Graph, { analysis, listFiles, waitForDiskReads }: ChangeEventsOptions): ChangeEvents {
+export function createChangeEvents(graph: IncrementalGraph, { analysis, listFiles, waitForDiskReads }: ChangeEventsOptions): ChangeEvents {
   const listeners = new Set<(uris: readonly string[]) => void>();
   /** The dependencies of each file's last delivered results. Files that were never queried need no event. */
   const deliveredDependencies = new WeakMap<OpenFile, unknown>();

@@ -3,7 +3,7 @@ import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
-import { fieldAt, itemsAt, parseIfValid } from "../deployers/locatedFields.ts";
+import { fieldAt, itemsAt, parseDocumentsIfValid } from "../deployers/locatedFields.ts";
 import type { Release } from "../render/helm/release.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
@@ -15,7 +15,7 @@ export interface IncludedChart extends SourceLocation {
   readonly name: string;
   readonly releaseName: string | undefined;
   /** True if the unit has no other source of objects. */
-  readonly isOnlySource: boolean;
+  readonly isOnlyObjectSource: boolean;
 }
 
 /** The version or chart line of a fetched chart, or the name in the Chart.yaml of a local one. */
@@ -45,14 +45,14 @@ export function listIncludedCharts({ release, rendering }: RenderedUnit): readon
 }
 
 /** Finds the chart that rendered a live object from Helm's standard labels; undefined if they match no chart or several. */
-export function findRenderingChart(charts: readonly IncludedChart[], liveObject: Value): IncludedChart | undefined {
+export function findChartOfLiveObject(charts: readonly IncludedChart[], liveObject: Value): IncludedChart | undefined {
   const getLabel = (name: string): string | undefined => stringAt(liveObject, "metadata", "labels", name);
   const chartLabel = getLabel("helm.sh/chart") ?? getLabel("chart");
   const matchesLabels = ({ name }: IncludedChart): boolean =>
     chartLabel === undefined
       ? getLabel("app.kubernetes.io/name") === name
       : chartLabel.startsWith(name) && /^-v?\d+\./.test(chartLabel.slice(name.length));
-  const matchingCharts = charts.filter((chart) => chart.isOnlySource || matchesLabels(chart));
+  const matchingCharts = charts.filter((chart) => chart.isOnlyObjectSource || matchesLabels(chart));
   const [chart, secondChart] =
     matchingCharts.length > 1
       ? matchingCharts.filter(({ releaseName }) => releaseName === getLabel("app.kubernetes.io/instance"))
@@ -65,7 +65,7 @@ function toIncludedChart(entry: LocatedValue, isOnlySource: boolean): IncludedCh
     ...toLocation(fieldAt(entry, "version") ?? fieldAt(entry, "name") ?? entry),
     name: stringAt(entry.value, "alias") ?? stringAt(entry.value, "name") ?? "",
     releaseName: stringAt(entry.value, "releaseName"),
-    isOnlySource,
+    isOnlyObjectSource: isOnlySource,
   };
 }
 
@@ -75,5 +75,5 @@ function toLocation(locatedValue: LocatedValue): SourceLocation {
 }
 
 function parseFile(files: Rendering["files"], file: string): LocatedValue | undefined {
-  return parseIfValid(file, files.get(file) ?? "")[0];
+  return parseDocumentsIfValid(file, files.get(file) ?? "")[0];
 }

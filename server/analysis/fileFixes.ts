@@ -4,11 +4,11 @@ import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
-import type { FixTarget, SavedFile } from "../fixes/fix.ts";
+import type { FindingToFix, SavedFile } from "../fixes/fix.ts";
 import { fixAll } from "../fixes/fixAll.ts";
 import { listSimulatedFixes } from "../fixes/fixes.ts";
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";
-import type { Analysis } from "./analysis.ts";
+import type { FileAnalyzer } from "./analysis.ts";
 import { listObjects } from "./fileObjects.ts";
 import { indexFindings, locateDocumentFindings, locateFix, rangesTouch } from "./locations.ts";
 import { simulateEditsCached } from "./simulationCache.ts";
@@ -22,7 +22,7 @@ const maxFindingsPerMenu = 50;
 const maxSimulatedChars = 500_000;
 
 /** Whether applying the file would conflict, in which case a fix may offer a command that names the file. */
-export function hasConflict(analysis: Analysis, file: OpenFile): boolean {
+export function hasConflict(analysis: FileAnalyzer, file: OpenFile): boolean {
   return analysis.getFileAnalysis(file).some(({ outcomes }) => outcomes.some((outcome) => outcome?.verdict === "conflict"));
 }
 
@@ -31,17 +31,17 @@ export function hasConflict(analysis: Analysis, file: OpenFile): boolean {
  * text is unsaved.
  */
 export function listFixesInRange(
-  analysis: Analysis,
+  analysis: FileAnalyzer,
   file: OpenFile,
   range: Range,
   savedSource: SavedFile["source"] | undefined,
-  listOffers: typeof listSimulatedFixes = listSimulatedFixes,
+  listFixOffers: typeof listSimulatedFixes = listSimulatedFixes,
 ): readonly LocatedFix[] {
   const fixesByKey = new Map<string, LocatedFix>();
   const documentAnalyses = analysis.getFileAnalysis(file);
   let savedFileCache: { readonly saved: SavedFile | undefined } | undefined;
   const getSavedFile = (): SavedFile | undefined => {
-    savedFileCache ??= { saved: describeSavedFile(analysis, file, savedSource) };
+    savedFileCache ??= { saved: describeFileForCommand(analysis, file, savedSource) };
     return savedFileCache.saved;
   };
   const listConflictSnapshots = (): readonly Snapshot[] =>
@@ -56,10 +56,10 @@ export function listFixesInRange(
     const maxFindings = Math.min(maxFindingsPerMenu, Math.ceil(maxSimulatedChars / document.text.length));
     const findingsInRange = documentFindings.filter((finding) => rangesTouch(finding.range, range)).slice(0, maxFindings);
     for (const target of findingsInRange.length === 0 ? [] : listFixTargets(analysis, file, document, findingsInRange)) {
-      for (const offer of listOffers({
+      for (const offer of listFixOffers({
         ...target,
         file: getSavedFile,
-        conflicting: listConflictSnapshots,
+        listConflictingSnapshots: listConflictSnapshots,
         simulate: simulateEditsCached,
       })) {
         const fix = locateFix(file, document, offer, findingsByKey);
@@ -71,7 +71,7 @@ export function listFixesInRange(
 }
 
 /** Returns a file's safe fixes, grouped by document. */
-export function listSafeFixes(analysis: Analysis, file: OpenFile, isExplicit: boolean): readonly LocatedFix[] {
+export function listSafeFixes(analysis: FileAnalyzer, file: OpenFile, isExplicit: boolean): readonly LocatedFix[] {
   const documentAnalyses = analysis.getFileAnalysis(file);
   return file.parts.flatMap(
     (document, index) =>
@@ -81,7 +81,7 @@ export function listSafeFixes(analysis: Analysis, file: OpenFile, isExplicit: bo
 
 /** Returns the safe fix for the given findings of one document. */
 export function findSafeFix(
-  analysis: Analysis,
+  analysis: FileAnalyzer,
   file: OpenFile,
   documentIndex: number,
   findings: readonly LocatedFinding[],
@@ -109,11 +109,11 @@ export function mergeFixes(fixes: readonly LocatedFix[]): LocatedFix | undefined
 }
 
 function listFixTargets(
-  analysis: Analysis,
+  analysis: FileAnalyzer,
   file: OpenFile,
   document: YamlDocument,
   findings: readonly LocatedFinding[],
-): readonly FixTarget[] {
+): readonly FindingToFix[] {
   // Never edit an unfinished document or compute edits from it.
   if (document.lastValidParse != null) return [];
   const snapshots = analysis.getSnapshots(file, document);
@@ -127,9 +127,9 @@ function listFixTargets(
  * Describes the file for use in a command; undefined if it is unsaved, is applied with other files, or has content other than
  * objects to apply.
  */
-function describeSavedFile(analysis: Analysis, file: OpenFile, source: SavedFile["source"] | undefined): SavedFile | undefined {
+function describeFileForCommand(analysis: FileAnalyzer, file: OpenFile, source: SavedFile["source"] | undefined): SavedFile | undefined {
   const isAppliedAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
-  const cannotBeNamed = source === undefined || !isAppliedAlone || file.parts.length > maxFindingsPerMenu || file.parts.some(isUnreadable);
+  const cannotBeNamed = source === undefined || !isAppliedAlone || file.parts.length > maxFindingsPerMenu || file.parts.some(isUnparsable);
   const locatedObjects = cannotBeNamed ? [] : listObjects(analysis, file);
   const snapshots = locatedObjects.flatMap((object) => analysis.getSnapshot(object) ?? []);
   return source === undefined || snapshots.length === 0 || snapshots.length < locatedObjects.length
@@ -138,6 +138,6 @@ function describeSavedFile(analysis: Analysis, file: OpenFile, source: SavedFile
 }
 
 /** Whether a YAML document is half-typed or broken. kubectl stops at such a document and applies nothing after it. */
-function isUnreadable({ lastValidParse, summary }: YamlDocument): boolean {
+function isUnparsable({ lastValidParse, summary }: YamlDocument): boolean {
   return lastValidParse != null || summary?.kind === "broken";
 }

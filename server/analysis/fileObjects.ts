@@ -2,15 +2,15 @@
 
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import type { LocatedFinding } from "../model/session.ts";
-import type { Analysis } from "./analysis.ts";
+import type { FileAnalyzer } from "./analysis.ts";
 import { locateDocumentFindings } from "./locations.ts";
 
-export function listObjects(analysis: Analysis, file: OpenFile): readonly LocatedObject[] {
+export function listObjects(analysis: FileAnalyzer, file: OpenFile): readonly LocatedObject[] {
   return file.parts.flatMap((document) => analysis.listObjects(file, document));
 }
 
 /** Returns the object at an offset. In a single-object document, any offset matches. */
-export function findObjectAt(analysis: Analysis, file: OpenFile, offset: number): LocatedObject | undefined {
+export function findObjectAt(analysis: FileAnalyzer, file: OpenFile, offset: number): LocatedObject | undefined {
   const document = findDocumentAt(file, offset);
   if (document === undefined) return undefined;
   const objects = analysis.listObjects(file, document);
@@ -21,7 +21,7 @@ export function findObjectAt(analysis: Analysis, file: OpenFile, offset: number)
   );
 }
 
-export function listObjectFindings(analysis: Analysis, file: OpenFile): readonly LocatedFinding[] {
+export function listObjectFindings(analysis: FileAnalyzer, file: OpenFile): readonly LocatedFinding[] {
   const documentAnalyses = analysis.getFileAnalysis(file);
   return file.parts.flatMap((document, index) => locateDocumentFindings(documentAnalyses[index], document, index));
 }

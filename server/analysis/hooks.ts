@@ -7,12 +7,12 @@ import { stringAt } from "../../shared/fieldpath/value.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import type { ObjectSummary, OpenFile } from "../documents/openFile.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import type { LiveStore } from "../live/liveStore.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
 
 type HookRunner = "argo" | "helm" | "none";
 
 /** Explains why an object is not compared with a live object: it has no name to look up, or it is a hook. Undefined if it is compared. */
-export function explainUncompared(live: LiveStore, file: OpenFile, summary: ObjectSummary): string | undefined {
+export function explainUncompared(live: LiveObjectStore, file: OpenFile, summary: ObjectSummary): string | undefined {
   const { namelessReason, hook } = summary;
   if (namelessReason !== undefined || hook === undefined) return namelessReason;
   const runner = findHookRunner(live, file, summary);
@@ -20,7 +20,7 @@ export function explainUncompared(live: LiveStore, file: OpenFile, summary: Obje
 }
 
 /** Takes the tool from the configured field manager, else from the file's deployers, else from the last apply of the live object. */
-function findHookRunner(live: LiveStore, file: OpenFile, { key, directives }: ObjectSummary): HookRunner {
+function findHookRunner(live: LiveObjectStore, file: OpenFile, { key, directives }: ObjectSummary): HookRunner {
   const { manager = file.applier.manager, applyWith = file.applier.with } = { ...file.head, ...directives };
   if (applyWith === "helm3") return "helm";
   if (manager !== undefined) return getManagerRunner(manager);

@@ -2,9 +2,9 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
-import { resolveNamespace } from "../../shared/ownership/sentObject.ts";
+import { getClusterLookupNamespace } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { createTextFinding } from "../rules/check.ts";
+import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 
 export function reportLateNamespace({ live, policy, object, kind, document, levels, ignores }: Snapshot): readonly Finding[] {
@@ -12,12 +12,12 @@ export function reportLateNamespace({ live, policy, object, kind, document, leve
   if (policy !== undefined || live.state !== "absent" || live.source.from !== "cluster") return [];
   const path = fieldPath("metadata", object.namespace === undefined ? "name" : "namespace");
   const location = findFieldLocations(object, path, kind.type).at(-1);
-  const finding = createTextFinding({ levels, ignores, text: document.text }, namespaceMissing, {
+  const finding = createFindingUnlessSuppressed({ levels, ignores, text: document.text }, namespaceMissing, {
     path,
     range: location?.key ?? location?.value ?? object.range,
     severity: "warning",
     verdict: "failsIf",
-    detail: `the first time: kubectl sends this object before it creates namespace ${resolveNamespace(live.source)}`,
+    detail: `the first time: kubectl sends this object before it creates namespace ${getClusterLookupNamespace(live.source)}`,
     advice: "Put the Namespace first, or apply twice",
   });
   return finding === undefined ? [] : [finding];

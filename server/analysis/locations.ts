@@ -3,8 +3,8 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapRangeToCurrentText } from "../documents/unfinished.ts";
-import type { Offer } from "../fixes/fix.ts";
-import type { LocatedFinding, LocatedFix, LocatedNote } from "../model/session.ts";
+import type { OfferedFix } from "../fixes/fix.ts";
+import type { LocatedFinding, LocatedFix, RelatedLocation } from "../model/session.ts";
 import type { DocumentAnalysis } from "./analysis.ts";
 import type { ObjectLocation } from "./applySet.ts";
 
@@ -18,7 +18,7 @@ export function locateDocumentFindings(
   return (analysis?.findings ?? []).flatMap(({ finding, objectIndex, relatedObjects = [] }) => {
     const objectKey = document.summary?.objects[objectIndex]?.key;
     if (objectKey === undefined) return [];
-    const relatedNotes: LocatedNote[] = finding.related.map(({ message, range }) => ({ message, range: toFileRange(range) }));
+    const relatedNotes: RelatedLocation[] = finding.related.map(({ message, range }) => ({ message, range: toFileRange(range) }));
     for (const { location, message, uri } of relatedObjects)
       relatedNotes.push({ message, range: locateFirstLine(location), ...(uri !== undefined && { uri }) });
     return [
@@ -29,7 +29,7 @@ export function locateDocumentFindings(
 
 /** Returns the range of an object's first line at its document's current position. */
 function locateFirstLine({ document, objectIndex }: ObjectLocation): Range {
-  const start = document.summary?.ranges[objectIndex]?.start ?? 0;
+  const start = document.summary?.objectRanges[objectIndex]?.start ?? 0;
   const length = document.text.slice(start).search(/\r?\n|$/);
   return shiftRange({ start, end: start + length }, document.start);
 }
@@ -43,7 +43,7 @@ export function indexFindings(findings: readonly LocatedFinding[]): ReadonlyMap<
 export function locateFix(
   file: OpenFile,
   document: YamlDocument,
-  offer: Offer,
+  offer: OfferedFix,
   findingsByKey: ReadonlyMap<string, LocatedFinding>,
 ): LocatedFix {
   const findings = offer.resolves.flatMap(

@@ -2,39 +2,46 @@
 
 import { difference, intersection, isEmpty } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
-import { describeRemovals, findPossibleResets } from "../../shared/ownership/droppedFields.ts";
-import { findSchemaCaveat, getOutcome, isRecreated, type Outcome } from "../../shared/ownership/outcome.ts";
-import { findOwnEntry, listAppliedLeaves } from "../../shared/ownership/owners.ts";
-import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { findMissingDemandedKey } from "../../shared/ownership/unknownInputs.ts";
+import { describeRemovals, findPossibleHelm3ReplicaResets } from "../../shared/ownership/droppedFields.ts";
+import {
+  type FinalApplyOutcome,
+  findOutdatedCrdCaveat,
+  getFinalApplyOutcome,
+  isRecreatedByDeployer,
+} from "../../shared/ownership/outcome.ts";
+import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../shared/ownership/owners.ts";
+import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInputs.ts";
 import { unknownLastReleaseCaveat } from "../../shared/ownership/unpatchedFields.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
-import { findDecidingRelease, findReadableRelease } from "../live/releases.ts";
+import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../live/releases.ts";
 import type { LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
-import { reportsFailure } from "../rules/check.ts";
+import { doesAnyRuleReportFailure } from "../rules/check.ts";
 import { listRefusedRedefinitions } from "../rules/sameObjectTwice.ts";
 
 /** Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of the document. */
 export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, hasError: boolean): ObjectOutcome {
   const { applier, live, kind } = snapshot;
   const isRedefinitionRefused = listRefusedRedefinitions(snapshot).length > 0;
-  const outcome: Outcome = isRedefinitionRefused ? { verdict: "refused", serverMessage: undefined, uncertain: [] } : getOutcome(snapshot);
+  const outcome: FinalApplyOutcome = isRedefinitionRefused
+    ? { verdict: "refused", serverMessage: undefined, uncertain: [] }
+    : getFinalApplyOutcome(snapshot);
   // Without a live object to compare with, the only verdict that can be predicted is that the API server rejects the manifest.
   const isVerdictKnown = outcome.verdict === "refused" || live.state === "live" || live.state === "absent";
   const verdict = isVerdictKnown && isFullyParsed ? outcome.verdict : undefined;
-  const action = chooseAction(snapshot, verdict);
-  const release = findDecidingRelease(snapshot);
-  const readableRelease = findReadableRelease(snapshot);
-  const missingKey = findMissingDemandedKey(snapshot);
-  const [possibleReset] = release === undefined ? [] : describeRemovals(snapshot, findPossibleResets(snapshot));
+  const action = choosePlanAction(snapshot, verdict);
+  const release = findHelm3ReleaseOfObject(snapshot);
+  const readableRelease = findHelmReleaseOfObject(snapshot);
+  const missingKey = findMissingRequiredSecretKey(snapshot);
+  const [possibleReset] = release === undefined ? [] : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot));
   return {
     action,
-    ...(action === "fail" && !hasError && reportsFailure(snapshot) && { isFailureWaived: true }),
+    ...(action === "fail" && !hasError && doesAnyRuleReportFailure(snapshot) && { isFailureWaived: true }),
     verdict,
     applier,
     live: toLiveStatus(live),
     readableRelease,
-    ...(readableRelease && { otherWrites: findOtherWrites(snapshot) }),
+    ...(readableRelease && { otherWrites: classifyNonHelmWrites(snapshot) }),
     ...(missingKey !== undefined && { missingKey }),
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
@@ -44,22 +51,22 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   };
 }
 
-function findOtherWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"] {
+function classifyNonHelmWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"] {
   const { live, applier, object, kind } = snapshot;
   const entries = live.state === "live" ? live.live.managedFields : [];
   const otherEntries = entries.filter((entry) => entry.subresource !== "status" && !isHelmManager(entry.manager));
   if (otherEntries.length === 0) return undefined;
   // Only a server-side apply records every field that it sends.
-  const ownEntry = applier.decided && applier.with === "server-side" ? findOwnEntry(snapshot) : undefined;
-  const lostFields = ownEntry && difference(listAppliedLeaves([object.value], kind), ownEntry.fields);
+  const ownEntry = applier.decided && applier.with === "server-side" ? findAppliersManagedFieldsEntry(snapshot) : undefined;
+  const lostFields = ownEntry && difference(computeAppliedLeafFields([object.value], kind), ownEntry.fields);
   return lostFields && otherEntries.some(({ fields }) => !isEmpty(intersection(lostFields, fields))) ? "displaced" : "elsewhere";
 }
 
-function toLiveStatus(answer: LiveAnswer): LiveStatus {
+function toLiveStatus(answer: LiveLookupResult): LiveStatus {
   return "live" in answer ? { state: answer.state, source: answer.source } : answer;
 }
 
-function chooseAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): PlanAction {
+function choosePlanAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): PlanAction {
   switch (verdict) {
     case "conflict":
     case "refused":
@@ -67,9 +74,9 @@ function chooseAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): Pl
     case "creates":
       return "create";
     case "changes":
-      return isRecreated(snapshot) ? "replace" : "update";
+      return isRecreatedByDeployer(snapshot) ? "replace" : "update";
     case "unchanged":
-      return isRecreated(snapshot) ? "replace" : "unchanged";
+      return isRecreatedByDeployer(snapshot) ? "replace" : "unchanged";
     default:
       return "notChecked";
   }
@@ -82,7 +89,7 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
   if (live.state === "off" || live.state === "untrusted") return { reason, nextStep: "Connect to its cluster, or save its live object" };
   if (live.state === "pending") return { reason: "its live object has not been read yet", nextStep: "Check it again" };
   if ("message" in live) return { reason: live.message, nextStep: "Check that kubectl can get this object" };
-  if (findSchemaCaveat(snapshot) !== undefined)
+  if (findOutdatedCrdCaveat(snapshot) !== undefined)
     return { reason, nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works` };
   if (reason === unknownLastReleaseCaveat) return { reason, nextStep: "Read it with --read-release, or from the status bar" };
   if (!applier.decided) return { reason, nextStep: "Name the field manager that applies it" };

@@ -6,34 +6,34 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
-import { type Derived, type Graph, isSameJson } from "../common/graph.ts";
+import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import type { ApplyUnit, NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isTrackedBy, readDeployerConfig } from "../deployers/deployedBy.ts";
-import type { Deployer, Tracker } from "../deployers/deployer.ts";
+import type { Deployer, TrackingOwner } from "../deployers/deployer.ts";
 import { diffInventory, type InventoryDiff } from "../deployers/inventory.ts";
-import { findDeployer, hasCascade } from "../deployers/registry.ts";
+import { findDeployer, hasCascadingDeletion } from "../deployers/registry.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import { getTargetId, type TargetedKey } from "../documents/targets.ts";
+import { type ClusterObjectKey, getTargetId } from "../documents/targets.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import { belongsToRelease, type Inventories, type Inventory } from "../live/inventories.ts";
-import type { LiveStore } from "../live/liveStore.ts";
-import { losesData } from "../rules/removesObject.ts";
-import { type CascadedRemovals, followCascades } from "./cascade.ts";
+import { belongsToRelease, type Inventory, type InventoryLookup } from "../live/inventories.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import { deletionLosesData } from "../rules/removesObject.ts";
+import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
 import {
   createRemovalFindings,
-  locateWithoutCause,
-  type Removal,
+  locateUntracedRemoval,
   type RemovalFindings,
+  type RemovedObject,
+  type RenderedUnitSummary,
   summarizeUnit,
-  type UnitSummary,
 } from "./removalFindings.ts";
 
-export interface Pruning extends RemovalFindings {
+export interface PruneAnalyzer extends RemovalFindings {
   /** Renders a file's unit and reads its inventory, unless both are cached. */
   render(file: OpenFile): Promise<void>;
   /** Call when a text changed, in the editor or on disk. Returns whether anything must be rendered again. */
@@ -42,31 +42,31 @@ export interface Pruning extends RemovalFindings {
    * Lists the objects that a file's unit no longer contains, and those deleted with them by cascade. The caller reads them from the
    * cluster.
    */
-  listMissingObjects(file: OpenFile): readonly TargetedKey[];
+  listPruneCandidates(file: OpenFile): readonly ClusterObjectKey[];
   /**
    * Returns what applying the file removes, as the same object while the content is unchanged. Undefined if no deployer applies the file.
    */
   getRemovals(file: OpenFile): Removals | undefined;
   /** Returns the live objects that the given object replaces. */
-  listReplacedObjects(file: OpenFile, key: ObjectKey): readonly Value[];
+  listLiveObjectsReplacedBy(file: OpenFile, key: ObjectKey): readonly Value[];
 }
 
 export interface Removals {
   /**
    * The removals that each get a finding: objects missing from the unit but still in the cluster, and cascaded deletions that lose data.
    */
-  readonly objects: readonly Removal[];
+  readonly objects: readonly RemovedObject[];
   /** The remaining objects deleted by cascade, which lose no data and get no finding. */
-  readonly cascaded: readonly Removal[];
+  readonly cascadedWithoutDataLoss: readonly RemovedObject[];
   /** See `CascadedRemovals.keys`. */
-  readonly cascadedKeys: readonly ObjectKey[];
+  readonly cascadeKeysToRead: readonly ObjectKey[];
   /** Why the list of removals may be incomplete. */
   readonly gap: NotCheckedReason | undefined;
 }
 
 export interface PruningOptions {
-  readonly live: LiveStore;
-  readonly inventories: Inventories;
+  readonly live: LiveObjectStore;
+  readonly inventories: InventoryLookup;
   readonly documentCache: DocumentCache;
   /**
    * Renders a file's whole unit. Resolves to undefined if some objects cannot be rendered, and to "unfinished" while the user is in the
@@ -76,42 +76,47 @@ export interface PruningOptions {
 }
 
 /** One apply unit in one target cluster, whose inventory is compared with its rendering. */
-interface PruningSubject {
+interface UnitInCluster {
   readonly id: string;
   readonly target: ClusterTarget;
   readonly unit: ApplyUnit | undefined;
   readonly deployer: Deployer;
   readonly controller: DeployerObject | undefined;
   /** The Helm release, if the inventory comes from Helm rather than from a controller. */
-  readonly release: Tracker | undefined;
+  readonly release: TrackingOwner | undefined;
 }
 
-interface InventoryComparison extends PruningSubject {
+interface InventoryComparison extends UnitInCluster {
   readonly inventory: Derived<Inventory>;
   readonly diff: Derived<InventoryDiff>;
   readonly removals: Derived<Removals>;
 }
 
-export function createPruning(graph: Graph, { live, inventories, documentCache, renderUnit }: PruningOptions): Pruning {
-  const unitSummaries = graph.table<UnitSummary>((before, after) => before.findCause === after.findCause && isSameJson(before, after));
+export function createPruneAnalyzer(
+  graph: IncrementalGraph,
+  { live, inventories, documentCache, renderUnit }: PruningOptions,
+): PruneAnalyzer {
+  const unitSummaries = graph.createInputTable<RenderedUnitSummary>(
+    (before, after) => before.findDisablingHelmValue === after.findDisablingHelmValue && isSameJson(before, after),
+  );
   /** The running or finished render of each unit, by subject ID. The value is undefined once the render is out of date. */
   const renderPromisesById = new Map<string, Promise<void> | undefined>();
   /** Returns the cache of inventory comparisons for a controller, which all its files share, or for a file without a controller. */
   const getComparisonCache = memoize((_: DeployerObject | OpenFile) => new Map<string, InventoryComparison>());
 
-  function createComparison(subject: PruningSubject): InventoryComparison {
+  function createInventoryComparison(subject: UnitInCluster): InventoryComparison {
     const { id, target, deployer, controller, release } = subject;
     const renderedKeys = graph.derived(() => unitSummaries.get(id)?.objects, isSameJson);
     const inventory = graph.derived<Inventory>(() => {
       if (release !== undefined) return inventories.getForRelease(target, release, renderedKeys.get() ?? []);
-      return controller === undefined ? { keys: [] } : inventories.getForController(target, deployer, controller);
+      return controller === undefined ? { appliedObjectKeys: [] } : inventories.getForController(target, deployer, controller);
     }, isSameJson);
     const diff = graph.derived<InventoryDiff>(() => {
-      const [{ keys }, objects] = [inventory.get(), renderedKeys.get()];
-      if (keys.length === 0) return { missing: [] };
+      const [{ appliedObjectKeys }, objects] = [inventory.get(), renderedKeys.get()];
+      if (appliedObjectKeys.length === 0) return { missing: [] };
       if (objects === undefined) return { missing: [], incompleteReason: "not all of the unit's objects are known" };
       // Skip the kinds that were rendered incompletely: the plan already reports them as not checked.
-      const comparableKeys = keys.filter(({ kind }) => !unitSummaries.get(id)?.incompleteKinds.includes(kind));
+      const comparableKeys = appliedObjectKeys.filter(({ kind }) => !unitSummaries.get(id)?.partlyRenderedKinds.includes(kind));
       return diffInventory(comparableKeys, objects, subject.unit?.source.kind === "chart" ? "chart" : "folder");
     }, isSameJson);
     return {
@@ -122,7 +127,7 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
     };
   }
 
-  function findRemovals(subject: PruningSubject, inventory: Inventory, { missing, incompleteReason }: InventoryDiff): Removals {
+  function findRemovals(subject: UnitInCluster, inventory: Inventory, { missing, incompleteReason }: InventoryDiff): Removals {
     const { target, deployer, controller, release } = subject;
     const config = readDeployerConfig(live, subject, controller);
     const summary = unitSummaries.get(subject.id);
@@ -131,26 +136,33 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
         ? controller !== undefined && isTrackedBy(controller, object, config.settings)
         : belongsToRelease(release, object);
     const unreadNames: string[] = [];
-    const objects = missing.flatMap(({ key, successor }): readonly Removal[] => {
+    const objects = missing.flatMap(({ key, successor }): readonly RemovedObject[] => {
       const answer = live.answer(target, key);
-      const object = getCurrentObject(answer);
+      const object = getUpToDateLiveObject(answer);
       if (object === undefined && answer.state !== "absent" && answer.state !== "noSuchKind") unreadNames.push(formatObjectKey(key));
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
-      const cause = summary.findCause?.(key);
-      const location = { ...(cause ?? locateWithoutCause(summary, object)), successor: cause === undefined ? successor : undefined };
+      const cause = summary.findDisablingHelmValue?.(key);
+      const location = { ...(cause ?? locateUntracedRemoval(summary, object)), successor: cause === undefined ? successor : undefined };
       return [
-        { ...deployer.prunePolicy(config, object), ...location, key, live: object, source: answer.source, cascades: hasCascade(object) },
+        {
+          ...deployer.getPrunePolicy(config, object),
+          ...location,
+          key,
+          live: object,
+          source: answer.source,
+          cascades: hasCascadingDeletion(object),
+        },
       ];
     });
-    const isPruningEnabled = deployer.prunePolicy(config, null).keptBecause === undefined;
+    const isPruningEnabled = deployer.getPrunePolicy(config, null).notPrunedReason === undefined;
     const gap = isPruningEnabled
       ? (describeUnreadObjects(unreadNames) ?? inventory.gap ?? describeIncompleteDiff(incompleteReason))
       : undefined;
-    return joinRemovals(objects, followCascades(live, target, objects, summary?.objects ?? []), gap);
+    return mergeCascadedRemovals(objects, findCascadedRemovals(live, target, objects, summary?.objects ?? []), gap);
   }
 
-  function getComparison(file: OpenFile, controller: DeployerObject | undefined): InventoryComparison | undefined {
+  function getInventoryComparison(file: OpenFile, controller: DeployerObject | undefined): InventoryComparison | undefined {
     const { target, unit } = file;
     const config = readDeployerConfig(live, file, controller);
     const deployer = findDeployer(config);
@@ -164,7 +176,7 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
       getComparisonCache(controller ?? file),
       [getTargetId(target), release?.namespace, release?.name, chartUnitId].join("\n"),
     ];
-    const comparison = cache.get(key) ?? createComparison({ id, target, unit, deployer, controller, release });
+    const comparison = cache.get(key) ?? createInventoryComparison({ id, target, unit, deployer, controller, release });
     cache.set(key, comparison);
     return comparison;
   }
@@ -173,25 +185,25 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
    * Picks a file's inventory comparison: that of the first candidate controller with a non-empty inventory in this cluster, or else of the
    * first candidate.
    */
-  const deriveComparison = memoize((file: OpenFile) =>
+  const deriveInventoryComparison = memoize((file: OpenFile) =>
     graph.derived(() => {
       if (file.role.kind !== "manifest") return undefined;
       const comparisons = (file.deployers.length > 0 ? file.deployers : [undefined]).flatMap(
-        (controller) => getComparison(file, controller) ?? [],
+        (controller) => getInventoryComparison(file, controller) ?? [],
       );
-      return comparisons.find(({ inventory }) => inventory.get().keys.length > 0) ?? comparisons[0];
+      return comparisons.find(({ inventory }) => inventory.get().appliedObjectKeys.length > 0) ?? comparisons[0];
     }),
   );
-  const getRemovals = (file: OpenFile): Removals | undefined => deriveComparison(file).get()?.removals.get();
+  const getRemovals = (file: OpenFile): Removals | undefined => deriveInventoryComparison(file).get()?.removals.get();
 
   return {
     getRemovals,
     ...createRemovalFindings(documentCache, (file) => getRemovals(file)?.objects ?? []),
     async render(file) {
-      const comparison = deriveComparison(file).get();
+      const comparison = deriveInventoryComparison(file).get();
       if (comparison === undefined) return;
       const { id, target, controller, release, inventory } = comparison;
-      if (release === undefined && inventory.get().keys.length === 0) return;
+      if (release === undefined && inventory.get().appliedObjectKeys.length === 0) return;
       const renderPromise: Promise<void> =
         renderPromisesById.get(id) ??
         renderUnit(file, controller).then((renderedUnit) => {
@@ -201,36 +213,40 @@ export function createPruning(graph: Graph, { live, inventories, documentCache, 
         });
       renderPromisesById.set(id, renderPromise);
       await renderPromise;
-      if (release !== undefined) await inventories.search(target, release, unitSummaries.get(id)?.objects ?? []);
+      if (release !== undefined) await inventories.searchReleaseObjects(target, release, unitSummaries.get(id)?.objects ?? []);
     },
     invalidate() {
       for (const id of renderPromisesById.keys()) renderPromisesById.set(id, undefined);
       return renderPromisesById.size > 0;
     },
-    listMissingObjects(file) {
-      const keys = (deriveComparison(file).get()?.diff.get().missing ?? []).map(({ key }) => key);
-      return [...keys, ...(getRemovals(file)?.cascadedKeys ?? [])].map((key) => ({ target: file.target, key }));
+    listPruneCandidates(file) {
+      const keys = (deriveInventoryComparison(file).get()?.diff.get().missing ?? []).map(({ key }) => key);
+      return [...keys, ...(getRemovals(file)?.cascadeKeysToRead ?? [])].map((key) => ({ target: file.target, key }));
     },
-    listReplacedObjects: (file, { kind, name, namespace }) =>
+    listLiveObjectsReplacedBy: (file, { kind, name, namespace }) =>
       (getRemovals(file)?.objects ?? []).flatMap(({ successor, live }) =>
         successor?.kind === kind && successor.name === name && (namespace === undefined || namespace === successor.namespace) ? [live] : [],
       ),
   };
 }
 
-export function joinRemovals(directRemovals: readonly Removal[], cascade: CascadedRemovals, gap: NotCheckedReason | undefined): Removals {
+export function mergeCascadedRemovals(
+  directRemovals: readonly RemovedObject[],
+  cascade: CascadedRemovals,
+  gap: NotCheckedReason | undefined,
+): Removals {
   return {
-    objects: [...directRemovals, ...cascade.objects.filter(losesData)],
-    cascaded: cascade.objects.filter((removal) => !losesData(removal)),
-    cascadedKeys: cascade.keys,
+    objects: [...directRemovals, ...cascade.objects.filter(deletionLosesData)],
+    cascadedWithoutDataLoss: cascade.objects.filter((removal) => !deletionLosesData(removal)),
+    cascadeKeysToRead: cascade.keysToRead,
     gap: gap ?? cascade.gap,
   };
 }
 
-function describeUnreadObjects(names: readonly string[]): NotCheckedReason | undefined {
-  if (names.length === 0) return undefined;
+function describeUnreadObjects(objectNames: readonly string[]): NotCheckedReason | undefined {
+  if (objectNames.length === 0) return undefined;
   return {
-    reason: `${formatList(names)}, no longer in the files, could not be read`,
+    reason: `${formatList(objectNames)}, no longer in the files, could not be read`,
     nextStep: "Check with kubectl whether that still exists",
   };
 }
@@ -240,6 +256,7 @@ function describeIncompleteDiff(reason: string | undefined): NotCheckedReason | 
 }
 
 function areSameRemovals(before: Removals, after: Removals): boolean {
-  const listLiveObjects = ({ objects, cascaded }: Removals): Value => [...objects, ...cascaded].map(({ live }) => live);
+  const listLiveObjects = ({ objects, cascadedWithoutDataLoss }: Removals): Value =>
+    [...objects, ...cascadedWithoutDataLoss].map(({ live }) => live);
   return isSameJson(before, after) && equalValues(listLiveObjects(before), listLiveObjects(after));
 }

@@ -13,24 +13,24 @@ import { simulateEdits } from "../fixes/simulate.ts";
 const maxSimulations = 4;
 const maxTextLength = 50_000;
 
-interface Simulation {
+interface CachedFixSimulation {
   readonly context: unknown;
-  readonly result: Snapshot | undefined;
+  readonly snapshotAfterEdits: Snapshot | undefined;
 }
 
-const simulationsByText = createLruCache<string, Simulation>(maxSimulations);
+const simulationsByText = createLruCache<string, CachedFixSimulation>(maxSimulations);
 
 /** Returns the snapshot after the edits. Its findings are memoized by identity, so a cache hit also saves running the rules. */
 export function simulateEditsCached(snapshot: Snapshot, edits: readonly TextEdit[]): Snapshot | undefined {
   const { document, object, earlier, ...otherInputs } = snapshot;
   // A Secret's text must not outlive its file.
-  if (object.kind === "Secret" || object.hidesValues || document.objects.length > 1 || document.text.length > maxTextLength)
+  if (object.kind === "Secret" || object.hasMaskedValues || document.objects.length > 1 || document.text.length > maxTextLength)
     return simulateEdits([snapshot], edits)?.[0];
   const text = applyEdits(document.text, edits);
   const context = [otherInputs, earlier?.(), object.substituted];
   const cachedSimulation = simulationsByText.get(text);
-  if (cachedSimulation !== undefined && isDeepStrictEqual(cachedSimulation.context, context)) return cachedSimulation.result;
+  if (cachedSimulation !== undefined && isDeepStrictEqual(cachedSimulation.context, context)) return cachedSimulation.snapshotAfterEdits;
   const result = simulateEdits([snapshot], edits)?.[0];
-  simulationsByText.set(text, { context, result });
+  simulationsByText.set(text, { context, snapshotAfterEdits: result });
   return result;
 }

@@ -5,44 +5,44 @@
 
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
-import { resolveNamespace } from "../../shared/ownership/sentObject.ts";
-import type { Applier, LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { getClusterLookupNamespace } from "../../shared/ownership/sentObject.ts";
+import type { Applier, LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatAge } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
-import { isSameConfig, readDeployerConfig } from "../deployers/deployedBy.ts";
+import { isSameDeployerConfig, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { DeployerConfig } from "../deployers/deployer.ts";
-import { findOtherUnit } from "../deployers/otherUnit.ts";
-import { resolvePolicy, resolveRemovals } from "../deployers/policy.ts";
-import { optsOutOfVariables } from "../deployers/registry.ts";
+import { findOtherTrackingUnit } from "../deployers/otherUnit.ts";
+import { resolveApplyPolicy, resolvePrunedObjects } from "../deployers/policy.ts";
+import { disablesSubstitution } from "../deployers/registry.ts";
 import { type DocumentCache, toKindId, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectHistory } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { getObjectId } from "../documents/targets.ts";
 import type { CrdLookup } from "../live/crds.ts";
-import { isReadOnlyView } from "../live/dumps.ts";
-import type { Kinds } from "../live/kinds.ts";
-import type { AnswerWithObject } from "../live/liveAnswers.ts";
-import type { LiveStore, StoredAnswer } from "../live/liveStore.ts";
-import type { Namespaces } from "../live/namespaces.ts";
-import type { Releases } from "../live/releases.ts";
+import { isLiveDumpWithoutFindings } from "../live/dumps.ts";
+import type { KindSchemaResolver } from "../live/kinds.ts";
+import type { LiveAnswerWithObject } from "../live/liveAnswers.ts";
+import type { LiveObjectStore, SavedObjectOrLiveAnswer } from "../live/liveStore.ts";
+import type { NamespaceChecker } from "../live/namespaces.ts";
+import type { HelmReleaseStore } from "../live/releases.ts";
 import type { ApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
 import { explainUncompared } from "./hooks.ts";
-import type { Pruning } from "./pruning.ts";
+import type { PruneAnalyzer } from "./pruning.ts";
 
-export interface SnapshotSources {
-  readonly live: LiveStore;
-  readonly kinds: Kinds;
+export interface SnapshotDependencies {
+  readonly live: LiveObjectStore;
+  readonly kinds: KindSchemaResolver;
   readonly documentCache: DocumentCache;
   readonly appliers: ApplierResolver;
-  readonly namespaces: Namespaces;
+  readonly namespaces: NamespaceChecker;
   readonly crds: CrdLookup;
   readonly history: ObjectHistory;
-  readonly pruning: Pruning;
+  readonly pruning: PruneAnalyzer;
   /** See `Snapshot.namespaceFlag`. */
   readonly namespaceFlag: string | undefined;
-  readonly releases: Pick<Releases, "complete">;
+  readonly releases: Pick<HelmReleaseStore, "complete">;
   /** The approximate time in epoch milliseconds, tracked as a graph input. */
   readonly clock: () => number;
 }
@@ -60,10 +60,10 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
   /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD from a chart's `crds/`. */
-  readonly createsKind?: true;
+  readonly installsCrdFirst?: true;
   /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */
   readonly precedesNamespace?: true;
-  readonly storedAnswer: StoredAnswer;
+  readonly storedLiveAnswer: SavedObjectOrLiveAnswer;
   readonly duplicate: DuplicateObject | undefined;
   /** When these facts were computed. */
   readonly now: number;
@@ -75,9 +75,9 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
  * Resolves an object's applier; undefined if the object is neither compared nor validated. Separate from the other facts because
  * it needs the parsed text and the full live object, which a clock tick should not reload.
  */
-export function resolveObjectApplier({ live, appliers }: SnapshotSources, object: LocatedObject): ResolvedApplier | undefined {
+export function resolveObjectApplier({ live, appliers }: SnapshotDependencies, object: LocatedObject): ResolvedApplier | undefined {
   const { file, summary } = object;
-  if (isReadOnlyView(live, file, summary) || file.role.kind !== "manifest") return undefined;
+  if (isLiveDumpWithoutFindings(live, file, summary) || file.role.kind !== "manifest") return undefined;
   const evidence = explainUncompared(live, file, summary);
   if (evidence !== undefined)
     return { applier: { decided: false, ask: false, candidates: [], evidence }, deployerIndex: -1, timestamps: [] };
@@ -91,13 +91,13 @@ export function resolveObjectApplier({ live, appliers }: SnapshotSources, object
 }
 
 /** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
-function listShownTimestamps({ live, readAt, ...answer }: AnswerWithObject): readonly (string | number)[] {
+function listShownTimestamps({ live, readAt, ...answer }: LiveAnswerWithObject): readonly (string | number)[] {
   const deletedAt = stringAt(live.object, "metadata", "deletionTimestamp");
   return [...(deletedAt === undefined ? [] : [deletedAt]), ...(answer.state === "live" && answer.stale !== undefined ? [readAt] : [])];
 }
 
 export function collectSnapshotFacts(
-  sources: SnapshotSources,
+  sources: SnapshotDependencies,
   object: LocatedObject,
   { applier, deployerIndex, timestamps }: ResolvedApplier,
   { duplicates, provided, beforeNamespace }: ApplySet,
@@ -109,20 +109,28 @@ export function collectSnapshotFacts(
   const uncomparedReason = explainUncompared(live, file, summary);
   // A hook, or an object whose name is not yet known, can be validated but has no live object to compare with.
   if (uncomparedReason !== undefined)
-    return { applier, config: {}, storedAnswer: { state: "off", message: uncomparedReason }, duplicate: undefined, now, formattedAges: "" };
+    return {
+      applier,
+      config: {},
+      storedLiveAnswer: { state: "off", message: uncomparedReason },
+      duplicate: undefined,
+      now,
+      formattedAges: "",
+    };
   const storedAnswer = live.stored(file.target, key);
-  const replacedObjects = pruning.listReplacedObjects(file, key);
+  const replacedObjects = pruning.listLiveObjectsReplacedBy(file, key);
   const liveState = "state" in storedAnswer ? storedAnswer.state : "live";
   // Don't report a missing namespace while it is unknown whether the workspace creates it.
   const isNamespaceProvided = (name: string): boolean => provided.has(toNamespaceId(name)) || crds.hasNamespace(name) !== false;
   const namespaceProblem = liveState === "absent" ? namespaces.findProblem({ target: file.target, key }, isNamespaceProvided) : undefined;
   const precedesNamespace =
     beforeNamespace.has(getIdInFile(file, summary)) && namespaces.findProblem({ target: file.target, key }, () => false) === "missing";
-  const isKindDefined = (): boolean => provided.has(toKindId(key.apiVersion, key.kind)) || crds.hasKind(key.apiVersion, key.kind) !== false;
+  const isKindDefined = (): boolean =>
+    provided.has(toKindId(key.apiVersion, key.kind)) || crds.hasCrdForKind(key.apiVersion, key.kind) !== false;
   const config = sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployerIndex]), { target: file.target, key });
   return {
     applier,
-    storedAnswer,
+    storedLiveAnswer: storedAnswer,
     duplicate: duplicates.get(yamlDocument)?.get(objectIndex),
     now,
     formattedAges: timestamps.map((time) => formatAge(time, now)).join(),
@@ -130,54 +138,54 @@ export function collectSnapshotFacts(
     ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
     ...(namespaceProblem !== undefined && { namespaceProblem }),
     ...(precedesNamespace && { precedesNamespace }),
-    ...(liveState === "noSuchKind" && isKindDefined() && !skipsCrd(sources, object) && { definesKind: true }),
-    ...(liveState === "noSuchKind" && createsCrd(sources, object) && isKindDefined() && { createsKind: true }),
+    ...(liveState === "noSuchKind" && isKindDefined() && !isCrdSkippedOnUpgrade(sources, object) && { definesKind: true }),
+    ...(liveState === "noSuchKind" && installsChartCrd(sources, object) && isKindDefined() && { installsCrdFirst: true }),
     ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
   };
 }
 
 /** Whether the object's CRD is one that only the first install applies, while the release already has live objects. */
-function skipsCrd(sources: SnapshotSources, { file, summary }: LocatedObject): boolean {
+function isCrdSkippedOnUpgrade(sources: SnapshotDependencies, { file, summary }: LocatedObject): boolean {
   return file.renderFacts?.[getObjectId(summary.key)]?.crdOnUpgrade === "skip" && hasLiveObjects(sources, file);
 }
 
-function createsCrd(sources: SnapshotSources, { file, summary }: LocatedObject): boolean {
-  const { crdOnUpgrade, isCrdInstalled = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
-  return crdOnUpgrade !== undefined && (hasLiveObjects(sources, file) ? crdOnUpgrade !== "skip" : isCrdInstalled);
+function installsChartCrd(sources: SnapshotDependencies, { file, summary }: LocatedObject): boolean {
+  const { crdOnUpgrade, isCrdInstalledByChart = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
+  return crdOnUpgrade !== undefined && (hasLiveObjects(sources, file) ? crdOnUpgrade !== "skip" : isCrdInstalledByChart);
 }
 
 /** Whether the apply leaves an existing CRD of the chart's `crds/` as it is. Of the first installs, only Helm 4's server-side one does not. */
-function keepsLiveCrd(sources: SnapshotSources, { file, summary }: LocatedObject, applier: Applier, config: DeployerConfig): boolean {
-  const { crdOnUpgrade, isCrdInstalled = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
+function keepsLiveCrd(sources: SnapshotDependencies, { file, summary }: LocatedObject, applier: Applier, config: DeployerConfig): boolean {
+  const { crdOnUpgrade, isCrdInstalledByChart = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
   if (crdOnUpgrade === undefined || crdOnUpgrade === "replace") return false;
-  const isAppliedOnInstall = isCrdInstalled && config.controller === undefined && applier.decided && applier.with === "server-side";
+  const isAppliedOnInstall = isCrdInstalledByChart && config.controller === undefined && applier.decided && applier.with === "server-side";
   return !isAppliedOnInstall || hasLiveObjects(sources, file);
 }
 
-function hasLiveObjects({ live, documentCache }: SnapshotSources, file: OpenFile): boolean {
+function hasLiveObjects({ live, documentCache }: SnapshotDependencies, file: OpenFile): boolean {
   return file.parts.some((part) => documentCache.summary(part).objects.some(({ key }) => "live" in live.answer(file.target, key)));
 }
 
 export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return (
-    (a.storedAnswer === b.storedAnswer ||
-      ("state" in a.storedAnswer && a.storedAnswer.state === "off" && isSameJson(a.storedAnswer, b.storedAnswer))) &&
+    (a.storedLiveAnswer === b.storedLiveAnswer ||
+      ("state" in a.storedLiveAnswer && a.storedLiveAnswer.state === "off" && isSameJson(a.storedLiveAnswer, b.storedLiveAnswer))) &&
     a.applier === b.applier &&
-    isSameConfig(a.config, b.config) &&
+    isSameDeployerConfig(a.config, b.config) &&
     hasSameElements(a.replaces ?? [], b.replaces ?? []) &&
     a.formattedAges === b.formattedAges &&
     a.namespaceProblem === b.namespaceProblem &&
     a.precedesNamespace === b.precedesNamespace &&
     a.definesKind === b.definesKind &&
     a.keepsLiveCrd === b.keepsLiveCrd &&
-    a.createsKind === b.createsKind &&
+    a.installsCrdFirst === b.installsCrdFirst &&
     isSameDuplicate(a.duplicate, b.duplicate)
   );
 }
 
 export function buildSnapshot(
-  sources: SnapshotSources,
+  sources: SnapshotDependencies,
   { file, yamlDocument, objectIndex, summary }: LocatedObject,
   facts: SnapshotFacts,
 ): Snapshot | undefined {
@@ -186,34 +194,39 @@ export function buildSnapshot(
   const manifestObject = document.objects[objectIndex];
   if (manifestObject === undefined) return undefined;
   const { levels, ignores, names, target, rendered } = file;
-  const { applier, duplicate, storedAnswer, now, definesKind } = facts;
-  const answer = "state" in storedAnswer && storedAnswer.state === "off" ? storedAnswer : live.answer(target, summary.key);
+  const { applier, duplicate, storedLiveAnswer, now, definesKind } = facts;
+  const answer = "state" in storedLiveAnswer && storedLiveAnswer.state === "off" ? storedLiveAnswer : live.answer(target, summary.key);
   const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
-  const effectiveAnswer: LiveAnswer =
-    facts.createsKind && answer.state === "noSuchKind" ? { state: "absent", source: answer.source } : chooseLiveAnswer(answer, applier);
+  const effectiveAnswer: LiveLookupResult =
+    facts.installsCrdFirst && answer.state === "noSuchKind"
+      ? { state: "absent", source: answer.source }
+      : ignoreOwnersUnlessServerSide(answer, applier);
   return {
     document,
     object:
-      renderFacts?.unsetVariables !== undefined || isSubstituted(sources, file, manifestObject)
+      renderFacts?.unsetVariables !== undefined || hasDeployerVariables(sources, file, manifestObject)
         ? { ...manifestObject, substituted: true }
         : manifestObject,
-    kind: kinds.info(target, manifestObject.apiVersion, manifestObject.kind),
+    kind: kinds.getKindInfo(target, manifestObject.apiVersion, manifestObject.kind),
     live: effectiveAnswer,
     applier,
-    earlier: () => history.getEarlierValues(file, summary),
+    earlier: () => history.getEarlierManifests(file, summary),
     levels,
     ignores,
     names,
     now,
     ...(definesKind && { definesKind }),
     ...(facts.keepsLiveCrd && { keepsLiveCrd: true }),
-    ...resolveDeployment(facts, manifestObject.value, effectiveAnswer),
+    ...resolveDeployerFields(facts, manifestObject.value, effectiveAnswer),
     ...(rendered !== undefined && { rendered }),
     ...(renderFacts !== undefined && { renderFacts }),
     ...(duplicate !== undefined && { duplicates: findDuplicates(documentCache, file, duplicate) }),
     ...(namespaceFlag !== undefined && { namespaceFlag }),
     ...findInLastRelease(facts.config, summary.key, manifestObject.value),
-    sharedWith: "live" in effectiveAnswer ? findOtherUnit(restrictToController(live, file, facts.config), effectiveAnswer.live) : undefined,
+    sharedWith:
+      "live" in effectiveAnswer
+        ? findOtherTrackingUnit(fallBackToOnlyController(live, file, facts.config), effectiveAnswer.live)
+        : undefined,
   };
 }
 
@@ -222,7 +235,7 @@ function findInLastRelease(
   key: ObjectKey,
   manifest: Value,
 ): Pick<Snapshot, "released" | "isInLastRelease"> {
-  const releasedManifest = lastRelease?.find(key);
+  const releasedManifest = lastRelease?.findManifest(key);
   if (releasedManifest !== undefined) return { released: releasedManifest, isInLastRelease: true };
   // For an object that is not in the last release, Helm adopts it and uses the new manifest as the old one. Do not assume this if the user
   // supplied the release manifest, which may be from another release.
@@ -233,47 +246,51 @@ function findInLastRelease(
  * Falls back on the file's only controller if the config names none. A controller is not chosen as the deployer of an object that another
  * controller tracks, but that is exactly the case of an object shared between units.
  */
-function restrictToController(live: LiveStore, file: OpenFile, config: DeployerConfig): DeployerConfig {
+function fallBackToOnlyController(live: LiveObjectStore, file: OpenFile, config: DeployerConfig): DeployerConfig {
   return config.controller === undefined && file.deployers.length === 1 ? readDeployerConfig(live, file, file.deployers[0]) : config;
 }
 
 /** The parts of a snapshot that depend on the deployer. */
-function resolveDeployment(
+function resolveDeployerFields(
   { applier, config, replaces, namespaceProblem }: SnapshotFacts,
   manifest: Value,
-  answer: LiveAnswer,
+  answer: LiveLookupResult,
 ): Pick<Snapshot, "policy" | "possiblePolicies" | "replaces" | "namespaceProblem"> {
   const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
-  const policy = resolvePolicy(applier, request);
+  const policy = resolveApplyPolicy(applier, request);
   const createsNamespace =
-    namespaceProblem === "missing" && answer.state === "absent" && policy?.createdNamespace === resolveNamespace(answer.source);
+    namespaceProblem === "missing" && answer.state === "absent" && policy?.createdNamespace === getClusterLookupNamespace(answer.source);
   return {
     policy,
     ...(!applier.decided &&
-      applier.possible && { possiblePolicies: applier.possible.map((possibleApplier) => resolvePolicy(possibleApplier, request)) }),
-    ...(replaces !== undefined && { replaces: resolveRemovals(config, replaces) }),
+      applier.possible && { possiblePolicies: applier.possible.map((possibleApplier) => resolveApplyPolicy(possibleApplier, request)) }),
+    ...(replaces !== undefined && { replaces: resolvePrunedObjects(config, replaces) }),
     ...(namespaceProblem !== undefined && !createsNamespace && { namespaceProblem }),
   };
 }
 
 /** Client-side apply ignores ownership, so a saved object without managedFields is sufficient. */
-function chooseLiveAnswer(answer: LiveAnswer, applier: Applier): LiveAnswer {
+function ignoreOwnersUnlessServerSide(answer: LiveLookupResult, applier: Applier): LiveLookupResult {
   const canIgnoreOwners = answer.state === "ownersUnknown" && applier.decided && applier.with !== "server-side";
   return canIgnoreOwners ? { ...answer, state: "live" } : answer;
 }
 
 /** Whether a deployer replaces `${...}` variables in the object. An object can opt out of it. */
-function isSubstituted({ crds }: SnapshotSources, { path }: OpenFile, { source: { text, root }, value }: ManifestObject): boolean {
+function hasDeployerVariables(
+  { crds }: SnapshotDependencies,
+  { path }: OpenFile,
+  { source: { text, root }, value }: ManifestObject,
+): boolean {
   if (path === undefined || !text.slice(root.start, root.end).includes("${")) return false;
-  return !optsOutOfVariables(value) && crds.hasVariables(path);
+  return !disablesSubstitution(value) && crds.mayHaveSubstitutedVariables(path);
 }
 
 function findDuplicates(
   documentCache: DocumentCache,
   file: OpenFile,
-  { previous, laterCount }: DuplicateObject,
+  { previousOccurrence, laterOccurrenceCount }: DuplicateObject,
 ): NonNullable<Snapshot["duplicates"]> {
-  if (previous === undefined) return { before: undefined, after: laterCount };
-  const value: Value = documentCache.document(previous.document).objects[previous.objectIndex]?.value ?? null;
-  return { before: value, after: laterCount, ...(previous.file !== file && { beforeIn: previous.file.uri }) };
+  if (previousOccurrence === undefined) return { before: undefined, after: laterOccurrenceCount };
+  const value: Value = documentCache.document(previousOccurrence.document).objects[previousOccurrence.objectIndex]?.value ?? null;
+  return { before: value, after: laterOccurrenceCount, ...(previousOccurrence.file !== file && { beforeIn: previousOccurrence.file.uri }) };
 }

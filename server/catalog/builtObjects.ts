@@ -3,13 +3,13 @@ import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { createNameDeduplicator, getOrCompute } from "../common/maps.ts";
-import { discoveries } from "../deployers/registry.ts";
-import { findIndexedObjects, getIndexKey, type IndexedObject } from "../files/indexedFile.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
+import { findIndexedObjects, formatKindNamespaceName, type IndexedObject } from "../files/indexedFile.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { RenderedObject, Rendering } from "../render/model.ts";
 
-export interface BuiltObject {
+export interface RenderedDeployerObject {
   readonly object: RenderedObject;
   readonly file: string;
   /** See `Declaration.objectKey`. */
@@ -18,25 +18,27 @@ export interface BuiltObject {
   locate(): LocatedValue;
 }
 
-export const listBuiltObjects: (rendering: Rendering) => readonly BuiltObject[] = memoize(({ objects, files }: Rendering) => {
-  const sourceObjectsByFile = new Map<string, readonly IndexedObject[]>();
-  const makeUnique = createNameDeduplicator();
-  return objects.flatMap((object) => {
-    const [kind, name] = [stringAt(object.value, "kind"), stringAt(object.value, "metadata", "name")];
-    const header = `apiVersion: ${stringAt(object.value, "apiVersion")}\nkind: ${kind}`;
-    if (!discoveries.some((discovery) => discovery.mentions(header, ""))) return [];
-    const origin = object.sources.get("");
-    const { file = files.keys().next().value ?? "", value: range = { start: 0, end: 0 } } = origin ?? {};
-    const fileObjects = origin?.isDeclaration
-      ? []
-      : getOrCompute(sourceObjectsByFile, file, () => findIndexedObjects(files.get(file) ?? "", file, discoveries));
-    const documentStart = fileObjects.findLast((candidate) => candidate.start <= range.start)?.start;
-    const candidates = fileObjects.filter(
-      (candidate) => candidate.start === documentStart && stringAt(candidate.value, "kind") === kind && !candidate.key.includes("{{"),
-    );
-    const sourceObject = candidates.find(({ value }) => stringAt(value, "metadata", "name") === name) ?? candidates[0];
-    const key = makeUnique(`${file}${sourceObject?.key ?? getIndexKey(object.value)}`).slice(file.length);
-    let locatedValue: LocatedValue | undefined;
-    return { object, file, key, range: sourceObject?.range ?? range, locate: () => (locatedValue ??= toLocatedValue(object, files)) };
-  });
-});
+export const listRenderedDeployerObjects: (rendering: Rendering) => readonly RenderedDeployerObject[] = memoize(
+  ({ objects, files }: Rendering) => {
+    const sourceObjectsByFile = new Map<string, readonly IndexedObject[]>();
+    const makeUnique = createNameDeduplicator();
+    return objects.flatMap((object) => {
+      const [kind, name] = [stringAt(object.value, "kind"), stringAt(object.value, "metadata", "name")];
+      const header = `apiVersion: ${stringAt(object.value, "apiVersion")}\nkind: ${kind}`;
+      if (!unitDiscoveries.some((discovery) => discovery.mayDeclareApplies(header, ""))) return [];
+      const origin = object.sources.get("");
+      const { file = files.keys().next().value ?? "", value: range = { start: 0, end: 0 } } = origin ?? {};
+      const fileObjects = origin?.isDeclaration
+        ? []
+        : getOrCompute(sourceObjectsByFile, file, () => findIndexedObjects(files.get(file) ?? "", file, unitDiscoveries));
+      const documentStart = fileObjects.findLast((candidate) => candidate.start <= range.start)?.start;
+      const candidates = fileObjects.filter(
+        (candidate) => candidate.start === documentStart && stringAt(candidate.value, "kind") === kind && !candidate.key.includes("{{"),
+      );
+      const sourceObject = candidates.find(({ value }) => stringAt(value, "metadata", "name") === name) ?? candidates[0];
+      const key = makeUnique(`${file}${sourceObject?.key ?? formatKindNamespaceName(object.value)}`).slice(file.length);
+      let locatedValue: LocatedValue | undefined;
+      return { object, file, key, range: sourceObject?.range ?? range, locate: () => (locatedValue ??= toLocatedValue(object, files)) };
+    });
+  },
+);

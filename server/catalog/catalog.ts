@@ -1,12 +1,12 @@
 /** Finds the apply units of a workspace and renders them. */
-import { discoveries } from "../deployers/registry.ts";
-import type { Files } from "../files/files.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
 import { findIndexedObjects } from "../files/indexedFile.ts";
-import type { SourceResolver } from "../sources/model.ts";
-import { createFileRenderings } from "./fileRenderings.ts";
-import { createIndirectUnits } from "./indirectUnits.ts";
+import type { RemoteSourceResolver } from "../sources/model.ts";
+import { createOpenFileUnitQueries } from "./fileRenderings.ts";
+import { createIndirectUnitDiscovery } from "./indirectUnits.ts";
 import type { UnitCatalog } from "./model.ts";
-import type { ChartTargets, Renderings } from "./renderings.ts";
+import type { ChartClusterLookup, OpenFileUnitQueries } from "./renderings.ts";
 import { createUnitFinder, type OverlayChoice } from "./unitFinder.ts";
 import { createUnitRenderer } from "./unitRenderer.ts";
 import { createUnindexedUnit } from "./units.ts";
@@ -15,39 +15,43 @@ export interface CatalogOptions extends OverlayChoice {
   /** The environment used to find kubectl and helm. Defaults to the process's environment. */
   readonly env?: NodeJS.ProcessEnv;
   /** Finds remote charts and bases. Without it they are not checked. */
-  readonly sources?: SourceResolver;
+  readonly sources?: RemoteSourceResolver;
 }
 
 /** Creates the catalog and registers the deployers with `files`. Call it before the first refresh of `files`. */
-export function createCatalog(files: Files, options: CatalogOptions = {}): UnitCatalog & Renderings {
-  files.configure({ deployers: discoveries });
+export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {}): UnitCatalog & OpenFileUnitQueries {
+  files.configure({ deployers: unitDiscoveries });
   const unitFinder = createUnitFinder(files, options);
-  let chartTargets: ChartTargets | undefined;
+  let chartTargets: ChartClusterLookup | undefined;
   const render = createUnitRenderer(files, unitFinder, options, () => chartTargets);
-  const { discover, findChildUnits, withLiveUnits, withMissingSource } = createIndirectUnits(files, unitFinder, render);
+  const { discover, findChildUnits, expandGeneratorUnits, withUnfetchedSourceReason } = createIndirectUnitDiscovery(
+    files,
+    unitFinder,
+    render,
+  );
   const catalog: UnitCatalog = {
     discover,
     findChildUnits,
     render,
-    useChartTargets(targets) {
+    setChartClusterLookup(targets) {
       chartTargets = targets;
     },
-    findUnitsUsing: (file) => unitFinder.findUnitsUsing(file).map(withMissingSource),
-    findUnitsReferringTo: (file) => files.index.findReferringTo(file).flatMap(unitFinder.findInstances),
+    findUnitsUsing: (file) => unitFinder.findUnitsUsing(file).map(withUnfetchedSourceReason),
+    findUnitsReferringTo: (file) => files.index.findDeclarationsReferringTo(file).flatMap(unitFinder.findUnitsOfDeclaration),
     async findUnitsListedIn(file, text) {
       const units = /^kind:/m.test(text) ? [] : await catalog.findUnitsDeclaredIn(file, text);
       return units.filter(({ declaration }) => declaration?.isManifest === false);
     },
     async findUnitsDeclaredIn(file, text) {
-      const objects = findIndexedObjects(text, file, discoveries);
+      const objects = findIndexedObjects(text, file, unitDiscoveries);
       if (objects.length === 0 || files.index.isFragment(file) || ["template", "savedLive"].includes(files.getRole(file).kind)) return [];
-      const declarations = await Promise.all(objects.map((object) => files.index.declare(object, file)));
-      return withLiveUnits(declarations.flat().flatMap(unitFinder.findEditedInstances));
+      const declarations = await Promise.all(objects.map((object) => files.index.readDeclarations(object, file)));
+      return expandGeneratorUnits(declarations.flat().flatMap(unitFinder.findUnitsOfEditedDeclaration));
     },
     findUnindexedUnits() {
-      const unindexedPath = files.findUnindexed();
-      return unindexedPath === undefined ? [] : [createUnindexedUnit(unindexedPath, files.getScope().repositoryRoots)];
+      const unindexedPath = files.findFirstUnindexedPath();
+      return unindexedPath === undefined ? [] : [createUnindexedUnit(unindexedPath, files.getWorkspaceScope().repositoryRoots)];
     },
   };
-  return { ...catalog, ...createFileRenderings(files, unitFinder, catalog) };
+  return { ...catalog, ...createOpenFileUnitQueries(files, unitFinder, catalog) };
 }

@@ -2,7 +2,7 @@
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { formatKindAndName } from "../files/indexedFile.ts";
 import type { RenderedObject } from "../render/model.ts";
-import { listBuiltObjects } from "./builtObjects.ts";
+import { listRenderedDeployerObjects } from "./builtObjects.ts";
 import type { UnitCatalog } from "./model.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
@@ -10,14 +10,14 @@ import type { RenderedUnit } from "./renderings.ts";
  * Finds the Helm releases declared by `parent` whose object, values or source `file` contributes to. `parent` must be rendered with field
  * tracing.
  */
-export async function findReleasesEditedBy(
+export async function findReleasesConfiguredByFile(
   file: string,
   parent: RenderedUnit,
   catalog: Pick<UnitCatalog, "findChildUnits">,
 ): Promise<readonly ApplyUnit[]> {
-  if (listBuiltObjects(parent.rendering).length === 0) return [];
+  if (listRenderedDeployerObjects(parent.rendering).length === 0) return [];
   const editedObjectNames = new Set(
-    parent.rendering.objects.filter((object) => setsContent(object, file)).map(({ value }) => formatKindAndName(value)),
+    parent.rendering.objects.filter((object) => hasContentFromFile(object, file)).map(({ value }) => formatKindAndName(value)),
   );
   const isEdited = ({ source, declaration }: ApplyUnit): boolean =>
     source.kind === "chart" &&
@@ -25,6 +25,6 @@ export async function findReleasesEditedBy(
   return (await catalog.findChildUnits(parent)).filter(isEdited);
 }
 
-export function setsContent({ sources }: RenderedObject, file: string): boolean {
+export function hasContentFromFile({ sources }: RenderedObject, file: string): boolean {
   return [...sources].some(([field, source]) => source.file === file && field !== "" && !field.startsWith("/metadata"));
 }

@@ -3,10 +3,10 @@
  */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { discoveries } from "../deployers/registry.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
 import { findIndexedObjects } from "../files/indexedFile.ts";
 import type { Rendering } from "../render/model.ts";
-import { listBuiltObjects } from "./builtObjects.ts";
+import { listRenderedDeployerObjects } from "./builtObjects.ts";
 
 export interface DeployerObjectInFile {
   readonly value: Value;
@@ -25,9 +25,9 @@ export function listDeployerObjects(
 ): readonly DeployerObjectInFile[] {
   if (rendering === undefined)
     return inputs.flatMap(({ name, path: file = name, text }) =>
-      findIndexedObjects(text, file, discoveries).map((sourceObject) => ({ ...sourceObject, file, text })),
+      findIndexedObjects(text, file, unitDiscoveries).map((sourceObject) => ({ ...sourceObject, file, text })),
     );
-  return listBuiltObjects(rendering).map((builtObject) => ({
+  return listRenderedDeployerObjects(rendering).map((builtObject) => ({
     ...builtObject,
     value: builtObject.object.value,
     text: rendering.files.get(builtObject.file) ?? "",

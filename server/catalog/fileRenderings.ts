@@ -4,42 +4,42 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
-import { getOrCompute, indexBy } from "../common/maps.ts";
-import { type ApplyUnit, relativeName } from "../deployers/applyUnit.ts";
-import { toRelease } from "../deployers/helm/configuredRelease.ts";
+import { getOrCompute, groupByEachKey } from "../common/maps.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
+import { toReleaseRequest } from "../deployers/helm/configuredRelease.ts";
 import { createReleaseUnit } from "../deployers/helm/discovery.ts";
-import type { Files } from "../files/files.ts";
-import { findReleasesEditedBy, setsContent } from "./configuredUnits.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import { findReleasesConfiguredByFile, hasContentFromFile } from "./configuredUnits.ts";
 import { findInnerUnits, isAppliedAlone, replacesIncluders } from "./innerUnits.ts";
 import type { UnitCatalog } from "./model.ts";
-import type { RenderedInnerUnit, RenderedUnit, Renderings, UnitLookup } from "./renderings.ts";
-import { listAncestors, type UnitFinder } from "./unitFinder.ts";
+import type { OpenFileUnitQueries, RenderedInnerUnit, RenderedUnit, UnitLookup } from "./renderings.ts";
+import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 import { createKustomizationUnit } from "./units.ts";
 
 type TextsByPath = ReadonlyMap<string, string>;
 
 /** If a file belongs to more units than this, none is rendered until the user chooses one. */
-const maxCandidates = 10;
+const maxCandidateUnits = 10;
 /** Opening a `.field-ownership.yaml` renders at most this many releases. The others show their findings in their values files. */
 const maxListedReleases = 50;
 const chooseOverlayHint = 'choose one with "overlay" in .field-ownership.yaml';
 
-export function createFileRenderings(files: Files, finder: UnitFinder, catalog: UnitCatalog): Renderings {
+export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFinder, catalog: UnitCatalog): OpenFileUnitQueries {
   const getRenderCache = memoize((_openTexts: TextsByPath) => new Map<string, Promise<RenderedUnit>>());
   const render = (unit: ApplyUnit, openTexts: TextsByPath): Promise<RenderedUnit> =>
     getOrCompute(getRenderCache(openTexts), unit.id, () => catalog.render(unit, { open: openTexts }));
-  const getRelativeName = (target: string): string => relativeName(target, files.getScope().repositoryRoots);
-  const isUnitInput: Renderings["isUnitInput"] = (file, role) =>
+  const getRelativeName = (target: string): string => getRepositoryRelativeName(target, files.getWorkspaceScope().repositoryRoots);
+  const isUnitInput: OpenFileUnitQueries["isUnitInput"] = (file, role) =>
     role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0 || isInflatedChartFile(file, role);
   /** Whether a kustomization's `helmCharts` renders this file of a local chart. */
-  const isInflatedChartFile: Renderings["isUnitInput"] = (file, role) =>
+  const isInflatedChartFile: OpenFileUnitQueries["isUnitInput"] = (file, role) =>
     ["chart", "values", "template"].includes(role) && finder.findUnitsUsing(file).some(({ source }) => source.kind === "kustomization");
 
   async function findUnitOfFile(file: string, openTexts: TextsByPath): Promise<UnitLookup | undefined> {
     const outerUnits = finder.findUnitsUsing(file).filter(({ source }) => source.kind !== "unavailable");
     const replacingUnits: ApplyUnit[] = [];
     const innerUnits: RenderedInnerUnit[] = [];
-    for (const inner of outerUnits.length > maxCandidates ? [] : findInnerUnits(files, file, outerUnits).slice(-maxCandidates)) {
+    for (const inner of outerUnits.length > maxCandidateUnits ? [] : findInnerUnits(files, file, outerUnits).slice(-maxCandidateUnits)) {
       const includerRenderings = await Promise.all(inner.includers.map(async (unit) => (await render(unit, openTexts)).rendering));
       const isReplacing = replacesIncluders(inner, includerRenderings);
       const renderedUnit = isReplacing || inner.isRenamed ? await render(inner.unit, openTexts) : undefined;
@@ -60,7 +60,9 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
     const unitsUsingFile = finder.findAllUnitsUsing(file);
     const kubectlUnits = files
       .listAppliedFolders(file)
-      .flatMap(({ folder, declaration }) => (declaration ? [] : createKustomizationUnit(folder, files.getScope().repositoryRoots)));
+      .flatMap(({ folder, declaration }) =>
+        declaration ? [] : createKustomizationUnit(folder, files.getWorkspaceScope().repositoryRoots),
+      );
     const allUnits = uniqueById([...unitsUsingFile, ...kubectlUnits]);
     const getOverlayPath = createOverlayPathLookup(allUnits);
     const folders = [...new Set(allUnits.flatMap((unit) => getOverlayPath(unit) ?? []))].sort();
@@ -70,13 +72,19 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
       return overlayPath === undefined ? unit.name : getRelativeName(overlayPath);
     };
     const renderedUnits = await Promise.all(
-      (units.length > maxCandidates ? [] : units).map(async (unit): Promise<RenderedUnit> => {
+      (units.length > maxCandidateUnits ? [] : units).map(async (unit): Promise<RenderedUnit> => {
         const [overlayPath, renderedUnit] = [getOverlayPath(unit), await render(unit, openTexts)];
         const findOtherUnits = (otherFile: string): readonly string[] =>
           otherFile === file
             ? unitsUsingFile.filter(({ id }) => id !== unit.id).map(getDisplayName)
-            : renderedUnit.findOtherUnits(otherFile);
-        return { ...renderedUnit, name: getDisplayName(unit), findOtherUnits, folders, ...(overlayPath && { chosen: overlayPath }) };
+            : renderedUnit.listOtherUnitNamesUsing(otherFile);
+        return {
+          ...renderedUnit,
+          name: getDisplayName(unit),
+          listOtherUnitNamesUsing: findOtherUnits,
+          folders,
+          ...(overlayPath && { chosen: overlayPath }),
+        };
       }),
     );
     // A deployer may exclude a file of its folder.
@@ -97,22 +105,24 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
   }
 
   /** Finds the units that a file declares or patches, or for which it supplies Helm values, a source or a version. */
-  async function findConfiguredUnits(file: string, text: string, openTexts: TextsByPath): Promise<readonly ApplyUnit[]> {
+  async function findUnitsConfiguredByFile(file: string, text: string, openTexts: TextsByPath): Promise<readonly ApplyUnit[]> {
     const units = [...(await catalog.findUnitsDeclaredIn(file, text)), ...catalog.findUnitsReferringTo(file)];
-    const parents = files.isChanged(file) || files.getRole(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
-    for (const parent of parents.length > maxCandidates ? [] : parents)
-      units.push(...(await findReleasesEditedBy(file, await render(parent, openTexts), catalog)));
+    const parents = files.isTransformedBeforeApply(file) || files.getRole(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
+    for (const parent of parents.length > maxCandidateUnits ? [] : parents)
+      units.push(...(await findReleasesConfiguredByFile(file, await render(parent, openTexts), catalog)));
     const setsFields = ({ declaration, source }: ApplyUnit): boolean => declaration?.changes === "fields" || source.kind === "remote";
     // The file is shown as belonging to its last configured release. The earlier releases count as units that it configures.
     const releases = finder.findReleasesUsing(file).filter(({ declaration }) => declaration === undefined);
     const listedReleases = files.listRemoteReleasesIn(file).slice(0, maxListedReleases);
-    const listedUnits = listedReleases.map((entry) => createReleaseUnit(toRelease(entry), files.getScope().repositoryRoots));
-    return uniqueById([...units.filter(setsFields), ...releases.slice(-maxCandidates, -1), ...listedUnits]);
+    const listedUnits = listedReleases.map((entry) =>
+      createReleaseUnit(toReleaseRequest(entry), files.getWorkspaceScope().repositoryRoots),
+    );
+    return uniqueById([...units.filter(setsFields), ...releases.slice(-maxCandidateUnits, -1), ...listedUnits]);
   }
 
   return {
     isUnitInput,
-    async findUnits(texts) {
+    async findUnitsByFile(texts) {
       const unitsByFile = new Map<string, UnitLookup>();
       for (const file of texts.keys()) {
         const unitLookup = await findUnitOfFile(file, texts);
@@ -121,12 +131,14 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
       return unitsByFile;
     },
     async appliedBy({ file, name, value }, texts) {
-      const units = uniqueById([...files.index.findDeclaredIn(file), ...files.index.findBuiltFrom(file)].flatMap(finder.findInstances));
+      const units = uniqueById(
+        [...files.index.findDeclaredIn(file), ...files.index.findDeclarationsRenderedFrom(file)].flatMap(finder.findUnitsOfDeclaration),
+      );
       const matchingUnits = units.filter(
         (unit) => unit.name === name && stringAt(unit.deployer?.value, "kind") === stringAt(value, "kind"),
       );
       const renderedUnits = await Promise.all(
-        (matchingUnits.length > maxCandidates ? [] : matchingUnits).map((unit) => render(unit, texts)),
+        (matchingUnits.length > maxCandidateUnits ? [] : matchingUnits).map((unit) => render(unit, texts)),
       );
       const [firstMatch, secondMatch] =
         renderedUnits.length === 1
@@ -136,14 +148,18 @@ export function createFileRenderings(files: Files, finder: UnitFinder, catalog: 
       const { refusal, leftOut, mayBeIncomplete } = firstMatch.rendering;
       return refusal === undefined && leftOut === undefined && mayBeIncomplete === undefined ? firstMatch : undefined;
     },
-    async findConfiguredBy(texts) {
+    async findUnitsConfiguredBy(texts) {
       const unitsByFile = new Map<string, RenderedUnit[]>();
       for (const [file, text] of texts) {
-        for (const unit of await findConfiguredUnits(file, text, texts)) {
+        for (const unit of await findUnitsConfiguredByFile(file, text, texts)) {
           const { rendering, ...renderedUnit } = await render(unit, texts);
-          const objects = rendering.objects.filter((object) => renderedUnit.release !== undefined || setsContent(object, file));
+          const objects = rendering.objects.filter((object) => renderedUnit.release !== undefined || hasContentFromFile(object, file));
           const omittedObjects = rendering.objects.length - objects.length;
-          getOrCompute(unitsByFile, file, () => []).push({ ...renderedUnit, omittedObjects, rendering: { ...rendering, objects } });
+          getOrCompute(unitsByFile, file, () => []).push({
+            ...renderedUnit,
+            omittedObjectCount: omittedObjects,
+            rendering: { ...rendering, objects },
+          });
         }
       }
       return unitsByFile;
@@ -160,12 +176,12 @@ function uniqueById(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
  * ancestor unit. A path unique to the unit is preferred.
  */
 function createOverlayPathLookup(units: readonly ApplyUnit[]): (unit: ApplyUnit) => string | undefined {
-  const unitsByPath = indexBy(units, listOverlayPaths);
+  const unitsByPath = groupByEachKey(units, listOverlayPaths);
   return (unit) => listOverlayPaths(unit).find((target) => unitsByPath.get(target)?.length === 1) ?? listOverlayPaths(unit)[0];
 }
 
 function listOverlayPaths(unit: ApplyUnit): readonly string[] {
-  return listAncestors(unit).flatMap(({ source, declaration }) =>
+  return listUnitAndAncestors(unit).flatMap(({ source, declaration }) =>
     [source.kind === "kustomization" ? source.folder : [], declaration?.file ?? []].flat(),
   );
 }

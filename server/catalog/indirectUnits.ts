@@ -9,53 +9,54 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
-import { discoveries } from "../deployers/registry.ts";
-import type { Declaration } from "../files/declarations.ts";
-import type { Files } from "../files/files.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
+import type { ApplyDeclaration } from "../files/declarations.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
-import { formatKindAndName, getIndexKey } from "../files/indexedFile.ts";
+import { formatKindAndName, formatKindNamespaceName } from "../files/indexedFile.ts";
 import { listDeclaredPaths } from "../files/repositoryIndex.ts";
-import type { Refusal } from "../render/model.ts";
+import type { RenderProblem } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
-import { listBuiltObjects } from "./builtObjects.ts";
+import { listRenderedDeployerObjects } from "./builtObjects.ts";
 import type { DiscoveryContext, ListLiveObjects } from "./model.ts";
 import type { RenderedUnit } from "./renderings.ts";
 import { findSelfApplyingUnit } from "./selfApplying.ts";
-import { listAncestors, type UnitFinder } from "./unitFinder.ts";
+import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 import type { RenderUnit } from "./unitRenderer.ts";
 import { createDeclaredUnit } from "./units.ts";
 
-export interface IndirectUnits {
+export interface IndirectUnitDiscovery {
   /** Searches builds and the cluster for units and adds them to the index. Resolves to true if the index changed. */
   discover(context: DiscoveryContext): Promise<boolean>;
   findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
   /** Replaces the unit of each generator object, such as an ApplicationSet, with the units that it has generated in the cluster. */
-  withLiveUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[];
+  expandGeneratorUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[];
   /**
    * If a chart has no known release and an unfetched remote source may declare one, gives that source as the reason why the unit is
    * unavailable.
    */
-  withMissingSource(unit: ApplyUnit): ApplyUnit;
+  withUnfetchedSourceReason(unit: ApplyUnit): ApplyUnit;
 }
 
 const maxConcurrentBuilds = 2 * availableParallelism();
 
-export function createIndirectUnits(files: Files, finder: UnitFinder, render: RenderUnit): IndirectUnits {
+export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitFinder, render: RenderUnit): IndirectUnitDiscovery {
   const { index } = files;
   /** The inputs of the last build search, to detect when it is stale: the index's search count and the texts that the builds read. */
-  let lastSearch: { readonly searches: number; readonly texts: ReadonlyMap<string, string> } | undefined;
+  let lastSearch: { readonly indexSearchCount: number; readonly texts: ReadonlyMap<string, string> } | undefined;
   let unitsFromBuilds: readonly ApplyUnit[] = [];
   let unitsFromCluster: readonly ApplyUnit[] = [];
   let publishedFingerprint = "";
   /** By unit ID: the unfetched remote source that is needed to tell whether the unit applies itself. */
-  let unfetchedSourceByUnit: ReadonlyMap<string, Refusal> = new Map();
+  let unfetchedSourceByUnit: ReadonlyMap<string, RenderProblem> = new Map();
 
-  const findWrittenDeclaration = ({ declaration }: ApplyUnit): Declaration | undefined => declaration && finder.findWritten(declaration);
+  const findWrittenDeclaration = ({ declaration }: ApplyUnit): ApplyDeclaration | undefined =>
+    declaration && finder.findIndexedDeclaration(declaration);
 
   async function findChildUnits({ unit, rendering }: RenderedUnit): Promise<readonly ApplyUnit[]> {
     const declarations = await Promise.all(
-      listBuiltObjects(rendering).map((builtObject) =>
-        index.declare({ ...builtObject, value: builtObject.object.value }, builtObject.file),
+      listRenderedDeployerObjects(rendering).map((builtObject) =>
+        index.readDeclarations({ ...builtObject, value: builtObject.object.value }, builtObject.file),
       ),
     );
     return declarations.flat().flatMap((declaration) => finder.resolveChildUnit(declaration, unit) ?? []);
@@ -75,61 +76,63 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     const replacedDeclarations = new Set(units.flatMap((unit) => findWrittenDeclaration(unit) ?? []));
     // Keep the instances of a replaced declaration that other overlays build unchanged.
     const unchangedUnits = [...replacedDeclarations]
-      .flatMap((declaration) => (declaration.isIncomplete ? [] : finder.findInstances(declaration)))
+      .flatMap((declaration) => (declaration.isIncomplete ? [] : finder.findUnitsOfDeclaration(declaration)))
       .filter(({ id }) => !ids.has(id));
     const declarations = [...units, ...unchangedUnits].flatMap((unit) => {
       const declarationCopy = unit.declaration && { ...unit.declaration };
-      if (declarationCopy !== undefined) finder.bindDeclaration(declarationCopy, unit);
+      if (declarationCopy !== undefined) finder.bindDeclarationToUnit(declarationCopy, unit);
       return declarationCopy ?? [];
     });
-    files.setBuiltDeclarations(declarations, replacedDeclarations);
+    files.setRenderedDeclarations(declarations, replacedDeclarations);
   }
 
   /** Finds the releases declared in a file whose chart is known to generate deployer objects. */
-  function findGeneratingReleases(file: string): readonly ApplyUnit[] {
-    const releases = index.findDeclaredIn(file).filter(({ sources }) => sources.some(({ reads }) => reads === "chart"));
+  function findDeployerGeneratingReleases(file: string): readonly ApplyUnit[] {
+    const releases = index.findDeclaredIn(file).filter(({ sources }) => sources.some(({ readMode }) => readMode === "chart"));
     return releases
-      .filter(({ value }) => discoveries.some((discovery) => discovery.needsBuild?.(printJson(value))))
-      .flatMap(finder.findInstances);
+      .filter(({ value }) => unitDiscoveries.some((discovery) => discovery.needsBuild?.(printJson(value))))
+      .flatMap(finder.findUnitsOfDeclaration);
   }
 
   /**
    * Renders candidate units to discover the units that they declare. Repeats until no more appear, since a discovered unit may install a
    * chart that generates another.
    */
-  async function searchBuilds(context: RenderContext): Promise<void> {
-    const [searches, texts, seenUnitIds] = [index.countSearches(), new Map<string, string>(), new Set<string>()];
-    const missingSourceByUnit = new Map<string, Refusal>();
-    async function renderAndRecord(unit: ApplyUnit): Promise<RenderedUnit> {
+  async function discoverUnitsByRendering(context: RenderContext): Promise<void> {
+    const [searches, texts, seenUnitIds] = [index.getScanCount(), new Map<string, string>(), new Set<string>()];
+    const missingSourceByUnit = new Map<string, RenderProblem>();
+    async function renderAndRecordTexts(unit: ApplyUnit): Promise<RenderedUnit> {
       const renderedUnit = await render(unit, { ...context, trace: unit.isBootstrap ? "fields" : "objects" });
       for (const [file, text] of renderedUnit.rendering.files) texts.set(file, text);
       return renderedUnit;
     }
     async function findIndirectChildren(parent: ApplyUnit): Promise<readonly ApplyUnit[]> {
       const hasNoDeployer = parent.declaration === undefined && parent.source.kind !== "chart";
-      const { unit, missing } = hasNoDeployer ? await findSelfApplyingUnit(parent, { render: renderAndRecord, findChildUnits }) : {};
+      const { unit, missing } = hasNoDeployer ? await findSelfApplyingUnit(parent, { render: renderAndRecordTexts, findChildUnits }) : {};
       if (unit !== undefined) return [unit];
       if (missing !== undefined) missingSourceByUnit.set(parent.id, missing);
-      return (await findChildUnits(await renderAndRecord(parent))).filter(differsFromIndex);
+      return (await findChildUnits(await renderAndRecordTexts(parent))).filter(differsFromIndex);
     }
     const discoveredUnits: ApplyUnit[] = [];
     for (let previousCount = -1; previousCount < discoveredUnits.length; ) {
       previousCount = discoveredUnits.length;
-      const candidateUnits = index.listIndirectFiles().flatMap((file) => [...finder.findUnitsUsing(file), ...findGeneratingReleases(file)]);
+      const candidateUnits = index
+        .listFilesNeedingRendering()
+        .flatMap((file) => [...finder.findUnitsUsing(file), ...findDeployerGeneratingReleases(file)]);
       const parents = candidateUnits.filter(({ id }) => !seenUnitIds.has(id) && seenUnitIds.add(id));
       for await (const units of mapConcurrently(parents, maxConcurrentBuilds, findIndirectChildren)) discoveredUnits.push(...units);
       if (previousCount < discoveredUnits.length) publishToIndex([...discoveredUnits, ...unitsFromCluster]);
     }
-    [unitsFromBuilds, unfetchedSourceByUnit, lastSearch] = [discoveredUnits, missingSourceByUnit, { searches, texts }];
+    [unitsFromBuilds, unfetchedSourceByUnit, lastSearch] = [discoveredUnits, missingSourceByUnit, { indexSearchCount: searches, texts }];
   }
 
   /**
    * Searches the builds of units found in the cluster, whose charts may generate more deployer objects. A unit found both ways is taken
    * from the build, which includes the user's edits.
    */
-  async function searchBuildsOfLiveUnits(context: RenderContext): Promise<void> {
+  async function discoverChildrenOfLiveUnits(context: RenderContext): Promise<void> {
     publishToIndex(unitsFromCluster);
-    await searchBuilds(context);
+    await discoverUnitsByRendering(context);
     const builtNames = new Set(unitsFromBuilds.map(({ declaration }) => formatKindAndName(declaration?.value)));
     unitsFromCluster = unitsFromCluster.filter(({ declaration }) => !builtNames.has(formatKindAndName(declaration?.value)));
   }
@@ -139,33 +142,35 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
    * deployer.
    */
   function hasUnknownDeployer([file, text]: readonly [string, string]): boolean {
-    if (index.findDeclaredIn(file).some(({ unavailable }) => unavailable !== undefined)) return true;
+    if (index.findDeclaredIn(file).some(({ renderBlocker }) => renderBlocker !== undefined)) return true;
     const isSelfContained = files.getRole(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
     const hasKnownDeployer = (unit: ApplyUnit): boolean =>
-      unit.tool !== "kubectl" && unit.source.kind !== "unavailable" && !listAncestors(unit).some(({ declaration }) => declaration?.isLive);
+      unit.tool !== "kubectl" &&
+      unit.source.kind !== "unavailable" &&
+      !listUnitAndAncestors(unit).some(({ declaration }) => declaration?.isLive);
     return !isSelfContained && !finder.findUnitsUsing(file).some(hasKnownDeployer);
   }
 
-  async function searchCluster(listLiveObjects: ListLiveObjects, openTexts: RenderContext["open"]): Promise<readonly ApplyUnit[]> {
-    const { repositoryRoots } = files.getScope();
-    const declarations = [...index.listWritten(), ...unitsFromBuilds.flatMap(({ declaration }) => declaration ?? [])];
+  async function discoverUnitsInCluster(listLiveObjects: ListLiveObjects, openTexts: RenderContext["open"]): Promise<readonly ApplyUnit[]> {
+    const { repositoryRoots } = files.getWorkspaceScope();
+    const declarations = [...index.listUnrenderedDeclarations(), ...unitsFromBuilds.flatMap(({ declaration }) => declaration ?? [])];
     const declaredNames = new Set(
-      declarations.filter(({ unavailable }) => unavailable === undefined).map(({ value }) => formatKindAndName(value)),
+      declarations.filter(({ renderBlocker }) => renderBlocker === undefined).map(({ value }) => formatKindAndName(value)),
     );
     const units: ApplyUnit[] = [];
     for (const root of repositoryRoots) {
       const repository = await index.getRepository(path.join(root, ".git"));
-      const generators = declarations.filter(({ unavailable, file }) => unavailable !== undefined && isWithin(file, root));
-      if (repository.remotes.length === 0 && generators.length === 0) continue;
+      const generators = declarations.filter(({ renderBlocker, file }) => renderBlocker !== undefined && isWithin(file, root));
+      if (repository.remoteUrls.length === 0 && generators.length === 0) continue;
       const [file] = [...(openTexts ?? [])].find((entry) => isWithin(entry[0], root) && hasUnknownDeployer(entry)) ?? [];
       if (file === undefined) continue;
-      for (const kind of discoveries.flatMap((discovery) => discovery.live ?? [])) {
+      for (const kind of unitDiscoveries.flatMap((discovery) => discovery.live ?? [])) {
         for (const object of await listLiveObjects(file, kind)) {
           const owner = generators.find(({ value }) => isOwnedBy(object, value));
           const isNew = !declaredNames.has(`${kind.kind} ${stringAt(object, "metadata", "name")}`);
           const declaration =
             isNew && (owner !== undefined || kind.deploysFromRepository(object, repository))
-              ? await declareLiveObject(object, owner, root)
+              ? await createLiveObjectDeclaration(object, owner, root)
               : undefined;
           if (declaration !== undefined) units.push(createDeclaredUnit(declaration, repositoryRoots));
         }
@@ -178,27 +183,31 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
    * Creates the declaration for a deployer object found only in the cluster. Its source location is the object that generates it, or else
    * the first file that it applies.
    */
-  async function declareLiveObject(value: Value, owner: Declaration | undefined, root: string): Promise<Declaration | undefined> {
-    const declareIn = async (file: string): Promise<Declaration | undefined> =>
-      (await index.declare({ value, key: getIndexKey(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
+  async function createLiveObjectDeclaration(
+    value: Value,
+    owner: ApplyDeclaration | undefined,
+    root: string,
+  ): Promise<ApplyDeclaration | undefined> {
+    const declareIn = async (file: string): Promise<ApplyDeclaration | undefined> =>
+      (await index.readDeclarations({ value, key: formatKindNamespaceName(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
     const rootDeclaration = await declareIn(path.join(root, ".git"));
     const [firstPath] = rootDeclaration === undefined ? [] : listDeclaredPaths(rootDeclaration);
-    const file = owner?.file ?? (firstPath && index.findFirstFile(firstPath));
+    const file = owner?.file ?? (firstPath && index.findRepresentativeFile(firstPath));
     const declaration = file ? await declareIn(file) : undefined;
     return declaration && { ...declaration, isLive: true };
   }
 
   function withLiveUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
     return units.flatMap((unit) => {
-      const generator = unit.declaration?.unavailable && unit.declaration.value;
+      const generator = unit.declaration?.renderBlocker && unit.declaration.value;
       const generatedUnits = generator ? unitsFromCluster.filter(({ declaration }) => isOwnedBy(declaration?.value, generator)) : [];
       return generatedUnits.length > 0 ? generatedUnits : unit;
     });
   }
 
   return {
-    withLiveUnits,
-    withMissingSource(unit) {
+    expandGeneratorUnits: withLiveUnits,
+    withUnfetchedSourceReason(unit) {
       const missingSource = unit.source.kind === "unavailable" ? unfetchedSourceByUnit.get(unit.id) : undefined;
       if (missingSource === undefined) return unit;
       const { message: reason, nextStep } = missingSource;
@@ -207,10 +216,10 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
     findChildUnits: (parent) => findChildUnits(parent).then(withLiveUnits),
     async discover({ listLiveObjects, ...context }) {
       const isEdited = [...(context.open ?? [])].some(([file, text]) => (lastSearch?.texts.get(file) ?? text) !== text);
-      if (lastSearch?.searches !== index.countSearches() || isEdited) await searchBuilds(context);
+      if (lastSearch?.indexSearchCount !== index.getScanCount() || isEdited) await discoverUnitsByRendering(context);
       const oldClusterFingerprint = fingerprintUnits(unitsFromCluster);
-      unitsFromCluster = listLiveObjects === undefined ? [] : await searchCluster(listLiveObjects, context.open);
-      if (fingerprintUnits(unitsFromCluster) !== oldClusterFingerprint) await searchBuildsOfLiveUnits(context);
+      unitsFromCluster = listLiveObjects === undefined ? [] : await discoverUnitsInCluster(listLiveObjects, context.open);
+      if (fingerprintUnits(unitsFromCluster) !== oldClusterFingerprint) await discoverChildrenOfLiveUnits(context);
       const oldFingerprint = publishedFingerprint;
       publishedFingerprint = fingerprintUnits([...unitsFromBuilds, ...unitsFromCluster]);
       if (publishedFingerprint !== "" || oldFingerprint !== "") publishToIndex([...unitsFromBuilds, ...unitsFromCluster]);
@@ -219,7 +228,7 @@ export function createIndirectUnits(files: Files, finder: UnitFinder, render: Re
   };
 }
 
-function serializeSources(declaration: Declaration | undefined): string {
+function serializeSources(declaration: ApplyDeclaration | undefined): string {
   return JSON.stringify(declaration?.sources);
 }
 

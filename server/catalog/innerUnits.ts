@@ -1,9 +1,9 @@
 /** Overlays that others include, and the evidence by which the editor and the command line take one for a unit of its own. */
 import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import type { Files } from "../files/files.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
 import type { InnerOverlay } from "../files/innerOverlays.ts";
 import type { Rendering } from "../render/model.ts";
@@ -19,11 +19,11 @@ export interface InnerUnit extends InnerOverlay {
  * Lists the included overlays that may also apply a file, given the units that use it. As with any overlay, a deployer or an `overlay` in
  * `.field-ownership.yaml` rules them out.
  */
-export function findInnerUnits(files: Files, file: string, units: readonly ApplyUnit[]): readonly InnerUnit[] {
+export function findInnerUnits(files: WorkspaceFiles, file: string, units: readonly ApplyUnit[]): readonly InnerUnit[] {
   if (units.length === 0 || units.some(({ tool }) => tool !== "kubectl")) return [];
   const rules = files.getRules(file);
   const chosenFolder = rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay);
-  const createUnit = (folder: string): ApplyUnit => createKustomizationUnit(folder, files.getScope().repositoryRoots);
+  const createUnit = (folder: string): ApplyUnit => createKustomizationUnit(folder, files.getWorkspaceScope().repositoryRoots);
   return files.index.listInnerOverlays(file).flatMap((overlay) => {
     const { folder } = overlay;
     if (chosenFolder && chosenFolder !== folder && !isWithin(file, folder)) return [];
@@ -48,7 +48,7 @@ export function replacesIncluders({ isEnvironment, isPassedOn }: InnerOverlay, i
 
 export interface ObjectInCluster {
   readonly value: Value;
-  readonly live: LiveAnswer;
+  readonly live: LiveLookupResult;
 }
 
 /**

@@ -1,18 +1,18 @@
 /** The catalog finds the apply units of a workspace and renders them. It hides the deployers and renderers from the layers above. */
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { ListedResource } from "../cluster/ports.ts";
+import type { ListableCustomResource } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
-import type { ChartTargetConsumer, RenderedUnit } from "./renderings.ts";
+import type { ChartClusterLookupConsumer, RenderedUnit } from "./renderings.ts";
 
 /** Lists all objects of a kind in the file's target cluster. Resolves to an empty list if they cannot be read. */
-export type ListLiveObjects = (file: string, resource: ListedResource) => Promise<readonly Value[]>;
+export type ListLiveObjects = (file: string, resource: ListableCustomResource) => Promise<readonly Value[]>;
 
 export interface DiscoveryContext extends RenderContext {
   readonly listLiveObjects?: ListLiveObjects;
 }
 
-export interface UnitCatalog extends ChartTargetConsumer {
+export interface UnitCatalog extends ChartClusterLookupConsumer {
   /**
    * Adds to the index the units that are visible only in a build or in the cluster, and resolves to true if the index changed. Call it
    * after refreshing the index.

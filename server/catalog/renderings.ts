@@ -1,38 +1,38 @@
 /** Rendered units, and the editor's queries about them. */
-import type { Capabilities, HelmRelease } from "../cluster/ports.ts";
+import type { HelmCapabilities, HelmRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { FileRole } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { Release } from "../render/helm/release.ts";
-import { readLayers } from "../render/kustomize/layers.ts";
-import { canRenderLocalPart } from "../render/kustomize/renderer.ts";
-import { type Refusal, Refused, type Rendering } from "../render/model.ts";
+import { readKustomizationTree } from "../render/kustomize/layers.ts";
+import { canRenderWithoutRemotes } from "../render/kustomize/renderer.ts";
+import { RenderError, type Rendering, type RenderProblem } from "../render/model.ts";
 import type { ObjectInCluster } from "./innerUnits.ts";
 
 /** Provides what a chart needs to know about its unit's target cluster. */
-export interface ChartTargets {
-  findCapabilities(unit: ApplyUnit): Promise<Capabilities>;
+export interface ChartClusterLookup {
+  findCapabilities(unit: ApplyUnit): Promise<HelmCapabilities>;
   /** Returns the namespace for a release of the helm command, which takes it from a flag or the context. */
   findNamespace(unit: ApplyUnit, release: string): Promise<string | undefined>;
   /** Whether the release exists; undefined if that is unknown. */
   hasRelease(unit: ApplyUnit, release: HelmRelease): Promise<boolean | undefined>;
 }
 
-export interface ChartTargetConsumer {
+export interface ChartClusterLookupConsumer {
   /**
    * Sets the provider of cluster capabilities and namespaces for chart rendering. It is a setter because the catalog is created before the
    * session or service that provides them.
    */
-  useChartTargets(targets: ChartTargets): void;
+  setChartClusterLookup(targets: ChartClusterLookup): void;
 }
 
-export interface Renderings extends Partial<ChartTargetConsumer> {
+export interface OpenFileUnitQueries extends Partial<ChartClusterLookupConsumer> {
   /** Whether a file may be a source of a rendered unit. */
   isUnitInput(file: string, role: FileRole["kind"]): boolean;
   /** Returns the unit of each file that belongs to one, keyed by path. The given texts override the disk. */
-  findUnits(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, UnitLookup>>;
+  findUnitsByFile(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, UnitLookup>>;
   /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
-  findConfiguredBy?(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
+  findUnitsConfiguredBy?(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
   /** Returns a unit that stands for the first path that the repository index left out, if there is one. */
   findUnindexedUnits?(): readonly ApplyUnit[];
   /** Renders everything that a deployer object applies, using these texts; undefined if the result is incomplete. */
@@ -65,10 +65,10 @@ export interface RenderedUnit {
   /** The Helm release, if the unit renders a chart. */
   readonly release?: Release;
   readonly rendering: Rendering;
-  /** How many of the unit's objects `Renderings.findConfiguredBy` removed from the rendering. */
-  readonly omittedObjects?: number;
+  /** How many of the unit's objects `OpenFileUnitQueries.findUnitsConfiguredBy` removed from the rendering. */
+  readonly omittedObjectCount?: number;
   /** Returns the names of the other units that also use `file`, one of this unit's inputs. */
-  findOtherUnits(file: string): readonly string[];
+  listOtherUnitNamesUsing(file: string): readonly string[];
   /** The file's candidate units: folders, or the files of Flux and Argo CD objects that apply the same folder. */
   readonly folders: readonly string[];
   /** The entry of `folders` that identifies this unit. */
@@ -79,14 +79,14 @@ export interface RenderedUnit {
 export async function listKustomizationFiles(
   folder: string,
   rootFolder: string,
-): Promise<{ readonly files: readonly string[] } | { readonly problem: string; readonly code: Refusal["code"] }> {
+): Promise<{ readonly files: readonly string[] } | { readonly problem: string; readonly code: RenderProblem["code"] }> {
   try {
-    const { root, files, leftOut } = await readLayers(folder, { top: rootFolder });
-    return leftOut === undefined || canRenderLocalPart(root)
+    const { root, files, leftOut } = await readKustomizationTree(folder, { top: rootFolder });
+    return leftOut === undefined || canRenderWithoutRemotes(root)
       ? { files: [...files.keys()] }
       : { problem: leftOut.refusal.message, code: "remote" };
   } catch (error) {
-    if (error instanceof Refused) return { problem: error.refusal.message, code: error.refusal.code };
+    if (error instanceof RenderError) return { problem: error.refusal.message, code: error.refusal.code };
     throw error;
   }
 }

@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
-import type { Refusal } from "../render/model.ts";
+import type { RenderProblem } from "../render/model.ts";
 import type { RenderedUnit } from "./renderings.ts";
 import { toChartSource } from "./units.ts";
 
@@ -16,7 +16,7 @@ export interface UnitBuilder {
 export interface SelfApplyingResult {
   readonly unit?: ApplyUnit | undefined;
   /** The remote source that must be fetched to tell whether the unit applies itself. */
-  readonly missing?: Refusal | undefined;
+  readonly missing?: RenderProblem | undefined;
 }
 
 /**
@@ -26,7 +26,7 @@ export interface SelfApplyingResult {
 export async function findSelfApplyingUnit(undeployedUnit: ApplyUnit, builder: UnitBuilder): Promise<SelfApplyingResult> {
   const { source, declaredAt } = undeployedUnit;
   const folder = path.dirname(declaredAt.file);
-  async function simulateBootstrap(idPrefix: string, unitSource: ApplyUnit["source"]): Promise<SelfApplyingResult> {
+  async function simulateManualInstall(idPrefix: string, unitSource: ApplyUnit["source"]): Promise<SelfApplyingResult> {
     const renderedUnit = await builder.render({
       ...undeployedUnit,
       id: `${idPrefix}:${undeployedUnit.name}`,
@@ -38,10 +38,10 @@ export async function findSelfApplyingUnit(undeployedUnit: ApplyUnit, builder: U
     const unit = children.find(({ declaration }) => declaration?.sources.some((declaredSource) => declaredSource.folder === folder));
     return { unit, missing: [refusal, ...leftOut].find((problem) => problem?.code === "remote") };
   }
-  if (source.kind === "kustomization") return simulateBootstrap("bootstrap", source);
+  if (source.kind === "kustomization") return simulateManualInstall("bootstrap", source);
   const defaultRelease: ReleaseRequest = { chart: folder, name: path.basename(folder), namespace: undefined, values: [], flags: [] };
-  const resultWithDefaults = await simulateBootstrap("defaults", { kind: "chart", release: defaultRelease });
+  const resultWithDefaults = await simulateManualInstall("defaults", { kind: "chart", release: defaultRelease });
   // Render again with the release that the deployer names, since its namespace and values files may change the deployer object itself.
   const release = resultWithDefaults.unit && (await builder.render(resultWithDefaults.unit)).release;
-  return release === undefined ? resultWithDefaults : simulateBootstrap("bootstrap", toChartSource(release));
+  return release === undefined ? resultWithDefaults : simulateManualInstall("bootstrap", toChartSource(release));
 }

@@ -3,10 +3,10 @@ import path from "node:path";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { findConfiguredUnits, findUnreleasedChart } from "../deployers/helm/discovery.ts";
+import { findChartWithoutRelease, findConfiguredReleaseUnits } from "../deployers/helm/discovery.ts";
 import { type AppliedFolder, findChartDeclarations } from "../files/appliedFolders.ts";
-import type { Declaration } from "../files/declarations.ts";
-import type { Files } from "../files/files.ts";
+import type { ApplyDeclaration } from "../files/declarations.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
 import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
 
@@ -26,43 +26,43 @@ export interface UnitFinder {
   findAllUnitsUsing(file: string): readonly ApplyUnit[];
   findReleasesUsing(file: string): readonly ApplyUnit[];
   /** Returns one unit for each build of the declaring object. */
-  findInstances(declaration: Declaration): readonly ApplyUnit[];
-  /** Like `findInstances`, for a declaration in an unsaved text. */
-  findEditedInstances(declaration: Declaration): readonly ApplyUnit[];
+  findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
+  /** Like `findUnitsOfDeclaration`, for a declaration in an unsaved text. */
+  findUnitsOfEditedDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
   /** Returns the indexed declaration, as written in its file, that a rendered or edited declaration comes from. */
-  findWritten(declaration: Declaration): Declaration | undefined;
+  findIndexedDeclaration(declaration: ApplyDeclaration): ApplyDeclaration | undefined;
   /**
    * Returns the unit for a deployer object in a parent's rendering, with the ID that the index gives it. Undefined if the object declares
    * that parent or one of its ancestors.
    */
-  resolveChildUnit(builtDeclaration: Declaration, parent: ApplyUnit): ApplyUnit | undefined;
+  resolveChildUnit(builtDeclaration: ApplyDeclaration, parent: ApplyUnit): ApplyUnit | undefined;
   /** Associates a declaration that is not written in any file with its single unit. */
-  bindDeclaration(declaration: Declaration, unit: ApplyUnit): void;
+  bindDeclarationToUnit(declaration: ApplyDeclaration, unit: ApplyUnit): void;
 }
 
 /** Limits on the number and nesting of units, which multiply when deployer objects apply each other. */
-const [maxInstances, maxDepth] = [5_000, 8];
+const [maxUnitsPerDeclaration, maxUnitNestingDepth] = [5_000, 8];
 const nestingTooDeep = {
   reason: "the objects that apply it are nested too deeply",
   nextStep: "Look for objects that apply each other's folders",
 };
 
-export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice): UnitFinder {
-  const boundUnits = new WeakMap<Declaration, ApplyUnit>();
+export function createUnitFinder(files: WorkspaceFiles, { only, chosen }: OverlayChoice): UnitFinder {
+  const boundUnits = new WeakMap<ApplyDeclaration, ApplyUnit>();
   const getCaches = memoize((_revision: object) => ({
-    instances: new Map<Declaration, readonly ApplyUnit[]>(),
+    instances: new Map<ApplyDeclaration, readonly ApplyUnit[]>(),
     users: new Map<string, readonly ApplyUnit[]>(),
     allUsers: new Map<string, readonly ApplyUnit[]>(),
   }));
-  const getRepositoryRoots = (): readonly string[] => files.getScope().repositoryRoots;
-  const findWritten: UnitFinder["findWritten"] = (declaration) =>
+  const getRepositoryRoots = (): readonly string[] => files.getWorkspaceScope().repositoryRoots;
+  const findIndexedDeclaration: UnitFinder["findIndexedDeclaration"] = (declaration) =>
     files.index.findDeclaredIn(declaration.file).find((candidate) => isSameDeclaration(candidate, declaration));
   const listUnits = ({ folder, declaration }: AppliedFolder): readonly ApplyUnit[] =>
-    declaration === undefined ? [createKustomizationUnit(folder, getRepositoryRoots())] : findInstances(declaration);
+    declaration === undefined ? [createKustomizationUnit(folder, getRepositoryRoots())] : findUnitsOfDeclaration(declaration);
 
   function findReleasesUsing(file: string): readonly ApplyUnit[] {
-    const configuredUnits = findConfiguredUnits(file, files);
-    return configuredUnits.length > 0 ? configuredUnits : findChartDeclarations(file, files.index).flatMap(findInstances);
+    const configuredUnits = findConfiguredReleaseUnits(file, files);
+    return configuredUnits.length > 0 ? configuredUnits : findChartDeclarations(file, files.index).flatMap(findUnitsOfDeclaration);
   }
 
   function computeUnitsUsing(file: string, narrowsToOverlay: boolean): readonly ApplyUnit[] {
@@ -79,8 +79,8 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
     return [chosenUnits, allUnits.filter(({ tool }) => tool !== "kubectl")].find(({ length }) => length > 0) ?? allUnits;
   }
 
-  function findInstances(declaration: Declaration): readonly ApplyUnit[] {
-    const { instances } = getCaches(files.revision());
+  function findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[] {
+    const { instances } = getCaches(files.getRevisionToken());
     const boundUnit = boundUnits.get(declaration);
     if (boundUnit !== undefined) return [boundUnit];
     return getOrCompute(instances, declaration, () => {
@@ -88,8 +88,11 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
       instances.set(declaration, []);
       const appliesItself = files.listAppliedFolders(declaration.file).some((appliedFolder) => appliedFolder.declaration === declaration);
       const parents =
-        declaration.isManifest && !appliesItself && files.isChanged(declaration.file) ? computeUnitsUsing(declaration.file, true) : [];
-      if (parents.length > maxInstances) return [createDeclaredUnit({ ...declaration, unavailable: nestingTooDeep }, getRepositoryRoots())];
+        declaration.isManifest && !appliesItself && files.isTransformedBeforeApply(declaration.file)
+          ? computeUnitsUsing(declaration.file, true)
+          : [];
+      if (parents.length > maxUnitsPerDeclaration)
+        return [createDeclaredUnit({ ...declaration, renderBlocker: nestingTooDeep }, getRepositoryRoots())];
       if (parents.length === 0) return [createDeclaredUnit(declaration, getRepositoryRoots())];
       return parents.map((parent) => createDeclaredUnit(declaration, getRepositoryRoots(), parent, parents.length > 1));
     });
@@ -97,9 +100,9 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
 
   return {
     findUnitsUsing: (file) =>
-      getOrCompute(getCaches(files.revision()).users, file, () => {
+      getOrCompute(getCaches(files.getRevisionToken()).users, file, () => {
         const units = computeUnitsUsing(file, true);
-        const unreleasedCharts = units.length > 0 ? [] : findUnreleasedChart(file, files);
+        const unreleasedCharts = units.length > 0 ? [] : findChartWithoutRelease(file, files);
         // A kustomization that inflates a chart is indexed under its Chart.yaml.
         const inflatingUnits = unreleasedCharts.flatMap(({ declaredAt }) =>
           files.index.isFragment(declaredAt.file) ? computeUnitsUsing(declaredAt.file, true) : [],
@@ -110,39 +113,41 @@ export function createUnitFinder(files: Files, { only, chosen }: OverlayChoice):
           (hasRelease ? [createUnusedValuesUnit(file, getRepositoryRoots())] : unreleasedCharts)
         );
       }),
-    findAllUnitsUsing: (file) => getOrCompute(getCaches(files.revision()).allUsers, file, () => computeUnitsUsing(file, false)),
+    findAllUnitsUsing: (file) => getOrCompute(getCaches(files.getRevisionToken()).allUsers, file, () => computeUnitsUsing(file, false)),
     findReleasesUsing,
-    findInstances,
-    findWritten,
-    findEditedInstances: (editedDeclaration) =>
-      findInstances(findWritten(editedDeclaration) ?? editedDeclaration).map((unit) => withDeclaration(unit, editedDeclaration)),
+    findUnitsOfDeclaration,
+    findIndexedDeclaration,
+    findUnitsOfEditedDeclaration: (editedDeclaration) =>
+      findUnitsOfDeclaration(findIndexedDeclaration(editedDeclaration) ?? editedDeclaration).map((unit) =>
+        withDeclaration(unit, editedDeclaration),
+      ),
     resolveChildUnit(builtDeclaration, parent) {
-      const ancestors = listAncestors(parent);
+      const ancestors = listUnitAndAncestors(parent);
       if (ancestors.some(({ declaration }) => declaration !== undefined && isSameDeclaration(declaration, builtDeclaration)))
         return undefined;
-      const writtenDeclaration = findWritten(builtDeclaration);
-      const [firstInstance, secondInstance] = writtenDeclaration === undefined ? [] : findInstances(writtenDeclaration);
+      const writtenDeclaration = findIndexedDeclaration(builtDeclaration);
+      const [firstInstance, secondInstance] = writtenDeclaration === undefined ? [] : findUnitsOfDeclaration(writtenDeclaration);
       if (firstInstance !== undefined && firstInstance.parent === undefined) return firstInstance;
       const isShared = secondInstance !== undefined || firstInstance?.parent?.id !== parent.id;
       return createDeclaredUnit(
-        ancestors.length > maxDepth ? { ...builtDeclaration, unavailable: nestingTooDeep } : builtDeclaration,
+        ancestors.length > maxUnitNestingDepth ? { ...builtDeclaration, renderBlocker: nestingTooDeep } : builtDeclaration,
         getRepositoryRoots(),
         parent,
         isShared,
       );
     },
-    bindDeclaration: (declaration, unit) => void boundUnits.set(declaration, unit),
+    bindDeclarationToUnit: (declaration, unit) => void boundUnits.set(declaration, unit),
   };
 }
 
 /** Returns the unit followed by its ancestors, nearest first. */
-export function listAncestors(unit: ApplyUnit | undefined): readonly ApplyUnit[] {
-  return unit === undefined ? [] : [unit, ...listAncestors(unit.parent)];
+export function listUnitAndAncestors(unit: ApplyUnit | undefined): readonly ApplyUnit[] {
+  return unit === undefined ? [] : [unit, ...listUnitAndAncestors(unit.parent)];
 }
 
 /** Whether `overlayPath` is the folder that the unit or an ancestor builds, or contains the file that declares one of them. */
 function matchesOverlay(unit: ApplyUnit, overlayPath: string): boolean {
-  return listAncestors(unit).some(
+  return listUnitAndAncestors(unit).some(
     ({ source, declaration }) =>
       (source.kind === "kustomization" && source.folder === overlayPath) ||
       (declaration !== undefined && isWithin(declaration.file, overlayPath)),

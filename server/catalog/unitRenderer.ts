@@ -8,29 +8,29 @@ import { valueAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { getOrCompute } from "../common/maps.ts";
-import { type ApplyUnit, relativeName } from "../deployers/applyUnit.ts";
-import type { DeployedRendering, UnitWorkspace } from "../deployers/discovery.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
+import type { RenderingWithRelease, UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
-import { discoveries } from "../deployers/registry.ts";
-import type { Declaration } from "../files/declarations.ts";
-import type { Files } from "../files/files.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
+import type { ApplyDeclaration } from "../files/declarations.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
 import { createChartRenderer } from "../render/helm/renderer.ts";
-import { createRenderer } from "../render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
-import { Refused } from "../render/model.ts";
-import { describeCrash, throwRefusal } from "../render/refusals.ts";
+import { RenderError } from "../render/model.ts";
+import { describeUnexpectedError, throwRenderError } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
-import { type BuiltObject, listBuiltObjects } from "./builtObjects.ts";
-import type { ChartTargets, RenderedUnit } from "./renderings.ts";
-import { listAncestors, type UnitFinder } from "./unitFinder.ts";
-import { getEntryPath, toChartSource, withDeclaration } from "./units.ts";
+import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
+import type { ChartClusterLookup, RenderedUnit } from "./renderings.ts";
+import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
+import { getUnitEntryFile, toChartSource, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
-import { createObjectReader, locateClusterOnlyObject } from "./writtenObjects.ts";
+import { createDeployerObjectReader, locateClusterOnlyObject } from "./writtenObjects.ts";
 
 export type RenderUnit = (unit: ApplyUnit, context: RenderContext) => Promise<RenderedUnit>;
 
-interface RenderOutcome extends DeployedRendering {
+interface RenderOutcome extends RenderingWithRelease {
   /** The unit, with its deployer object as built. */
   readonly unit: ApplyUnit;
 }
@@ -40,24 +40,25 @@ interface RenderOutcome extends DeployedRendering {
  * helm.
  */
 export function createUnitRenderer(
-  files: Files,
+  files: WorkspaceFiles,
   finder: UnitFinder,
   defaults: RenderContext & { readonly env?: NodeJS.ProcessEnv },
-  getChartTargets: () => ChartTargets | undefined,
+  getChartTargets: () => ChartClusterLookup | undefined,
 ): RenderUnit {
-  const [kustomizeRenderer, helmRenderer] = [createRenderer(), createChartRenderer()];
-  const reader = createObjectReader();
+  const [kustomizeRenderer, helmRenderer] = [createKustomizeRenderer(), createChartRenderer()];
+  const reader = createDeployerObjectReader();
   /** Returns the caches of one rendering run. Renders that pass the same map of unsaved texts belong to the same run. */
   const getRunCache = memoize((_openTexts: object) => ({
     parents: new Map<string, Promise<RenderedUnit>>(),
-    declared: new Map<LocatedValue, Promise<readonly Declaration[]>>(),
+    declared: new Map<LocatedValue, Promise<readonly ApplyDeclaration[]>>(),
   }));
 
-  const findRoot = (target: string): string => files.getScope().repositoryRoots.find((root) => isWithin(target, root)) ?? target;
+  const findRepositoryRoot = (target: string): string =>
+    files.getWorkspaceScope().repositoryRoots.find((root) => isWithin(target, root)) ?? target;
   const buildRenderOptions = (unit: ApplyUnit, context: RenderContext) => ({
     ...context,
-    roots: files.getScope().repositoryRoots,
-    trusted: files.getScope().trusted,
+    roots: files.getWorkspaceScope().repositoryRoots,
+    trusted: files.getWorkspaceScope().trusted,
     capabilities: async () => (await getChartTargets()?.findCapabilities(unit)) ?? {},
   });
 
@@ -78,22 +79,22 @@ export function createUnitRenderer(
           ...buildRenderOptions(unit, context),
           isHelmCommand: isHelmCliRelease && unit.tool === "helm",
           hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
-          top: rootFolder ?? findRoot(path.dirname(entryFile)),
+          top: rootFolder ?? findRepositoryRoot(path.dirname(entryFile)),
         }),
       };
     };
   }
 
-  async function renderDeclared(
+  async function renderDeclaredUnit(
     unit: ApplyUnit,
-    writtenDeclaration: Declaration,
+    writtenDeclaration: ApplyDeclaration,
     context: RenderContext,
     texts: Map<string, string>,
   ): Promise<RenderOutcome> {
     const { file, objectKey: key, range } = writtenDeclaration;
     const runCache = getRunCache(context.open ?? context);
     const ancestors = await Promise.all(
-      listAncestors(unit.parent).map((ancestor) =>
+      listUnitAndAncestors(unit.parent).map((ancestor) =>
         getOrCompute(runCache.parents, ancestor.id, () => render(ancestor, { ...context, trace: "fields" })),
       ),
     );
@@ -101,7 +102,7 @@ export function createUnitRenderer(
     const notes: string[] = [];
     const createWorkspace = (workspaceUnit: ApplyUnit): UnitWorkspace =>
       createUnitWorkspace({
-        ...{ files, file, repository, context, ancestors, texts, notes, parse: reader.parse },
+        ...{ files, file, repository, context, ancestorUnits: ancestors, texts, notes, parse: reader.parse },
         renderChart: bindChartRenderer(workspaceUnit, context, repository.top),
         buildKustomization: ({ folder, top }, overrides, generated) =>
           kustomizeRenderer.render(folder, {
@@ -113,13 +114,14 @@ export function createUnitRenderer(
             ...(generated && { open: generated, trace: "fields" }),
           }),
       });
-    const isDeclaringObject = (builtObject: BuiltObject): boolean => builtObject.file === file && builtObject.key === key;
+    const isDeclaringObject = (builtObject: RenderedDeployerObject): boolean => builtObject.file === file && builtObject.key === key;
 
-    async function renderObject(object: LocatedValue | undefined): Promise<RenderOutcome> {
+    async function renderFromDeployerObject(object: LocatedValue | undefined): Promise<RenderOutcome> {
       const declarations =
-        object && (await getOrCompute(runCache.declared, object, () => files.index.declare({ value: object.value, key, range }, file)));
+        object &&
+        (await getOrCompute(runCache.declared, object, () => files.index.readDeclarations({ value: object.value, key, range }, file)));
       const declaration = declarations?.find(({ variant }) => variant === writtenDeclaration.variant);
-      const discovery = declaration && discoveries.find((candidate) => candidate.accepts(declaration));
+      const discovery = declaration && unitDiscoveries.find((candidate) => candidate.canRender(declaration));
       // An overlay deletes the object, so it applies nothing.
       if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
       const builtUnit = withDeclaration(unit, { ...writtenDeclaration, ...declaration });
@@ -134,36 +136,38 @@ export function createUnitRenderer(
 
     const parentRendering = ancestors[0]?.rendering;
     if (parentRendering !== undefined) {
-      const builtObject = listBuiltObjects(parentRendering).find(isDeclaringObject);
+      const builtObject = listRenderedDeployerObjects(parentRendering).find(isDeclaringObject);
       const refusal = parentRendering.refusal ?? (builtObject === undefined ? parentRendering.leftOut?.[0] : undefined);
-      if (refusal !== undefined) throwRefusal(refusal);
+      if (refusal !== undefined) throwRenderError(refusal);
       if (builtObject !== undefined) recordSourceTexts(builtObject.object, parentRendering, texts);
-      return renderObject(builtObject?.locate());
+      return renderFromDeployerObject(builtObject?.locate());
     }
     const text = context.open?.get(file) ?? (await createWorkspace(unit).readText(file, repository.top)) ?? "";
     texts.set(file, text);
-    const object = writtenDeclaration.isLive ? locateClusterOnlyObject(writtenDeclaration, text) : reader.find(writtenDeclaration, text);
-    const outcome = await renderObject(object);
+    const object = writtenDeclaration.isLive
+      ? locateClusterOnlyObject(writtenDeclaration, text)
+      : reader.findDeclaringObject(writtenDeclaration, text);
+    const outcome = await renderFromDeployerObject(object);
     // A bootstrap object applies its own folder, whose kustomization may patch it.
-    const patchedObject = listBuiltObjects(outcome.rendering).find(isDeclaringObject);
+    const patchedObject = listRenderedDeployerObjects(outcome.rendering).find(isDeclaringObject);
     if (
       patchedObject === undefined ||
       equalValues(valueAt(patchedObject.object.value, "spec") ?? null, valueAt(object.value, "spec") ?? null)
     )
       return outcome;
     recordSourceTexts(patchedObject.object, outcome.rendering, texts);
-    return renderObject(patchedObject.locate());
+    return renderFromDeployerObject(patchedObject.locate());
   }
 
-  async function renderSource(unit: ApplyUnit, context: RenderContext, texts: Map<string, string>): Promise<RenderOutcome> {
+  async function renderUnitSource(unit: ApplyUnit, context: RenderContext, texts: Map<string, string>): Promise<RenderOutcome> {
     const { source, declaration } = unit;
     throwIfUnavailable(unit);
-    if (declaration !== undefined) return renderDeclared(unit, declaration, context, texts);
+    if (declaration !== undefined) return renderDeclaredUnit(unit, declaration, context, texts);
     if (source.kind === "chart") return { unit, ...(await bindChartRenderer(unit, context)(source.release)) };
     if (source.kind !== "kustomization") throw new Error(`${unit.id} needs no rendering`);
     const options = {
       ...buildRenderOptions(unit, context),
-      top: findRoot(source.folder),
+      top: findRepositoryRoot(source.folder),
       ...(unit.isBootstrap && { loadsOutsideRoot: true }),
     };
     return { unit, rendering: await kustomizeRenderer.render(source.folder, options) };
@@ -171,13 +175,13 @@ export function createUnitRenderer(
 
   async function render(requestedUnit: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
     const texts = new Map<string, string>();
-    const { unit, release, rendering } = await renderSource(requestedUnit, context, texts).catch(
+    const { unit, release, rendering } = await renderUnitSource(requestedUnit, context, texts).catch(
       (error: unknown): RenderOutcome => ({
         unit: requestedUnit,
         rendering: {
           objects: [],
           files: new Map(),
-          refusal: error instanceof Refused ? error.refusal : describeCrash(error, requestedUnit.declaredAt),
+          refusal: error instanceof RenderError ? error.refusal : describeUnexpectedError(error, requestedUnit.declaredAt),
         },
       }),
     );
@@ -189,15 +193,16 @@ export function createUnitRenderer(
     return {
       unit: release === undefined ? unit : { ...unit, source: unit.declaration ? toChartSource(release) : { kind: "chart", release } },
       name: unit.name,
-      path: getEntryPath(unit),
+      path: getUnitEntryFile(unit),
       deployer: unit.deployer,
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
-      findOtherUnits(file) {
+      listOtherUnitNamesUsing(file) {
         const unitsUsingFile = finder.findAllUnitsUsing(file);
         const unitsByName = groupBy(unitsUsingFile, ({ name }) => name);
-        const otherUnits = unitsUsingFile.filter(({ id }) => !listAncestors(unit).some((ancestor) => ancestor.id === id));
-        const getQualifiedName = (otherUnit: ApplyUnit): string => qualifyName(otherUnit, files.getScope().repositoryRoots);
+        const otherUnits = unitsUsingFile.filter(({ id }) => !listUnitAndAncestors(unit).some((ancestor) => ancestor.id === id));
+        const getQualifiedName = (otherUnit: ApplyUnit): string =>
+          formatUnitNameWithFolder(otherUnit, files.getWorkspaceScope().repositoryRoots);
         return [
           ...new Set(
             otherUnits.map((otherUnit) => (unitsByName.get(otherUnit.name)?.length === 1 ? otherUnit.name : getQualifiedName(otherUnit))),
@@ -211,21 +216,21 @@ export function createUnitRenderer(
   return async (unit, context) => {
     const { parents } = getRunCache(context.open ?? context);
     const renderedUnit = await (parents.get(unit.id) ?? render(unit, { ...defaults, ...context }));
-    const isParent = context.trace !== "objects" && listBuiltObjects(renderedUnit.rendering).length > 0;
+    const isParent = context.trace !== "objects" && listRenderedDeployerObjects(renderedUnit.rendering).length > 0;
     if (isParent) parents.set(unit.id, Promise.resolve(renderedUnit));
     return renderedUnit;
   };
 }
 
 function throwIfUnavailable({ source, declaredAt }: ApplyUnit): void {
-  if (source.kind === "unavailable") throw new Refused("remote", source.reason, declaredAt.file, declaredAt.range, source.nextStep);
+  if (source.kind === "unavailable") throw new RenderError("remote", source.reason, declaredAt.file, declaredAt.range, source.nextStep);
 }
 
 /**
  * Adds the outermost ancestor's folder to a unit's name, as in "apps (clusters/prod)", to tell apart same-named units of different
  * clusters.
  */
-function qualifyName(unit: ApplyUnit, repositoryRoots: readonly string[]): string {
-  const { declaredAt } = listAncestors(unit).at(-1) ?? unit;
-  return `${unit.name} (${relativeName(path.dirname(declaredAt.file), repositoryRoots)})`;
+function formatUnitNameWithFolder(unit: ApplyUnit, repositoryRoots: readonly string[]): string {
+  const { declaredAt } = listUnitAndAncestors(unit).at(-1) ?? unit;
+  return `${unit.name} (${getRepositoryRelativeName(path.dirname(declaredAt.file), repositoryRoots)})`;
 }

@@ -4,25 +4,25 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { markUnresolvedValues } from "../deployers/chartValues.ts";
 import type { UnitWorkspace } from "../deployers/discovery.ts";
-import type { Files } from "../files/files.ts";
-import { countLevelsBetween, isWithin } from "../files/findFiles.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import { countLevelsToCommonFolder, isWithin } from "../files/findFiles.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import { readTextWithin } from "../files/repository.ts";
 import { describeReadError } from "../render/kustomize/inputFiles.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
-import { Refused, type RenderedObject, type Rendering } from "../render/model.ts";
-import { refuseAt, throwRefusal, toRefusal } from "../render/refusals.ts";
+import { RenderError, type RenderedObject, type Rendering } from "../render/model.ts";
+import { throwRenderError, throwRenderErrorAt, toRenderProblem } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
-export interface WorkspaceInputs extends Pick<UnitWorkspace, "buildKustomization" | "renderChart" | "repository"> {
-  readonly files: Files;
+export interface UnitWorkspaceInputs extends Pick<UnitWorkspace, "buildKustomization" | "renderChart" | "repository"> {
+  readonly files: WorkspaceFiles;
   /** The file that declares the unit. */
   readonly file: string;
   readonly context: RenderContext;
   /** The rendered ancestors of the unit, nearest first. */
-  readonly ancestors: readonly RenderedUnit[];
+  readonly ancestorUnits: readonly RenderedUnit[];
   /** Receives the text of each file that is read. */
   readonly texts: Map<string, string>;
   /** Receives a note on what each remote Git branch or version range resolved to. */
@@ -34,10 +34,10 @@ export interface WorkspaceInputs extends Pick<UnitWorkspace, "buildKustomization
 /** The limit on the total size of the files that a deployer reads for one unit. */
 const maxBytesPerUnit = 32 * 1024 * 1024;
 
-export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
-  const { files, repository, context, ancestors, texts } = inputs;
+export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace {
+  const { files, repository, context, ancestorUnits, texts } = inputs;
   const { open = new Map<string, string>(), sources, signal } = context;
-  const hasUnknownVariables = ancestors[0]?.unit.declaration?.substitutes === true;
+  const hasUnknownVariables = ancestorUnits[0]?.unit.declaration?.substitutesVariables === true;
   let bytesRead = 0;
 
   async function readText(file: string, rootFolder: string): Promise<string | undefined> {
@@ -49,9 +49,9 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
         : undefined;
     } catch (error) {
       if (["ENOENT", "ENOTDIR", "ENOTFILE"].includes(getErrorCode(error))) return undefined;
-      throw new Refused("broken", `${name} ${describeReadError(error)}`, inputs.file);
+      throw new RenderError("broken", `${name} ${describeReadError(error)}`, inputs.file);
     }
-    if (text === undefined) throw new Refused("outside", `${name} lies outside of the repository`, inputs.file);
+    if (text === undefined) throw new RenderError("outside", `${name} lies outside of the repository`, inputs.file);
     bytesRead += text.length;
     texts.set(file, text);
     return text;
@@ -65,7 +65,7 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
     candidateFiles: readonly string[],
     matches: (object: Value) => boolean,
   ): Promise<LocatedValue | undefined> {
-    const getDistance = (file: string): number => (file === inputs.file ? -1 : countLevelsBetween(inputs.file, file));
+    const getDistance = (file: string): number => (file === inputs.file ? -1 : countLevelsToCommonFolder(inputs.file, file));
     const filesByDistance = candidateFiles.map((file) => ({ file, distance: getDistance(file) })).sort((a, b) => a.distance - b.distance);
     const matchingObjects: LocatedValue[] = [];
     let nearestDistance = Number.POSITIVE_INFINITY;
@@ -76,13 +76,13 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
       matchingObjects.push(...inputs.parse(file, text).filter(({ value }) => matches(value)));
       if (matchingObjects.length > 0) nearestDistance = distance;
     }
-    return findUniqueDeclaration(matchingObjects);
+    return pickIfAllSameContent(matchingObjects);
   }
 
   function throwIfRefused(rendering: Rendering): Rendering {
     if (rendering.refusal === undefined) return rendering;
     for (const [file, text] of rendering.files) texts.set(file, text);
-    return throwRefusal(rendering.refusal);
+    return throwRenderError(rendering.refusal);
   }
 
   return {
@@ -95,26 +95,26 @@ export function createUnitWorkspace(inputs: WorkspaceInputs): UnitWorkspace {
       const hasKindAndName = (object: Value): boolean => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
       const matches = (object: Value): boolean =>
         hasKindAndName(object) && (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
-      for (const { rendering } of ancestors) {
+      for (const { rendering } of ancestorUnits) {
         const builtObject = rendering.objects.find(({ value }) => matches(value));
         if (builtObject === undefined) continue;
         recordSourceTexts(builtObject, rendering, texts);
         return toLocatedValue(builtObject, rendering.files);
       }
-      const indexedFiles = files.index.findFilesWith(kind, name).filter((file) => isWithin(file, repository.top));
-      const candidateFiles = new Set([...(ancestors.length === 0 ? [inputs.file] : []), ...indexedFiles]);
+      const indexedFiles = files.index.findFilesWithObject(kind, name).filter((file) => isWithin(file, repository.top));
+      const candidateFiles = new Set([...(ancestorUnits.length === 0 ? [inputs.file] : []), ...indexedFiles]);
       // If no object matches the namespace, match by kind and name only: an overlay may change the namespace.
       const objectLookup = findNearestObject([...candidateFiles], matches).then(
         (exactMatch) => exactMatch ?? findNearestObject([...candidateFiles], hasKindAndName),
       );
       // Ignore a candidate file that cannot be read or parsed: the unit that it belongs to reports the error.
-      return objectLookup.catch((error: unknown) => void toRefusal(error));
+      return objectLookup.catch((error: unknown) => void toRenderProblem(error));
     },
     async resolveRemote(source, declaringField) {
       const resolution =
         (await sources?.resolve(source, signal)) ??
-        refuseAt(declaringField, "its source is in another repository", "Run the check with --fetch", "remote");
-      if (resolution.state === "missing") refuseAt(declaringField, resolution.reason, resolution.nextStep, "remote");
+        throwRenderErrorAt(declaringField, "its source is in another repository", "Run the check with --fetch", "remote");
+      if (resolution.state === "missing") throwRenderErrorAt(declaringField, resolution.reason, resolution.nextStep, "remote");
       if (resolution.note !== undefined) inputs.notes.push(resolution.note);
       return resolution.path;
     },
@@ -135,7 +135,7 @@ export function recordSourceTexts({ sources }: RenderedObject, { files }: Render
 }
 
 /** Returns the first object if all have the same spec and data, as copies for several clusters may. Otherwise undefined. */
-function findUniqueDeclaration([firstObject, ...otherObjects]: readonly LocatedValue[]): LocatedValue | undefined {
+function pickIfAllSameContent([firstObject, ...otherObjects]: readonly LocatedValue[]): LocatedValue | undefined {
   const getContent = (object: LocatedValue | undefined): Value =>
     ["spec", "data", "stringData"].map((key) => valueAt(object?.value, key) ?? null);
   return otherObjects.every((otherObject) => equalValues(getContent(otherObject), getContent(firstObject))) ? firstObject : undefined;

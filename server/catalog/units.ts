@@ -1,15 +1,21 @@
 /** Constructors of apply units. Unit IDs are created only here, so that a unit has the same ID however it was found. */
 
 import path from "node:path";
-import { type ApplyUnit, locateFileStart, type ReleaseRequest, relativeName, type UnitSource } from "../deployers/applyUnit.ts";
+import {
+  type ApplyUnit,
+  getRepositoryRelativeName,
+  locateFileStart,
+  type ReleaseRequest,
+  type UnitSource,
+} from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
-import type { Declaration } from "../files/declarations.ts";
+import type { ApplyDeclaration } from "../files/declarations.ts";
 import { limitExceededCode } from "../files/regularFile.ts";
 import type { UnindexedPath } from "../files/unindexedPaths.ts";
 
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {
-  const name = relativeName(folder, repositoryRoots);
+  const name = getRepositoryRelativeName(folder, repositoryRoots);
   const declaredAt = locateFileStart(path.join(folder, "kustomization.yaml"));
   return { id: `kustomize:${name}`, name, tool: "kubectl", source: { kind: "kustomization", folder }, declaredAt };
 }
@@ -42,7 +48,7 @@ function createUnavailableUnit(
   repositoryRoots: readonly string[],
   explanation: { readonly reason: string; readonly nextStep: string },
 ): ApplyUnit {
-  const name = relativeName(target, repositoryRoots);
+  const name = getRepositoryRelativeName(target, repositoryRoots);
   return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...explanation }, declaredAt: locateFileStart(target) };
 }
 
@@ -51,17 +57,17 @@ function createUnavailableUnit(
  * the ID includes the parent's.
  */
 export function createDeclaredUnit(
-  declaration: Declaration,
+  declaration: ApplyDeclaration,
   repositoryRoots: readonly string[],
   parent?: ApplyUnit,
   isShared = false,
 ): ApplyUnit {
   const { tool, file, objectKey, variant } = declaration;
-  const id = [tool, relativeName(file, repositoryRoots), objectKey, variant].filter(Boolean).join(":");
+  const id = [tool, getRepositoryRelativeName(file, repositoryRoots), objectKey, variant].filter(Boolean).join(":");
   return withDeclaration({ id: parent && isShared ? `${id}@${parent.id}` : id, ...(parent && { parent }) }, declaration);
 }
 
-export function withDeclaration({ id, parent }: Pick<ApplyUnit, "id" | "parent">, declaration: Declaration): ApplyUnit {
+export function withDeclaration({ id, parent }: Pick<ApplyUnit, "id" | "parent">, declaration: ApplyDeclaration): ApplyUnit {
   const { tool, name, file, range, deployer } = declaration;
   return {
     id,
@@ -76,13 +82,13 @@ export function withDeclaration({ id, parent }: Pick<ApplyUnit, "id" | "parent">
 }
 
 /** Whether two declarations, as written or as rendered, come from the same object in the same file. */
-export function isSameDeclaration(a: Declaration, b: Declaration): boolean {
+export function isSameDeclaration(a: ApplyDeclaration, b: ApplyDeclaration): boolean {
   return a.file === b.file && a.objectKey === b.objectKey && a.variant === b.variant;
 }
 
-function toUnitSource({ name, sources, unavailable }: Declaration): UnitSource {
-  if (unavailable !== undefined) return { kind: "unavailable", ...unavailable };
-  const chartSource = sources.find(({ reads }) => reads === "chart");
+function toUnitSource({ name, sources, renderBlocker }: ApplyDeclaration): UnitSource {
+  if (renderBlocker !== undefined) return { kind: "unavailable", ...renderBlocker };
+  const chartSource = sources.find(({ readMode }) => readMode === "chart");
   if (chartSource !== undefined)
     return {
       kind: "chart",
@@ -104,7 +110,7 @@ export function toChartSource(release: ReleaseRequest): UnitSource {
 }
 
 /** The path by which `.field-ownership.yaml` configures the unit. */
-export function getEntryPath({ source, declaredAt }: ApplyUnit): string {
+export function getUnitEntryFile({ source, declaredAt }: ApplyUnit): string {
   if (source.kind === "kustomization") return path.join(source.folder, "kustomization.yaml");
   return source.kind === "chart" && path.isAbsolute(source.release.chart) ? findChartFile(source.release.chart) : declaredAt.file;
 }

@@ -2,7 +2,7 @@
 
 import type { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import type { Capabilities } from "../cluster/ports.ts";
+import type { HelmCapabilities } from "../cluster/ports.ts";
 import type { UnitFilter } from "../model/plan.ts";
 import type { Release, UpgradeFlags } from "../render/helm/release.ts";
 import type { FetchPolicy } from "../sources/policy.ts";
@@ -15,7 +15,7 @@ export interface ClusterOptions {
   readonly crds: readonly string[];
   readonly context: string | undefined;
   /** Allows contacting the context that a `.field-ownership.yaml` names. */
-  readonly useFileContext: boolean;
+  readonly allowsProjectConfigContext: boolean;
   readonly namespace: string | undefined;
   readonly kubeconfig: string | undefined;
   readonly requestTimeoutMs?: number | undefined;
@@ -31,7 +31,7 @@ export interface CheckOptions extends ClusterOptions {
   /** The Helm chart to render and check. */
   readonly chart: ChartFlags | undefined;
   /** The cluster capabilities with which every Helm chart is rendered. */
-  readonly capabilities?: Capabilities;
+  readonly capabilities?: HelmCapabilities;
   /** A helmfile, or `-` for the output of `helmfile build`. */
   readonly helmfile?: string;
   /** Which remote charts and bases may be downloaded. If absent, nothing is. */
@@ -75,5 +75,5 @@ export interface ChartFlags {
 /** The options of `migrate`. */
 export interface MigrateOptions extends CheckOptions {
   /** The path of the undo script; undefined to use a default name. */
-  readonly undo: string | undefined;
+  readonly undoScriptPath: string | undefined;
 }

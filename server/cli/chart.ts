@@ -11,11 +11,11 @@ import type { Plan } from "../model/plan.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { ChartFlags, CheckOptions } from "./arguments.ts";
-import { type Input, readInputs } from "./inputs.ts";
-import type { CheckSubject, Environment } from "./model.ts";
+import { type InputFile, readInputs } from "./inputs.ts";
+import type { CheckInputs, CliEnvironment } from "./model.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
-export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckOptions, environment: Environment): Promise<CheckSubject> {
+export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckOptions, environment: CliEnvironment): Promise<CheckInputs> {
   const { cwd } = environment;
   const { inputs, problems } = await readInputs(flags.values, { ...environment, recursive: false });
   if (problems.length > 0) return { inputs: [], problems };
@@ -29,7 +29,7 @@ export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckO
   const projectConfigs = createProjectConfigs(() => undefined);
   await projectConfigs.refresh([path.dirname(entryFile)], roots, undefined);
   // If `--release` is given, ignore configured releases with other names: their values do not apply.
-  const matchingReleases = projectConfigs.listReleasesOf(entryFile, roots).filter(({ name }) => name === (flags.release ?? name));
+  const matchingReleases = projectConfigs.listReleasesUsingFile(entryFile, roots).filter(({ name }) => name === (flags.release ?? name));
   const configuredRelease = chooseConfiguredRelease(matchingReleases, valuesFiles, options);
   // Use a configured release's own namespace, so that its unit ID stays the same. The namespace for rendering is resolved later, where the
   // flag takes precedence.
@@ -51,7 +51,7 @@ export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckO
 /** Resolves the `--helm` argument to a local or remote chart. The returned `name` is a guess at the release name. */
 function resolveChart(
   { folder, version }: ChartFlags,
-  valuesInputs: readonly Input[],
+  valuesInputs: readonly InputFile[],
   cwd: string,
 ): Pick<Release, "chart" | "remote" | "name"> {
   const reference = parseChartReference(folder, cwd);
@@ -91,7 +91,7 @@ export function correctGuessedRelease(flags: ChartFlags, { unit, objects }: Plan
 }
 
 /** Returns a hint to pass `--release` if no object of a guessed release is in the cluster, since it may be installed under another name. */
-export function noteMissingRelease(plan: Plan): readonly string[] {
+export function hintIfReleaseNotInCluster(plan: Plan): readonly string[] {
   const objects = listSentObjects([plan]);
   if (objects.length === 0 || objects.some(({ live }) => live.state !== "absent")) return [];
   return [`no object of release ${plan.unit.name} is in the cluster; if it has another name, pass --release NAME`];

@@ -10,9 +10,9 @@ const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "shard" | "failOn">
     { name: "fail-on", value: "SEVERITY", description: "error, warning, information, hint, never (default: error)" },
   ],
   read: (parsedFlags) => ({
-    changedSince: parsedFlags.string("changed-since"),
+    changedSince: parsedFlags.getString("changed-since"),
     shard: parsedFlags.list("shard").map(parseShard).at(-1),
-    failOn: parsedFlags.choice("fail-on", ["error", "warning", "information", "hint", "never"]),
+    failOn: parsedFlags.getChoice("fail-on", ["error", "warning", "information", "hint", "never"]),
   }),
 };
 

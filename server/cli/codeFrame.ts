@@ -3,7 +3,7 @@ import type { LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { countColumns, sanitizeLine } from "./printable.ts";
 
-export interface FrameStyle {
+export interface CodeFrameStyle {
   gutter(text: string): string;
   squiggle(text: string): string;
 }
@@ -12,7 +12,7 @@ export interface FrameStyle {
 const maxWidth = 120;
 
 /** Returns the lines of a code frame. A multi-line range is underlined only on its first line. A blank or hidden line gets no frame. */
-export function formatCodeFrame(lines: LineIndex, range: Range, style: FrameStyle): string[] {
+export function formatCodeFrame(lines: LineIndex, range: Range, style: CodeFrameStyle): string[] {
   const start = lines.positionAt(range.start);
   if (lines.lineText(start.line).trim() === "") return [];
   const end = lines.positionAt(range.end);

@@ -1,7 +1,7 @@
 import type { CheckOptions } from "./arguments.ts";
-import type { Environment } from "./model.ts";
+import type { CliEnvironment } from "./model.ts";
 
-export function shouldUseColor({ color }: Pick<CheckOptions, "color">, { terminal, variables }: Environment): boolean {
+export function shouldUseColor({ color }: Pick<CheckOptions, "color">, { isStdoutTerminal, variables }: CliEnvironment): boolean {
   if (color !== "auto") return color === "always";
-  return terminal && !variables.NO_COLOR && variables.TERM !== "dumb";
+  return isStdoutTerminal && !variables.NO_COLOR && variables.TERM !== "dumb";
 }

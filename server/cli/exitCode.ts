@@ -11,7 +11,7 @@ import { exitCodes, type PlanRun } from "./model.ts";
 export function chooseExitCode(
   { plans, isComplete }: PlanRun,
   options: Pick<CheckOptions, "strict" | "live" | "failOn">,
-  willFail: boolean = reachesSeverity(plans, options.failOn ?? "error"),
+  willFail: boolean = reachesFailOnSeverity(plans, options.failOn ?? "error"),
 ): number {
   if (!isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken))) return exitCodes.usage;
   if (willFail || (options.strict && countActions(plans).notChecked > 0)) return exitCodes.findings;
@@ -19,13 +19,13 @@ export function chooseExitCode(
   const dryRunReports = objects.flatMap((object) => object.verified ?? []);
   if (dryRunReports.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined))) return exitCodes.findings;
   // With `--live`, no cluster is contacted, so none can be unreachable. Without it, a missing kubeconfig also counts as unreachable.
-  const hasUnansweredRead = options.live === undefined && objects.some(({ live }) => isUnanswered(live));
+  const hasUnansweredRead = options.live === undefined && objects.some(({ live }) => isLiveReadUnanswered(live));
   return hasUnansweredRead || dryRunReports.some(({ unreachable }) => unreachable) ? exitCodes.unreachable : exitCodes.clean;
 }
 
 const severities = ["error", "warning", "information", "hint"];
 
-function reachesSeverity(plans: readonly Plan[], minSeverity: NonNullable<CheckOptions["failOn"]>): boolean {
+function reachesFailOnSeverity(plans: readonly Plan[], minSeverity: NonNullable<CheckOptions["failOn"]>): boolean {
   if (minSeverity === "never") return false;
   const hasFailingObject = plans.some(({ objects }) =>
     objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived),
@@ -33,6 +33,6 @@ function reachesSeverity(plans: readonly Plan[], minSeverity: NonNullable<CheckO
   return hasFailingObject || listFindings(plans).some(({ severity }) => severities.indexOf(severity) <= severities.indexOf(minSeverity));
 }
 
-function isUnanswered({ state }: LiveStatus): boolean {
+function isLiveReadUnanswered({ state }: LiveStatus): boolean {
   return ["denied", "signedOut", "unreachable", "slow", "pending", "off"].includes(state);
 }

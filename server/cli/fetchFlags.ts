@@ -1,5 +1,5 @@
 /** `--fetch` and `--mirror`: the command line's consent to download remote charts and bases. */
-import type { SourceResolver } from "../sources/model.ts";
+import type { RemoteSourceResolver } from "../sources/model.ts";
 import type { FetchPolicy } from "../sources/policy.ts";
 import { createSourceResolver } from "../sources/resolver.ts";
 import type { CheckOptions } from "./arguments.ts";
@@ -41,7 +41,11 @@ function parseMirror(value: string): [from: string, to: string] {
 }
 
 /** Creates the resolver for remote charts and bases. Without `--fetch`, it uses only the cache. */
-export function createCliResolver(fetchPolicy: FetchPolicy | undefined, roots: readonly string[], env: NodeJS.ProcessEnv): SourceResolver {
+export function createCliSourceResolver(
+  fetchPolicy: FetchPolicy | undefined,
+  roots: readonly string[],
+  env: NodeJS.ProcessEnv,
+): RemoteSourceResolver {
   const policy = fetchPolicy ?? { allowedHosts: [], mirrors: {} };
   return createSourceResolver({ policy, roots, env, onConsentNeeded: (host) => `Add --fetch, or --fetch=${host}` });
 }

@@ -4,22 +4,22 @@ import { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { CheckOptions, ClusterOptions } from "./arguments.ts";
 import { parseTimeout } from "./duration.ts";
 import { fetchFlags } from "./fetchFlags.ts";
-import { type Flag, type FlagGroup, UsageError } from "./flags.ts";
+import { type CliFlag, type FlagGroup, UsageError } from "./flags.ts";
 
 /** The `--set` flags, which are passed to `helm template` unchanged. */
-const helmSetFlags: readonly Flag[] = [
+const helmSetFlags: readonly CliFlag[] = [
   { name: "set", value: "KEY=VALUE", description: "set a chart value, as in Helm" },
   { name: "set-string", value: "KEY=VALUE", description: "set a string value" },
   { name: "set-json", value: "KEY=JSON", description: "set a JSON value" },
   { name: "set-literal", value: "KEY=VALUE", description: "set a literal string value" },
 ];
 
-const capabilityFlags: readonly Flag[] = [
+const capabilityFlags: readonly CliFlag[] = [
   { name: "api-versions", short: "a", value: "VERSION", description: "an API version for the chart's .Capabilities" },
   { name: "kube-version", value: "VERSION", description: "the Kubernetes version for the chart's .Capabilities" },
 ];
 
-const chartFlags: readonly Flag[] = [
+const chartFlags: readonly CliFlag[] = [
   { name: "helm", value: "CHART", description: "a Helm chart: a folder, a .tgz, REPO/NAME or oci://…" },
   { name: "chart-version", value: "VERSION", description: "the version or range of a remote chart (default: the latest)" },
   { name: "values", value: "FILE", description: "a values file of the chart (repeatable)" },
@@ -45,9 +45,9 @@ export const inputFlags: FlagGroup<
   ],
   read(parsedFlags) {
     const inputs = [...parsedFlags.positionals, ...parsedFlags.list("filename")];
-    const kustomize = parsedFlags.string("kustomize");
-    const folder = parsedFlags.string("helm");
-    const helmfile = parsedFlags.string("helmfile");
+    const kustomize = parsedFlags.getString("kustomize");
+    const folder = parsedFlags.getString("helm");
+    const helmfile = parsedFlags.getString("helmfile");
     const usedInputFlags = [
       inputs.length > 0 ? "-f" : [],
       kustomize === undefined ? [] : "-k",
@@ -61,26 +61,26 @@ export const inputFlags: FlagGroup<
     if (misplacedFlag !== undefined) throw new UsageError(`--${misplacedFlag.name} is for a chart: pass --helm CHART`);
     const passthroughArgs = helmSetFlags.flatMap(({ name }) => parsedFlags.list(name).map((value) => `--${name}=${value}`));
     // As in Helm, `--reset-values` overrides `--reuse-values`, which overrides `--reset-then-reuse-values`.
-    const valuesPolicy = (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => parsedFlags.boolean(`${policy}-values`));
+    const valuesPolicy = (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => parsedFlags.getBoolean(`${policy}-values`));
     const chart =
       folder === undefined
         ? undefined
         : {
             folder,
             values: parsedFlags.list("values"),
-            release: parsedFlags.string("release"),
+            release: parsedFlags.getString("release"),
             passed: passthroughArgs,
-            version: parsedFlags.string("chart-version"),
+            version: parsedFlags.getString("chart-version"),
             ...(valuesPolicy && { valuesPolicy }),
           };
     const [kubeVersion, apiVersions] = [
-      parsedFlags.string("kube-version"),
+      parsedFlags.getString("kube-version"),
       parsedFlags.list("api-versions").flatMap((list) => list.split(",")),
     ];
     const capabilities = { ...(kubeVersion !== undefined && { kubeVersion }), ...(apiVersions.length > 0 && { apiVersions }) };
     return {
       inputs,
-      recursive: parsedFlags.boolean("recursive"),
+      recursive: parsedFlags.getBoolean("recursive"),
       ...(Object.keys(capabilities).length > 0 && { capabilities }),
       kustomize,
       chart,
@@ -102,12 +102,12 @@ export const clusterFlags: FlagGroup<ClusterOptions> = {
     { name: "crds", value: "PATH", description: "CRDs of kinds that the cluster does not have (repeatable)" },
   ],
   read: (parsedFlags) => ({
-    live: parsedFlags.string("live"),
+    live: parsedFlags.getString("live"),
     crds: parsedFlags.list("crds"),
-    context: parsedFlags.string("context"),
-    useFileContext: parsedFlags.boolean("use-file-context"),
-    namespace: parsedFlags.string("namespace"),
-    kubeconfig: parsedFlags.string("kubeconfig"),
+    context: parsedFlags.getString("context"),
+    allowsProjectConfigContext: parsedFlags.getBoolean("use-file-context"),
+    namespace: parsedFlags.getString("namespace"),
+    kubeconfig: parsedFlags.getString("kubeconfig"),
     requestTimeoutMs: parsedFlags
       .list("request-timeout")
       .map((text) => parseTimeout(text, "--request-timeout"))
@@ -121,7 +121,10 @@ export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceC
     { name: "field-manager", value: "NAME", description: "the field manager of the request (default: detected)" },
     { name: "force-conflicts", description: "the apply uses --force-conflicts" },
   ],
-  read: (parsedFlags) => ({ fieldManager: parsedFlags.string("field-manager"), forceConflicts: parsedFlags.boolean("force-conflicts") }),
+  read: (parsedFlags) => ({
+    fieldManager: parsedFlags.getString("field-manager"),
+    forceConflicts: parsedFlags.getBoolean("force-conflicts"),
+  }),
 };
 
 /** The flags for the apply method (server-side, client-side or Helm 3) and for Helm upgrades. */
@@ -135,21 +138,21 @@ export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "relea
     { name: "create-namespace", description: "the Helm upgrade uses --create-namespace" },
   ],
   read(parsedFlags) {
-    const releaseManifestFile = parsedFlags.string("released");
-    const readRelease = parsedFlags.boolean("read-release");
-    if (readRelease && parsedFlags.string("live") !== undefined)
+    const releaseManifestFile = parsedFlags.getString("released");
+    const readRelease = parsedFlags.getBoolean("read-release");
+    if (readRelease && parsedFlags.getString("live") !== undefined)
       throw new UsageError("--read-release asks the cluster, --live compares with saved objects: give --released FILE with it");
-    const explicitMethod = parsedFlags.choice("apply-with", applyMethods);
-    const serverSide = parsedFlags.string("server-side") === undefined ? undefined : parsedFlags.boolean("server-side");
+    const explicitMethod = parsedFlags.getChoice("apply-with", applyMethods);
+    const serverSide = parsedFlags.getString("server-side") === undefined ? undefined : parsedFlags.getBoolean("server-side");
     if (explicitMethod !== undefined && serverSide !== undefined && serverSide !== (explicitMethod === "server-side"))
       throw new UsageError(`--server-side=${serverSide} contradicts --apply-with ${explicitMethod}: use one of them`);
     const hasRelease = releaseManifestFile !== undefined || readRelease;
     // For a Helm release, `--server-side=false` means the Helm 3 method: Helm 4 has the same flag, and then patches as Helm 3 does.
-    const clientSideMethod = hasRelease || parsedFlags.string("helm") !== undefined ? "helm3" : "client-side";
+    const clientSideMethod = hasRelease || parsedFlags.getString("helm") !== undefined ? "helm3" : "client-side";
     const impliedMethod = serverSide ? "server-side" : serverSide === false ? clientSideMethod : undefined;
     const upgradeFlags = {
-      ...(parsedFlags.boolean("take-ownership") && { takeOwnership: true }),
-      ...(parsedFlags.boolean("create-namespace") && { createNamespace: true }),
+      ...(parsedFlags.getBoolean("take-ownership") && { takeOwnership: true }),
+      ...(parsedFlags.getBoolean("create-namespace") && { createNamespace: true }),
     };
     return {
       applyWith: explicitMethod ?? impliedMethod,
@@ -162,18 +165,18 @@ export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "relea
 
 export const colorFlags: FlagGroup<Pick<CheckOptions, "color">> = {
   flags: [{ name: "color", value: "WHEN", description: "auto, always, never (default: auto)" }],
-  read: (parsedFlags) => ({ color: parsedFlags.choice("color", ["auto", "always", "never"]) ?? "auto" }),
+  read: (parsedFlags) => ({ color: parsedFlags.getChoice("color", ["auto", "always", "never"]) ?? "auto" }),
 };
 
 export const strictFlags: FlagGroup<Pick<CheckOptions, "strict">> = {
   flags: [{ name: "strict", description: "also fail if an object could not be checked" }],
-  read: (parsedFlags) => ({ strict: parsedFlags.boolean("strict") }),
+  read: (parsedFlags) => ({ strict: parsedFlags.getBoolean("strict") }),
 };
 
 /** `-o` with a command's formats. The first is the default. */
 export function createOutputFlags<Format extends string>(...formats: [Format, ...Format[]]): FlagGroup<{ readonly output: Format }> {
   return {
     flags: [{ name: "output", short: "o", value: "FORMAT", description: `${formats.join(", ")} (default: ${formats[0]})` }],
-    read: (parsedFlags) => ({ output: parsedFlags.choice("output", formats) ?? formats[0] }),
+    read: (parsedFlags) => ({ output: parsedFlags.getChoice("output", formats) ?? formats[0] }),
   };
 }

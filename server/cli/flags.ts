@@ -1,6 +1,6 @@
 /** How a command declares its flags and reads their values. */
 
-export interface Flag {
+export interface CliFlag {
   /** The long name without dashes. */
   readonly name: string;
   readonly short?: string;
@@ -13,7 +13,7 @@ export interface Flag {
 
 /** Flags that several commands share, and the options that they stand for. */
 export interface FlagGroup<Options> {
-  readonly flags: readonly Flag[];
+  readonly flags: readonly CliFlag[];
   /** Converts the parsed flags to options. Throws a `UsageError` for values that contradict each other. */
   read(parsedFlags: ParsedFlags): Options;
 }
@@ -35,16 +35,16 @@ export class ParsedFlags {
     return this.#values.get(name) ?? [];
   }
 
-  string(name: string): string | undefined {
+  getString(name: string): string | undefined {
     return this.list(name).at(-1);
   }
 
-  boolean(name: string): boolean {
-    return this.string(name) === "true";
+  getBoolean(name: string): boolean {
+    return this.getString(name) === "true";
   }
 
-  choice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
-    const value = this.string(name);
+  getChoice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
+    const value = this.getString(name);
     return value === undefined ? undefined : requireChoice(`--${name}`, value, choices);
   }
 }

@@ -8,12 +8,12 @@ import { stat } from "node:fs/promises";
 import { Socket } from "node:net";
 import path from "node:path";
 import type { Readable } from "node:stream";
-import { type Crd, parseCrds } from "../files/customKinds.ts";
+import { type CrdWithFile, parseCrds } from "../files/customKinds.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
 import { createErrorWithCode, getErrorCode, listFolder, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 
-export interface Input {
+export interface InputFile {
   /** The display path, based on the argument as typed. */
   readonly name: string;
   /** The absolute path; undefined for stdin. */
@@ -23,8 +23,8 @@ export interface Input {
   readonly text: string;
 }
 
-export interface Inputs {
-  readonly inputs: readonly Input[];
+export interface InputReadResult {
+  readonly inputs: readonly InputFile[];
   /** One message for each input that could not be read. */
   readonly problems: readonly string[];
 }
@@ -38,20 +38,20 @@ const maxBytes = maxMegabytes * 1024 * 1024;
 /** The number of concurrent reads, which are I/O-bound. */
 const maxConcurrentReads = 16;
 
-export interface ReadOptions {
+export interface InputReadOptions {
   readonly cwd: string;
   readonly recursive: boolean;
   readonly stdin: () => Promise<Uint8Array>;
 }
 
-type InputLocation = Omit<Input, "text">;
+type InputLocation = Omit<InputFile, "text">;
 
 /** Reads every name: a file, a folder, or `-` for stdin. A file named twice is read once. */
-export async function readInputs(names: readonly string[], readOptions: ReadOptions): Promise<Inputs> {
+export async function readInputs(pathArguments: readonly string[], readOptions: InputReadOptions): Promise<InputReadResult> {
   const listedFiles: (InputLocation | { readonly problem: string })[] = [];
   const seenPaths = new Set<string | undefined>();
-  for (const name of names.flatMap((argument) => splitAtCommas(argument, readOptions.cwd))) {
-    for (const listedFile of await listFiles(name, readOptions)) {
+  for (const name of pathArguments.flatMap((argument) => splitAtCommas(argument, readOptions.cwd))) {
+    for (const listedFile of await listInputFiles(name, readOptions)) {
       if (!("problem" in listedFile)) {
         if (seenPaths.has(listedFile.path)) continue;
         seenPaths.add(listedFile.path);
@@ -60,7 +60,7 @@ export async function readInputs(names: readonly string[], readOptions: ReadOpti
     }
   }
 
-  const inputs: Input[] = [];
+  const inputs: InputFile[] = [];
   const problems: string[] = [];
   for (let batchStart = 0; batchStart < listedFiles.length; batchStart += maxConcurrentReads) {
     const batchResults = await Promise.all(
@@ -82,16 +82,16 @@ function splitAtCommas(name: string, cwd: string): readonly string[] {
 }
 
 interface CrdReadResult {
-  readonly definitions: readonly Crd[];
+  readonly definitions: readonly CrdWithFile[];
   /** One message for each input that is unreadable or contains no CRD. */
   readonly problems: readonly string[];
 }
 
 /** Reads the CRDs in these files and folders. */
-export async function readCrdFiles(names: readonly string[], readOptions: ReadOptions): Promise<CrdReadResult> {
-  const definitions: Crd[] = [];
+export async function readCrdFiles(pathArguments: readonly string[], readOptions: InputReadOptions): Promise<CrdReadResult> {
+  const definitions: CrdWithFile[] = [];
   const problems: string[] = [];
-  for (const name of names) {
+  for (const name of pathArguments) {
     const { inputs, problems: readProblems } = await readInputs([name], readOptions);
     const parsedFiles = inputs.map((input) => ({ ...parseCrds(input.text, undefined), file: input.name }));
     const parseProblems = parsedFiles.flatMap(({ file, problem }) =>
@@ -107,7 +107,7 @@ export async function readCrdFiles(names: readonly string[], readOptions: ReadOp
   return { definitions, problems };
 }
 
-async function readInput(inputLocation: InputLocation, { stdin }: ReadOptions): Promise<Input | { readonly problem: string }> {
+async function readInput(inputLocation: InputLocation, { stdin }: InputReadOptions): Promise<InputFile | { readonly problem: string }> {
   const { name, path: file, isNamed } = inputLocation;
   try {
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
@@ -155,15 +155,15 @@ export async function readStream(stream: Readable): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-async function listFiles(
+async function listInputFiles(
   name: string,
-  { cwd, recursive }: ReadOptions,
+  { cwd, recursive }: InputReadOptions,
 ): Promise<readonly (InputLocation | { readonly problem: string })[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const absolutePath = path.resolve(cwd, name);
   try {
     if (!(await stat(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
-    const entries = await listEntries(absolutePath, recursive);
+    const entries = await listFolderEntries(absolutePath, recursive);
     const files = entries
       .filter(
         (entry) =>
@@ -181,7 +181,7 @@ async function listFiles(
 }
 
 /** Lists a folder's entries. Like kubectl, does not follow symlinks to folders. */
-async function listEntries(rootFolder: string, recursive: boolean): Promise<readonly Dirent[]> {
+async function listFolderEntries(rootFolder: string, recursive: boolean): Promise<readonly Dirent[]> {
   const entries: Dirent[] = [];
   const folders = [rootFolder];
   for (const folder of folders) {

@@ -2,15 +2,15 @@
  * The JSON report of `check`. Lines and columns are 1-based, columns in UTF-16 units; `end` is exclusive. Missing values are
  * omitted, except `as`, `verdict` and `message`, which are null when unknown.
  */
-import type { Certainty, ManagedFieldsEntry } from "../../shared/apply/model.ts";
+import type { ManagedFieldsEntry, PredictionCertainty } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import type { Applier, ApplyMethod, LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
-import type { DecidingRelease, Plan, PlanAction, PlannedFinding, VerifyReport } from "../model/plan.ts";
-import { type ActionCounts, countActions, listFindings, listSentObjects, listSkipped, type SentObject } from "../plan/summary.ts";
-import { countRun, type PlanRun, type RunCounts } from "./model.ts";
+import type { DryRunReport, HelmReleaseStatus, Plan, PlanAction, PlannedFinding } from "../model/plan.ts";
+import { type ActionCounts, countActions, listFindings, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
+import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
 
 /** The JSON output of `check`. */
 export interface JsonReport {
@@ -52,7 +52,7 @@ export interface JsonFinding {
   readonly path: string;
   readonly object: ObjectKey;
   readonly managers: readonly JsonManager[];
-  readonly certainty: Certainty;
+  readonly certainty: PredictionCertainty;
 }
 
 export interface JsonPosition {
@@ -78,16 +78,16 @@ export interface JsonObjectReport {
     readonly inferred: boolean;
     readonly evidence: string;
   };
-  readonly live: LiveAnswer["state"];
+  readonly live: LiveLookupResult["state"];
   readonly verdict: Exclude<SentObject["verdict"], undefined> | null;
   /** The API server's error message if it would reject the apply. */
   readonly message: string | null;
   /** Why the apply could not be predicted; absent if the verdict is conclusive. */
   readonly notJudged?: readonly string[];
   /** The Helm 3 release whose last manifest determines which fields are removed. */
-  readonly release?: DecidingRelease;
+  readonly release?: HelmReleaseStatus;
   /** The dry-run result; absent without `--verify`. */
-  readonly verified?: VerifyReport;
+  readonly verified?: DryRunReport;
 }
 
 /** Builds the report: all findings, including hints, and how each object was compared. */
@@ -97,10 +97,10 @@ export function buildJsonReport(run: PlanRun): JsonReport {
     findings: plans.flatMap((plan) => listFindings([plan]).map((finding) => toJsonFinding(run, plan, finding))),
     objects: listSentObjects(plans).map((object) => toJsonObject(getFileName(object.file), object)),
     leftOut: plans.flatMap((plan) =>
-      listSkipped(plan).map((skippedDocument) => ({ ...toJsonLocation(run, plan, skippedDocument), reason: skippedDocument.reason })),
+      listSkippedInputs(plan).map((skippedDocument) => ({ ...toJsonLocation(run, plan, skippedDocument), reason: skippedDocument.reason })),
     ),
     units: plans.map((plan) => toJsonUnit(run, plan)),
-    summary: countRun(run),
+    summary: countRunTotals(run),
   };
 }
 

@@ -1,16 +1,16 @@
 /** Translates the spellings that kubectl accepts and commander does not: `-o=json`, `--flag=false`, and flags before the command. */
 import { parseArgs } from "node:util";
-import { type Flag, requireChoice, UsageError } from "./flags.ts";
+import { type CliFlag, requireChoice, UsageError } from "./flags.ts";
 
 type Token = NonNullable<ReturnType<typeof parseArgs>["tokens"]>[number];
 
 /** The arguments that are neither flags nor their values. The first one names the command. */
-export function findPositionals(args: readonly string[], flags: readonly Flag[]): readonly string[] {
+export function findPositionals(args: readonly string[], flags: readonly CliFlag[]): readonly string[] {
   return tokenize(args, flags).flatMap((token) => (token.kind === "positional" ? [token.value] : []));
 }
 
 /** Rewrites every known flag as `--name=value`. Unknown flags are passed on for commander to report. */
-export function normalizeFlags(args: readonly string[], flags: readonly Flag[]): readonly string[] {
+export function normalizeFlags(args: readonly string[], flags: readonly CliFlag[]): readonly string[] {
   return tokenize(args, flags).flatMap((token) => {
     if (token.kind !== "option") return [];
     const flag = flags.find(({ name }) => name === token.name);
@@ -18,7 +18,7 @@ export function normalizeFlags(args: readonly string[], flags: readonly Flag[]):
   });
 }
 
-function readFlagValue({ rawName, value, inlineValue }: Extract<Token, { kind: "option" }>, flag: Flag): string {
+function readFlagValue({ rawName, value, inlineValue }: Extract<Token, { kind: "option" }>, flag: CliFlag): string {
   if (flag.value === undefined) return requireChoice(rawName, value ?? "true", ["true", "false"]);
   if (flag.isValueOptional && value === undefined) return "";
   const text = inlineValue && !rawName.startsWith("--") ? value.replace(/^=/, "") : value;
@@ -26,7 +26,7 @@ function readFlagValue({ rawName, value, inlineValue }: Extract<Token, { kind: "
   return text;
 }
 
-function tokenize(args: readonly string[], flags: readonly Flag[]): readonly Token[] {
+function tokenize(args: readonly string[], flags: readonly CliFlag[]): readonly Token[] {
   const options = Object.fromEntries(
     flags.map(({ name, short, value, isValueOptional }) => [
       name,

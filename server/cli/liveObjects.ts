@@ -6,10 +6,10 @@ import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
-import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
-import { formatObjectKey, nameLiveSource } from "../../shared/ownership/words.ts";
-import type { DescribedLiveObject } from "../features/liveObject.ts";
-import { processDigest } from "../files/processDigest.ts";
+import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
+import { describeLiveSource, formatObjectKey } from "../../shared/ownership/words.ts";
+import type { LiveObjectWithSchema } from "../features/liveObject.ts";
+import { hashWithProcessKey } from "../files/processDigest.ts";
 import { toSavedAnswer } from "../live/liveAnswers.ts";
 import type { Plan } from "../model/plan.ts";
 import { explainNoLiveObject } from "../queries/liveDocuments.ts";
@@ -17,17 +17,17 @@ import type { CheckOptions, ClusterOptions } from "./arguments.ts";
 import { clusterFlags } from "./flagGroups.ts";
 import { type FlagGroup, UsageError } from "./flags.ts";
 import { readInputs } from "./inputs.ts";
-import { type Environment, exitCodes } from "./model.ts";
-import { openNamedObjects, stubUri } from "./namedObjects.ts";
+import { type CliEnvironment, exitCodes } from "./model.ts";
+import { openSessionForNamedObjects, stubManifestUri } from "./namedObjects.ts";
 import { planInputs } from "./planInputs.ts";
 import { printLine } from "./printable.ts";
 
-export interface ObjectOptions extends ClusterOptions {
-  readonly reference: string | undefined;
+export interface LiveObjectOptions extends ClusterOptions {
+  readonly objectReference: string | undefined;
   readonly inputs: readonly string[];
 }
 
-export const objectFlags: FlagGroup<ObjectOptions> = {
+export const liveObjectFlags: FlagGroup<LiveObjectOptions> = {
   flags: [
     { name: "filename", short: "f", value: "PATH", description: "manifests, or objects saved with --show-managed-fields; - for stdin" },
     ...clusterFlags.flags,
@@ -35,7 +35,7 @@ export const objectFlags: FlagGroup<ObjectOptions> = {
   read(parsedFlags) {
     const [inputs, reference] = [parsedFlags.list("filename"), parsedFlags.positionals.join("/") || undefined];
     if ((reference === undefined) === (inputs.length === 0)) throw new UsageError("give either TYPE/NAME or -f FILE");
-    return { ...clusterFlags.read(parsedFlags), inputs, reference };
+    return { ...clusterFlags.read(parsedFlags), inputs, objectReference: reference };
   },
 };
 
@@ -46,12 +46,12 @@ export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterOptions | "inp
 };
 
 interface LiveObjectsResult {
-  readonly objects: readonly DescribedLiveObject[];
+  readonly objects: readonly LiveObjectWithSchema[];
   readonly exitCode: number;
 }
 
 /** Reads the live objects that the options select, and reports on stderr each one that could not be read. */
-export async function readLiveObjects(options: ObjectOptions, baseEnvironment: Environment): Promise<LiveObjectsResult> {
+export async function readLiveObjects(options: LiveObjectOptions, baseEnvironment: CliEnvironment): Promise<LiveObjectsResult> {
   let cachedStdin: Promise<Uint8Array> | undefined;
   const environment = { ...baseEnvironment, stdin: () => (cachedStdin ??= baseEnvironment.stdin()) };
   const fail = (problem: string): LiveObjectsResult => {
@@ -68,30 +68,30 @@ export async function readLiveObjects(options: ObjectOptions, baseEnvironment: E
     inputObjects.length > 0 &&
     inputObjects.every(({ value }) => valueAt(value, "metadata", "managedFields") !== undefined && stringAt(value, "metadata", "name"));
 
-  if (options.reference === undefined && !areSavedLiveObjects) {
+  if (options.objectReference === undefined && !areSavedLiveObjects) {
     const planRun = await planInputs({ ...options, ...defaultCheckOptions }, environment, { snapshots: true });
     if (planRun === undefined) return { objects: [], exitCode: exitCodes.usage };
     return planRun.plans.some(({ objects }) => objects.length > 0)
       ? collectLiveObjects(planRun.plans, options, environment)
       : fail("no Kubernetes object was found");
   }
-  const session = await openNamedObjects(
-    options.reference ?? inputObjects.map(({ value }) => value),
+  const session = await openSessionForNamedObjects(
+    options.objectReference ?? inputObjects.map(({ value }) => value),
     { ...options, isOffline: areSavedLiveObjects },
     environment,
   );
   if ("problem" in session) return fail(session.problem);
-  const plans = await session.getPlans(stubUri, { snapshots: true }).finally(() => session.dispose());
+  const plans = await session.getPlans(stubManifestUri, { snapshots: true }).finally(() => session.dispose());
   if (!areSavedLiveObjects) return collectLiveObjects(plans, options, environment);
   const objects = inputObjects.flatMap(({ name, value }, index) => {
     const snapshot = plans[0]?.objects[index]?.snapshot;
-    return snapshot === undefined ? [] : { ...snapshot, live: toSavedAnswer(maskSecret(value, processDigest), name, Number.NaN) };
+    return snapshot === undefined ? [] : { ...snapshot, live: toSavedAnswer(maskSecret(value, hashWithProcessKey), name, Number.NaN) };
   });
   return { objects, exitCode: exitCodes.clean };
 }
 
-function collectLiveObjects(plans: readonly Plan[], options: ObjectOptions, { stderr }: Environment): LiveObjectsResult {
-  const objects: DescribedLiveObject[] = [];
+function collectLiveObjects(plans: readonly Plan[], options: LiveObjectOptions, { stderr }: CliEnvironment): LiveObjectsResult {
+  const objects: LiveObjectWithSchema[] = [];
   let exitCode: number = exitCodes.clean;
   for (const { snapshot, object } of plans.flatMap((plan) => plan.objects)) {
     if (snapshot === undefined) continue;
@@ -100,14 +100,14 @@ function collectLiveObjects(plans: readonly Plan[], options: ObjectOptions, { st
       objects.push({ ...snapshot, live });
       continue;
     }
-    printLine(stderr, `error: ${describeUnavailable(live, formatObjectKey(object))}`);
+    printLine(stderr, `error: ${describeMissingLiveObject(live, formatObjectKey(object))}`);
     exitCode = Math.max(exitCode, live.state === "absent" || options.live !== undefined ? exitCodes.findings : exitCodes.unreachable);
   }
   return { objects, exitCode };
 }
 
-function describeUnavailable(live: LiveAnswer, name: string): string {
+function describeMissingLiveObject(live: LiveLookupResult, name: string): string {
   if ("live" in live) return `${name} was saved without --show-managed-fields`;
-  if (live.state === "absent") return `${name} was not found in ${nameLiveSource(live.source)}. Check its name, -n and --context`;
+  if (live.state === "absent") return `${name} was not found in ${describeLiveSource(live.source)}. Check its name, -n and --context`;
   return explainNoLiveObject(live, name).problem;
 }

@@ -10,9 +10,9 @@ import type { Cluster } from "../cluster/ports.ts";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
 import { allowBlockingReads } from "../files/regularFile.ts";
 import { describeUnreadable, noSuchFileMessage, readStream } from "./inputs.ts";
-import { type Environment, exitCodes } from "./model.ts";
+import { type CliEnvironment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
-import { run } from "./run.ts";
+import { runCommandLine } from "./run.ts";
 
 // By default V8 lets the heap grow to four times its live size before collecting, which is too much with 20,000 files. A short run stays
 // small, and would only be slowed down by the collections.
@@ -25,9 +25,9 @@ allowBlockingReads();
 // Exit if output cannot be written, as with a closed pipe (`… | head`) or a full disk.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => process.exit(exitCodes.unwritten));
 
-const environment: Omit<Environment, "cwd"> = {
+const environment: Omit<CliEnvironment, "cwd"> = {
   variables: process.env,
-  terminal: process.stdout.isTTY === true,
+  isStdoutTerminal: process.stdout.isTTY === true,
   stderrTerminal: process.stderr.isTTY === true,
   stdout: (text) => process.stdout.write(text),
   stderr: (text) => process.stderr.write(text),
@@ -54,7 +54,7 @@ runCli().then(
 
 async function runCli(): Promise<number> {
   const cwd = getWorkingDirectory();
-  if (cwd !== undefined) return run(process.argv.slice(2), { ...environment, cwd });
+  if (cwd !== undefined) return runCommandLine(process.argv.slice(2), { ...environment, cwd });
   printLine(environment.stderr, `error: ${describeUnreadable(".", noSuchFileMessage)}`);
   return exitCodes.usage;
 }
@@ -70,7 +70,7 @@ function getWorkingDirectory(): string | undefined {
 
 async function loadCluster(requestTimeoutMs?: number): Promise<Cluster> {
   try {
-    return (await import("../cluster/main.ts")).createBatchCluster(requestTimeoutMs);
+    return (await import("../cluster/main.ts")).createCliCluster(requestTimeoutMs);
   } catch (error) {
     // This is an installation problem, not a cluster error, so the session would not report it.
     printLine(environment.stderr, `error: cannot load the cluster client on Node ${process.versions.node}: ${String(error)}`);

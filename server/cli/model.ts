@@ -5,10 +5,10 @@ import type { Cluster } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan } from "../model/plan.ts";
 import { listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
-import type { Inputs } from "./inputs.ts";
+import type { InputReadResult } from "./inputs.ts";
 
 /** A command's access to the outside world. Tests substitute their own. */
-export interface Environment {
+export interface CliEnvironment {
   /**
    * Makes V8 collect garbage more often, trading speed for memory. Called directly before a large run, which may block timers until the
    * heap has already grown.
@@ -17,7 +17,7 @@ export interface Environment {
   readonly cwd: string;
   readonly variables: Readonly<Record<string, string | undefined>>;
   /** Whether stdout is a terminal. */
-  readonly terminal: boolean;
+  readonly isStdoutTerminal: boolean;
   readonly stderrTerminal?: boolean;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
@@ -45,11 +45,11 @@ export const exitCodes = {
 } as const;
 
 /** The files that a command line names. */
-export interface CheckSubject extends Inputs {
+export interface CheckInputs extends InputReadResult {
   /** The unit that `-k` or `--helm` names. */
   readonly unit?: ApplyUnit;
   /** True if the kustomization needs charts or remote bases, so that only rendering it shows whether it can be read. */
-  readonly mustRender?: boolean;
+  readonly needsRenderToValidate?: boolean;
   /** A path in the repository that the input from stdin refers to. */
   readonly anchor?: string;
   /** True if the release name was guessed from the chart's folder, because no flag or configuration gives one. */
@@ -81,7 +81,7 @@ export interface RunCounts {
   readonly hints: number;
 }
 
-export function countRun({ plans, fileCount }: PlanRun): RunCounts {
+export function countRunTotals({ plans, fileCount }: PlanRun): RunCounts {
   const objects = listSentObjects(plans);
   const findings = listFindings(plans);
   const countBySeverity = (severity: Severity): number => findings.filter((finding) => finding.severity === severity).length;

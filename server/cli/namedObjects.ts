@@ -3,23 +3,23 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../shared/schema/kindNames.ts";
-import type { KindName } from "../cluster/ports.ts";
+import type { ApiVersionKind } from "../cluster/ports.ts";
 import type { Session } from "../model/session.ts";
 import { openSession } from "../service/factory.ts";
 import type { ClusterOptions } from "./arguments.ts";
 import { readCrdFiles, readInputs } from "./inputs.ts";
-import type { Environment } from "./model.ts";
-import { toSavedFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
+import type { CliEnvironment } from "./model.ts";
+import { toSavedLiveFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
 
-export const stubUri = "object";
+export const stubManifestUri = "object";
 
 type Problem = { readonly problem: string };
 
 /** Opens a session for a TYPE/NAME reference, or for objects that carry their own kind and name. The caller must dispose of the session. */
-export async function openNamedObjects(
+export async function openSessionForNamedObjects(
   referenceOrObjects: string | readonly Value[],
   options: ClusterOptions & { readonly isOffline?: boolean },
-  environment: Environment,
+  environment: CliEnvironment,
 ): Promise<Session | Problem> {
   const readOptions = { ...environment, recursive: false };
   const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], readOptions);
@@ -33,42 +33,47 @@ export async function openNamedObjects(
   const sessionFlags = { ...options, recursive: false, fieldManager: undefined, applyWith: undefined, forceConflicts: false };
   const workspaceOptions = toWorkspaceOptions(
     sessionFlags,
-    { ...(await toSavedFilesOptions(sessionFlags, environment.cwd)), definitions },
+    { ...(await toSavedLiveFilesOptions(sessionFlags, environment.cwd)), definitions },
     environment,
   );
   const session = openSession(
     options.isOffline ? { ...workspaceOptions, settings: { ...workspaceOptions.settings, "cluster.connect": "off" } } : workspaceOptions,
   );
-  const openStubDocument = (text: string): void => session.open({ uri: stubUri, path: undefined, text, version: 1 });
+  const openStubDocument = (text: string): void => session.open({ uri: stubManifestUri, path: undefined, text, version: 1 });
   openStubDocument("");
-  const findKind = async (type: string): Promise<KindName | undefined> =>
-    findBundledKindByName(type) ?? offlineKinds.find((kind) => isNameOfKind(type, kind)) ?? session.findKind(stubUri, type);
+  const findKind = async (type: string): Promise<ApiVersionKind | undefined> =>
+    findBundledKindByName(type) ?? offlineKinds.find((kind) => isNameOfKind(type, kind)) ?? session.findKind(stubManifestUri, type);
   const stubs =
-    typeof referenceOrObjects === "string" ? [await resolveReference(referenceOrObjects, findKind)] : referenceOrObjects.map(toStub);
+    typeof referenceOrObjects === "string"
+      ? [await resolveTypeNameReference(referenceOrObjects, findKind)]
+      : referenceOrObjects.map(toStubManifest);
   const stubProblem = stubs.find((stub): stub is Problem => "problem" in stub);
   if (stubProblem !== undefined) {
     session.dispose();
     return stubProblem;
   }
-  session.close(stubUri);
+  session.close(stubManifestUri);
   openStubDocument(
     stubs
       .map((stub) => `---\n${JSON.stringify(stub)}\n`)
       .join("")
       .slice(stubs.length === 1 ? "---\n".length : 0),
   );
-  await session.settled(stubUri);
+  await session.waitForLiveReads(stubManifestUri);
   return session;
 }
 
-function toStub(object: Value): object | Problem {
+function toStubManifest(object: Value): object | Problem {
   const { apiVersion, kind } = readKindName(object);
   const [name, namespace] = ["name", "namespace"].map((key) => stringAt(object, "metadata", key));
   if (apiVersion === "" || kind === "" || name === undefined) return { problem: "name the object as TYPE/NAME" };
   return { apiVersion, kind, metadata: { name, namespace } };
 }
 
-async function resolveReference(reference: string, findKind: (type: string) => Promise<KindName | undefined>): Promise<object | Problem> {
+async function resolveTypeNameReference(
+  reference: string,
+  findKind: (type: string) => Promise<ApiVersionKind | undefined>,
+): Promise<object | Problem> {
   const [type = "", name = "", ...extraSegments] = reference.split("/");
   if (type === "" || name === "" || extraSegments.length > 0) return { problem: `"${reference}" is not of the form TYPE/NAME` };
   const resolvedKind = await findKind(type);
@@ -77,6 +82,6 @@ async function resolveReference(reference: string, findKind: (type: string) => P
     : { apiVersion: resolvedKind.apiVersion, kind: resolvedKind.kind, metadata: { name } };
 }
 
-function readKindName(object: Value): KindName {
+function readKindName(object: Value): ApiVersionKind {
   return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "" };
 }

@@ -5,11 +5,11 @@ import { describeLikelyApplier, formatObjectKey } from "../../shared/ownership/w
 import { groupBy } from "../common/groupBy.ts";
 import { describeApplier } from "../features/objectStatus.ts";
 import type { LiveStatus, Plan } from "../model/plan.ts";
-import { listSentObjects, listSkipped, type SentObject } from "../plan/summary.ts";
+import { listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import type { PlanRun } from "./model.ts";
 
 /** Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather than a cluster. */
-export function listNotes({ plans, getFileName }: PlanRun, savedLivePath: string | undefined): string[] {
+export function listStderrNotes({ plans, getFileName }: PlanRun, savedLivePath: string | undefined): string[] {
   const sentObjects = listSentObjects(plans);
   const brokenDocuments = plans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
   return [
@@ -17,23 +17,25 @@ export function listNotes({ plans, getFileName }: PlanRun, savedLivePath: string
     ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
     ...new Set(plans.flatMap((plan) => plan.notes ?? []).map((text) => `note: ${text}`)),
     ...groupNotes(
-      sentObjects.flatMap(({ object, applier, live }) => (live.state === "live" ? noteApplier(formatObjectKey(object), applier) : [])),
+      sentObjects.flatMap(({ object, applier, live }) =>
+        live.state === "live" ? noteInferredManager(formatObjectKey(object), applier) : [],
+      ),
     ),
     ...groupNotes(sentObjects.flatMap(noteUnreadRelease)),
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
     ...groupNotes(sentObjects.flatMap(({ object, live }) => noteMissingLiveObject(formatObjectKey(object), live, savedLivePath))),
-    ...groupNotes(plans.flatMap((plan) => noteSkipped(plan, getFileName))),
+    ...groupNotes(plans.flatMap((plan) => noteSkippedDocuments(plan, getFileName))),
   ];
 }
 
 /** A note about one subject. Each group is printed once, naming its first subject and counting the rest. */
-interface Note {
+interface StderrNote {
   readonly group: string;
   readonly subject: string;
   readonly text: (subject: string) => string;
 }
 
-function groupNotes(notes: readonly Note[]): string[] {
+function groupNotes(notes: readonly StderrNote[]): string[] {
   const groups = [...groupBy(notes, ({ group }) => group).values()];
   return groups.map(([{ subject, text }, ...otherNotes]) =>
     text(otherNotes.length === 0 ? subject : `${subject} and ${otherNotes.length} more`),
@@ -41,7 +43,7 @@ function groupNotes(notes: readonly Note[]): string[] {
 }
 
 /** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */
-function noteApplier(subject: string, applier: Applier): Note[] {
+function noteInferredManager(subject: string, applier: Applier): StderrNote[] {
   if (applier.decided) {
     if (!applier.inferred) return [];
     const description = describeApplier(applier);
@@ -63,7 +65,7 @@ function noteApplier(subject: string, applier: Applier): Note[] {
 }
 
 /** Helm removes fields based on its last release, which the live object doesn't reveal. */
-function noteUnreadRelease({ object, release }: SentObject): Note[] {
+function noteUnreadRelease({ object, release }: SentObject): StderrNote[] {
   if (release === undefined || release.isKnown) return [];
   const { mayReset } = release;
   const format = (subjectText: string): string =>
@@ -74,14 +76,14 @@ function noteUnreadRelease({ object, release }: SentObject): Note[] {
 }
 
 /** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */
-function noteMissingSchema({ object, live, schemaSource }: SentObject): Note[] {
+function noteMissingSchema({ object, live, schemaSource }: SentObject): StderrNote[] {
   if (live.state !== "live" || schemaSource !== "deduced") return [];
   const format = (subjectText: string): string =>
     `lists not checked: ${subjectText}; no schema found, give the CustomResourceDefinition with --crds FILE`;
   return [{ group: "schema", subject: formatObjectKey(object), text: format }];
 }
 
-function noteMissingLiveObject(subject: string, live: LiveStatus, savedLivePath: string | undefined): Note[] {
+function noteMissingLiveObject(subject: string, live: LiveStatus, savedLivePath: string | undefined): StderrNote[] {
   const reason = describeNotChecked(live, savedLivePath);
   return reason === undefined ? [] : [{ group: reason, subject, text: (subjectText) => `not checked: ${subjectText}; ${reason}` }];
 }
@@ -102,8 +104,8 @@ function describeNotChecked(live: LiveStatus, savedLivePath: string | undefined)
   }
 }
 
-function noteSkipped(plan: Plan, getFileName: PlanRun["getFileName"]): Note[] {
-  return listSkipped(plan)
+function noteSkippedDocuments(plan: Plan, getFileName: PlanRun["getFileName"]): StderrNote[] {
+  return listSkippedInputs(plan)
     .filter(({ broken }) => broken !== true)
     .map(({ file, range, reason, nextStep }) => ({
       group: reason,

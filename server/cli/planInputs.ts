@@ -9,67 +9,71 @@ import { getDisplayName } from "../files/findFiles.ts";
 import { type GitChanges, listChangedFiles } from "../files/gitChanges.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
 import { listSentObjects } from "../plan/summary.ts";
-import { openService } from "../service/factory.ts";
+import { openOwnershipService } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
-import { correctGuessedRelease, noteMissingRelease } from "./chart.ts";
-import { describePartlyUnreadable, describeUnreadable, type Input, type Inputs, readCrdFiles, readInputs } from "./inputs.ts";
-import type { Environment, PlanRun } from "./model.ts";
-import { listNotes } from "./notes.ts";
+import { correctGuessedRelease, hintIfReleaseNotInCluster } from "./chart.ts";
+import { describePartlyUnreadable, describeUnreadable, type InputFile, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
+import type { CliEnvironment, PlanRun } from "./model.ts";
+import { listStderrNotes } from "./notes.ts";
 import { printLine } from "./printable.ts";
-import { createProgress } from "./progress.ts";
+import { createProgressLine } from "./progress.ts";
 import { isSavedCluster, parseSavedCluster } from "./saved/format.ts";
-import { createMaskedValueFilter, replayCluster } from "./saved/replay.ts";
-import { readSubject } from "./subject.ts";
-import { findRepositoryRoots, toSavedFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
+import { createMaskedSecretFilter, createReplayCluster } from "./saved/replay.ts";
+import { readCheckInputs } from "./subject.ts";
+import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
 
 export interface PlanRequest extends PlanOptions {
   /** Plans all objects of a unit even where only one of its manifests is named. */
   readonly whole?: boolean;
   /** Called with each plan as it arrives. The returned plan is stored instead, so that large parts can be dropped early. */
-  readonly reduce?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
+  readonly transformPlan?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
 }
 
 const largeRunFileCount = 2_000;
 
 /** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
-export async function planInputs(options: CheckOptions, environment: Environment, request: PlanRequest = {}): Promise<PlanRun | undefined> {
+export async function planInputs(
+  options: CheckOptions,
+  environment: CliEnvironment,
+  request: PlanRequest = {},
+): Promise<PlanRun | undefined> {
   const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], {
     ...environment,
     recursive: options.recursive,
   });
   const savedClusterFile = savedLiveFiles.inputs.find(({ text }) => isSavedCluster(text));
-  if (savedClusterFile === undefined) return planWithSavedFiles(savedLiveFiles, options, environment, request);
+  if (savedClusterFile === undefined) return planWithSavedLiveFiles(savedLiveFiles, options, environment, request);
   const savedCluster =
     savedLiveFiles.inputs.length === 1
       ? parseSavedCluster(savedClusterFile.text)
       : { problem: "save wrote it, so give it to --live by itself" };
   if ("problem" in savedCluster)
     return void printLine(environment.stderr, `error: ${describeUnreadable(savedClusterFile.name, savedCluster.problem)}`);
-  const filterMaskedObjects = createMaskedValueFilter(savedCluster);
-  const { reduce = (plan) => plan } = request;
-  return planWithSavedFiles(
+  const filterMaskedObjects = createMaskedSecretFilter(savedCluster);
+  const { transformPlan = (plan) => plan } = request;
+  return planWithSavedLiveFiles(
     { inputs: [], problems: savedLiveFiles.problems },
-    { ...options, live: undefined, useFileContext: true },
-    { ...environment, cluster: async () => replayCluster(savedCluster, savedClusterFile.name) },
-    { ...request, reduce: (plan, getFileName) => reduce(filterMaskedObjects(plan), getFileName) },
+    { ...options, live: undefined, allowsProjectConfigContext: true },
+    { ...environment, cluster: async () => createReplayCluster(savedCluster, savedClusterFile.name) },
+    { ...request, transformPlan: (plan, getFileName) => transformPlan(filterMaskedObjects(plan), getFileName) },
   );
 }
 
 /** Does the work of `planInputs`. `savedLiveFiles` are the files given with `--live`, already read. */
-async function planWithSavedFiles(
-  savedLiveFiles: Inputs,
+async function planWithSavedLiveFiles(
+  savedLiveFiles: InputReadResult,
   options: CheckOptions,
-  environment: Environment,
+  environment: CliEnvironment,
   request: PlanRequest,
 ): Promise<PlanRun | undefined> {
   const { cwd } = environment;
-  const progress = createProgress(environment);
+  const progress = createProgressLine(environment);
   const printNote = (line: string): void => {
     progress.clear();
     printLine(environment.stderr, line);
   };
   const readOptions = { ...environment, recursive: options.recursive };
-  const subject = await readSubject(options, environment);
+  const subject = await readCheckInputs(options, environment);
   const crds = await readCrdFiles(options.crds, readOptions);
   const releaseManifests = await readInputs(options.released === undefined ? [] : [options.released], readOptions);
   const fatalProblems = [...savedLiveFiles.problems, ...crds.problems, ...releaseManifests.problems];
@@ -82,12 +86,16 @@ async function planWithSavedFiles(
     unit ? [path.resolve(cwd, unit.declaredAt.file)] : inputs.map((input) => input.path ?? subject.anchor),
     cwd,
   );
-  const changesResult = await findChanges(options, repositoryRoots, environment);
+  const changesResult = await findGitChanges(options, repositoryRoots, environment);
   if ("problem" in changesResult) return void printNote(`error: --changed-since: ${changesResult.problem}`);
   // Collect the CRDs among the inputs, so that a custom resource applied together with its CRD is checked against that schema.
   const inputCrds = inputs.flatMap(({ text, name, path = name }) => parseCrds(text, getDisplayName(path, repositoryRoots)).definitions);
-  const filesOptions = { ...(await toSavedFilesOptions(options, cwd)), repositoryRoots, definitions: [...crds.definitions, ...inputCrds] };
-  const service = openService({
+  const filesOptions = {
+    ...(await toSavedLiveFilesOptions(options, cwd)),
+    repositoryRoots,
+    definitions: [...crds.definitions, ...inputCrds],
+  };
+  const service = openOwnershipService({
     ...toWorkspaceOptions(options, filesOptions, environment),
     released: releaseManifests.inputs.map(({ text }) => text).join("\n---\n"),
   });
@@ -108,7 +116,7 @@ async function planWithSavedFiles(
       printNote(`the changes since ${options.changedSince} affect ${formatCount(units.length, "apply unit")}`);
     const planOptions = { ...request, ...toClusterRequestOptions(options, printNote), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
-      const isRequestedUnit = plan.unit.id === unit?.id && (options.chart !== undefined || subject.mustRender === true);
+      const isRequestedUnit = plan.unit.id === unit?.id && (options.chart !== undefined || subject.needsRenderToValidate === true);
       const [gap] = isRequestedUnit && plan.objects.length === 0 ? plan.gaps : [];
       if (gap !== undefined)
         return void printNote(
@@ -121,25 +129,25 @@ async function planWithSavedFiles(
           "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, pass --release NAME",
         );
       if (correctedChartFlags !== undefined)
-        return await planWithSavedFiles(savedLiveFiles, { ...options, chart: correctedChartFlags }, environment, request);
-      if (isRequestedUnit && subject.isReleaseGuessed) noteMissingRelease(plan).forEach(printNote);
-      plans.push(request.reduce?.(plan, getFileName) ?? plan);
+        return await planWithSavedLiveFiles(savedLiveFiles, { ...options, chart: correctedChartFlags }, environment, request);
+      if (isRequestedUnit && subject.isReleaseGuessed) hintIfReleaseNotInCluster(plan).forEach(printNote);
+      plans.push(request.transformPlan?.(plan, getFileName) ?? plan);
     }
   } finally {
     progress.clear();
     service.dispose();
   }
-  const savedFileErrors = listSavedFileErrors(plans, savedLiveFiles.inputs);
+  const savedFileErrors = listSavedLiveParseErrors(plans, savedLiveFiles.inputs);
   const fileCount = new Set([...displayNamesByPath.keys(), ...plans.flatMap(({ objects }) => objects.map(({ file }) => file))]).size;
   const planRun = { plans, getFileName, repositoryRoots, fileCount, isComplete: subject.problems.length + savedFileErrors.length === 0 };
-  for (const line of [...savedFileErrors, ...listNotes(planRun, options.live)]) printNote(line);
+  for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)]) printNote(line);
   return planRun;
 }
 
-async function findChanges(
+async function findGitChanges(
   { changedSince }: CheckOptions,
   repositoryRoots: readonly string[],
-  { variables }: Environment,
+  { variables }: CliEnvironment,
 ): Promise<{ readonly changes?: GitChanges } | { readonly problem: string }> {
   if (changedSince === undefined) return {};
   const [root, ...otherRoots] = repositoryRoots;
@@ -164,7 +172,7 @@ function toClusterRequestOptions({ verify, readRelease }: CheckOptions, printNot
 }
 
 /** Reports parse errors in the `--live` files, but only if some object was not found in them: otherwise the errors do not matter. */
-function listSavedFileErrors(plans: readonly Plan[], savedLiveFiles: readonly Input[]): readonly string[] {
+function listSavedLiveParseErrors(plans: readonly Plan[], savedLiveFiles: readonly InputFile[]): readonly string[] {
   if (!listSentObjects(plans).some(({ live }) => live.state === "off")) return [];
   return savedLiveFiles.flatMap(({ name, text }) =>
     splitDocuments(text)

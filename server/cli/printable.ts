@@ -1,12 +1,12 @@
-import { sanitizeText } from "../../shared/ownership/words.ts";
-import { escapeInvisible } from "../common/invisible.ts";
+import { replaceUnsafeCharacters } from "../../shared/ownership/words.ts";
+import { escapeInvisibleCharacters } from "../common/invisible.ts";
 
 /**
  * Sanitizes untrusted text for one line of terminal output. Also defuses `##[` anywhere and a leading `::`, which CI runners interpret as
  * commands.
  */
 export function sanitizeLine(text: string): string {
-  return sanitizeText(text.replaceAll("\t", "  "))
+  return replaceUnsafeCharacters(text.replaceAll("\t", "  "))
     .replaceAll("##[", "#\ufffd[")
     .replace(/^(\s*):(?=:[a-z])/i, "$1\ufffd");
 }
@@ -18,7 +18,7 @@ export function printLine(print: (text: string) => void, text: string): void {
 
 /** Serializes JSON with terminal control characters escaped. */
 export function printSafeJson(value: unknown): string {
-  return escapeInvisible(JSON.stringify(value, null, 2));
+  return escapeInvisibleCharacters(JSON.stringify(value, null, 2));
 }
 
 /** How many columns of a terminal a printable text takes. */

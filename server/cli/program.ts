@@ -1,24 +1,24 @@
 /** Builds the commander program from the list of commands, and parses a command line with it. */
 import { Command, CommanderError, Option } from "commander";
-import { findNearestName } from "../../shared/ownership/nearestName.ts";
+import { findMostSimilarName } from "../../shared/ownership/nearestName.ts";
 import type { CliCommand } from "./command.ts";
-import { type Flag, ParsedFlags, UsageError } from "./flags.ts";
+import { type CliFlag, ParsedFlags, UsageError } from "./flags.ts";
 import { findPositionals, normalizeFlags } from "./kubectlSyntax.ts";
 
-export type Invocation =
+export type ParsedCommandLine =
   | { readonly kind: "run"; readonly command: CliCommand; readonly options: unknown }
   | { readonly kind: "help"; readonly text: string }
   | { readonly kind: "version" }
   | { readonly kind: "usageError"; readonly message: string; readonly helpCommand: string };
 
 const programName = "kubectl-ownership";
-const globalFlags: readonly Flag[] = [
+const globalFlags: readonly CliFlag[] = [
   { name: "help", short: "h", description: "show this help" },
   { name: "version", description: "show the version" },
 ];
 
 /** Parses the arguments after the program's name. */
-export function parseCommandLine(args: readonly string[], commands: readonly CliCommand[]): Invocation {
+export function parseCommandLine(args: readonly string[], commands: readonly CliCommand[]): ParsedCommandLine {
   const allFlags = [...commands.flatMap(({ flags }) => flags), ...globalFlags];
   const [commandName, helpTopic] = findPositionals(args, allFlags);
   const command = commands.find((candidate) => candidate.name === (commandName === "help" ? helpTopic : commandName));
@@ -26,11 +26,11 @@ export function parseCommandLine(args: readonly string[], commands: readonly Cli
     const commandNames = commands.map((candidate) => candidate.name);
     const commandList = commandNames.join(", ");
     if (command === undefined && commandName !== undefined && commandName !== "help")
-      throw new UsageError(`unknown command "${commandName}": try ${findNearestName(commandName, commandNames) ?? commandList}`);
+      throw new UsageError(`unknown command "${commandName}": try ${findMostSimilarName(commandName, commandNames) ?? commandList}`);
     const parsedFlags = parseFlags(args, command === undefined ? allFlags : [...command.flags, ...globalFlags], commands);
-    if (parsedFlags.boolean("version")) return { kind: "version" };
-    if (parsedFlags.boolean("help") || commandName === "help" || args.length === 0)
-      return { kind: "help", text: command === undefined ? formatOverview(commands) : formatHelp(command) };
+    if (parsedFlags.getBoolean("version")) return { kind: "version" };
+    if (parsedFlags.getBoolean("help") || commandName === "help" || args.length === 0)
+      return { kind: "help", text: command === undefined ? formatTopLevelHelp(commands) : formatHelp(command) };
     if (command === undefined) throw new UsageError(`no command given: try ${commandList}`);
     return { kind: "run", command, options: command.read(parsedFlags) };
   } catch (error) {
@@ -39,7 +39,7 @@ export function parseCommandLine(args: readonly string[], commands: readonly Cli
   }
 }
 
-function parseFlags(args: readonly string[], flags: readonly Flag[], commands: readonly CliCommand[]): ParsedFlags {
+function parseFlags(args: readonly string[], flags: readonly CliFlag[], commands: readonly CliCommand[]): ParsedFlags {
   const valuesByFlag = new Map<string, string[]>(flags.map(({ name }) => [name, []]));
   const parser = new Command().helpOption(false).exitOverride();
   parser.configureOutput({ outputError: () => undefined });
@@ -61,7 +61,7 @@ function describeParseError({ message }: CommanderError, commands: readonly CliC
   return `unknown flag: ${flag}${message.slice(message.lastIndexOf("'") + 1).replace("\n(Did", " (did")}`;
 }
 
-function formatOverview(commands: readonly CliCommand[]): string {
+function formatTopLevelHelp(commands: readonly CliCommand[]): string {
   const program = createHelpCommand(programName, globalFlags)
     .usage("COMMAND [flags]")
     .description("Shows who owns each field of a manifest and what an apply will do. Never writes to the cluster.")
@@ -76,14 +76,14 @@ function formatHelp({ name, summary, usage, examples, notes, flags }: CliCommand
   return [help, `Examples:\n${exampleTexts.join("\n")}`, ...(notes === undefined ? [] : [`${notes}\n`])].join("\n");
 }
 
-function createHelpCommand(name: string, flags: readonly Flag[]): Command {
+function createHelpCommand(name: string, flags: readonly CliFlag[]): Command {
   const command = new Command(name).helpOption(false);
   const helpTermByOption = new Map(flags.map((flag) => [new Option(`--${flag.name}`, flag.description), formatFlag(flag)]));
   for (const option of helpTermByOption.keys()) command.addOption(option);
   return command.configureHelp({ helpWidth: 120, optionTerm: (option) => helpTermByOption.get(option) ?? option.flags });
 }
 
-function formatFlag({ name, short, value, isValueOptional }: Flag): string {
+function formatFlag({ name, short, value, isValueOptional }: CliFlag): string {
   const placeholder = value === undefined ? "" : isValueOptional ? `[=${value}]` : ` ${value}`;
   return `${short === undefined ? "   " : `-${short},`} --${name}${placeholder}`;
 }

@@ -1,7 +1,7 @@
 /** A progress line on stderr, only on a terminal and only for runs of several units. */
-import type { Environment } from "./model.ts";
+import type { CliEnvironment } from "./model.ts";
 
-export interface Progress {
+export interface ProgressLine {
   show(done: number, total: number): void;
   /** Erases the line before other output. */
   clear(): void;
@@ -9,11 +9,11 @@ export interface Progress {
 
 const eraseLineSequence = "\r\u001b[K";
 
-export function createProgress({
+export function createProgressLine({
   stderr,
   stderrTerminal,
   variables,
-}: Pick<Environment, "stderr" | "stderrTerminal" | "variables">): Progress {
+}: Pick<CliEnvironment, "stderr" | "stderrTerminal" | "variables">): ProgressLine {
   let isShown = false;
   return {
     show(done, total) {

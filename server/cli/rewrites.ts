@@ -14,7 +14,7 @@ interface MergedRewrites {
   /** One rewrite per file. */
   readonly rewrites: readonly FileRewrite[];
   /** The rewrites that overlap an earlier one. Each is left out whole, because its edits were simulated together. */
-  readonly postponed: readonly FileRewrite[];
+  readonly overlappingRewrites: readonly FileRewrite[];
 }
 
 /** Merges the rewrites of all units. Where two units change the same place, the first one wins. */
@@ -39,7 +39,7 @@ export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedR
       resolved: [...mergedRewrite.resolved, ...rewrite.resolved],
     });
   }
-  return { rewrites: [...rewritesByFile.values()], postponed };
+  return { rewrites: [...rewritesByFile.values()], overlappingRewrites: postponed };
 }
 
 /** Formats a rewrite as a unified diff, with the same redaction as code frames. `findings` are the findings in that file. */
@@ -57,12 +57,12 @@ export function printFileRewrite(
       show: (line, originalLine) => (redactedLines[line]?.trim() ? redactedLines[line] : originalLine.replace(/\S.*/s, "•••")),
     };
   };
-  const shiftedFindings = findings.flatMap((finding) => shiftFinding(finding, edits));
+  const shiftedFindings = findings.flatMap((finding) => shiftFindingByEdits(finding, edits));
   return printUnifiedDiff(toDiffSide(text, findings), toDiffSide(applyEdits(text, edits), shiftedFindings), useColor);
 }
 
 /** Moves a finding to its position after the edits. Returns an empty list if an edit replaces that position. */
-function shiftFinding(finding: PlannedFinding, edits: readonly TextEdit[]): readonly PlannedFinding[] {
+function shiftFindingByEdits(finding: PlannedFinding, edits: readonly TextEdit[]): readonly PlannedFinding[] {
   const precedingEdits = edits.filter(({ range }) => range.start <= finding.range.start);
   if (precedingEdits.some(({ range }) => range.end > finding.range.start)) return [];
   const start = precedingEdits.reduce(

@@ -1,11 +1,11 @@
 /** The command line as a function: arguments and an environment in, an exit code out. */
 import { commands } from "./commands/index.ts";
-import { type Environment, exitCodes } from "./model.ts";
+import { type CliEnvironment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
 import { parseCommandLine } from "./program.ts";
 
 /** Runs one command line. Bad input yields an exit code; only a bug throws. */
-export async function run(args: readonly string[], environment: Environment): Promise<number> {
+export async function runCommandLine(args: readonly string[], environment: CliEnvironment): Promise<number> {
   const invocation = parseCommandLine(args, commands);
   switch (invocation.kind) {
     case "run":

@@ -5,11 +5,11 @@ import { createKustomizationUnit } from "../catalog/units.ts";
 import { helmfileDiscovery } from "../deployers/helmfile/discovery.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { resolveReleaseFromFlags } from "./chart.ts";
-import { describeUnreadable, type ReadOptions, readInputs } from "./inputs.ts";
-import type { CheckSubject, Environment } from "./model.ts";
+import { describeUnreadable, type InputReadOptions, readInputs } from "./inputs.ts";
+import type { CheckInputs, CliEnvironment } from "./model.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
-export async function readSubject(options: CheckOptions, environment: Environment): Promise<CheckSubject> {
+export async function readCheckInputs(options: CheckOptions, environment: CliEnvironment): Promise<CheckInputs> {
   const { inputs, recursive, kustomize, chart } = options;
   if (chart !== undefined) return resolveReleaseFromFlags(chart, options, environment);
   const readOptions = { ...environment, recursive };
@@ -17,21 +17,21 @@ export async function readSubject(options: CheckOptions, environment: Environmen
   return kustomize === undefined ? readInputs(inputs, readOptions) : readKustomization(kustomize, readOptions);
 }
 
-async function readKustomization(name: string, readOptions: ReadOptions): Promise<CheckSubject> {
+async function readKustomization(name: string, readOptions: InputReadOptions): Promise<CheckInputs> {
   const folder = path.resolve(readOptions.cwd, name);
   const [root = folder] = findRepositoryRoots([path.join(folder, "kustomization.yaml")], readOptions.cwd);
   const fileListing = await listKustomizationFiles(folder, root);
   const unit = createKustomizationUnit(folder, [root]);
   if ("problem" in fileListing && (fileListing.code === "remote" || fileListing.code === "helm"))
-    return { inputs: [], problems: [], unit, mustRender: true };
+    return { inputs: [], problems: [], unit, needsRenderToValidate: true };
   if ("problem" in fileListing) return { inputs: [], problems: [describeUnreadable(name, fileListing.problem)] };
   const relativePaths = fileListing.files.map((file) => path.relative(readOptions.cwd, file));
   return { ...(await readInputs(relativePaths, readOptions)), unit };
 }
 
-async function readHelmfile(name: string, readOptions: ReadOptions): Promise<CheckSubject> {
+async function readHelmfile(name: string, readOptions: InputReadOptions): Promise<CheckInputs> {
   const { inputs: allInputs, problems } = await readInputs([name], readOptions);
-  const inputs = allInputs.filter(({ text, path = "" }) => helmfileDiscovery.mentions(text, path));
+  const inputs = allInputs.filter(({ text, path = "" }) => helmfileDiscovery.mayDeclareApplies(text, path));
   if (inputs.length + problems.length > 0)
     return { inputs, problems, ...(name === "-" && { anchor: path.join(readOptions.cwd, "helmfile.yaml") }) };
   return {

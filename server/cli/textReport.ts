@@ -2,14 +2,14 @@
 import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import { composeHeadline } from "../../shared/ownership/finding.ts";
-import { findMostCommon, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
+import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
+import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlannedFinding, PlannedObject } from "../model/plan.ts";
-import { countActions, describeActions, listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
+import { countActions, formatActionCounts, listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
-import { countRun, type PlanRun } from "./model.ts";
+import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";
 
 interface FindingOccurrence {
@@ -18,7 +18,7 @@ interface FindingOccurrence {
 }
 
 /** How many repeats of the same finding are listed. The JSON report lists all. */
-const maxListedRepeats = 10;
+const maxListedRepeatFindings = 10;
 
 /**
  * Formats each object's findings, followed by the API server's response for it. Identical findings are printed once, and hints are omitted.
@@ -66,7 +66,7 @@ function formatFindingGroup(
     return `${formatLocation(run, repeat.plan, repeat.finding)}: note: the same for ${sanitizeLine(formatObjectKey(repeat.finding.object) + unitSuffix)}`;
   };
   return [
-    `${prefix} ${styles.strong(sanitizeLine(composeHeadline(finding)))} ${styles.faint(`[${code}]`)}`,
+    `${prefix} ${styles.strong(sanitizeLine(composeFindingHeadline(finding)))} ${styles.faint(`[${code}]`)}`,
     styles.faint(`  ${sanitizeLine(`${formatObjectKey(finding.object)} ${printPath(finding.path)}`)}`),
     ...formatCodeFrame(plan.texts.redactedLines(file), range, {
       gutter: styles.faint,
@@ -74,8 +74,8 @@ function formatFindingGroup(
     }),
     ...(advice === undefined ? [] : [`  ${styles.strong("help:")} ${sanitizeLine(advice)}`]),
     ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`),
-    ...repeats.slice(0, maxListedRepeats).map(formatRepeat),
-    ...(repeats.length > maxListedRepeats ? [`  and for ${repeats.length - maxListedRepeats} more; -o json lists all`] : []),
+    ...repeats.slice(0, maxListedRepeatFindings).map(formatRepeat),
+    ...(repeats.length > maxListedRepeatFindings ? [`  and for ${repeats.length - maxListedRepeatFindings} more; -o json lists all`] : []),
   ].join("\n");
 }
 
@@ -90,10 +90,10 @@ export function summarizeRun(run: PlanRun): string {
 
 /** Says "no findings" only if there are objects, none fails and all were checked. */
 function formatSummary(run: PlanRun, styles: TextStyles): string {
-  const { files, errors, warnings, information } = countRun(run);
+  const { files, errors, warnings, information } = countRunTotals(run);
   const counts = countActions(run.plans);
   const objectCount = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
-  const outcome = describeActions({ ...counts, fail: 0 }) + formatReasons(run.plans);
+  const outcome = formatActionCounts({ ...counts, fail: 0 }) + formatNotCheckedReasons(run.plans);
   const findingsText = [
     errors > 0 ? styles.severity("error", formatCount(errors, "error")) : [],
     warnings > 0 ? styles.severity("warning", formatCount(warnings, "warning")) : [],
@@ -124,9 +124,9 @@ function describeDryRuns(plans: readonly Plan[]): readonly string[] {
 }
 
 /** Shows only the most common reason for "not checked", and counts the others. */
-function formatReasons(plans: readonly Plan[]): string {
+function formatNotCheckedReasons(plans: readonly Plan[]): string {
   const reasons = listReasonsNotChecked(plans);
-  const { text, count } = findMostCommon(reasons);
+  const { text, count } = findMostCommonString(reasons);
   const otherReasonCount = reasons.length - count;
   const reason = plans.flatMap(({ gaps }) => gaps).find((gap) => gap.reason === text)?.shortReason ?? text;
   return count === 0 ? "" : sanitizeLine(` (${reason}${otherReasonCount === 0 ? "" : `; ${otherReasonCount} for other reasons`})`);

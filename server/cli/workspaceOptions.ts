@@ -5,15 +5,15 @@ import { stat } from "node:fs/promises";
 import path from "node:path";
 import { defaultSettings, settings } from "../../shared/settings.ts";
 import type { Cluster } from "../cluster/ports.ts";
-import type { FilesOptions } from "../files/files.ts";
+import type { WorkspaceFilesOptions } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
-import { findProgramOutside } from "../files/findProgram.ts";
-import { toolVariables } from "../files/findTool.ts";
+import { findProgramOutsideRoots } from "../files/findProgram.ts";
+import { toolPathEnvVariables } from "../files/findTool.ts";
 import type { WorkspaceOptions } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
-import { createCliResolver } from "./fetchFlags.ts";
+import { createCliSourceResolver } from "./fetchFlags.ts";
 import { manifestExtensions } from "./inputs.ts";
-import type { Environment } from "./model.ts";
+import type { CliEnvironment } from "./model.ts";
 
 /**
  * Builds session or service options from the flags. With `--live`, no cluster is contacted; without it, `filesOptions` has no globs for
@@ -25,17 +25,17 @@ export function toWorkspaceOptions(
     "inputs" | "kustomize" | "chart" | "output" | "color" | "crds" | "verify" | "strict" | "released" | "readRelease"
   > &
     Partial<Pick<CheckOptions, "chart">>,
-  filesOptions: FilesOptions,
-  environment: Pick<Environment, "cluster" | "now" | "variables">,
+  filesOptions: WorkspaceFilesOptions,
+  environment: Pick<CliEnvironment, "cluster" | "now" | "variables">,
 ): WorkspaceOptions {
   const loadCluster = async (): Promise<Cluster> => {
     const client = await environment.cluster(options.requestTimeoutMs);
-    return options.useFileContext ? client : refuseRepositoryContexts(client);
+    return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client);
   };
   const env = { ...process.env, ...environment.variables };
   // With an explicit `--helm`, use the helm on the user's PATH wherever it is. For a chart that was only discovered, a helm binary inside
   // the repository is never run.
-  if (options.chart !== undefined) env[toolVariables.helm] ||= findProgramOutside("helm", [], env);
+  if (options.chart !== undefined) env[toolPathEnvVariables.helm] ||= findProgramOutsideRoots("helm", [], env);
   return {
     settings: {
       ...defaultSettings,
@@ -53,10 +53,10 @@ export function toWorkspaceOptions(
     flags: true,
     upgradeFlags: options.upgradeFlags,
     capabilities: options.capabilities,
-    together: options.recursive ? "found" : "applied",
+    applySetMode: options.recursive ? "found" : "applied",
     trusted: true,
     disk: filesOptions,
-    catalog: { env, sources: createCliResolver(options.fetch, filesOptions.repositoryRoots ?? filesOptions.roots, env) },
+    catalog: { env, sources: createCliSourceResolver(options.fetch, filesOptions.repositoryRoots ?? filesOptions.roots, env) },
     ...(options.live === undefined ? { cluster: loadCluster } : {}),
     now: environment.now,
     debounceMs: 0,
@@ -65,7 +65,7 @@ export function toWorkspaceOptions(
 }
 
 /** Refuses contexts chosen by the repository, so that credentials are sent there only with the user's consent. */
-function refuseRepositoryContexts(cluster: Cluster): Cluster {
+function refuseProjectConfigContexts(cluster: Cluster): Cluster {
   const describe: Cluster["describe"] = (target) => {
     const { context = "", chosenBy } = target;
     return chosenBy?.of === "context" ? { problem: `belongs to ${context}; add --context ${context}` } : cluster.describe(target);
@@ -74,10 +74,10 @@ function refuseRepositoryContexts(cluster: Cluster): Cluster {
 }
 
 /** Converts `--live` to globs: the file itself, or one glob per manifest extension for a folder. */
-export async function toSavedFilesOptions(
+export async function toSavedLiveFilesOptions(
   { live, recursive }: Pick<CheckOptions, "live" | "recursive">,
   cwd: string,
-): Promise<FilesOptions> {
+): Promise<WorkspaceFilesOptions> {
   if (live === undefined) return { roots: [cwd], liveGlobs: [] };
   const livePath = path.resolve(cwd, live);
   const isFolder = await stat(livePath).then(

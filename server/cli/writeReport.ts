@@ -3,7 +3,7 @@ import { printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { describeChangedFields, type WriteExplanation } from "../features/explainWrite.ts";
-import { replaceMaskTokens } from "../features/liveObject.ts";
+import { replaceMaskedSecretValues } from "../features/liveObject.ts";
 import type { ExplainedWrite } from "../model/session.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type JsonManager, toJsonManager } from "./jsonReport.ts";
@@ -71,5 +71,5 @@ function toJsonWriteReport({ snapshot, explanation }: PredictedWrite): JsonWrite
 }
 
 function toPlainJson(value: Value): unknown {
-  return JSON.parse(printJson(replaceMaskTokens(value)));
+  return JSON.parse(printJson(replaceMaskedSecretValues(value)));
 }

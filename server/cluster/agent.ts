@@ -8,14 +8,14 @@ import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import tls from "node:tls";
 import { callbackify } from "node:util";
-import { getBareHost, type Route } from "./route.ts";
+import { type ApiServerRoute, getHostWithoutBrackets } from "./route.ts";
 
 /** TLS material in PEM format. An empty string means absent. */
-export interface Certificates {
+export interface TlsCertificates {
   /** The CA that must have signed the server's certificate. */
-  readonly authority: string;
+  readonly certificateAuthority: string;
   /** The client certificate. */
-  readonly certificate: string;
+  readonly clientCertificate: string;
   readonly key: string;
 }
 
@@ -28,25 +28,25 @@ const maxTunnelMs = 50_000;
 type TlsTrustOptions = Pick<https.AgentOptions, "secureContext" | "rejectUnauthorized">;
 
 /** Creates the HTTP agent for a route. Throws if the certificates are invalid. */
-export function createAgent(route: Route, certificates: Certificates): http.Agent {
+export function createAgent(route: ApiServerRoute, certificates: TlsCertificates): http.Agent {
   const { server, proxy, cluster } = route;
   const isHttps = server.protocol === "https:";
   const trustOptions = isHttps ? { secureContext: buildSecureContext(route, certificates), rejectUnauthorized: !cluster.insecure } : {};
-  const servername = cluster.tlsServerName || getServerName(server);
+  const servername = cluster.tlsServerName || getSniServerName(server);
   const agent = isHttps ? new https.Agent({ ...keepAliveOptions, ...trustOptions, servername }) : new http.Agent(keepAliveOptions);
   if (proxy === undefined) return agent;
   // Node calls `agent.createConnection` for each new connection, so override it to tunnel through the proxy.
   const connect = callbackify(async (): Promise<Duplex> => {
     const socket = await openTunnel(proxy, server, trustOptions);
-    return isHttps ? tls.connect({ socket, host: getBareHost(server), servername, ...trustOptions }) : socket;
+    return isHttps ? tls.connect({ socket, host: getHostWithoutBrackets(server), servername, ...trustOptions }) : socket;
   });
   agent.createConnection = (_, callback = () => undefined) => void connect(callback);
   return agent;
 }
 
 /** The SNI server name: the host, or empty for an IP address. */
-function getServerName(url: URL): string {
-  const host = getBareHost(url);
+function getSniServerName(url: URL): string {
+  const host = getHostWithoutBrackets(url);
   return isIP(host) === 0 ? host : "";
 }
 
@@ -57,7 +57,7 @@ export function dropIdleSockets({ freeSockets }: http.Agent): void {
 }
 
 /** Thrown when a proxy rejects the CONNECT request. */
-export class TunnelRefused extends Error {
+export class ProxyTunnelRefusedError extends Error {
   readonly status: number;
 
   constructor(status: number) {
@@ -74,9 +74,9 @@ async function openTunnel(proxy: URL, server: URL, trustOptions: TlsTrustOptions
     // Loaded lazily, since SOCKS proxies are rare.
     const { SocksClient } = await import("socks");
     const { socket } = await SocksClient.createConnection({
-      proxy: { host: getBareHost(proxy), port: Number(proxy.port) || 1080, type: 5, userId, password },
+      proxy: { host: getHostWithoutBrackets(proxy), port: Number(proxy.port) || 1080, type: 5, userId, password },
       command: "connect",
-      destination: { host: getBareHost(server), port },
+      destination: { host: getHostWithoutBrackets(server), port },
       timeout: maxTunnelMs,
     });
     return socket;
@@ -93,33 +93,36 @@ async function openTunnel(proxy: URL, server: URL, trustOptions: TlsTrustOptions
       signal: AbortSignal.timeout(maxTunnelMs),
       ...trustOptions,
       // Otherwise Node would verify the proxy's certificate against the Host header.
-      servername: getServerName(proxy),
+      servername: getSniServerName(proxy),
     });
     request.on("error", reject);
     request.on("connect", ({ statusCode = 0 }, socket) => {
       if (statusCode === 200) return resolve(socket);
       socket.destroy();
-      reject(new TunnelRefused(statusCode));
+      reject(new ProxyTunnelRefusedError(statusCode));
     });
     request.end();
   });
 }
 
 /** Builds one TLS context for all connections, so that invalid certificates fail before the first request. */
-function buildSecureContext({ cluster, user }: Route, { authority, certificate, key }: Certificates): tls.SecureContext {
-  if (authority !== "" && !authority.includes("-----BEGIN ")) {
+function buildSecureContext(
+  { cluster, user }: ApiServerRoute,
+  { certificateAuthority, clientCertificate, key }: TlsCertificates,
+): tls.SecureContext {
+  if (certificateAuthority !== "" && !certificateAuthority.includes("-----BEGIN ")) {
     throw new Error(`certificate-authority of cluster "${cluster.name}" cannot be used: no PEM text`);
   }
-  const ca = authority === "" ? listSystemAuthorities() : authority;
+  const ca = certificateAuthority === "" ? listSystemCaCertificates() : certificateAuthority;
   try {
     // Go trusts every certificate in the CA file, also an intermediate or the server's own. OpenSSL wants a root by default.
     return tls.createSecureContext({
-      ...(ca === undefined ? {} : { ca, allowPartialTrustChain: authority !== "" }),
-      ...(certificate === "" ? {} : { cert: certificate, key }),
+      ...(ca === undefined ? {} : { ca, allowPartialTrustChain: certificateAuthority !== "" }),
+      ...(clientCertificate === "" ? {} : { cert: clientCertificate, key }),
     });
   } catch (error) {
     const subject =
-      certificate === ""
+      clientCertificate === ""
         ? `certificate-authority of cluster "${cluster.name}"`
         : `client-certificate and client-key of user "${user?.name}"`;
     throw new Error(`${subject} cannot be used: ${describeTlsProblem(error)}`);
@@ -127,7 +130,7 @@ function buildSecureContext({ cluster, user }: Route, { authority, certificate, 
 }
 
 /** Like kubectl, also trusts the operating system's CAs if Node exposes them. By default Node trusts only its bundled list. */
-function listSystemAuthorities(): string[] | undefined {
+function listSystemCaCertificates(): string[] | undefined {
   if (typeof tls.getCACertificates !== "function") return undefined;
   return [...tls.getCACertificates("default"), ...tls.getCACertificates("system")];
 }

@@ -9,7 +9,7 @@ import { resolveRoute } from "./route.ts";
 export async function getAnonymously(url: URL, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<IncomingMessage> {
   const route = resolveRoute({ cluster: parseClusterEntry(url.host, new Map([["server", url.origin]]), "", []), user: undefined }, env);
   if ("problem" in route) throw new Error(route.problem);
-  const agent = createAgent(route.value, { authority: "", certificate: "", key: "" });
+  const agent = createAgent(route.value, { certificateAuthority: "", clientCertificate: "", key: "" });
   const headers = { "User-Agent": "kubernetes-field-ownership", Connection: "close" };
   return sendRequest({ method: "GET", url, body: undefined, agent, headers }, signal);
 }

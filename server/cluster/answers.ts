@@ -4,9 +4,9 @@ import { isIP } from "node:net";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { tooManyValuesMessage } from "../../shared/fieldpath/jsonReader.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { TunnelRefused } from "./agent.ts";
+import { ProxyTunnelRefusedError } from "./agent.ts";
 import type { ApiAnswer, BodyParser } from "./model.ts";
-import type { Route } from "./route.ts";
+import type { ApiServerRoute } from "./route.ts";
 
 /** The length limit of a message from the API server. It is enough for an error message or a list of conflicts. */
 const maxMessageLength = 4_000;
@@ -20,11 +20,11 @@ export function parseApiResponse(
   text: string,
   serverName: string,
   maxValues: number,
-  parse?: BodyParser,
+  parseBody?: BodyParser,
 ): ApiAnswer {
   const status = response.statusCode ?? 0;
   const isSuccess = status >= 200 && status < 300;
-  const { value, problem } = isSuccess && parse !== undefined ? parse(text, maxValues) : parseJson(text, "copies", maxValues);
+  const { value, problem } = isSuccess && parseBody !== undefined ? parseBody(text, maxValues) : parseJson(text, "copies", maxValues);
   if (problem === tooManyValuesMessage)
     return { state: "unreachable", message: `${serverName} sent more than ${maxValues} values`, status };
   if (isSuccess) {
@@ -76,7 +76,7 @@ function describeRedirect({ statusCode = 0, headers }: Pick<IncomingMessage, "st
 }
 
 /** Explains why a server is unreachable and what to do, without exposing Node or OpenSSL error codes. */
-export function describeNetworkError(error: unknown, route: Route): string {
+export function describeNetworkError(error: unknown, route: ApiServerRoute): string {
   const cause = unwrapCause(error);
   const description = (route.proxy && describeProxyError(cause, route.proxy)) ?? describeErrorCode(cause, route);
   if (description !== undefined) return description;
@@ -100,18 +100,18 @@ function unwrapCause(error: unknown): NodeError {
 
 /** Describes a proxy failure; undefined if the error concerns the server. `socks` errors can only be recognized by their message. */
 function describeProxyError(error: NodeError, { host }: URL): string | undefined {
-  if (error instanceof TunnelRefused) {
+  if (error instanceof ProxyTunnelRefusedError) {
     const { status } = error;
     const advice = status === 407 ? ": put user and password into its address" : "";
     return `the proxy ${host} answered ${status} ${STATUS_CODES[status] ?? ""}${advice}`;
   }
   const { code = "", message = "" } = error;
-  const matchingEntry = proxyMessages.find(([errorPattern]) => code === errorPattern || message.includes(errorPattern));
+  const matchingEntry = proxyErrorDescriptions.find(([errorPattern]) => code === errorPattern || message.includes(errorPattern));
   return matchingEntry && `the proxy ${host} ${matchingEntry[1]}`;
 }
 
 /** With a proxy, DNS and connection errors always concern the proxy's own address. */
-const proxyMessages: readonly (readonly [part: string, words: string])[] = [
+const proxyErrorDescriptions: readonly (readonly [part: string, words: string])[] = [
   ["ECONNREFUSED", "refuses connections"],
   ["ENOTFOUND", "is an unknown host"],
   ["EAI_AGAIN", "cannot be looked up now: is this computer online?"],
@@ -131,7 +131,10 @@ const proxyMessages: readonly (readonly [part: string, words: string])[] = [
   ["Received invalid Socks5", "does not speak SOCKS5"],
 ];
 
-function describeErrorCode({ code, message = "", host, cert }: NodeError, { server, proxy, cluster, user }: Route): string | undefined {
+function describeErrorCode(
+  { code, message = "", host, cert }: NodeError,
+  { server, proxy, cluster, user }: ApiServerRoute,
+): string | undefined {
   const possessive = proxy?.protocol === "https:" ? "its or its proxy's" : "its";
   switch (code) {
     case "ECONNREFUSED":
@@ -173,11 +176,11 @@ function describeErrorCode({ code, message = "", host, cert }: NodeError, { serv
 }
 
 function listCertificateNames(subjectAltNames: string | undefined): string {
-  const names = (subjectAltNames ?? "")
+  const certificateNames = (subjectAltNames ?? "")
     .split(", ")
     .map((name) => name.replace(/^(DNS|IP Address):/, ""))
     .filter((name) => name !== "");
-  if (names.length === 0) return "no name";
-  const preferredNames = names.filter((name) => isIP(name) === 0 || names.length < 4);
-  return (preferredNames.length > 0 ? preferredNames : names).slice(0, 5).join(", ");
+  if (certificateNames.length === 0) return "no name";
+  const preferredNames = certificateNames.filter((name) => isIP(name) === 0 || certificateNames.length < 4);
+  return (preferredNames.length > 0 ? preferredNames : certificateNames).slice(0, 5).join(", ");
 }

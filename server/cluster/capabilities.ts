@@ -3,18 +3,24 @@
  * Counterpart in Go: Helm's action.GetVersionSet.
  */
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import type { Connection } from "./connection.ts";
-import type { Discovery } from "./discovery.ts";
-import type { Capabilities } from "./ports.ts";
+import type { ApiServerConnection } from "./connection.ts";
+import type { DiscoveryClient } from "./discovery.ts";
+import type { HelmCapabilities } from "./ports.ts";
 import { createSingleFlightCache } from "./singleFlightCache.ts";
 
 const ttlMs = 600_000;
 const failureTtlMs = 5_000;
 
-export function createCapabilityReader(connection: Connection, discovery: Discovery): (signal: AbortSignal) => Promise<Capabilities> {
-  const versionCache = createSingleFlightCache<Capabilities>(({ kubeVersion }) => (kubeVersion === undefined ? failureTtlMs : ttlMs), 1);
+export function createCapabilityReader(
+  connection: ApiServerConnection,
+  discovery: DiscoveryClient,
+): (signal: AbortSignal) => Promise<HelmCapabilities> {
+  const versionCache = createSingleFlightCache<HelmCapabilities>(
+    ({ kubeVersion }) => (kubeVersion === undefined ? failureTtlMs : ttlMs),
+    1,
+  );
 
-  async function readVersion(signal: AbortSignal): Promise<Capabilities> {
+  async function readVersion(signal: AbortSignal): Promise<HelmCapabilities> {
     const response = await connection.get("/version", signal);
     const kubeVersion = response.state === "ok" ? stringAt(response.body, "gitVersion") : undefined;
     return kubeVersion !== undefined && /^v?\d[\w.+-]{2,100}$/.test(kubeVersion) ? { kubeVersion } : {};

@@ -4,17 +4,17 @@ import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { createSemaphore, type Semaphore } from "../common/semaphore.ts";
 import { createCapabilityReader } from "./capabilities.ts";
-import { type Connection, connect } from "./connection.ts";
-import { createDiscovery, type Discovery, type ResourceLookup } from "./discovery.ts";
+import { type ApiServerConnection, createApiServerConnection } from "./connection.ts";
+import { createDiscoveryClient, type DiscoveryClient, type ResourceLookup } from "./discovery.ts";
 import { createDryRunClient, type DryRunClient } from "./dryRun.ts";
 import { resolveEndpoint } from "./endpoint.ts";
 import { listHelmReleases, readStoredRelease } from "./helmReleases.ts";
-import { createKubeconfigResolver, type KubeconfigEnvironment, type UsableTarget } from "./kubeconfig.ts";
+import { createKubeconfigResolver, type KubeconfigEnvironment, type PinnedClusterTarget } from "./kubeconfig.ts";
 import { listObjects } from "./listObjects.ts";
 import { createLiveObjectReader, type LiveObjectReader } from "./liveObjects.ts";
-import { defaultLimits, type OrProblem, type RequestLimits } from "./model.ts";
+import { defaultLimits, type RequestLimits, type ValueOrErrorMessage } from "./model.ts";
 import { createOpenApiClient, type OpenApiClient } from "./openapi.ts";
-import type { Cluster, ClusterAnswer, ClusterKind, ClusterTarget, Log, ObjectKey } from "./ports.ts";
+import type { Cluster, ClusterKind, ClusterTarget, Log, ObjectKey, ObjectReadResult } from "./ports.ts";
 import { createReleaseExistenceReader, type ReleaseExistenceReader } from "./releaseExistence.ts";
 import { createReleaseObjectFinder, type ReleaseObjectFinder } from "./releaseObjects.ts";
 import { withRequestLog } from "./requestLog.ts";
@@ -24,14 +24,14 @@ import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightC
 import { createWatcher, type Watcher } from "./watching.ts";
 
 interface ClusterClient {
-  readonly connection: Connection;
-  readonly discovery: Discovery;
+  readonly connection: ApiServerConnection;
+  readonly discovery: DiscoveryClient;
   readonly readCapabilities: ReturnType<typeof createCapabilityReader>;
   readonly openApi: OpenApiClient;
-  readonly objects: LiveObjectReader;
+  readonly liveObjectReader: LiveObjectReader;
   readonly watcher: Watcher;
-  readonly dryRuns: DryRunClient;
-  readonly releaseObjects: ReleaseObjectFinder;
+  readonly dryRunClient: DryRunClient;
+  readonly releaseObjectFinder: ReleaseObjectFinder;
   readonly releaseExistence: ReleaseExistenceReader;
 }
 
@@ -57,14 +57,14 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
   const options = { ...defaultOptions, ...overrides };
   const kubeconfigs = createKubeconfigResolver(options);
   const clientsByKey = createLruCache<string, ClusterClient>(maxCachedClients, closeClient);
-  const inFlightReads: SingleFlightCache<ClusterAnswer> = createSingleFlightCache(() => 0, 0);
+  const inFlightReads: SingleFlightCache<ObjectReadResult> = createSingleFlightCache(() => 0, 0);
   const watchSlots = createSemaphore(maxWatches);
   const watchControllers = new Set<AbortController>();
   const neverAborted = new AbortController().signal;
 
   function getClient(
     target: ClusterTarget,
-  ): OrProblem<{ readonly connectionKey: string; readonly resolvedTarget: UsableTarget; readonly client: ClusterClient }> {
+  ): ValueOrErrorMessage<{ readonly connectionKey: string; readonly resolvedTarget: PinnedClusterTarget; readonly client: ClusterClient }> {
     const resolvedTarget = kubeconfigs.resolve(target);
     if ("problem" in resolvedTarget) return resolvedTarget;
     if (target.identity !== undefined && target.identity !== resolvedTarget.value.identity) {
@@ -78,12 +78,12 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     return { value: { connectionKey, resolvedTarget: resolvedTarget.value, client: client.value } };
   }
 
-  /** Resolves an object's REST path and the client for its cluster. On failure, returns a `ClusterAnswer` that says why. */
+  /** Resolves an object's REST path and the client for its cluster. On failure, returns a `ObjectReadResult` that says why. */
   async function locateObject(
     target: ClusterTarget,
     key: ObjectKey,
     signal: AbortSignal,
-  ): Promise<{ readonly location: RestLocation; readonly client: ClusterClient } | { readonly answer: ClusterAnswer }> {
+  ): Promise<{ readonly location: RestLocation; readonly client: ClusterClient } | { readonly answer: ObjectReadResult }> {
     const clientResult = getClient(target);
     if ("problem" in clientResult) return { answer: { state: "off", message: clientResult.problem } };
     const { resolvedTarget, client } = clientResult.value;
@@ -109,13 +109,13 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       ].join("\n");
       const answer = await inFlightReads.get(readKey, signal, async (flightSignal) => {
         const location = await resolveRestLocation(client.discovery, resolvedTarget, key, flightSignal);
-        return "answer" in location ? location.answer : client.objects.get(location, flightSignal);
+        return "answer" in location ? location.answer : client.liveObjectReader.get(location, flightSignal);
       });
       return answer ?? abortedAnswer;
     },
     prioritize(target, key) {
       void locateObject(target, key, neverAborted).then((locateResult) => {
-        if ("location" in locateResult) locateResult.client.objects.prioritize(locateResult.location);
+        if ("location" in locateResult) locateResult.client.liveObjectReader.prioritize(locateResult.location);
       });
     },
     watch(target, key, listener) {
@@ -138,7 +138,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     },
     async findKindByName(target, name, signal) {
       const clientResult = getClient(target);
-      return "problem" in clientResult ? undefined : clientResult.value.client.discovery.findByName(name, signal);
+      return "problem" in clientResult ? undefined : clientResult.value.client.discovery.findKindByName(name, signal);
     },
     async getCapabilities(target, signal) {
       const clientResult = getClient(target);
@@ -146,7 +146,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     },
     async dryRun(target, key, request, signal) {
       const locateResult = await locateObject(target, key, signal);
-      if ("location" in locateResult) return locateResult.client.dryRuns.run(locateResult.location, request, signal);
+      if ("location" in locateResult) return locateResult.client.dryRunClient.run(locateResult.location, request, signal);
       return "message" in locateResult.answer
         ? locateResult.answer
         : { state: "unreachable", message: "The kind of the object is not known" };
@@ -163,7 +163,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     },
     async findReleaseObjects(target, release, namespaces, signal) {
       const clientResult = getClient(target);
-      return "problem" in clientResult ? clientResult : clientResult.value.client.releaseObjects.find(release, namespaces, signal);
+      return "problem" in clientResult ? clientResult : clientResult.value.client.releaseObjectFinder.find(release, namespaces, signal);
     },
     async hasRelease(target, release, signal) {
       const clientResult = getClient(target);
@@ -176,17 +176,17 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     },
     refresh() {
       for (const client of clientsByKey.values()) {
-        client.connection.retry();
+        client.connection.resetBackoff();
         client.discovery.invalidate();
         client.openApi.refresh();
-        client.releaseObjects.clear();
+        client.releaseObjectFinder.clear();
         client.releaseExistence.clear();
       }
     },
     dispose() {
       for (const controller of watchControllers) controller.abort();
       watchControllers.clear();
-      inFlightReads.clear();
+      inFlightReads.clearAndAbort();
       for (const client of clientsByKey.values()) closeClient(client);
       clientsByKey.clear();
     },
@@ -198,21 +198,21 @@ function closeClient({ connection }: ClusterClient): void {
 }
 
 function createClient(
-  target: UsableTarget,
+  target: PinnedClusterTarget,
   { env, limits, log, schemas }: ClusterOptions,
   watchSlots: Semaphore,
-): OrProblem<ClusterClient> {
+): ValueOrErrorMessage<ClusterClient> {
   const endpoint = resolveEndpoint(target, env, limits);
   if ("problem" in endpoint) return endpoint;
   const { serverName } = endpoint.value;
   log?.("info", `Context ${target.context} is read from ${serverName}`);
-  const unloggedConnection = connect(endpoint.value, limits);
+  const unloggedConnection = createApiServerConnection(endpoint.value, limits);
   const connection = log === undefined ? unloggedConnection : withRequestLog(unloggedConnection, serverName, log);
-  const discovery = createDiscovery(connection);
+  const discovery = createDiscoveryClient(connection);
   const openApi = createOpenApiClient(connection, {
     files: schemas,
     identity: target.identity,
-    onChange: () => discovery.invalidate(),
+    onIndexChange: () => discovery.invalidate(),
     log,
   });
   const liveObjects = createLiveObjectReader(connection);
@@ -223,17 +223,17 @@ function createClient(
       discovery,
       readCapabilities: createCapabilityReader(connection, discovery),
       openApi,
-      objects: liveObjects,
+      liveObjectReader: liveObjects,
       watcher: createWatcher(connection, liveObjects, watchSlots),
-      releaseObjects,
+      releaseObjectFinder: releaseObjects,
       releaseExistence: createReleaseExistenceReader(connection, releaseObjects),
-      dryRuns: createDryRunClient(connection, openApi),
+      dryRunClient: createDryRunClient(connection, openApi),
     },
   };
 }
 
 /** The connection cache key. It changes with the cluster entry, the user entry or the credential plugin. */
-function getConnectionKey({ identity, cluster, user }: UsableTarget): string {
+function getConnectionKey({ identity, cluster, user }: PinnedClusterTarget): string {
   return `${identity}\n${cluster.identity}\n${user?.identity ?? ""}`;
 }
 
@@ -242,15 +242,15 @@ const allVerbs = ["create", "delete", "deletecollection", "get", "list", "patch"
 
 /** Looks up a kind's REST resource and schema. Returns undefined if the server doesn't know the kind or is unavailable. */
 async function findKind(
-  client: { readonly discovery: Discovery; readonly openApi: OpenApiClient },
+  client: { readonly discovery: DiscoveryClient; readonly openApi: OpenApiClient },
   apiVersion: string,
   kind: string,
   signal: AbortSignal,
 ): Promise<ClusterKind | undefined> {
   const bundledKind = findBundledKind(apiVersion, kind);
   const [resourceLookup, type] = await Promise.all([
-    bundledKind === undefined ? client.discovery.find(apiVersion, kind, signal) : toBuiltInResource(bundledKind),
-    client.openApi.getType(apiVersion, kind, signal),
+    bundledKind === undefined ? client.discovery.findResource(apiVersion, kind, signal) : toBuiltInResource(bundledKind),
+    client.openApi.getSchemaType(apiVersion, kind, signal),
   ]);
   if (resourceLookup?.state !== "found" || type === "unknown") return undefined;
   return { ...resourceLookup.resource, type };

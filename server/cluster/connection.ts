@@ -11,34 +11,34 @@ import { createBackoff } from "../common/backoff.ts";
 import { raceAbort } from "../common/orAborted.ts";
 import { createSemaphore } from "../common/semaphore.ts";
 import { describeNetworkError, parseApiResponse, readRetryAfterMs } from "./answers.ts";
-import type { Credentials } from "./credentials.ts";
-import type { Endpoint } from "./endpoint.ts";
+import type { RequestCredentials } from "./credentials.ts";
+import type { ApiServerEndpoint } from "./endpoint.ts";
 import { ResponseTooLargeError, readBody, readLines, sendRequest } from "./http.ts";
 import { type ApiAnswer, type ApiRequest, abortedFailure, type RequestFailure, type RequestLimits } from "./model.ts";
-import { findRedirect } from "./redirect.ts";
+import { findSafeRedirectUrl } from "./redirect.ts";
 import { refuseWrites } from "./refuseWrites.ts";
 
-export interface Connection {
-  get(path: string, signal: AbortSignal, answers?: ApiRequest["answers"]): Promise<ApiAnswer>;
+export interface ApiServerConnection {
+  get(path: string, signal: AbortSignal, responseKind?: ApiRequest["answers"]): Promise<ApiAnswer>;
   send(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer>;
   /** Streams a watch line by line. Resolves to how it ended: "ok" if the server closed it. */
-  stream(path: string, onLine: (line: string) => void, signal: AbortSignal): Promise<ApiAnswer>;
+  streamWatch(path: string, onLine: (line: string) => void, signal: AbortSignal): Promise<ApiAnswer>;
   /** Clears all backoff when the user asks to retry. */
-  retry(): void;
+  resetBackoff(): void;
   /** Closes pooled connections and stops running plugins. */
   close(): void;
 }
 
 interface OpenResponse {
   readonly response: IncomingMessage;
-  readonly credentials: Credentials;
+  readonly credentials: RequestCredentials;
 }
 
 const maxConcurrentRequests = 4;
 /** The limit on retries and redirects of one request, as in client-go. */
 const maxRetriesAndRedirects = 10;
 
-export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
+export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: RequestLimits): ApiServerConnection {
   const { server, serverName } = endpoint;
   const requestSlots = createSemaphore(maxConcurrentRequests);
   const health = createConnectionHealth(limits);
@@ -58,19 +58,20 @@ export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
     let hasRenewedCredentials = false;
     let waitedMs = 0;
     for (let repeats = 0; ; repeats++) {
-      const credentials = await endpoint.credentials();
+      const credentials = await endpoint.getCredentials();
       if ("state" in credentials) return credentials;
       const cachedFailure = health.getActiveFailure(credentials);
       if (cachedFailure !== undefined) return cachedFailure;
       const headers = { ...userAgent, Accept: accept, "Accept-Encoding": encoding, ...contentTypeHeader, ...credentials.headers };
       const response = await sendRequest({ method, url, body, ...credentials, headers }, signal);
       if (repeats >= maxRetriesAndRedirects) return { response, credentials };
-      const redirectUrl = findRedirect(response, url, request);
+      const redirectUrl = findSafeRedirectUrl(response, url, request);
       const waitMs = readRetryAfterMs(response);
       if (redirectUrl !== undefined) url = redirectUrl;
       // Count each retry as at least one second, so that `Retry-After: 0` also uses up the `retryMs` budget.
       else if (waitMs !== undefined && waitedMs + waitMs < retryMs) waitedMs += Math.max(waitMs, 1_000);
-      else if (response.statusCode === 401 && !hasRenewedCredentials && (await endpoint.renew(credentials))) hasRenewedCredentials = true;
+      else if (response.statusCode === 401 && !hasRenewedCredentials && (await endpoint.renewCredentials(credentials)))
+        hasRenewedCredentials = true;
       else return { response, credentials };
       response.destroy();
       if (waitMs !== undefined) await sleep(waitMs, undefined, { signal });
@@ -80,7 +81,7 @@ export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
   /** Updates the connection's health from a response. */
   function updateHealth(answer: ApiAnswer, { response, credentials }: OpenResponse): ApiAnswer {
     if (answer.state === "signedOut")
-      return health.recordRejection({ ...answer, message: `${answer.message}: ${endpoint.signInAdvice}` }, credentials);
+      return health.recordRejectedCredentials({ ...answer, message: `${answer.message}: ${endpoint.signInAdvice}` }, credentials);
     const retryAfterMs = readRetryAfterMs(response);
     if (answer.state === "unreachable" && (response.statusCode === 429 || retryAfterMs !== undefined))
       return health.recordRetryAfter(answer, retryAfterMs);
@@ -88,7 +89,7 @@ export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
     return answer;
   }
 
-  function onFailure(error: unknown, isTimeout: boolean, timeoutMs: number): RequestFailure {
+  function recordConnectionFailure(error: unknown, isTimeout: boolean, timeoutMs: number): RequestFailure {
     if (isTimeout) return health.recordTimeout({ state: "slow", message: `${serverName} did not answer within ${timeoutMs / 1000} s` });
     return health.recordUnreachable({
       state: "unreachable",
@@ -108,7 +109,7 @@ export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
     const { responseTimeoutMs: timeoutMs, signInTimeoutMs = timeoutMs } = limits;
     // Wait for the exec credential plugin before taking a request slot. The credentials may be replaced by the time a slot is free.
     const signInTimeout = AbortSignal.timeout(signInTimeoutMs);
-    const credentials = await raceAbort(endpoint.credentials(), AbortSignal.any([signal, signInTimeout]));
+    const credentials = await raceAbort(endpoint.getCredentials(), AbortSignal.any([signal, signInTimeout]));
     if (signal.aborted) return abortedFailure;
     if (credentials === undefined)
       return { state: "slow", message: `${serverName} was not asked within ${signInTimeoutMs / 1000} s: ${endpoint.signInDelayReason}` };
@@ -132,21 +133,21 @@ export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
     } catch (error) {
       if (signal.aborted) return abortedFailure;
       return openedResponse === undefined || timeoutSignal.aborted
-        ? onFailure(error, timeoutSignal.aborted, timeoutMs)
+        ? recordConnectionFailure(error, timeoutSignal.aborted, timeoutMs)
         : toBrokenResponseFailure(error);
     } finally {
       releaseSlot();
     }
   }
 
-  async function stream(path: string, onLine: (line: string) => void, signal: AbortSignal): Promise<ApiAnswer> {
+  async function streamWatch(path: string, onLine: (line: string) => void, signal: AbortSignal): Promise<ApiAnswer> {
     refuseWrites({ path });
     const idleController = new AbortController();
     const stopSignal = AbortSignal.any([signal, idleController.signal]);
     let idleTimer = setTimeout(() => idleController.abort(), limits.responseTimeoutMs);
     let openedResponse: OpenResponse | undefined;
     try {
-      const credentials = await raceAbort(endpoint.credentials(), stopSignal);
+      const credentials = await raceAbort(endpoint.getCredentials(), stopSignal);
       if (credentials === undefined) throw stopSignal.reason;
       const answer = "state" in credentials ? credentials : await raceAbort(openResponse({ path }, "identity", stopSignal), stopSignal);
       if (answer === undefined) throw stopSignal.reason;
@@ -168,7 +169,7 @@ export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
       return { state: "ok", body: null };
     } catch (error) {
       if (signal.aborted) return abortedFailure;
-      if (openedResponse === undefined) return onFailure(error, idleController.signal.aborted, limits.responseTimeoutMs);
+      if (openedResponse === undefined) return recordConnectionFailure(error, idleController.signal.aborted, limits.responseTimeoutMs);
       if (!idleController.signal.aborted) return toBrokenResponseFailure(error);
       return { state: "slow", message: `${serverName} said nothing for ${limits.watchIdleMs / 1000} s` };
     } finally {
@@ -179,8 +180,8 @@ export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
   return {
     get: (path, signal, answers) => send({ path, ...(answers && { answers }) }, signal),
     send,
-    stream,
-    retry() {
+    streamWatch,
+    resetBackoff() {
       health.reset();
       endpoint.clearFailures();
     },
@@ -190,13 +191,13 @@ export function connect(endpoint: Endpoint, limits: RequestLimits): Connection {
 
 interface ConnectionHealth {
   /** Returns the cached failure during backoff. Credentials other than the rejected ones get a new attempt. */
-  getActiveFailure(credentials: Credentials): RequestFailure | undefined;
+  getActiveFailure(credentials: RequestCredentials): RequestFailure | undefined;
   /** Records that the server responded. */
   recordSuccess(): void;
   /** Starts a backoff because the server asked for one (HTTP 429 or `Retry-After`). */
   recordRetryAfter(answer: RequestFailure, retryAfterMs: number | undefined): RequestFailure;
   /** Records that the server rejected these credentials. */
-  recordRejection(answer: RequestFailure, credentials: Credentials): RequestFailure;
+  recordRejectedCredentials(answer: RequestFailure, credentials: RequestCredentials): RequestFailure;
   /** Records that the server is unreachable. */
   recordUnreachable(answer: RequestFailure): RequestFailure;
   /** Clears failures when the user asks to retry. */
@@ -208,7 +209,7 @@ interface ConnectionHealth {
 function createConnectionHealth(limits: RequestLimits): ConnectionHealth {
   const backoff = createBackoff(limits.backoffMs, limits.maxBackoffMs);
   let lastFailure: RequestFailure | undefined;
-  let rejectedCredentials: Credentials | undefined;
+  let rejectedCredentials: RequestCredentials | undefined;
   let consecutiveTimeouts = 0;
 
   function startBackoff(answer: RequestFailure, minDelayMs?: number): RequestFailure {
@@ -235,7 +236,7 @@ function createConnectionHealth(limits: RequestLimits): ConnectionHealth {
       consecutiveTimeouts = 0;
       return startBackoff(answer, retryAfterMs);
     },
-    recordRejection(answer, credentials) {
+    recordRejectedCredentials(answer, credentials) {
       consecutiveTimeouts = 0;
       rejectedCredentials = credentials;
       return startBackoff(answer);

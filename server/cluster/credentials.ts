@@ -4,25 +4,25 @@
  * Counterpart in Go: client-go rest.LoadTLSFiles, transport.NewCachedFileTokenSource, transport.HTTPWrappersForConfig.
  */
 import type http from "node:http";
-import { type Certificates, createAgent } from "./agent.ts";
-import type { IssuedCredentials } from "./execPlugin.ts";
+import { createAgent, type TlsCertificates } from "./agent.ts";
+import type { ExecPluginCredentials } from "./execPlugin.ts";
 import type { CachedFileReader } from "./fileContents.ts";
 import type { UserEntry } from "./kubeconfigFile.ts";
-import type { Route } from "./route.ts";
+import type { ApiServerRoute } from "./route.ts";
 
 /** The headers and agent that authenticate a request. */
-export interface Credentials {
+export interface RequestCredentials {
   readonly headers: http.OutgoingHttpHeaders;
   readonly agent: http.Agent;
 }
 
 /** Raw credentials: the certificates and an optional bearer token. */
-export interface CredentialData extends Certificates {
+export interface RawCredentials extends TlsCertificates {
   readonly token: string;
 }
 
 /** Builds the request headers and the HTTP agent from raw credentials. Throws if a certificate is unusable. */
-export function createCredentials(data: CredentialData, route: Route): Credentials {
+export function createCredentials(data: RawCredentials, route: ApiServerRoute): RequestCredentials {
   const { user } = route;
   // Basic authentication takes precedence over a plugin's token.
   const basicAuthHeader = user?.username ? `Basic ${Buffer.from(`${user.username}:${user.password}`).toString("base64")}` : undefined;
@@ -57,15 +57,15 @@ function escapeHeaderKey(key: string): string {
  * Loads the certificates and token from the kubeconfig, its files and the exec plugin's output. Rejects if a file is unreadable or the
  * token cannot be obtained.
  */
-export async function readCredentialData(
-  { server, cluster, user }: Route,
-  pluginCredentials: IssuedCredentials | undefined,
+export async function readRawCredentials(
+  { server, cluster, user }: ApiServerRoute,
+  pluginCredentials: ExecPluginCredentials | undefined,
   files: CachedFileReader,
-): Promise<CredentialData> {
-  if (server.protocol === "http:") return { authority: "", certificate: "", key: "", token: "" };
+): Promise<RawCredentials> {
+  if (server.protocol === "http:") return { certificateAuthority: "", clientCertificate: "", key: "", token: "" };
   return {
-    authority: await readPem(cluster.authorityData, cluster.authorityFile, files),
-    certificate: pluginCredentials?.certificate || (await readPem(user?.certificateData, user?.certificateFile, files)),
+    certificateAuthority: await readPem(cluster.authorityData, cluster.authorityFile, files),
+    clientCertificate: pluginCredentials?.certificate || (await readPem(user?.certificateData, user?.certificateFile, files)),
     key: pluginCredentials?.key || (await readPem(user?.keyData, user?.keyFile, files)),
     token: (user && (await readToken(user, files))) || pluginCredentials?.token || "",
   };

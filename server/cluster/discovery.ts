@@ -7,12 +7,12 @@
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { isNameOfKind } from "../../shared/schema/kindNames.ts";
 import { isGroupVersion, isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
-import type { Connection } from "./connection.ts";
+import type { ApiServerConnection } from "./connection.ts";
 import type { UnsuccessfulAnswer } from "./model.ts";
-import type { KindName } from "./ports.ts";
+import type { ApiVersionKind } from "./ports.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 
-export interface Resource {
+export interface ApiResource {
   /** The plural resource name used in REST paths, for example "deployments". */
   readonly resource: string;
   readonly namespaced: boolean;
@@ -24,14 +24,14 @@ export interface Resource {
   readonly served?: readonly string[];
 }
 
-export type ResourceLookup = { readonly state: "found"; readonly resource: Resource } | UnsuccessfulAnswer;
+export type ResourceLookup = { readonly state: "found"; readonly resource: ApiResource } | UnsuccessfulAnswer;
 
-export type ListableKind = KindName & Resource;
+export type ListableKind = ApiVersionKind & ApiResource;
 
-export interface Discovery {
-  find(apiVersion: string, kind: string, signal: AbortSignal): Promise<ResourceLookup | undefined>;
+export interface DiscoveryClient {
+  findResource(apiVersion: string, kind: string, signal: AbortSignal): Promise<ResourceLookup | undefined>;
   /** Resolves a resource name as typed by a user; undefined if there is no match or discovery is incomplete. */
-  findByName(name: string, signal: AbortSignal): Promise<KindName | undefined>;
+  findKindByName(name: string, signal: AbortSignal): Promise<ApiVersionKind | undefined>;
   /** Returns every kind that supports list and delete, at its preferred version. Undefined if the server has no aggregated discovery. */
   listableKinds(signal: AbortSignal): Promise<readonly ListableKind[] | undefined>;
   /** Lists all group-versions and their kinds, such as "apps/v1" and "apps/v1/Deployment". Undefined if discovery is incomplete. */
@@ -41,7 +41,7 @@ export interface Discovery {
 }
 
 /** The resources of one group-version by kind, or "stale" if its aggregated API server (APIService) is not responding. */
-type ResourcesByKind = ReadonlyMap<string, Resource> | "stale";
+type ResourcesByKind = ReadonlyMap<string, ApiResource> | "stale";
 
 /** A discovery result, with kinds keyed by apiVersion. */
 type DiscoveryResult =
@@ -52,13 +52,13 @@ type DiscoveryResult =
 const ttlMs = 600_000;
 const failureTtlMs = 5_000;
 /** The maximum age of a response from which a kind may be reported missing. */
-const maxAgeForMissingMs = 5_000;
+const maxAgeToReportMissingMs = 5_000;
 const aggregatedMediaTypes = ["v2", "v2beta1"].map(
   (version) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`,
 );
 const acceptHeader = [...aggregatedMediaTypes, "application/json"].join(",");
 
-export function createDiscovery(connection: Connection): Discovery {
+export function createDiscoveryClient(connection: ApiServerConnection): DiscoveryClient {
   const discoveryCache: SingleFlightCache<DiscoveryResult> = createSingleFlightCache(
     (result) => (result.state === "ok" ? ttlMs : failureTtlMs),
     200,
@@ -76,7 +76,7 @@ export function createDiscovery(connection: Connection): Discovery {
   }
 
   return {
-    async find(apiVersion, kind, signal) {
+    async findResource(apiVersion, kind, signal) {
       if (!isGroupVersion(apiVersion)) {
         return { state: "notFound", name: undefined, message: `${JSON.stringify(apiVersion.slice(0, 60))} is no GROUP/VERSION` };
       }
@@ -91,14 +91,14 @@ export function createDiscovery(connection: Connection): Discovery {
             discoveryResult.state === "ok" ? listServedVersions(discoveryResult.versions, apiVersion, kind) : undefined;
           return { state: "found", resource: servedVersions === undefined ? resource : { ...resource, served: servedVersions } };
         }
-        if (discoveryResult.state === "ok" && performance.now() - discoveryResult.readAt > maxAgeForMissingMs)
+        if (discoveryResult.state === "ok" && performance.now() - discoveryResult.readAt > maxAgeToReportMissingMs)
           discoveryCache.evict(discoveryResult);
         else if (resourcesByKind === "stale")
           return { state: "unreachable", message: `the server behind ${apiVersion} does not answer the API server` };
         else return { state: "notFound", name: undefined, message: describeMissingKind(discoveryResult, apiVersion, kind) };
       }
     },
-    async findByName(name, signal) {
+    async findKindByName(name, signal) {
       for (const root of ["/api", "/apis"]) {
         const aggregatedResult = await discoveryCache.get(root, signal, (flightSignal) =>
           fetchAggregatedDiscovery(connection, root, flightSignal),
@@ -142,7 +142,7 @@ export function createDiscovery(connection: Connection): Discovery {
   };
 }
 
-async function fetchAggregatedDiscovery(connection: Connection, apiRoot: string, signal: AbortSignal): Promise<DiscoveryResult> {
+async function fetchAggregatedDiscovery(connection: ApiServerConnection, apiRoot: string, signal: AbortSignal): Promise<DiscoveryResult> {
   const response = await connection.send({ path: apiRoot, accept: acceptHeader }, signal);
   if (response.state !== "ok") return response;
   if (stringAt(response.body, "kind") !== "APIGroupDiscoveryList") return { state: "notFound", name: undefined, message: "not aggregated" };
@@ -160,7 +160,7 @@ async function fetchAggregatedDiscovery(connection: Connection, apiRoot: string,
   return { state: "ok", versions: kindsByApiVersion, readAt: performance.now() };
 }
 
-function parseAggregatedResource(item: Value): readonly [kind: string, Resource] {
+function parseAggregatedResource(item: Value): readonly [kind: string, ApiResource] {
   const subresources = listAt(item, "subresources").map((subresource) => stringAt(subresource, "subresource") ?? "");
   const resource = stringAt(item, "resource") ?? "";
   const namespaced = stringAt(item, "scope") === "Namespaced";
@@ -168,17 +168,17 @@ function parseAggregatedResource(item: Value): readonly [kind: string, Resource]
 }
 
 /** Reads the fields common to aggregated and legacy discovery. */
-function readResourceFields(item: Value): Pick<Resource, "verbs" | "shortNames"> {
+function readResourceFields(item: Value): Pick<ApiResource, "verbs" | "shortNames"> {
   const shortNames = stringsAt(item, "shortNames");
   return { verbs: stringsAt(item, "verbs"), ...(shortNames.length > 0 && { shortNames }) };
 }
 
-async function fetchLegacyDiscovery(connection: Connection, apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult> {
+async function fetchLegacyDiscovery(connection: ApiServerConnection, apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult> {
   const response = await connection.get(toGroupVersionPath(apiVersion), signal);
   if (response.state !== "ok") return response;
   const items = listAt(response.body, "resources");
   const resourceNames = items.map((item) => stringAt(item, "name") ?? "");
-  const resources = items.flatMap((item): (readonly [string, Resource])[] => {
+  const resources = items.flatMap((item): (readonly [string, ApiResource])[] => {
     const resource = stringAt(item, "name") ?? "";
     if (resource.includes("/")) return [];
     const subresources = resourceNames.filter((name) => name.startsWith(`${resource}/`)).map((name) => name.slice(resource.length + 1));
@@ -192,7 +192,7 @@ async function fetchLegacyDiscovery(connection: Connection, apiVersion: string, 
  * Indexes resources by kind. If several share a kind, the first wins, since the others are views of it. Resources without verbs only have
  * subresources and are skipped.
  */
-function indexByKind(resources: readonly (readonly [kind: string, Resource])[]): ReadonlyMap<string, Resource> {
+function indexByKind(resources: readonly (readonly [kind: string, ApiResource])[]): ReadonlyMap<string, ApiResource> {
   return new Map(
     resources.filter(([kind, { resource, verbs }]) => kind !== "" && isValidPathSegment(resource) && verbs.length > 0).toReversed(),
   );

@@ -7,7 +7,7 @@ import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { DryRunOutcome } from "../../shared/ownership/snapshot.ts";
 import { toGroupVersionPath } from "./apiPaths.ts";
-import type { Connection } from "./connection.ts";
+import type { ApiServerConnection } from "./connection.ts";
 import { type ApiAnswer, abortedFailure, type RequestFailure } from "./model.ts";
 import type { OpenApiClient } from "./openapi.ts";
 import type { DryRunAnswer, DryRunRequest } from "./ports.ts";
@@ -21,12 +21,12 @@ export interface DryRunClient {
 
 /** How long a successful SelfSubjectAccessReview is cached. Permissions seldom change, and file saves come in bursts. */
 const accessTtlMs = 60_000;
-const maxCachedReviews = 100;
+const maxCachedAccessReviews = 100;
 
-export function createDryRunClient(connection: Connection, openApi: Pick<OpenApiClient, "supportsDryRun">): DryRunClient {
+export function createDryRunClient(connection: ApiServerConnection, openApi: Pick<OpenApiClient, "supportsDryRun">): DryRunClient {
   const accessCache: SingleFlightCache<"allowed" | ApiAnswer> = createSingleFlightCache(
     (result) => (result === "allowed" ? accessTtlMs : 0),
-    maxCachedReviews,
+    maxCachedAccessReviews,
   );
 
   async function reviewAccess(reviewJson: string, signal: AbortSignal): Promise<"allowed" | ApiAnswer> {
@@ -38,7 +38,11 @@ export function createDryRunClient(connection: Connection, openApi: Pick<OpenApi
   }
 
   /** Checks that the server supports dry runs and that the user has permission. Returns the reason not to send the request, if any. */
-  async function findRefusal(location: RestLocation, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer | undefined> {
+  async function findReasonNotToSend(
+    location: RestLocation,
+    request: DryRunRequest,
+    signal: AbortSignal,
+  ): Promise<DryRunAnswer | undefined> {
     const dryRunSupport = await openApi.supportsDryRun(location.key.apiVersion, getPathTemplate(location), signal);
     if (dryRunSupport === false) return { state: "off", message: describeUnsupportedDryRun(location) };
     if (dryRunSupport !== true)
@@ -57,7 +61,7 @@ export function createDryRunClient(connection: Connection, openApi: Pick<OpenApi
 
   return {
     async run(location, request, signal) {
-      const refusal = await findRefusal(location, request, signal);
+      const refusal = await findReasonNotToSend(location, request, signal);
       if (refusal !== undefined) return refusal;
       const { manager, force, object } = request;
       const query = new URLSearchParams({ dryRun: "All", fieldManager: manager, force: String(force), fieldValidation: "Strict" });
@@ -81,12 +85,12 @@ function toDryRunAnswer(response: ApiAnswer): DryRunAnswer {
   if (response.state === "ok") return { state: "answered", outcome: { kind: "accepted", object: response.body } };
   if (response.state === "notFound")
     return { state: "answered", outcome: { kind: "refused", code: 404, message: response.message, causes: [] } };
-  const outcome = readRejection(response);
+  const outcome = readObjectRejection(response);
   return outcome === undefined ? { state: response.state, message: response.message } : { state: "answered", outcome };
 }
 
 /** Recognizes a rejection of the object itself, as opposed to overload or an authentication failure. */
-function readRejection({ state, status = 0, body }: RequestFailure): DryRunOutcome | undefined {
+function readObjectRejection({ state, status = 0, body }: RequestFailure): DryRunOutcome | undefined {
   const message = stringAt(body, "message");
   if (message === undefined || state === "signedOut" || status === 429 || status === 503) return undefined;
   const causes = valueAt(body, "details", "causes");

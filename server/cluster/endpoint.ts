@@ -4,16 +4,16 @@
  * Counterpart in Go: client-go clientcmd.ClientConfig.
  */
 import { dropIdleSockets } from "./agent.ts";
-import { type Credentials, createCredentials, readCredentialData } from "./credentials.ts";
-import { buildPluginClusterInfo, createPluginCredentials, type IssuedCredentials, type PluginCredentials } from "./execPlugin.ts";
+import { createCredentials, type RequestCredentials, readRawCredentials } from "./credentials.ts";
+import { buildPluginClusterInfo, createExecCredentialCache, type ExecCredentialCache, type ExecPluginCredentials } from "./execPlugin.ts";
 import { createCachedFileReader } from "./fileContents.ts";
-import type { UsableTarget } from "./kubeconfig.ts";
+import type { PinnedClusterTarget } from "./kubeconfig.ts";
 import type { ClusterEntry, ExecSpec, UserEntry } from "./kubeconfigFile.ts";
-import type { OrProblem, RequestFailure, RequestLimits } from "./model.ts";
-import { type Route, resolveRoute } from "./route.ts";
+import type { RequestFailure, RequestLimits, ValueOrErrorMessage } from "./model.ts";
+import { type ApiServerRoute, resolveRoute } from "./route.ts";
 
 /** Where a target's requests go, and with which credentials. */
-export interface Endpoint extends Route {
+export interface ApiServerEndpoint extends ApiServerRoute {
   /** The endpoint's name in messages. */
   readonly serverName: string;
   /** What to do when the server does not accept the credentials. */
@@ -21,37 +21,41 @@ export interface Endpoint extends Route {
   /** Explains in a timeout message why the credentials are not ready yet. */
   readonly signInDelayReason: string;
   /** Returns the current credentials, running the exec plugin if needed. Never rejects. Returns the same object until they change. */
-  credentials(): Promise<Credentials | RequestFailure>;
+  getCredentials(): Promise<RequestCredentials | RequestFailure>;
   /** Tries to replace rejected credentials. Returns whether different ones are now available. */
-  renew(rejectedCredentials: Credentials): Promise<boolean>;
+  renewCredentials(rejectedCredentials: RequestCredentials): Promise<boolean>;
   /** Clears cached failures. */
   clearFailures(): void;
   close(): void;
 }
 
-export function resolveEndpoint(target: UsableTarget, env: NodeJS.ProcessEnv, limits: RequestLimits): OrProblem<Endpoint> {
+export function resolveEndpoint(
+  target: PinnedClusterTarget,
+  env: NodeJS.ProcessEnv,
+  limits: RequestLimits,
+): ValueOrErrorMessage<ApiServerEndpoint> {
   const routeResult = resolveRoute(target, env);
   if ("problem" in routeResult) return routeResult;
   const route = routeResult.value;
   const { server, cluster, user } = route;
-  const problem = validateEntries(cluster, user);
+  const problem = validateKubeconfigEntries(cluster, user);
   if (problem !== undefined) return { problem };
 
   const files = createCachedFileReader();
-  let pluginCredentials: PluginCredentials | undefined;
+  let pluginCredentials: ExecCredentialCache | undefined;
   /** The current credentials and the plugin output that they include. */
   let credentialCache:
-    | { readonly fingerprint: string; readonly credentials: Credentials; issued: IssuedCredentials | undefined }
+    | { readonly fingerprint: string; readonly credentials: RequestCredentials; issuedCredentials: ExecPluginCredentials | undefined }
     | undefined;
   const serverName = `${server.host} (cluster "${cluster.name}")`;
 
   /** Gets credentials from the user's exec plugin; undefined if none applies. */
-  async function getPluginCredentials(): Promise<IssuedCredentials | RequestFailure | undefined> {
+  async function getPluginCredentials(): Promise<ExecPluginCredentials | RequestFailure | undefined> {
     if (user?.exec === undefined || target.program === undefined) return undefined;
     if (pluginCredentials === undefined) {
       const clusterInfo = user.exec.provideClusterInfo ? await buildPluginClusterInfo(cluster, files) : undefined;
       const messagePrefix = `No credentials for ${serverName}: the exec plugin ${user.exec.command} of user "${user.name}"`;
-      pluginCredentials ??= createPluginCredentials(
+      pluginCredentials ??= createExecCredentialCache(
         { spec: user.exec, program: target.program, cluster: clusterInfo, env },
         messagePrefix,
         limits,
@@ -60,19 +64,19 @@ export function resolveEndpoint(target: UsableTarget, env: NodeJS.ProcessEnv, li
     return pluginCredentials.get();
   }
 
-  async function getCredentials(): Promise<Credentials | RequestFailure> {
+  async function getCredentials(): Promise<RequestCredentials | RequestFailure> {
     try {
       const issuedCredentials = await getPluginCredentials();
       if (issuedCredentials !== undefined && "state" in issuedCredentials) return issuedCredentials;
-      const credentialData = await readCredentialData(route, issuedCredentials, files);
+      const credentialData = await readRawCredentials(route, issuedCredentials, files);
       const fingerprint = JSON.stringify(credentialData);
       if (credentialCache?.fingerprint !== fingerprint) {
         const previousAgent = credentialCache?.credentials.agent;
-        credentialCache = { fingerprint, credentials: createCredentials(credentialData, route), issued: issuedCredentials };
+        credentialCache = { fingerprint, credentials: createCredentials(credentialData, route), issuedCredentials };
         // In-flight requests finish on the old connections; idle ones are closed.
         if (previousAgent !== undefined) dropIdleSockets(previousAgent);
       }
-      credentialCache.issued = issuedCredentials;
+      credentialCache.issuedCredentials = issuedCredentials;
       return credentialCache.credentials;
     } catch (error) {
       return { state: "signedOut", message: `No credentials for ${serverName}: ${describeFileProblem(error)}` };
@@ -88,11 +92,11 @@ export function resolveEndpoint(target: UsableTarget, env: NodeJS.ProcessEnv, li
         user?.exec === undefined
           ? "reading its credentials takes long"
           : `the exec plugin ${user.exec.command} of user "${user.name}" still runs`,
-      credentials: getCredentials,
-      async renew(rejectedCredentials) {
+      getCredentials,
+      async renewCredentials(rejectedCredentials) {
         files.clear();
-        if (credentialCache?.credentials === rejectedCredentials && credentialCache.issued !== undefined)
-          pluginCredentials?.invalidate(credentialCache.issued);
+        if (credentialCache?.credentials === rejectedCredentials && credentialCache.issuedCredentials !== undefined)
+          pluginCredentials?.invalidate(credentialCache.issuedCredentials);
         const newCredentials = await getCredentials();
         return "state" in newCredentials || newCredentials !== rejectedCredentials;
       },
@@ -122,7 +126,7 @@ function describeFileProblem(error: unknown): string {
  * Validates the entries as kubectl does before any request. Returns the error, or undefined if they are usable.
  * Counterpart in Go: client-go clientcmd.ConfirmUsable, transport.TLSConfigFor, exec.
  */
-function validateEntries(cluster: ClusterEntry, user: UserEntry | undefined): string | undefined {
+function validateKubeconfigEntries(cluster: ClusterEntry, user: UserEntry | undefined): string | undefined {
   const clusterProblem = validateClusterEntry(cluster);
   if (clusterProblem !== undefined) return `Cluster "${cluster.name}" of the kubeconfig ${clusterProblem}`;
   const userProblem = user && validateUserEntry(user);

@@ -13,20 +13,20 @@ import { findProgram } from "../files/findProgram.ts";
 import { runProgram } from "../files/runProgram.ts";
 import type { CachedFileReader } from "./fileContents.ts";
 import type { ClusterEntry, ExecSpec } from "./kubeconfigFile.ts";
-import type { OrProblem, RequestFailure, RequestLimits } from "./model.ts";
+import type { RequestFailure, RequestLimits, ValueOrErrorMessage } from "./model.ts";
 import { checkPluginPolicy } from "./pluginPolicy.ts";
 
 export interface ExecPlugin {
   readonly spec: ExecSpec;
   /** The plugin's absolute path, or why it was not found. */
-  readonly program: OrProblem<string>;
+  readonly program: ValueOrErrorMessage<string>;
   /** The cluster information passed to the plugin; undefined without `provideClusterInfo`. */
   readonly cluster: ValueMap | undefined;
   readonly env: NodeJS.ProcessEnv;
 }
 
 /** The credentials that an exec plugin returned. */
-export interface IssuedCredentials {
+export interface ExecPluginCredentials {
   readonly token: string;
   /** The client certificate in PEM format. */
   readonly certificate: string;
@@ -35,28 +35,28 @@ export interface IssuedCredentials {
   readonly expiresAt: number | undefined;
 }
 
-export interface PluginCredentials {
-  get(): Promise<IssuedCredentials | RequestFailure>;
+export interface ExecCredentialCache {
+  get(): Promise<ExecPluginCredentials | RequestFailure>;
   /** Invalidates rejected credentials so that the next `get` runs the plugin, unless they were just issued after another rejection. */
-  invalidate(rejectedCredentials: IssuedCredentials): void;
+  invalidate(rejectedCredentials: ExecPluginCredentials): void;
   /** Clears the cached failure. */
   clearFailure(): void;
   stop(): void;
 }
 
 /** The minimum interval between runs of a plugin whose credentials keep being rejected. */
-const minRerunMs = 5_000;
+const minPluginRerunMs = 5_000;
 
 /** Creates the credential cache of one exec plugin. `messagePrefix` names the program and user in error messages. */
-export function createPluginCredentials(plugin: ExecPlugin, messagePrefix: string, limits: RequestLimits): PluginCredentials {
+export function createExecCredentialCache(plugin: ExecPlugin, messagePrefix: string, limits: RequestLimits): ExecCredentialCache {
   const backoff = createBackoff(limits.pluginBackoffMs, limits.maxPluginBackoffMs);
   const stopController = new AbortController();
-  let cachedCredentials: IssuedCredentials | undefined;
+  let cachedCredentials: ExecPluginCredentials | undefined;
   let lastFailure: RequestFailure | undefined;
-  let pendingRun: Promise<IssuedCredentials | RequestFailure> | undefined;
+  let pendingRun: Promise<ExecPluginCredentials | RequestFailure> | undefined;
   let lastRejectedAt = Number.NEGATIVE_INFINITY;
 
-  async function refreshCredentials(): Promise<IssuedCredentials | RequestFailure> {
+  async function refreshCredentials(): Promise<ExecPluginCredentials | RequestFailure> {
     const startedAt = performance.now();
     const result = await runPlugin(plugin, limits.pluginTimeoutMs, stopController.signal);
     pendingRun = undefined;
@@ -81,7 +81,7 @@ export function createPluginCredentials(plugin: ExecPlugin, messagePrefix: strin
       return pendingRun;
     },
     invalidate(rejectedCredentials) {
-      if (rejectedCredentials !== cachedCredentials || performance.now() - lastRejectedAt < minRerunMs) return;
+      if (rejectedCredentials !== cachedCredentials || performance.now() - lastRejectedAt < minPluginRerunMs) return;
       lastRejectedAt = performance.now();
       cachedCredentials = undefined;
     },
@@ -98,10 +98,12 @@ async function runPlugin(
   { spec, program: resolvedProgram, cluster, env }: ExecPlugin,
   timeoutMs: number,
   signal: AbortSignal,
-): Promise<OrProblem<IssuedCredentials>> {
+): Promise<ValueOrErrorMessage<ExecPluginCredentials>> {
   const program = "value" in resolvedProgram ? findProgram(resolvedProgram.value, env) : resolvedProgram;
   if ("problem" in program)
-    return { problem: program.problem + (spec.installHint === "" ? "" : `. Its install hint: ${summarizeOutput(spec.installHint, 300)}`) };
+    return {
+      problem: program.problem + (spec.installHint === "" ? "" : `. Its install hint: ${redactAndTruncateOutput(spec.installHint, 300)}`),
+    };
   const policyRefusal = checkPluginPolicy(program.value, env);
   if (policyRefusal !== undefined) return { problem: policyRefusal };
   const execCredential = { apiVersion: spec.apiVersion, kind: "ExecCredential", spec: new Map<string, Value>([["interactive", false]]) };
@@ -123,24 +125,24 @@ async function capturePluginOutput(
   env: NodeJS.ProcessEnv,
   timeoutMs: number,
   signal: AbortSignal,
-): Promise<OrProblem<string>> {
+): Promise<ValueOrErrorMessage<string>> {
   // Run the plugin in its own folder. In the language server's working directory, the workspace, a Python plugin would import the
   // repository's modules.
   const cwd = path.dirname(program);
-  const { output, stderr, exitCode, failure } = await runProgram(program, args, {
+  const { output, stderr, exitCode, failureCode } = await runProgram(program, args, {
     cwd,
     env,
     maxMs: timeoutMs,
     maxBytes: maxOutputBytes,
     signal,
   });
-  if (failure === "ETIMEDOUT") return { problem: describeTimeout(timeoutMs) };
-  if (failure === "ABORT_ERR") return { problem: "was stopped" };
-  if (failure === "EFBIG") return { problem: "printed more than 1 MB" };
-  if (failure !== undefined && !failure.startsWith("SIG")) return { problem: `cannot be started (${failure})` };
+  if (failureCode === "ETIMEDOUT") return { problem: describeTimeout(timeoutMs) };
+  if (failureCode === "ABORT_ERR") return { problem: "was stopped" };
+  if (failureCode === "EFBIG") return { problem: "printed more than 1 MB" };
+  if (failureCode !== undefined && !failureCode.startsWith("SIG")) return { problem: `cannot be started (${failureCode})` };
   if (exitCode === 0) return { value: output.toString("utf8") };
-  const stderrSummary = summarizeOutput(stderr, 300);
-  return { problem: `ended with ${failure ?? `code ${exitCode}`}${stderrSummary === "" ? ", saying nothing" : `: ${stderrSummary}`}` };
+  const stderrSummary = redactAndTruncateOutput(stderr, 300);
+  return { problem: `ended with ${failureCode ?? `code ${exitCode}`}${stderrSummary === "" ? ", saying nothing" : `: ${stderrSummary}`}` };
 }
 
 function describeTimeout(timeoutMs: number): string {
@@ -148,7 +150,7 @@ function describeTimeout(timeoutMs: number): string {
 }
 
 /** Parses a plugin's ExecCredential. Errors never quote the text, which may contain a token. */
-function parseExecCredential(text: string, apiVersion: string): OrProblem<IssuedCredentials> {
+function parseExecCredential(text: string, apiVersion: string): ValueOrErrorMessage<ExecPluginCredentials> {
   const { value, problem } = parseJson(text);
   if (problem !== undefined) return { problem: "printed no JSON: an ExecCredential was expected" };
   const kind = stringAt(value, "kind") ?? "";
@@ -169,7 +171,7 @@ function parseExecCredential(text: string, apiVersion: string): OrProblem<Issued
 }
 
 /** Reduces a program's output to one short line for display: keeps the end, strips control characters and redacts likely secrets. */
-function summarizeOutput(text: string, maxCharacters: number): string {
+function redactAndTruncateOutput(text: string, maxCharacters: number): string {
   const line = stripVTControlCharacters(text)
     .replace(/\p{Cc}+/gu, " ")
     .replace(

@@ -7,9 +7,9 @@ import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, listAt, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
-import type { Connection } from "./connection.ts";
+import type { ApiServerConnection } from "./connection.ts";
 import { describeSecretFailure, type SizeLimit, type UnsuccessfulAnswer } from "./model.ts";
-import type { DiscoveredRelease, HelmRelease, ReleaseAnswer, ReleaseQuery, StoredRelease } from "./ports.ts";
+import type { DiscoveredRelease, HelmRelease, ReleaseQuery, StoredRelease, StoredReleaseResult } from "./ports.ts";
 
 const maxListedWorkloads = 500;
 
@@ -18,7 +18,7 @@ const maxListedWorkloads = 500;
  * `namespace` if that is forbidden.
  */
 export async function listHelmReleases(
-  connection: Pick<Connection, "get">,
+  connection: Pick<ApiServerConnection, "get">,
   namespace: string,
   signal: AbortSignal,
 ): Promise<readonly DiscoveredRelease[]> {
@@ -46,17 +46,17 @@ export async function listHelmReleases(
 const releaseStatuses = ["deployed", "failed"];
 
 export async function readStoredRelease(
-  connection: Pick<Connection, "get">,
+  connection: Pick<ApiServerConnection, "get">,
   release: ReleaseQuery,
   sizeLimit: SizeLimit,
   signal: AbortSignal,
-): Promise<ReleaseAnswer> {
+): Promise<StoredReleaseResult> {
   const { name, namespace } = release;
   if (!isValidRelease(release)) return { problem: "the object is marked with a release whose name Helm does not allow" };
   for (const status of releaseStatuses) {
     const labelSelector = encodeURIComponent(`owner=helm,name=${name},status=${status}`);
     const response = await connection.get(`/api/v1/namespaces/${namespace}/secrets?labelSelector=${labelSelector}`, signal);
-    if (response.state !== "ok") return { problem: describeListFailure(response, release) };
+    if (response.state !== "ok") return { problem: describeSecretListFailure(response, release) };
     const newestSecret = findNewestRevision(response.body);
     if (newestSecret === undefined) continue;
     return (
@@ -73,7 +73,7 @@ export function isValidRelease({ name, namespace }: HelmRelease): boolean {
   return [name, namespace].every((identifier) => /^[a-z0-9](?:[-.a-z0-9]{0,61}[a-z0-9])?$/.test(identifier));
 }
 
-function describeListFailure(response: UnsuccessfulAnswer, { name, namespace }: HelmRelease): string {
+function describeSecretListFailure(response: UnsuccessfulAnswer, { name, namespace }: HelmRelease): string {
   if (response.state !== "denied") return describeSecretFailure(response);
   return `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`;
 }

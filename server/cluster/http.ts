@@ -6,9 +6,9 @@ import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import { StringDecoder } from "node:string_decoder";
 import { createGunzip } from "node:zlib";
-import type { Credentials } from "./credentials.ts";
+import type { RequestCredentials } from "./credentials.ts";
 
-export interface HttpRequest extends Credentials {
+export interface HttpRequest extends RequestCredentials {
   readonly method: string;
   readonly url: URL;
   readonly body: string | undefined;

@@ -18,7 +18,7 @@ import {
   readKubeconfigFile,
   type UserEntry,
 } from "./kubeconfigFile.ts";
-import type { OrProblem } from "./model.ts";
+import type { ValueOrErrorMessage } from "./model.ts";
 import type { ClusterTarget, NamespaceSource, TargetDescription } from "./ports.ts";
 import { type ConsentTerms, collectConsentTerms } from "./reach.ts";
 
@@ -38,7 +38,7 @@ export interface Kubeconfig {
 export interface ResolvedTarget {
   readonly context: string;
   /** The context's kubeconfig entry. */
-  readonly entry: ContextEntry;
+  readonly contextEntry: ContextEntry;
   /** The default namespace for objects without one. */
   readonly namespace: string;
   readonly namespaceFrom: NamespaceSource;
@@ -48,14 +48,14 @@ export interface ResolvedTarget {
 }
 
 interface KubeconfigResolver {
-  resolve(target: ClusterTarget): OrProblem<UsableTarget>;
+  resolve(target: ClusterTarget): ValueOrErrorMessage<PinnedClusterTarget>;
   describe(target: ClusterTarget): TargetDescription;
   /** Lists a kubeconfig's context names. */
   listContexts(kubeconfig: string | undefined): readonly string[];
 }
 
 /** A resolved target with its identity and plugin path pinned, so that neither is looked up again. */
-export type UsableTarget = ResolvedTarget & Pick<ConsentTerms, "identity" | "program">;
+export type PinnedClusterTarget = ResolvedTarget & Pick<ConsentTerms, "identity" | "program">;
 
 /** The process environment that kubeconfig loading depends on. */
 export interface KubeconfigEnvironment {
@@ -66,7 +66,7 @@ export interface KubeconfigEnvironment {
 
 interface CachedKubeconfig {
   readonly fingerprint: string;
-  readonly loadResult: OrProblem<Kubeconfig>;
+  readonly loadResult: ValueOrErrorMessage<Kubeconfig>;
 }
 
 /** A generous cap on cached kubeconfigs. */
@@ -80,15 +80,15 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
   const consentTermsCache = new WeakMap<ContextEntry, { readonly terms: ConsentTerms; readonly expiresAt: number }>();
 
   /** The context entry is a sufficient cache key, since any change reloads the whole kubeconfig. */
-  function getConsentTerms({ entry, cluster, user }: ResolvedTarget): ConsentTerms {
-    const cachedTerms = consentTermsCache.get(entry);
+  function getConsentTerms({ contextEntry, cluster, user }: ResolvedTarget): ConsentTerms {
+    const cachedTerms = consentTermsCache.get(contextEntry);
     if (cachedTerms !== undefined && cachedTerms.expiresAt > performance.now()) return cachedTerms.terms;
-    const consentTerms = collectConsentTerms({ context: entry, cluster, user }, environment.env);
-    consentTermsCache.set(entry, { terms: consentTerms, expiresAt: performance.now() + consentTermsTtlMs });
+    const consentTerms = collectConsentTerms({ context: contextEntry, cluster, user }, environment.env);
+    consentTermsCache.set(contextEntry, { terms: consentTerms, expiresAt: performance.now() + consentTermsTtlMs });
     return consentTerms;
   }
 
-  function readIfChanged(files: readonly string[]): OrProblem<Kubeconfig> {
+  function readKubeconfigIfChanged(files: readonly string[]): ValueOrErrorMessage<Kubeconfig> {
     const cacheKey = files.join("\n");
     const fingerprint = files.map(fingerprintPath).join("\n");
     const cachedConfig = kubeconfigCache.get(cacheKey);
@@ -98,36 +98,38 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
     return loadResult;
   }
 
-  function loadAndResolve(target: ClusterTarget): OrProblem<{ readonly config: Kubeconfig; readonly resolved: ResolvedTarget }> {
+  function loadAndResolve(
+    target: ClusterTarget,
+  ): ValueOrErrorMessage<{ readonly config: Kubeconfig; readonly resolvedTarget: ResolvedTarget }> {
     const files = listKubeconfigFiles(target.kubeconfig, environment.env);
     // Merely accessing a network path would send the user's Windows credentials to that host.
     if (target.chosenBy?.of === "kubeconfig" && files.some(isUncPath)) return { problem: remoteKubeconfigProblem };
-    const loadResult = readIfChanged(files);
-    const hasNoKubeconfig = target.kubeconfig === undefined && "value" in loadResult && isEmpty(loadResult.value);
+    const loadResult = readKubeconfigIfChanged(files);
+    const hasNoKubeconfig = target.kubeconfig === undefined && "value" in loadResult && isEmptyKubeconfig(loadResult.value);
     const config = (hasNoKubeconfig ? buildInClusterConfig(environment, target.context) : undefined) ?? loadResult;
     if ("problem" in config) return config;
     const resolvedTarget = resolveTarget(config.value, target, files);
-    return "problem" in resolvedTarget ? resolvedTarget : { value: { config: config.value, resolved: resolvedTarget.value } };
+    return "problem" in resolvedTarget ? resolvedTarget : { value: { config: config.value, resolvedTarget: resolvedTarget.value } };
   }
 
   return {
     resolve(target) {
       const resolution = loadAndResolve(target);
       if ("problem" in resolution) return resolution;
-      const { identity, program } = getConsentTerms(resolution.value.resolved);
-      return { value: { ...resolution.value.resolved, identity, program } };
+      const { identity, program } = getConsentTerms(resolution.value.resolvedTarget);
+      return { value: { ...resolution.value.resolvedTarget, identity, program } };
     },
     describe(target) {
       const resolution = loadAndResolve(target);
       if ("problem" in resolution) return resolution;
-      const { config, resolved } = resolution.value;
-      const { context, namespace, namespaceFrom, cluster } = resolved;
-      const { identity, reach: connectionDetails } = getConsentTerms(resolved);
+      const { config, resolvedTarget } = resolution.value;
+      const { context, namespace, namespaceFrom, cluster } = resolvedTarget;
+      const { identity, reach: connectionDetails } = getConsentTerms(resolvedTarget);
       const description = { context, cluster: cluster.name, server: cluster.server, namespace, namespaceFrom };
       return { ...description, contexts: config.contexts.size, identity, reach: connectionDetails };
     },
     listContexts(kubeconfig) {
-      const loadResult = readIfChanged(listKubeconfigFiles(kubeconfig, environment.env));
+      const loadResult = readKubeconfigIfChanged(listKubeconfigFiles(kubeconfig, environment.env));
       return "value" in loadResult ? [...loadResult.value.contexts.keys()].sort() : [];
     },
   };
@@ -140,7 +142,7 @@ function isUncPath(file: string): boolean {
   return /^[\\/]{2}/.test(file);
 }
 
-function isEmpty({ clusters, users, contexts, currentContext }: Kubeconfig): boolean {
+function isEmptyKubeconfig({ clusters, users, contexts, currentContext }: Kubeconfig): boolean {
   return clusters.size === 0 && users.size === 0 && contexts.size === 0 && currentContext === undefined;
 }
 
@@ -162,7 +164,7 @@ export function listKubeconfigFiles(setting: string | undefined, env: NodeJS.Pro
 }
 
 /** Reads and merges kubeconfig files. As in kubectl, one unreadable or invalid file fails the whole load. */
-export function readKubeconfig(files: readonly string[]): OrProblem<Kubeconfig> {
+export function readKubeconfig(files: readonly string[]): ValueOrErrorMessage<Kubeconfig> {
   const clusters = new Map<string, ClusterEntry>();
   const users = new Map<string, UserEntry>();
   const contexts = new Map<string, ContextEntry>();
@@ -190,7 +192,7 @@ export function resolveTarget(
   config: Kubeconfig,
   target: ClusterTarget,
   files: readonly string[] = config.files,
-): OrProblem<ResolvedTarget> {
+): ValueOrErrorMessage<ResolvedTarget> {
   if (config.files.length === 0) return { problem: describeMissingFiles(files) };
   const kubeconfigLabel = `kubeconfig ${config.files.join(", ")}`;
   const contextName = target.context || config.currentContext;
@@ -210,7 +212,7 @@ export function resolveTarget(
       problem: `Context "${contextName}" needs user "${context.user}", and the ${kubeconfigLabel} lacks it: add it, or choose another context`,
     };
   }
-  return { value: { context: contextName, entry: context, ...resolveDefaultNamespace(target, context, config), cluster, user } };
+  return { value: { context: contextName, contextEntry: context, ...resolveDefaultNamespace(target, context, config), cluster, user } };
 }
 
 function resolveDefaultNamespace(
@@ -228,8 +230,10 @@ function describeMissingFiles(files: readonly string[]): string {
 }
 
 function formatContextNames(contexts: ReadonlyMap<string, unknown>): string {
-  const names = [...contexts.keys()];
-  return names.length === 0 ? "" : `: it has ${names.slice(0, 5).join(", ")}${names.length > 5 ? ` and ${names.length - 5} more` : ""}`;
+  const contextNames = [...contexts.keys()];
+  return contextNames.length === 0
+    ? ""
+    : `: it has ${contextNames.slice(0, 5).join(", ")}${contextNames.length > 5 ? ` and ${contextNames.length - 5} more` : ""}`;
 }
 
 const inClusterName = "in-cluster";
@@ -238,7 +242,7 @@ const inClusterName = "in-cluster";
 function buildInClusterConfig(
   { env, serviceAccount }: KubeconfigEnvironment,
   context: string | undefined,
-): OrProblem<Kubeconfig> | undefined {
+): ValueOrErrorMessage<Kubeconfig> | undefined {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = env;
   const tokenFile = path.join(serviceAccount, "token");
   if (!host || !port || !isFile(tokenFile)) return undefined;

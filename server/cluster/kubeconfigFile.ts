@@ -9,7 +9,7 @@ import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { readTextSync } from "./fileContents.ts";
-import type { OrProblem } from "./model.ts";
+import type { ValueOrErrorMessage } from "./model.ts";
 
 export interface KubeconfigFile {
   readonly clusters: readonly ClusterEntry[];
@@ -78,7 +78,7 @@ export interface ContextEntry {
 }
 
 /** Returns undefined for a missing file. An error is phrased to follow the file name and never quotes the content. */
-export function readKubeconfigFile(file: string): OrProblem<KubeconfigFile | undefined> {
+export function readKubeconfigFile(file: string): ValueOrErrorMessage<KubeconfigFile | undefined> {
   let text: string;
   try {
     text = readTextSync(file);
@@ -91,7 +91,7 @@ export function readKubeconfigFile(file: string): OrProblem<KubeconfigFile | und
 }
 
 /** Parses the first YAML document of a kubeconfig. The parser's error message is dropped, since it may quote tokens from the file. */
-function parseFirstDocument(text: string): OrProblem<ValueMap> {
+function parseFirstDocument(text: string): ValueOrErrorMessage<ValueMap> {
   const [firstDocument] = splitDocuments(text);
   const { documents, error } = readDocumentsAsKubectl(firstDocument?.text ?? "");
   const [config] = documents;
@@ -103,7 +103,7 @@ function parseFirstDocument(text: string): OrProblem<ValueMap> {
   return kind === "Config" && version === "v1" ? { value: config } : { problem: `is a ${kind} of ${version}, not a Config of v1` };
 }
 
-function parseEntries(config: ValueMap, file: string): OrProblem<KubeconfigFile> {
+function parseEntries(config: ValueMap, file: string): ValueOrErrorMessage<KubeconfigFile> {
   const problems: string[] = [];
   const clusters = readNamedEntries(config, "cluster", problems).map(([name, body]) => parseClusterEntry(name, body, file, problems));
   const users = readNamedEntries(config, "user", problems).map(([name, body]) => parseUserEntry(name, body, file, problems));
@@ -242,7 +242,7 @@ function createFieldReaders(
   readonly readPath: (key: string) => string;
   readonly readBase64: (key: string) => string;
 } {
-  function readTyped<T extends Value>(
+  function readFieldOfType<T extends Value>(
     key: string,
     hasExpectedType: (value: Value | undefined) => value is T,
     expectedType: string,
@@ -252,13 +252,13 @@ function createFieldReaders(
     if (value !== undefined && value !== null) problems.push(`${key} of ${entryLabel} is not ${expectedType}`);
     return undefined;
   }
-  const readString = (key: string): string => readTyped(key, isString, "a string") ?? "";
-  const readList = (key: string): readonly Value[] => readTyped(key, isList, "a list") ?? [];
+  const readString = (key: string): string => readFieldOfType(key, isString, "a string") ?? "";
+  const readList = (key: string): readonly Value[] => readFieldOfType(key, isList, "a list") ?? [];
   return {
     readString,
     readList,
-    readBoolean: (key) => readTyped(key, isBoolean, "true or false") ?? false,
-    readMap: (key) => readTyped(key, isMap, "a map"),
+    readBoolean: (key) => readFieldOfType(key, isBoolean, "true or false") ?? false,
+    readMap: (key) => readFieldOfType(key, isMap, "a map"),
     readStrings: (key) =>
       readList(key).map((item) => {
         if (typeof item !== "string" && item !== null) problems.push(`${key} of ${entryLabel} holds something else than strings`);

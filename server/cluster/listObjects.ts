@@ -1,15 +1,15 @@
 /** Lists all objects of a custom resource, such as Argo CD's Applications. */
 import { isMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { isValidPathSegment } from "./apiPaths.ts";
-import type { Connection } from "./connection.ts";
-import type { ListedResource, ObjectList } from "./ports.ts";
+import type { ApiServerConnection } from "./connection.ts";
+import type { ListableCustomResource, ObjectList } from "./ports.ts";
 
 const [pageSize, maxPages] = [100, 50];
 
 /** Lists a resource's objects in `namespace`, or else in all namespaces. A partial list is a failure. */
 export async function listObjects(
-  connection: Pick<Connection, "get">,
-  { apiVersion, kind, plural }: ListedResource,
+  connection: Pick<ApiServerConnection, "get">,
+  { apiVersion, kind, plural }: ListableCustomResource,
   namespace: string | undefined,
   signal: AbortSignal,
 ): Promise<ObjectList> {

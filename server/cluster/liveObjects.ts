@@ -4,31 +4,31 @@
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { createSemaphore } from "../common/semaphore.ts";
-import type { Connection } from "./connection.ts";
+import type { ApiServerConnection } from "./connection.ts";
 import type { ApiAnswer, UnsuccessfulAnswer } from "./model.ts";
-import type { ClusterAnswer } from "./ports.ts";
+import type { ObjectReadResult } from "./ports.ts";
 import { abortedAnswer, getObjectPath, groupByCollection, type RestLocation, toClusterAnswer, toLiveAnswer } from "./restLocation.ts";
 
 export interface LiveObjectReader {
-  get(location: RestLocation, signal: AbortSignal): Promise<ClusterAnswer>;
+  get(location: RestLocation, signal: AbortSignal): Promise<ObjectReadResult>;
   /** Moves the object to the front of the queue. */
   prioritize(location: RestLocation): void;
   /** The resourceVersion of the collection's last LIST, if any. */
-  getListVersion(collection: string): string | undefined;
+  getListResourceVersion(collection: string): string | undefined;
 }
 
 /** A pending request for one object. */
 interface PendingRead {
   readonly location: RestLocation;
   readonly signal: AbortSignal;
-  readonly resolve: (answer: ClusterAnswer) => void;
+  readonly resolve: (answer: ObjectReadResult) => void;
   /** True once its GET has started. */
   isStarted: boolean;
   isDone: boolean;
 }
 
 /** The failure state shared by GET requests that were scheduled together. */
-interface GetBatch {
+interface GetRequestBatch {
   /** The number of GETs in the batch that got no response from the server. */
   failureCount: number;
   hasResponse: boolean;
@@ -47,7 +47,7 @@ const maxConcurrentRequests = 4;
 /** A queued GET or LIST request. Its promise never rejects. */
 type RequestJob = () => Promise<void>;
 
-export function createLiveObjectReader(connection: Connection): LiveObjectReader {
+export function createLiveObjectReader(connection: ApiServerConnection): LiveObjectReader {
   const requestSlots = createSemaphore(maxConcurrentRequests);
   let jobQueue: RequestJob[] = [];
   const pendingReadsByPath = new Map<string, PendingRead>();
@@ -62,7 +62,7 @@ export function createLiveObjectReader(connection: Connection): LiveObjectReader
     for (let index = 0; index < newJobs.length; index++) void requestSlots.run(async () => jobQueue.shift()?.());
   }
 
-  function finishRead(pendingRead: PendingRead, answer: ClusterAnswer): void {
+  function finishRead(pendingRead: PendingRead, answer: ObjectReadResult): void {
     if (pendingRead.isDone) return;
     pendingRead.isDone = true;
     const path = getObjectPath(pendingRead.location);
@@ -70,7 +70,7 @@ export function createLiveObjectReader(connection: Connection): LiveObjectReader
     pendingRead.resolve(answer);
   }
 
-  function createGetJob(pendingRead: PendingRead, batch: GetBatch): RequestJob {
+  function createGetJob(pendingRead: PendingRead, batch: GetRequestBatch): RequestJob {
     return async () => {
       if (pendingRead.isDone || pendingRead.isStarted) return;
       pendingRead.isStarted = true;
@@ -82,7 +82,7 @@ export function createLiveObjectReader(connection: Connection): LiveObjectReader
   }
 
   function createGetJobs(reads: readonly PendingRead[]): readonly RequestJob[] {
-    const batch: GetBatch = { failureCount: 0, hasResponse: false, finalFailure: undefined };
+    const batch: GetRequestBatch = { failureCount: 0, hasResponse: false, finalFailure: undefined };
     return reads.map((read) => createGetJob(read, batch));
   }
 
@@ -105,7 +105,7 @@ export function createLiveObjectReader(connection: Connection): LiveObjectReader
       finishRead(pendingRead, toLiveAnswer(restoreTypeMeta(item, apiVersion, kind), pendingRead.location));
     };
     const signal = abortWhenAllAbort([...readsByName.values()].map((read) => read.signal));
-    const listResult = await listObjects(connection, collection, new Set(readsByName.keys()), onFound, signal);
+    const listResult = await findObjectsByListing(connection, collection, new Set(readsByName.keys()), onFound, signal);
     if (listResult.resourceVersion !== undefined) listVersionByCollection.set(collection, listResult.resourceVersion);
     else if (listResult.failure?.state === "denied") deniedUntilByCollection.set(collection, performance.now() + listDeniedTtlMs);
     if (listResult.isComplete) for (const read of readsByName.values()) finishRead(read, { state: "absent", source: read.location.source });
@@ -117,14 +117,14 @@ export function createLiveObjectReader(connection: Connection): LiveObjectReader
     enqueueJobs(
       readGroups.flatMap((reads) => {
         const [firstRead] = reads;
-        return firstRead !== undefined && reads.length >= minObjectsForList && mayList(firstRead.location)
+        return firstRead !== undefined && reads.length >= minObjectsForList && mayUseListRequest(firstRead.location)
           ? [createListJob(firstRead.location.collectionPath, reads)]
           : createGetJobs(reads);
       }),
     );
   }
 
-  function mayList({ collectionPath, key }: RestLocation): boolean {
+  function mayUseListRequest({ collectionPath, key }: RestLocation): boolean {
     return key.kind !== "Secret" && (deniedUntilByCollection.get(collectionPath) ?? 0) <= performance.now();
   }
 
@@ -139,12 +139,12 @@ export function createLiveObjectReader(connection: Connection): LiveObjectReader
       const pendingRead = pendingReadsByPath.get(getObjectPath(location));
       if (pendingRead !== undefined && !unscheduledReads.includes(pendingRead)) enqueueJobs(createGetJobs([pendingRead]));
     },
-    getListVersion: (collection) => listVersionByCollection.get(collection),
+    getListResourceVersion: (collection) => listVersionByCollection.get(collection),
   };
 }
 
 /** Records a response. One object can fail on its own, so the batch gives up only if no request was answered. */
-function recordResponse(batch: GetBatch, response: ApiAnswer): void {
+function recordResponse(batch: GetRequestBatch, response: ApiAnswer): void {
   if (response.state !== "unreachable" && response.state !== "slow") [batch.hasResponse, batch.finalFailure] = [true, undefined];
   else if (++batch.failureCount >= maxBatchFailures && !batch.hasResponse) batch.finalFailure = response;
 }
@@ -177,15 +177,15 @@ const maxPageSize = 100;
 /** Listing this many objects costs about as much as one GET. */
 const listedObjectsPerGet = 4;
 /** Extra pages allowed, so that a server that returns short pages can't cause endless paging. */
-const sparePages = 2;
+const extraPagesAllowed = 2;
 
 /**
  * Pages through a collection, removing each found name from `missingNames`. Stops when all are found or when individual GETs would be
  * cheaper than the remaining pages.
  * Counterpart in Go: client-go pager.
  */
-async function listObjects(
-  connection: Connection,
+async function findObjectsByListing(
+  connection: ApiServerConnection,
   collection: string,
   missingNames: Set<string>,
   onFound: (name: string, object: Value) => void,
@@ -197,7 +197,7 @@ async function listObjects(
   let continueToken = "";
   let listedCount = 0;
   let hasRestarted = false;
-  const maxPages = sparePages + (2 * listedObjectsPerGet * wantedCount) / maxPageSize;
+  const maxPages = extraPagesAllowed + (2 * listedObjectsPerGet * wantedCount) / maxPageSize;
   for (let pageCount = 1; ; pageCount++) {
     const response = await connection.get(
       `${collection}?limit=${pageSize}${continueToken === "" ? "" : `&continue=${encodeURIComponent(continueToken)}`}`,

@@ -1,6 +1,6 @@
 /** The module's entry point. It is imported at the first trusted request, so TLS and HTTP cost nothing until then. */
 import { createCluster as createWith } from "./cluster.ts";
-import { createBatchLimits } from "./model.ts";
+import { createCliRequestLimits } from "./model.ts";
 import type { Cluster, Log } from "./ports.ts";
 import { createSchemaDiskCache, findSchemaCacheFolder } from "./schemaFiles.ts";
 
@@ -10,6 +10,9 @@ export function createCluster(log?: Log): Cluster {
 }
 
 /** Creates the cluster client for the CLI, which waits longer for sign-ins and throttling. */
-export function createBatchCluster(requestTimeoutMs: number | undefined): Cluster {
-  return createWith({ schemas: createSchemaDiskCache({ folder: findSchemaCacheFolder() }), limits: createBatchLimits(requestTimeoutMs) });
+export function createCliCluster(requestTimeoutMs: number | undefined): Cluster {
+  return createWith({
+    schemas: createSchemaDiskCache({ folder: findSchemaCacheFolder() }),
+    limits: createCliRequestLimits(requestTimeoutMs),
+  });
 }

@@ -52,7 +52,7 @@ export function describeSecretFailure(failure: UnsuccessfulAnswer): string {
 export const abortedFailure: RequestFailure = { state: "unreachable", message: "No longer asked for" };
 
 /** A value, or a user-facing error message (a sentence or a fragment). */
-export type OrProblem<T> = { readonly value: T } | { readonly problem: string };
+export type ValueOrErrorMessage<T> = { readonly value: T } | { readonly problem: string };
 
 /** Time and size limits for requests. */
 export interface RequestLimits {
@@ -101,6 +101,6 @@ export const defaultLimits: RequestLimits = {
  * Returns the limits for the CLI. Unlike the editor, which retries later, a command has one attempt, so it waits out sign-ins and
  * throttling.
  */
-export function createBatchLimits(responseTimeoutMs: number = defaultLimits.responseTimeoutMs): RequestLimits {
+export function createCliRequestLimits(responseTimeoutMs: number = defaultLimits.responseTimeoutMs): RequestLimits {
   return { ...defaultLimits, responseTimeoutMs, retryBudgetMs: responseTimeoutMs, signInTimeoutMs: 2 * defaultLimits.pluginTimeoutMs };
 }

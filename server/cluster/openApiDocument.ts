@@ -6,11 +6,11 @@ import { parseJson, readJson } from "../../shared/fieldpath/json.ts";
 import { JsonReader } from "../../shared/fieldpath/jsonReader.ts";
 import { isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { type OpenApiSchema, schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
-import { getReferenceName } from "../../shared/schema/reference.ts";
+import { getTypeNameFromRef } from "../../shared/schema/reference.ts";
 import type { BodyParser } from "./model.ts";
 
 /** Parses a document into a map from the name of each definition to its JSON text. */
-export const splitDefinitions: BodyParser = (text, maxValues) =>
+export const splitOpenApiDefinitions: BodyParser = (text, maxValues) =>
   readJson(new JsonReader(text, "exact", "copies", maxValues), (reader) => {
     const definitions = new Map<string, Value>();
     const readObject = (readEntry: (key: string) => void): void => {
@@ -23,8 +23,8 @@ export const splitDefinitions: BodyParser = (text, maxValues) =>
     return definitions;
   });
 
-/** The inverse of `splitDefinitions`: prints an OpenAPI document that contains only the given definitions. */
-export function joinDefinitions(definitions: Value): string {
+/** The inverse of `splitOpenApiDefinitions`: prints an OpenAPI document that contains only the given definitions. */
+export function joinOpenApiDefinitions(definitions: Value): string {
   return `{"components":{"schemas":${printJsonObject(listDefinitionTexts(definitions))}}}`;
 }
 
@@ -32,7 +32,7 @@ export function joinDefinitions(definitions: Value): string {
  * Builds a schema from the definitions that may describe `kind` and all that they reference. Undefined if those are invalid JSON or too
  * large.
  */
-export function convertKindDefinitions(kind: string, definitions: Value, maxValues: number): OpenApiSchema | undefined {
+export function buildKindSchema(kind: string, definitions: Value, maxValues: number): OpenApiSchema | undefined {
   const jsonByName = new Map(listDefinitionTexts(definitions));
   const quotedKind = JSON.stringify(kind);
   const neededNames = new Set<string>();
@@ -41,7 +41,7 @@ export function convertKindDefinitions(kind: string, definitions: Value, maxValu
   for (const name of neededNames) {
     for (const [, quotedRef = ""] of jsonByName.get(name)?.matchAll(refPattern) ?? []) {
       const { value } = parseJson(quotedRef);
-      const referencedName = typeof value === "string" ? getReferenceName(value) : undefined;
+      const referencedName = typeof value === "string" ? getTypeNameFromRef(value) : undefined;
       if (referencedName !== undefined && jsonByName.has(referencedName)) neededNames.add(referencedName);
     }
   }

@@ -11,16 +11,16 @@ import { type OpenApiSchema, toKindKey } from "../../shared/schema/fromOpenApi.t
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { equalTypes } from "../../shared/schema/sameType.ts";
 import { isFreeOfTraversal, toGroupVersionPath } from "./apiPaths.ts";
-import type { Connection } from "./connection.ts";
+import type { ApiServerConnection } from "./connection.ts";
 import { type ApiAnswer, abortedFailure, defaultLimits, type UnsuccessfulAnswer } from "./model.ts";
-import { convertKindDefinitions, joinDefinitions, splitDefinitions } from "./openApiDocument.ts";
+import { buildKindSchema, joinOpenApiDefinitions, splitOpenApiDefinitions } from "./openApiDocument.ts";
 import type { Log } from "./ports.ts";
 import type { SchemaDiskCache } from "./schemaFiles.ts";
 import { createSingleFlightCache } from "./singleFlightCache.ts";
 
 export interface OpenApiClient {
   /** Returns a kind's schema; undefined if none is published. If the server is unavailable, returns the last result or "unknown". */
-  getType(apiVersion: string, kind: string, signal: AbortSignal): Promise<SchemaLookup>;
+  getSchemaType(apiVersion: string, kind: string, signal: AbortSignal): Promise<SchemaLookup>;
   /**
    * Returns whether the server declares dry-run support for a PATCH of `path`, such as `/api/v1/nodes/{name}`, or the failure that
    * prevented the check.
@@ -36,7 +36,7 @@ export interface OpenApiOptions {
   /** The target's identity digest (`reach.ts`), so that a server that imitates another's address can't poison its cache. */
   readonly identity: string;
   /** Called when the index changes, since kinds may have been added, removed or modified. */
-  readonly onChange: () => void;
+  readonly onIndexChange: () => void;
   readonly log?: Log | undefined;
 }
 
@@ -44,16 +44,19 @@ const indexPath = "/openapi/v3";
 /** The TTL of the OpenAPI index, short enough to notice a changed CRD within a minute. */
 const indexTtlMs = 25_000;
 /** The TTL of a document whose URL has no content hash. */
-const unhashedTtlMs = 55_000;
+const unhashedDocumentTtlMs = 55_000;
 const documentTtlMs = 600_000;
 const failureTtlMs = 5_000;
 /** The maximum age of an index from which a kind may be reported missing. */
-const maxAgeForMissingMs = 1_000;
+const maxAgeToReportMissingMs = 1_000;
 /** The number of whole documents to cache. Types already extracted survive eviction. */
 const maxDocuments = 8;
 const maxValues = defaultLimits.body.values;
 
-export function createOpenApiClient(connection: Connection, { files, identity, onChange, log }: OpenApiOptions): OpenApiClient {
+export function createOpenApiClient(
+  connection: ApiServerConnection,
+  { files, identity, onIndexChange, log }: OpenApiOptions,
+): OpenApiClient {
   const indexCache = createSingleFlightCache<OpenApiIndex>(({ response }) => (response.state === "ok" ? indexTtlMs : failureTtlMs), 1);
   const documentCache = createSingleFlightCache<OpenApiDocument>(
     ({ definitions, documentUrl }) => (definitions === undefined ? failureTtlMs : getCacheTtl(documentUrl)),
@@ -63,14 +66,14 @@ export function createOpenApiClient(connection: Connection, { files, identity, o
     ({ response, documentUrl }) => (response.state === "ok" ? getCacheTtl(documentUrl) : 0),
     maxDocuments,
   );
-  const typesByKindKey = new Map<string, { readonly address: string | undefined; readonly type: SchemaType | undefined }>();
+  const typesByKindKey = new Map<string, { readonly documentUrl: string | undefined; readonly type: SchemaType | undefined }>();
   let lastIndexJson: string | undefined;
 
   async function readIndex(signal: AbortSignal): Promise<OpenApiIndex> {
     const response = await connection.get(indexPath, signal);
     if (response.state === "ok") {
       const indexJson = printJson(response.body);
-      if (lastIndexJson !== undefined && indexJson !== lastIndexJson) onChange();
+      if (lastIndexJson !== undefined && indexJson !== lastIndexJson) onIndexChange();
       lastIndexJson = indexJson;
     }
     return { response, readAt: performance.now() };
@@ -79,16 +82,16 @@ export function createOpenApiClient(connection: Connection, { files, identity, o
   async function readDocument(documentUrl: string, signal: AbortSignal): Promise<OpenApiDocument> {
     const cacheKey = `${identity}\n${documentUrl}`;
     const isHashed = hasContentHash(documentUrl);
-    const cachedDefinitions = splitDefinitions((isHashed ? await files?.read(cacheKey) : undefined) ?? "", maxValues);
+    const cachedDefinitions = splitOpenApiDefinitions((isHashed ? await files?.read(cacheKey) : undefined) ?? "", maxValues);
     if (cachedDefinitions.problem === undefined) return { documentUrl, definitions: cachedDefinitions.value };
-    const response = await connection.send({ path: documentUrl, parse: splitDefinitions }, signal);
+    const response = await connection.send({ path: documentUrl, parse: splitOpenApiDefinitions }, signal);
     if (response.state !== "ok") return { documentUrl, definitions: undefined };
-    if (isHashed) void files?.write(cacheKey, joinDefinitions(response.body));
+    if (isHashed) void files?.write(cacheKey, joinOpenApiDefinitions(response.body));
     return { documentUrl, definitions: response.body };
   }
 
   /** Looks up a kind's schema through the given index. */
-  async function lookUpType(indexResponse: ApiAnswer, apiVersion: string, kind: string, signal: AbortSignal): Promise<SchemaLookup> {
+  async function lookUpSchemaType(indexResponse: ApiAnswer, apiVersion: string, kind: string, signal: AbortSignal): Promise<SchemaLookup> {
     const key = toKindKey(apiVersion, kind);
     const previousEntry = typesByKindKey.get(key);
     const fallbackType = previousEntry === undefined ? "unknown" : previousEntry.type;
@@ -96,13 +99,17 @@ export function createOpenApiClient(connection: Connection, { files, identity, o
     if (indexResponse.state === "notFound" || indexResponse.state === "denied") return previousEntry?.type;
     if (indexResponse.state !== "ok") return fallbackType;
     const documentUrl = readDocumentUrl(indexResponse, apiVersion);
-    if (previousEntry !== undefined && previousEntry.address === documentUrl && (documentUrl === undefined || hasContentHash(documentUrl)))
+    if (
+      previousEntry !== undefined &&
+      previousEntry.documentUrl === documentUrl &&
+      (documentUrl === undefined || hasContentHash(documentUrl))
+    )
       return previousEntry.type;
     const document =
       documentUrl === undefined
         ? undefined
         : await documentCache.get(documentUrl, signal, (flightSignal) => readDocument(documentUrl, flightSignal));
-    const schema = document?.definitions === undefined ? undefined : convertKindDefinitions(kind, document.definitions, maxValues);
+    const schema = document?.definitions === undefined ? undefined : buildKindSchema(kind, document.definitions, maxValues);
     if (documentUrl !== undefined && schema === undefined) return fallbackType;
     const fetchedType = schema && discardUnusableSchema(schema, key, log);
     const type =
@@ -111,20 +118,20 @@ export function createOpenApiClient(connection: Connection, { files, identity, o
         (candidate) => candidate && equalTypes(candidate, fetchedType),
       ) ??
         fetchedType);
-    typesByKindKey.set(key, { address: documentUrl, type });
+    typesByKindKey.set(key, { documentUrl, type });
     return type;
   }
 
   return {
-    async getType(apiVersion, kind, signal) {
+    async getSchemaType(apiVersion, kind, signal) {
       const index = await indexCache.get(indexPath, signal, readIndex);
-      const schemaType = await lookUpType(index?.response ?? abortedFailure, apiVersion, kind, signal);
+      const schemaType = await lookUpSchemaType(index?.response ?? abortedFailure, apiVersion, kind, signal);
       // The kind's CRD may be newer than the cached index.
-      if (schemaType !== undefined || index?.response.state !== "ok" || performance.now() - index.readAt < maxAgeForMissingMs)
+      if (schemaType !== undefined || index?.response.state !== "ok" || performance.now() - index.readAt < maxAgeToReportMissingMs)
         return schemaType;
       indexCache.evict(index);
       const refreshedIndex = await indexCache.get(indexPath, signal, readIndex);
-      return lookUpType(refreshedIndex?.response ?? abortedFailure, apiVersion, kind, signal);
+      return lookUpSchemaType(refreshedIndex?.response ?? abortedFailure, apiVersion, kind, signal);
     },
     async supportsDryRun(apiVersion, path, signal) {
       const index = await indexCache.get(indexPath, signal, readIndex);
@@ -171,7 +178,7 @@ interface OpenApiIndex {
 
 interface OpenApiDocument {
   readonly documentUrl: string;
-  /** The result of `splitDefinitions`; undefined if the document could not be read. */
+  /** The result of `splitOpenApiDefinitions`; undefined if the document could not be read. */
   readonly definitions: Value | undefined;
 }
 
@@ -192,13 +199,13 @@ function hasContentHash(documentUrl: string): boolean {
 }
 
 function getCacheTtl(documentUrl: string): number {
-  return hasContentHash(documentUrl) ? documentTtlMs : unhashedTtlMs;
+  return hasContentHash(documentUrl) ? documentTtlMs : unhashedDocumentTtlMs;
 }
 
 /** Discards a schema that the server can't use either, since the server then deduces the kind's types. */
 function discardUnusableSchema({ kinds, problems }: OpenApiSchema, key: string, log: Log | undefined): SchemaType | undefined {
   const type = kinds.get(key);
-  const problem = problems.find(({ definition }) => definition === type?.type.named);
+  const problem = problems.find(({ definitionName }) => definitionName === type?.type.named);
   if (problem === undefined) return type;
   log?.("warn", `The server's schema of a kind cannot be used: ${problem.message}`);
   return undefined;

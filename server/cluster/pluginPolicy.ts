@@ -14,7 +14,7 @@ import { findHomeFolder } from "./homeFolder.ts";
 export function checkPluginPolicy(program: string, env: NodeJS.ProcessEnv): string | undefined {
   const kubercFile = env.KUBERC || path.join(findHomeFolder(env), ".kube", "kuberc");
   if (env.KUBERC === "off" || env.KUBECTL_KUBERC === "false") return undefined;
-  const preference = readPreferences(kubercFile);
+  const preference = readKubercPreference(kubercFile);
   if (preference === "broken") return `was not run: ${kubercFile}, which may forbid it, cannot be read`;
   const policy = stringAt(preference, "credentialPluginPolicy") ?? "";
   if (policy === "" || policy === "AllowAll") return undefined;
@@ -30,7 +30,7 @@ export function checkPluginPolicy(program: string, env: NodeJS.ProcessEnv): stri
 /**
  * Reads the Preference document of a kuberc file. Returns undefined if there is none, and "broken" if the file is unreadable or invalid.
  */
-function readPreferences(file: string): Value | undefined | "broken" {
+function readKubercPreference(file: string): Value | undefined | "broken" {
   let text: string;
   try {
     text = readTextSync(file);

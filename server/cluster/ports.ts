@@ -1,6 +1,6 @@
 /** The cluster module's public interface. Failures are returned as states with a message. */
 import type { Value, ValueMap } from "../../shared/fieldpath/value.ts";
-import type { DryRunOutcome, LiveAnswer, LiveSource } from "../../shared/ownership/snapshot.ts";
+import type { DryRunOutcome, LiveLookupResult, LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 
 /** Identifies an object. An undefined namespace means the context's default. */
@@ -11,10 +11,10 @@ export interface ObjectKey {
   readonly name: string;
 }
 
-export type KindName = Pick<ObjectKey, "apiVersion" | "kind">;
+export type ApiVersionKind = Pick<ObjectKey, "apiVersion" | "kind">;
 
 /** The result of reading one object. Failures are states, never exceptions. */
-export type ClusterAnswer =
+export type ObjectReadResult =
   | { readonly state: "live"; readonly object: Value; readonly source: LiveSource; readonly readAt: number }
   | { readonly state: "absent"; readonly source: LiveSource }
   | {
@@ -22,7 +22,7 @@ export type ClusterAnswer =
       readonly source: LiveSource;
       readonly message: string;
     }
-  | Extract<LiveAnswer, { readonly state: "off" }>;
+  | Extract<LiveLookupResult, { readonly state: "off" }>;
 
 /** A kind as discovery and OpenAPI describe it. */
 export interface ClusterKind {
@@ -45,7 +45,7 @@ export interface ClusterTarget {
   /** Set if the namespace comes from `.field-ownership.yaml` rather than a setting or flag. */
   readonly namespaceFrom?: "path";
   /** Set if the kubeconfig or context was chosen by workspace files rather than by the user. */
-  readonly chosenBy?: WorkspaceChoice;
+  readonly chosenBy?: WorkspaceClusterChoice;
   /**
    * The context that the user overrode in the editor ("" for the current one). If set, objects saved to disk are not used in place of the
    * cluster.
@@ -56,7 +56,7 @@ export interface ClusterTarget {
 }
 
 /** A choice of cluster that came with the files of a workspace. */
-export interface WorkspaceChoice {
+export interface WorkspaceClusterChoice {
   /** The origin of the choice: a workspace folder's settings or a `.field-ownership.yaml`. */
   readonly origin: string;
   /** What the workspace chose. `context` is a context in the user's own kubeconfig. */
@@ -101,7 +101,7 @@ export interface ConnectionDetails {
 /** Receives a watched object's events. Never called after the watch is stopped. */
 export interface WatchListener {
   /** Called when the object is created, modified or deleted. */
-  onAnswer(answer: ClusterAnswer): void;
+  onAnswer(answer: ObjectReadResult): void;
   /** Reports whether the latest event or read is known to be current. Initially it is not. */
   onFreshnessChange(isFresh: boolean): void;
   /** Called when the watch is refused or ends permanently. A later attempt may succeed. */
@@ -123,8 +123,8 @@ export type DryRunAnswer =
   | { readonly state: "answered"; readonly outcome: DryRunOutcome }
   | { readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "off"; readonly message: string };
 
-/** The cluster facts that a Helm chart reads from `.Capabilities`. An absent property is unknown. */
-export interface Capabilities {
+/** The cluster facts that a Helm chart reads from `.HelmCapabilities`. An absent property is unknown. */
+export interface HelmCapabilities {
   /** The server's version, such as "v1.34.3". */
   readonly kubeVersion?: string;
   /** The served group-versions and kinds, such as "apps/v1" and "apps/v1/Deployment". */
@@ -144,7 +144,7 @@ export interface DiscoveredRelease extends HelmRelease {
 }
 
 /** The last deployed release, including Secret values, or an error with advice. */
-export type ReleaseAnswer = StoredRelease | { readonly problem: string };
+export type StoredReleaseResult = StoredRelease | { readonly problem: string };
 
 export interface StoredRelease {
   readonly manifest: string;
@@ -170,7 +170,7 @@ export type ReleaseObjects =
 export type Log = (level: "error" | "warn" | "info" | "debug", text: string) => void;
 
 /** A custom resource that this code lists by name, such as Argo CD's Applications. */
-export interface ListedResource {
+export interface ListableCustomResource {
   readonly apiVersion: string;
   readonly kind: string;
   readonly plural: string;
@@ -195,7 +195,7 @@ export interface Cluster {
    * Reads an object. Concurrent reads of it share one request, and many reads of one collection within a tick use LIST. At most 4
    * requests run at once, newest first.
    */
-  get(target: ClusterTarget, key: ObjectKey, signal: AbortSignal): Promise<ClusterAnswer>;
+  get(target: ClusterTarget, key: ObjectKey, signal: AbortSignal): Promise<ObjectReadResult>;
   /** Moves a pending read to the front of the queue. */
   prioritize(target: ClusterTarget, key: ObjectKey): void;
   /** Watches an object, if permitted, until the returned function is called. At most 32 watches run at once. */
@@ -203,9 +203,9 @@ export interface Cluster {
   /** Returns a kind's scope, subresources and schema; undefined if the cluster doesn't know the kind or is unavailable. */
   kind(target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<ClusterKind | undefined>;
   /** Resolves a resource name such as `widgets` or `widgets.shop.example.org` as kubectl does; undefined if there is no match. */
-  findKindByName(target: ClusterTarget, name: string, signal: AbortSignal): Promise<KindName | undefined>;
+  findKindByName(target: ClusterTarget, name: string, signal: AbortSignal): Promise<ApiVersionKind | undefined>;
   /** Returns the server's version and API versions for Helm; empty if the cluster is unavailable. */
-  getCapabilities(target: ClusterTarget, signal: AbortSignal): Promise<Capabilities>;
+  getCapabilities(target: ClusterTarget, signal: AbortSignal): Promise<HelmCapabilities>;
   /** Sends a dry-run apply. Call only at the user's request. */
   dryRun(target: ClusterTarget, key: ObjectKey, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer>;
   /** Lists the releases named on Deployments in all listable namespaces. Call only when the user is choosing a release. */
@@ -220,9 +220,14 @@ export interface Cluster {
   /** Whether a Helm release exists, found by listing metadata only; undefined if that is unknown. */
   hasRelease(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
   /** Reads a Helm release from its Secret in `release.namespace`. Call only at the user's request. */
-  readStoredRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<ReleaseAnswer>;
+  readStoredRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<StoredReleaseResult>;
   /** Lists the metadata and spec of a resource's objects in `namespace`, or else in all. A resource that is not served has none. */
-  listObjects(target: ClusterTarget, resource: ListedResource, namespace: string | undefined, signal: AbortSignal): Promise<ObjectList>;
+  listObjects(
+    target: ClusterTarget,
+    resource: ListableCustomResource,
+    namespace: string | undefined,
+    signal: AbortSignal,
+  ): Promise<ObjectList>;
   /** Invalidates cached discovery and schemas. */
   refresh(): void;
   dispose(): void;

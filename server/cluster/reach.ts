@@ -7,7 +7,7 @@ import path from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { findProgram } from "../files/findProgram.ts";
 import type { ClusterEntry, ContextEntry, ExecSpec, UserEntry } from "./kubeconfigFile.ts";
-import type { OrProblem } from "./model.ts";
+import type { ValueOrErrorMessage } from "./model.ts";
 import type { ConnectionDetails } from "./ports.ts";
 import { resolveRoute } from "./route.ts";
 
@@ -15,7 +15,7 @@ export interface ConsentTerms {
   readonly reach: ConnectionDetails;
   readonly identity: string;
   /** The plugin's path, resolved once so that the approved program is the one that runs. Undefined without a plugin. */
-  readonly program: OrProblem<string> | undefined;
+  readonly program: ValueOrErrorMessage<string> | undefined;
 }
 
 interface KubeconfigEntries {
@@ -32,7 +32,7 @@ export function collectConsentTerms({ context, cluster, user }: KubeconfigEntrie
   const program = execSpec && (path.isAbsolute(execSpec.command) ? { value: execSpec.command } : findProgram(execSpec.command, env));
   const command = program !== undefined && "value" in program ? program.value : execSpec?.command;
   const kubeconfigFiles = [...new Set([context, cluster, user].flatMap((entry) => entry?.file ?? []))];
-  const digestInput = [kubeconfigFiles, selectClusterFields(cluster), user && selectUserFields(user), proxy?.href, command];
+  const digestInput = [kubeconfigFiles, selectClusterDigestFields(cluster), user && selectUserDigestFields(user), proxy?.href, command];
   return {
     program,
     identity: createHash("sha256").update(JSON.stringify(digestInput)).digest("hex"),
@@ -48,21 +48,25 @@ export function collectConsentTerms({ context, cluster, user }: KubeconfigEntrie
 }
 
 /** Selects the cluster entry's fields for the consent digest. Uses a rest spread so that fields added later are covered too. */
-function selectClusterFields({ identity: _identity, pluginConfig, ...otherFields }: ClusterEntry): object {
+function selectClusterDigestFields({ identity: _identity, pluginConfig, ...otherFields }: ClusterEntry): object {
   return { ...otherFields, pluginConfig: pluginConfig === undefined ? "" : printJson(pluginConfig) };
 }
 
 /** Selects the user entry's fields for the consent digest, leaving out the credentials. */
-function selectUserFields(user: UserEntry): object {
+function selectUserDigestFields(user: UserEntry): object {
   const { identity: _identity, token: _token, password: _password, certificateData: _certificate, keyData: _key, ...otherFields } = user;
   const { authProvider, exec } = user;
   const stableProviderConfig = [...(authProvider?.config ?? [])].filter(([key]) => !renewedTokenKeys.includes(key));
-  return { ...otherFields, authProvider: authProvider && [authProvider.name, stableProviderConfig], exec: exec && selectExecFields(exec) };
+  return {
+    ...otherFields,
+    authProvider: authProvider && [authProvider.name, stableProviderConfig],
+    exec: exec && selectExecDigestFields(exec),
+  };
 }
 
 /** The auth-provider config keys that kubectl rewrites when it renews a token. */
 const renewedTokenKeys: readonly string[] = ["id-token", "refresh-token", "access-token", "expiry", "expires-in", "expires-on"];
 
-function selectExecFields({ installHint: _hint, ...otherFields }: ExecSpec): object {
+function selectExecDigestFields({ installHint: _hint, ...otherFields }: ExecSpec): object {
   return otherFields;
 }

@@ -5,7 +5,7 @@ import type { ApiRequest } from "./model.ts";
  * Returns the URL of a redirect that is safe to follow. It must have the same origin, to protect the credentials, and must not turn a dry
  * run into a different request.
  */
-export function findRedirect(
+export function findSafeRedirectUrl(
   { statusCode = 0, headers }: IncomingMessage,
   requestUrl: URL,
   { method = "GET", path }: ApiRequest,

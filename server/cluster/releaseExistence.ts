@@ -1,6 +1,6 @@
 /** Finds out whether a Helm release exists. Only metadata is requested, so that no server sends the data of a release Secret. */
 import { isList, valueAt } from "../../shared/fieldpath/value.ts";
-import type { Connection } from "./connection.ts";
+import type { ApiServerConnection } from "./connection.ts";
 import { isValidRelease } from "./helmReleases.ts";
 import type { HelmRelease } from "./ports.ts";
 import { metadataOnlyAccept, type ReleaseObjectFinder } from "./releaseObjects.ts";
@@ -16,7 +16,7 @@ export interface ReleaseExistenceReader {
 const [existingTtlMs, otherTtlMs, maxCachedReleases] = [60_000, 5_000, 256];
 
 export function createReleaseExistenceReader(
-  connection: Pick<Connection, "send">,
+  connection: Pick<ApiServerConnection, "send">,
   releaseObjects: Pick<ReleaseObjectFinder, "find">,
 ): ReleaseExistenceReader {
   const cache = createSingleFlightCache<boolean | undefined>((exists) => (exists ? existingTtlMs : otherTtlMs), maxCachedReleases);

@@ -3,11 +3,11 @@
  * Only metadata is requested, and only object names leave this file. All releases of a cluster share the same lists.
  */
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { findReleaseMembership } from "../../shared/manifest/helmMetadata.ts";
+import { findOwningHelmRelease } from "../../shared/manifest/helmMetadata.ts";
 import { createSemaphore } from "../common/semaphore.ts";
 import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
-import type { Connection } from "./connection.ts";
-import type { Discovery, ListableKind } from "./discovery.ts";
+import type { ApiServerConnection } from "./connection.ts";
+import type { DiscoveryClient, ListableKind } from "./discovery.ts";
 import type { HelmRelease, ObjectKey, ReleaseObjects } from "./ports.ts";
 import { createSingleFlightCache } from "./singleFlightCache.ts";
 
@@ -17,13 +17,13 @@ export interface ReleaseObjectFinder {
   clear(): void;
 }
 
-interface ReleaseMember {
+interface HelmReleaseObject {
   readonly key: ObjectKey;
   readonly uid: string | undefined;
   readonly release: HelmRelease;
 }
 
-type MemberListing = readonly ReleaseMember[] | "denied" | "failed";
+type ReleaseObjectListing = readonly HelmReleaseObject[] | "denied" | "failed";
 
 /** Kinds whose objects are too numerous or too sensitive to list across all namespaces. */
 const perNamespaceKinds = new Set(["Secret", "Pod", "ReplicaSet", "ControllerRevision", "Endpoints", "EndpointSlice"]);
@@ -35,21 +35,21 @@ const helmLabelQuery = `labelSelector=${encodeURIComponent("app.kubernetes.io/ma
 const [maxKinds, maxPages, cacheTtlMs] = [2_000, 100, 60_000];
 
 export function createReleaseObjectFinder(
-  connection: Pick<Connection, "send">,
-  discovery: Pick<Discovery, "listableKinds">,
+  connection: Pick<ApiServerConnection, "send">,
+  discovery: Pick<DiscoveryClient, "listableKinds">,
 ): ReleaseObjectFinder {
-  const listingCache = createSingleFlightCache<MemberListing>((listing) => (listing === "failed" ? 0 : cacheTtlMs), 2 * maxKinds);
+  const listingCache = createSingleFlightCache<ReleaseObjectListing>((listing) => (listing === "failed" ? 0 : cacheTtlMs), 2 * maxKinds);
   // Use only three of the connection's four request slots, leaving one for reads that a user is waiting for.
   const requestSlots = createSemaphore(3);
 
-  async function readPages(kind: ListableKind, path: string, signal: AbortSignal): Promise<MemberListing> {
-    let members: readonly ReleaseMember[] = [];
+  async function readPages(kind: ListableKind, path: string, signal: AbortSignal): Promise<ReleaseObjectListing> {
+    let members: readonly HelmReleaseObject[] = [];
     let continueParameter = "";
     for (let page = 0; page < maxPages; page++) {
       const response = await connection.send({ path: `${path}?${helmLabelQuery}${continueParameter}`, accept: metadataOnlyAccept }, signal);
       if (response.state === "notFound") return [];
       if (response.state !== "ok") return response.state === "denied" ? "denied" : "failed";
-      members = members.concat(listAt(response.body, "items").flatMap((item) => toReleaseMember(kind, item) ?? []));
+      members = members.concat(listAt(response.body, "items").flatMap((item) => toHelmReleaseObject(kind, item) ?? []));
       const continueToken = stringAt(response.body, "metadata", "continue");
       if (!continueToken) return members;
       continueParameter = `&${new URLSearchParams({ continue: continueToken })}`;
@@ -57,7 +57,7 @@ export function createReleaseObjectFinder(
     return "failed";
   }
 
-  async function listCollection(kind: ListableKind, namespace: string | undefined, signal: AbortSignal): Promise<MemberListing> {
+  async function listCollection(kind: ListableKind, namespace: string | undefined, signal: AbortSignal): Promise<ReleaseObjectListing> {
     if (namespace !== undefined && !isValidPathSegment(namespace)) return [];
     const namespacePath = namespace === undefined ? "" : `/namespaces/${encodeURIComponent(namespace)}`;
     const path = `${toGroupVersionPath(kind.apiVersion)}${namespacePath}/${encodeURIComponent(kind.resource)}`;
@@ -66,7 +66,11 @@ export function createReleaseObjectFinder(
     );
   }
 
-  async function listKind(kind: ListableKind, namespaces: readonly string[], signal: AbortSignal): Promise<readonly MemberListing[]> {
+  async function listObjectsOfKind(
+    kind: ListableKind,
+    namespaces: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly ReleaseObjectListing[]> {
     if (!kind.namespaced || !perNamespaceKinds.has(kind.kind)) {
       const clusterWideListing = await listCollection(kind, undefined, signal);
       if (clusterWideListing !== "denied" || !kind.namespaced) return [clusterWideListing];
@@ -81,7 +85,7 @@ export function createReleaseObjectFinder(
       if (kinds === undefined) return { problem: "the cluster does not list its kinds" };
       if (kinds.length > maxKinds) return { problem: `the cluster has more than ${maxKinds} kinds` };
       const searchNamespaces = [...new Set([namespace, ...namespaces])];
-      const listingsPerKind = await Promise.all(kinds.map((kind) => listKind(kind, searchNamespaces, signal)));
+      const listingsPerKind = await Promise.all(kinds.map((kind) => listObjectsOfKind(kind, searchNamespaces, signal)));
       const members = listingsPerKind.flat().flatMap((listing) => (typeof listing === "string" ? [] : listing));
       const releaseMembers = members.filter(({ release }) => release.name === name && release.namespace === namespace);
       // Two API groups may serve the same object, as OpenShift does with roles. The group with the higher priority comes first.
@@ -96,8 +100,8 @@ export function createReleaseObjectFinder(
   };
 }
 
-function toReleaseMember({ apiVersion, kind }: ListableKind, item: Value): ReleaseMember | undefined {
-  const release = findReleaseMembership(item);
+function toHelmReleaseObject({ apiVersion, kind }: ListableKind, item: Value): HelmReleaseObject | undefined {
+  const release = findOwningHelmRelease(item);
   const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(item, "metadata", key));
   return release && { release, uid: stringAt(item, "metadata", "uid"), key: { apiVersion, kind, namespace, name } };
 }

@@ -3,7 +3,7 @@
  * Invariant: no bodies, headers or server text that could quote an object are logged, since the object may be a Secret.
  */
 import { createLruCache } from "../common/lruCache.ts";
-import type { Connection } from "./connection.ts";
+import type { ApiServerConnection } from "./connection.ts";
 import type { ApiAnswer, ApiRequest } from "./model.ts";
 import type { Log } from "./ports.ts";
 
@@ -11,7 +11,7 @@ import type { Log } from "./ports.ts";
 const maxRememberedWarnings = 100;
 
 /** Wraps a connection so that its requests are logged. `serverName` names the server and its kubeconfig cluster entry. */
-export function withRequestLog(connection: Connection, serverName: string, log: Log): Connection {
+export function withRequestLog(connection: ApiServerConnection, serverName: string, log: Log): ApiServerConnection {
   const loggedWarnings = createLruCache<string, true>(maxRememberedWarnings);
 
   async function logRequest(method: string, path: string, signal: AbortSignal, pendingResponse: Promise<ApiAnswer>): Promise<ApiAnswer> {
@@ -36,10 +36,10 @@ export function withRequestLog(connection: Connection, serverName: string, log: 
     ...connection,
     send,
     get: (path, signal, answers) => logRequest("GET", path, signal, connection.get(path, signal, answers)),
-    stream: (path, onLine, signal) => logRequest("WATCH", path, signal, connection.stream(path, onLine, signal)),
-    retry() {
+    streamWatch: (path, onLine, signal) => logRequest("WATCH", path, signal, connection.streamWatch(path, onLine, signal)),
+    resetBackoff() {
       loggedWarnings.clear();
-      connection.retry();
+      connection.resetBackoff();
     },
   };
 }

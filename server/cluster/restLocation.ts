@@ -3,9 +3,9 @@ import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/va
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
-import type { Discovery } from "./discovery.ts";
+import type { DiscoveryClient } from "./discovery.ts";
 import { type ApiAnswer, describeSecretFailure } from "./model.ts";
-import type { ClusterAnswer, ObjectKey } from "./ports.ts";
+import type { ObjectKey, ObjectReadResult } from "./ports.ts";
 
 /** The kubeconfig context, as reported in results. */
 export interface KubeContext {
@@ -26,15 +26,15 @@ export interface RestLocation {
 
 /** Resolves an object's REST location, or returns why it has none. */
 export async function resolveRestLocation(
-  discovery: Discovery,
+  discovery: DiscoveryClient,
   context: KubeContext,
   key: ObjectKey,
   signal: AbortSignal,
-): Promise<RestLocation | { readonly answer: ClusterAnswer }> {
+): Promise<RestLocation | { readonly answer: ObjectReadResult }> {
   const { apiVersion, kind } = key;
   const bundledKind = findBundledKind(apiVersion, kind);
   const resourceLookup =
-    bundledKind === undefined ? await discovery.find(apiVersion, kind, signal) : { state: "found" as const, resource: bundledKind };
+    bundledKind === undefined ? await discovery.findResource(apiVersion, kind, signal) : { state: "found" as const, resource: bundledKind };
   if (resourceLookup === undefined) return { answer: abortedAnswer };
   const isNamespaced = resourceLookup.state !== "found" || resourceLookup.resource.namespaced;
   const source = {
@@ -56,7 +56,7 @@ export async function resolveRestLocation(
 }
 
 /** Interprets the response to a GET of the object. */
-export function toClusterAnswer(response: ApiAnswer, location: RestLocation): ClusterAnswer {
+export function toClusterAnswer(response: ApiAnswer, location: RestLocation): ObjectReadResult {
   const { key, source } = location;
   if (response.state === "ok") return toLiveAnswer(response.body, { key, source });
   const message = key.kind === "Secret" ? describeSecretFailure(response) : response.message;
@@ -70,7 +70,7 @@ export function toClusterAnswer(response: ApiAnswer, location: RestLocation): Cl
 const maxManagedFieldsEntries = 1_000;
 
 /** Accepts a returned object only if it is the one requested. */
-export function toLiveAnswer(object: Value, { key, source }: Pick<RestLocation, "key" | "source">): ClusterAnswer {
+export function toLiveAnswer(object: Value, { key, source }: Pick<RestLocation, "key" | "source">): ObjectReadResult {
   const isRequested =
     stringAt(object, "apiVersion") === key.apiVersion &&
     stringAt(object, "kind") === key.kind &&
@@ -96,7 +96,7 @@ function describeDenial(message: string, { key, resource, source }: RestLocation
 }
 
 /** The result of an aborted read. */
-export const abortedAnswer: ClusterAnswer = { state: "off", message: "No longer asked for" };
+export const abortedAnswer: ObjectReadResult = { state: "off", message: "No longer asked for" };
 
 /** Groups items by kind and namespace, preserving order. */
 export function groupByCollection<T extends { readonly location: RestLocation }>(items: readonly T[]): readonly (readonly T[])[] {

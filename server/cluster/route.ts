@@ -4,9 +4,9 @@
  */
 import { BlockList, isIP } from "node:net";
 import type { ClusterEntry, UserEntry } from "./kubeconfigFile.ts";
-import type { OrProblem } from "./model.ts";
+import type { ValueOrErrorMessage } from "./model.ts";
 
-export interface Route {
+export interface ApiServerRoute {
   readonly server: URL;
   /** Undefined for a direct connection. */
   readonly proxy: URL | undefined;
@@ -15,7 +15,10 @@ export interface Route {
   readonly user: UserEntry | undefined;
 }
 
-export function resolveRoute({ cluster, user }: Pick<Route, "cluster" | "user">, env: NodeJS.ProcessEnv): OrProblem<Route> {
+export function resolveRoute(
+  { cluster, user }: Pick<ApiServerRoute, "cluster" | "user">,
+  env: NodeJS.ProcessEnv,
+): ValueOrErrorMessage<ApiServerRoute> {
   const server = parseServerUrl(cluster);
   if ("problem" in server) return server;
   const proxy = chooseProxy(cluster, server.value, env);
@@ -25,7 +28,7 @@ export function resolveRoute({ cluster, user }: Pick<Route, "cluster" | "user">,
 }
 
 /** Parses a cluster entry's server address. A bare `HOST:PORT` means http, regardless of the entry's other fields. */
-function parseServerUrl({ name, server }: ClusterEntry): OrProblem<URL> {
+function parseServerUrl({ name, server }: ClusterEntry): ValueOrErrorMessage<URL> {
   if (server === "") return { problem: `Cluster "${name}" of the kubeconfig has no server address: add "server: https://HOST:PORT"` };
   const address = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
   const url = URL.canParse(address) ? new URL(address) : undefined;
@@ -34,24 +37,24 @@ function parseServerUrl({ name, server }: ClusterEntry): OrProblem<URL> {
 }
 
 /** Returns the cluster entry's proxy, else the environment's. The latter doesn't apply to loopback or NO_PROXY hosts. */
-function chooseProxy(cluster: ClusterEntry, server: URL, env: NodeJS.ProcessEnv): OrProblem<URL | undefined> {
+function chooseProxy(cluster: ClusterEntry, server: URL, env: NodeJS.ProcessEnv): ValueOrErrorMessage<URL | undefined> {
   if (cluster.proxyUrl !== "") return parseProxyUrl(cluster.proxyUrl, `proxy-url of cluster "${cluster.name}"`);
   const variableName = server.protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
   const proxyAddress = env[variableName] || env[variableName.toLowerCase()];
-  if (!proxyAddress || isLoopback(getBareHost(server)) || isInNoProxyList(server, env.NO_PROXY || env.no_proxy || ""))
+  if (!proxyAddress || isLoopback(getHostWithoutBrackets(server)) || isInNoProxyList(server, env.NO_PROXY || env.no_proxy || ""))
     return { value: undefined };
   return parseProxyUrl(proxyAddress.includes("://") ? proxyAddress : `http://${proxyAddress}`, `the environment variable ${variableName}`);
 }
 
 /** Parses a proxy URL. The error omits the URL, which may contain a password. */
-function parseProxyUrl(text: string, settingLabel: string): OrProblem<URL> {
+function parseProxyUrl(text: string, settingLabel: string): ValueOrErrorMessage<URL> {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url !== undefined && url.hostname !== "" && ["http:", "https:", "socks5:", "socks5h:"].includes(url.protocol)) return { value: url };
   return { problem: `${settingLabel} is no http://, https:// or socks5://HOST:PORT` };
 }
 
 /** The host without the brackets of an IPv6 address. */
-export function getBareHost({ hostname }: URL): string {
+export function getHostWithoutBrackets({ hostname }: URL): string {
   return hostname.replace(/^\[|\]$/g, "");
 }
 
@@ -72,7 +75,7 @@ function isInNoProxyList(server: URL, noProxyList: string): boolean {
  */
 function matchesNoProxy(noProxyEntry: string, server: URL): boolean {
   if (noProxyEntry === "*") return true;
-  const host = getBareHost(server);
+  const host = getHostWithoutBrackets(server);
   const [networkAddress = "", prefixLength] = noProxyEntry.split("/");
   if (prefixLength !== undefined)
     return isIP(host) === isIP(networkAddress) && isIP(host) !== 0 && isInCidrRange(host, networkAddress, Number(prefixLength));

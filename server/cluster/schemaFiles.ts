@@ -23,7 +23,7 @@ export interface SchemaDiskCacheOptions {
   /** The limit on the total size of the cache files. Defaults to 64 MiB, enough for dozens of clusters. */
   readonly maxBytes?: number;
   /** How long an unused file is kept, in ms; default 30 days. */
-  readonly keepMs?: number;
+  readonly maxUnusedAgeMs?: number;
   readonly log?: Log | undefined;
 }
 
@@ -34,7 +34,7 @@ const cacheFileSuffix = ".schema1.json";
 export function createSchemaDiskCache({
   folder,
   maxBytes = 64 * 1024 * 1024,
-  keepMs = 30 * dayMs,
+  maxUnusedAgeMs = 30 * dayMs,
   log,
 }: SchemaDiskCacheOptions): SchemaDiskCache {
   const getCachePath = (key: string): string => path.join(folder, `${computeSha256(key)}${cacheFileSuffix}`);
@@ -68,7 +68,7 @@ export function createSchemaDiskCache({
     async write(key, document) {
       try {
         await writeAtomically(getCachePath(key), document);
-        pendingEviction ??= evictFiles(folder, maxBytes, keepMs).finally(() => {
+        pendingEviction ??= evictFiles(folder, maxBytes, maxUnusedAgeMs).finally(() => {
           pendingEviction = undefined;
         });
         await pendingEviction;

@@ -12,7 +12,7 @@ export interface SingleFlightCache<T> {
   evict(value: T): void;
   /** Evicts all values. Requests in flight still resolve for their current callers, but for no new ones. */
   evictAll(): void;
-  clear(): void;
+  clearAndAbort(): void;
 }
 
 interface InFlightRequest<T> {
@@ -82,7 +82,7 @@ export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEn
       cache.clear();
       inFlightByKey.clear();
     },
-    clear() {
+    clearAndAbort() {
       cache.clear();
       for (const inFlightRequest of inFlightByKey.values()) inFlightRequest.controller.abort();
       inFlightByKey.clear();

@@ -5,7 +5,7 @@
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { computeBackoffMs } from "../common/backoff.ts";
-import type { Connection } from "./connection.ts";
+import type { ApiServerConnection } from "./connection.ts";
 import { type ApiAnswer, defaultLimits } from "./model.ts";
 
 export interface WatchStream {
@@ -14,20 +14,20 @@ export interface WatchStream {
   /** Whether to restart from the current state after a disconnect instead of resuming. */
   readonly restartsOnDisconnect: boolean;
   /** Returns the resourceVersion to start from, initially and after expiry. "now" starts from the current state; undefined gives up. */
-  getStartVersion(): Promise<string | undefined>;
+  getStartResourceVersion(): Promise<string | undefined>;
   /** Whether an event line should be parsed. Bookmarks always are. */
   shouldParse(line: string): boolean;
   onObject(name: string, object: Value, isDeleted: boolean): void;
   /** Called on every watch event, including bookmarks. It means that the objects delivered so far are current. */
-  onAlive(): void;
+  onAnyEvent(): void;
   /** Called when the watch is interrupted. `isPermanent`: it won't be retried. */
-  onLost(isPermanent: boolean): void;
+  onInterrupted(isPermanent: boolean): void;
 }
 
 /** A watch that ends sooner than this counts as failed, even if it closed normally. */
-const minHealthyMs = 1_000;
+const minHealthyWatchMs = 1_000;
 /** A watch that lasts this long resets the failure count. A flooding server is cut off sooner, so its backoff keeps growing. */
-const resetFailuresMs = 10_000;
+const resetFailuresAfterMs = 10_000;
 /**
  * The event budget per ten-second window. A skipped event costs 1 and a parsed one costs `parsedEventCost`. Even a busy collection stays
  * below it.
@@ -36,17 +36,17 @@ const eventBudget = 5_000;
 const parsedEventCost = 10;
 const budgetWindowMs = 10_000;
 /** How often a refused watch that worked before is retried. An API server that is starting up briefly denies what it allowed before. */
-const maxRefusals = 5;
+const maxRefusedWatchRetries = 5;
 
 /** Runs until `signal` aborts or the watch fails permanently. */
-export async function keepWatching(connection: Connection, stream: WatchStream, signal: AbortSignal): Promise<void> {
+export async function keepWatching(connection: ApiServerConnection, stream: WatchStream, signal: AbortSignal): Promise<void> {
   let resourceVersion: string | undefined;
   let hasReceivedEvent = false;
   let failureCount = 0;
   let refusalCount = 0;
   while (!signal.aborted) {
-    resourceVersion ??= await stream.getStartVersion();
-    if (resourceVersion === undefined) return stream.onLost(true);
+    resourceVersion ??= await stream.getStartResourceVersion();
+    if (resourceVersion === undefined) return stream.onInterrupted(true);
     const attemptController = new AbortController();
     const stopSignal = AbortSignal.any([signal, attemptController.signal]);
     let needsRestart = false;
@@ -54,7 +54,7 @@ export async function keepWatching(connection: Connection, stream: WatchStream, 
     let spentBudget = 0;
     let windowStart = startedAt;
     const path = `${stream.path}&allowWatchBookmarks=true${resourceVersion === "now" ? "" : `&resourceVersion=${encodeURIComponent(resourceVersion)}`}`;
-    const response = await connection.stream(
+    const response = await connection.streamWatch(
       path,
       (line) => {
         if (stopSignal.aborted) return;
@@ -76,12 +76,13 @@ export async function keepWatching(connection: Connection, stream: WatchStream, 
     );
     if (signal.aborted) return;
     if (needsRestart || ("status" in response && response.status === 410)) resourceVersion = undefined;
-    else if (isRefusal(response) && ++refusalCount > (hasReceivedEvent ? maxRefusals : 0)) return stream.onLost(true);
+    else if (isWatchRefused(response) && ++refusalCount > (hasReceivedEvent ? maxRefusedWatchRetries : 0))
+      return stream.onInterrupted(true);
     // The server ends every watch after some minutes; that is no failure.
-    const endedNormally = response.state === "ok" && !needsRestart && performance.now() - startedAt > minHealthyMs;
-    if (performance.now() - startedAt > resetFailuresMs) failureCount = 0;
+    const endedNormally = response.state === "ok" && !needsRestart && performance.now() - startedAt > minHealthyWatchMs;
+    if (performance.now() - startedAt > resetFailuresAfterMs) failureCount = 0;
     if (endedNormally) continue;
-    stream.onLost(false);
+    stream.onInterrupted(false);
     if (stream.restartsOnDisconnect) resourceVersion = undefined;
     // Wait out the connection's backoff, during which a retry would fail immediately.
     const backoffMs = "retryAfterMs" in response ? (response.retryAfterMs ?? 0) : 0;
@@ -90,7 +91,7 @@ export async function keepWatching(connection: Connection, stream: WatchStream, 
 }
 
 /** Whether a retry would be pointless or would trigger a sign-in prompt. */
-function isRefusal(response: ApiAnswer): boolean {
+function isWatchRefused(response: ApiAnswer): boolean {
   return (
     response.state === "denied" ||
     response.state === "notFound" ||
@@ -107,7 +108,7 @@ function dispatchWatchEvent(stream: WatchStream, line: string | undefined): stri
   const object = valueAt(value, "object");
   const name = stringAt(object, "metadata", "name");
   if (object !== undefined && name !== undefined && eventType !== "BOOKMARK") stream.onObject(name, object, eventType === "DELETED");
-  stream.onAlive();
+  stream.onAnyEvent();
   return stringAt(object, "metadata", "resourceVersion");
 }
 

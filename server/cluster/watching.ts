@@ -5,7 +5,7 @@
  */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Semaphore } from "../common/semaphore.ts";
-import type { Connection } from "./connection.ts";
+import type { ApiServerConnection } from "./connection.ts";
 import { type LiveObjectReader, minObjectsForList } from "./liveObjects.ts";
 import type { WatchListener } from "./ports.ts";
 import { groupByCollection, type RestLocation, toLiveAnswer } from "./restLocation.ts";
@@ -30,7 +30,7 @@ const firstEventTimeoutMs = 2_000;
 /** How long a collection's other watches wait for the first one to show whether watching is permitted. */
 const permissionProbeMs = 1_000;
 
-export function createWatcher(connection: Connection, liveObjects: LiveObjectReader, watchSlots: Semaphore): Watcher {
+export function createWatcher(connection: ApiServerConnection, liveObjects: LiveObjectReader, watchSlots: Semaphore): Watcher {
   const deniedUntilByCollection = new Map<string, number>();
   let queuedWatches: WatchRequest[] = [];
 
@@ -54,7 +54,7 @@ export function createWatcher(connection: Connection, liveObjects: LiveObjectRea
       const isCollectionWatch =
         watches.length >= minObjectsForList &&
         firstWatch.location.key.kind !== "Secret" &&
-        liveObjects.getListVersion(firstWatch.location.collectionPath) !== undefined;
+        liveObjects.getListResourceVersion(firstWatch.location.collectionPath) !== undefined;
       if (isCollectionWatch) void runWatchStream(watches, firstWatch.location.collectionPath, true);
       else void watchIndividually(watches, firstWatch.location.collectionPath);
     }
@@ -113,7 +113,7 @@ export function createWatcher(connection: Connection, liveObjects: LiveObjectRea
     /** Starts from the last LIST's resourceVersion, listing again if that has expired. */
     async function beginCollectionWatch(): Promise<string | undefined> {
       if (startVersion !== undefined) await rereadObjects(activeWatches);
-      const listVersion = liveObjects.getListVersion(collection);
+      const listVersion = liveObjects.getListResourceVersion(collection);
       if (listVersion === startVersion) return undefined;
       startVersion = listVersion;
       return listVersion;
@@ -124,15 +124,15 @@ export function createWatcher(connection: Connection, liveObjects: LiveObjectRea
     const stream: WatchStream = {
       path: `${collection}?${isCollectionWatch ? "" : fieldSelector}watch=true`,
       restartsOnDisconnect: !isCollectionWatch,
-      getStartVersion: isCollectionWatch ? beginCollectionWatch : beginObjectWatch,
+      getStartResourceVersion: isCollectionWatch ? beginCollectionWatch : beginObjectWatch,
       shouldParse: isCollectionWatch ? (line) => mayMentionWatchedObject(line, activeWatches) : () => true,
       onObject: (name, object, isDeleted) => notifyListeners(activeWatches, name, object, isDeleted),
-      onAlive() {
+      onAnyEvent() {
         eventCount++;
         onResponse();
         for (const { listener } of activeWatches) listener.onFreshnessChange(true);
       },
-      onLost(isPermanent) {
+      onInterrupted(isPermanent) {
         if (isPermanent) deniedUntilByCollection.set(collection, performance.now() + watchDeniedTtlMs);
         eventCount++;
         onResponse();

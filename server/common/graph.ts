@@ -5,7 +5,7 @@
  * A derived value may read inputs and other derived values, but must not set inputs or await. It is cached, so keep it small.
  */
 
-export interface Input<T> {
+export interface GraphInput<T> {
   get(): T;
   /** Setting an equal value invalidates nothing. */
   set(value: T): void;
@@ -33,15 +33,15 @@ export interface InputTable<T> {
 
 export type EqualityCheck<T> = (oldValue: T, newValue: T) => boolean;
 
-export interface Graph {
+export interface IncrementalGraph {
   /**
    * Creates an input. Set `isVolatile` if it changes on every keystroke: values that depend on no volatile input skip revalidation during
    * typing.
    */
-  input<T>(initialValue: T, isSame?: EqualityCheck<T>, isVolatile?: boolean): Input<T>;
-  external(): ExternalInput;
+  input<T>(initialValue: T, isSame?: EqualityCheck<T>, isVolatile?: boolean): GraphInput<T>;
+  createExternalInput(): ExternalInput;
   /** Creates a table of inputs. Looking up a missing key allocates nothing, since every keystroke may look up a different name. */
-  table<T>(isSame?: EqualityCheck<T>): InputTable<T>;
+  createInputTable<T>(isSame?: EqualityCheck<T>): InputTable<T>;
   /** Creates a lazily computed, cached value. `compute` receives the previous value. */
   derived<T>(compute: (previousValue: T | undefined) => T, isSame?: EqualityCheck<T>): Derived<T>;
   /** Calls the listener whenever an input changes. It should schedule work, not do it. Returns an unsubscribe function. */
@@ -53,7 +53,7 @@ interface Dependency {
   /** Whether the node depends on an input that changes on every keystroke. */
   isVolatile: boolean;
   /** The revision in which the value last changed. */
-  changedAt: number;
+  changedAtRevision: number;
   /** Brings the value up to date. A no-op for inputs. */
   refresh(): void;
 }
@@ -62,7 +62,7 @@ interface Dependency {
 const neverComputed = 0;
 const beingComputed = -1;
 
-export function createGraph(): Graph {
+export function createGraph(): IncrementalGraph {
   /** The dependencies collected so far by the running computation. */
   let currentDependencies: Dependency[] | undefined;
   let revision = 1;
@@ -71,8 +71,8 @@ export function createGraph(): Graph {
   const listeners = new Set<() => void>();
 
   /** A settable input node. It is a class so that the many instances share their methods. */
-  class InputCell<T> implements Input<T>, Dependency {
-    changedAt = revision;
+  class InputCell<T> implements GraphInput<T>, Dependency {
+    changedAtRevision = revision;
     readonly isVolatile: boolean;
     private value: T;
     private readonly isSame: EqualityCheck<T>;
@@ -92,7 +92,7 @@ export function createGraph(): Graph {
       if (currentDependencies !== undefined) throw new Error("a derived value sets nothing");
       if (this.isSame(this.value, value)) return;
       this.value = value;
-      this.changedAt = ++revision;
+      this.changedAtRevision = ++revision;
       if (!this.isVolatile) stableRevision = revision;
       for (const listener of listeners) listener();
     }
@@ -100,7 +100,7 @@ export function createGraph(): Graph {
     refresh(): void {}
   }
 
-  const input = <T>(initialValue: T, isSame: EqualityCheck<T> = Object.is, isVolatile = false): Input<T> =>
+  const input = <T>(initialValue: T, isSame: EqualityCheck<T> = Object.is, isVolatile = false): GraphInput<T> =>
     new InputCell(initialValue, isSame, isVolatile);
 
   function createExternalInput(): ExternalInput {
@@ -109,7 +109,7 @@ export function createGraph(): Graph {
   }
 
   function createInputTable<T>(isSame: EqualityCheck<T> = Object.is): InputTable<T> {
-    const inputsByKey = new Map<string, Input<T | undefined>>();
+    const inputsByKey = new Map<string, GraphInput<T | undefined>>();
     const keyAddedInput = createExternalInput();
     const removeEntry = (key: string): void => {
       const cell = inputsByKey.get(key);
@@ -137,9 +137,9 @@ export function createGraph(): Graph {
   }
 
   class DerivedValue<T> implements Derived<T>, Dependency {
-    changedAt = neverComputed;
+    changedAtRevision = neverComputed;
     isVolatile = false;
-    private checkedAt = neverComputed;
+    private checkedAtRevision = neverComputed;
     private value: T | undefined;
     private dependencies: readonly Dependency[] = [];
     private readonly compute: (previousValue: T | undefined) => T;
@@ -157,21 +157,21 @@ export function createGraph(): Graph {
     }
 
     isFresh(): boolean {
-      return this.checkedAt === revision || (!this.isVolatile && this.checkedAt >= stableRevision);
+      return this.checkedAtRevision === revision || (!this.isVolatile && this.checkedAtRevision >= stableRevision);
     }
 
     refresh(): void {
       if (this.isFresh()) return;
-      if (this.checkedAt === beingComputed) throw new Error("a derived value rests on itself");
-      if (this.changedAt === neverComputed || this.isOutdated()) this.recompute();
-      else this.checkedAt = revision;
+      if (this.checkedAtRevision === beingComputed) throw new Error("a derived value rests on itself");
+      if (this.changedAtRevision === neverComputed || this.isOutdated()) this.recompute();
+      else this.checkedAtRevision = revision;
     }
 
     /** Checks dependencies in read order, since an earlier one may decide whether a later one is read at all. */
     private isOutdated(): boolean {
       for (const dependency of this.dependencies) {
         dependency.refresh();
-        if (dependency.changedAt > this.checkedAt) return true;
+        if (dependency.changedAtRevision > this.checkedAtRevision) return true;
         // The dependency may have become volatile even though its value did not change.
         this.isVolatile ||= dependency.isVolatile;
       }
@@ -179,30 +179,30 @@ export function createGraph(): Graph {
     }
 
     private recompute(): void {
-      const [outerDependencies, previousCheckedAt] = [currentDependencies, this.checkedAt];
+      const [outerDependencies, previousCheckedAt] = [currentDependencies, this.checkedAtRevision];
       const dependencies: Dependency[] = [];
       currentDependencies = dependencies;
-      this.checkedAt = beingComputed;
+      this.checkedAtRevision = beingComputed;
       try {
         const newValue = this.compute(this.value);
-        if (this.changedAt === neverComputed || !this.isSame(this.value as T, newValue)) {
+        if (this.changedAtRevision === neverComputed || !this.isSame(this.value as T, newValue)) {
           this.value = newValue;
-          this.changedAt = revision;
+          this.changedAtRevision = revision;
         }
         this.dependencies = [...new Set(dependencies)];
         this.isVolatile = this.dependencies.some(({ isVolatile }) => isVolatile);
-        this.checkedAt = revision;
+        this.checkedAtRevision = revision;
       } finally {
         currentDependencies = outerDependencies;
-        if (this.checkedAt === beingComputed) this.checkedAt = previousCheckedAt;
+        if (this.checkedAtRevision === beingComputed) this.checkedAtRevision = previousCheckedAt;
       }
     }
   }
 
   return {
     input,
-    external: createExternalInput,
-    table: createInputTable,
+    createExternalInput,
+    createInputTable,
     derived: (compute, isSame = Object.is) => new DerivedValue(compute, isSame),
     onChange(listener) {
       listeners.add(listener);

@@ -6,7 +6,7 @@ export function getOrCompute<K, V>(map: Map<K, V>, key: K, compute: () => V): V 
 }
 
 /** Like `groupBy`, but an item may have several keys. */
-export function indexBy<T>(items: Iterable<T>, getKeys: (item: T) => readonly string[]): ReadonlyMap<string, readonly T[]> {
+export function groupByEachKey<T>(items: Iterable<T>, getKeys: (item: T) => readonly string[]): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) for (const key of new Set(getKeys(item))) getOrCompute(groups, key, (): T[] => []).push(item);
   return groups;

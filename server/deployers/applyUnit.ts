@@ -3,7 +3,7 @@
  * discovering a unit does not render it.
  */
 import type { Range } from "../../shared/manifest/model.ts";
-import type { Declaration } from "../files/declarations.ts";
+import type { ApplyDeclaration } from "../files/declarations.ts";
 import { getDisplayName, toSlashes } from "../files/findFiles.ts";
 import type { GitOpsObject } from "../files/gitOps.ts";
 import type { Release } from "../render/helm/release.ts";
@@ -20,7 +20,7 @@ export interface ApplyUnit {
   /** The Flux or Argo CD object that applies the unit. Once the unit is rendered, this is that object as built, not as written. */
   readonly deployer?: GitOpsObject;
   /** Set if a deployer renders the unit. `source` then holds only what the repository index knows about it. */
-  readonly declaration?: Declaration;
+  readonly declaration?: ApplyDeclaration;
   /** The unit whose build generates or patches the object that declares this unit. */
   readonly parent?: ApplyUnit;
   /**
@@ -63,7 +63,7 @@ export function createFilesUnit(files: readonly string[], name: string): ApplyUn
   return { id: `files:${name}`, name, tool: "kubectl", source: { kind: "files", files }, declaredAt };
 }
 
-export function relativeName(file: string, repositoryRoots: readonly string[]): string {
+export function getRepositoryRelativeName(file: string, repositoryRoots: readonly string[]): string {
   return toSlashes(getDisplayName(file, repositoryRoots)) || ".";
 }
 

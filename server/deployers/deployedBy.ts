@@ -4,16 +4,16 @@
  */
 
 import { listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { getCurrentObject, type LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject, type LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { isSameJson } from "../common/graph.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
-import { type DeployerConfig, isSameTracker, type Tracker } from "./deployer.ts";
+import { type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
 import { findDeployer } from "./registry.ts";
 
 interface LiveObjectLookup {
-  answer(target: ClusterTarget, key: ObjectKey): LiveAnswer;
+  answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult;
 }
 
 /** Finds the only controller that matches the live object's tracking labels. An untracked or new object matches all of them. */
@@ -22,18 +22,18 @@ export function findTrackingController(controllers: readonly DeployerObject[], l
   const candidates =
     trackingControllers.length > 0
       ? trackingControllers
-      : controllers.filter((controller) => liveObject === undefined || findTracker(controller, liveObject) === undefined);
+      : controllers.filter((controller) => liveObject === undefined || findTrackingOwner(controller, liveObject) === undefined);
   return candidates.length === 1 ? candidates[0] : undefined;
 }
 
 /** Whether a live object carries the tracking label or annotation of this controller object. */
 export function isTrackedBy(controller: DeployerObject, liveObject: Value, settings?: Value): boolean {
-  const tracker = findTracker(controller, liveObject, settings);
-  return tracker !== undefined && isSameTracker(tracker, controller);
+  const tracker = findTrackingOwner(controller, liveObject, settings);
+  return tracker !== undefined && isSameTrackingOwner(tracker, controller);
 }
 
-function findTracker(controller: DeployerObject, liveObject: Value, settings?: Value): Tracker | undefined {
-  return findDeployer({ controller })?.findTracker(liveObject, { controller, settings });
+function findTrackingOwner(controller: DeployerObject, liveObject: Value, settings?: Value): TrackingOwner | undefined {
+  return findDeployer({ controller })?.findTrackingOwner(liveObject, { controller, settings });
 }
 
 /** Builds the deployer configuration of a unit from its controller object and the live cluster state. */
@@ -50,18 +50,18 @@ export function readDeployerConfig(
   // A chart that a controller or kubectl applies is not a release of the helm command.
   if (controller === undefined)
     return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chartRelease?.upgradeFlags } : {};
-  const settingsKey = getSettingsKey(controller);
+  const settingsKey = getSettingsObjectKey(controller);
   return {
     controller,
     release,
     isSuspended: [controller.value, readLiveController(liveObjects, target, controller)].some(
       (object) => valueAt(object, "spec", "suspend") === true,
     ),
-    settings: settingsKey && getCurrentObject(liveObjects.answer(target, settingsKey)),
+    settings: settingsKey && getUpToDateLiveObject(liveObjects.answer(target, settingsKey)),
   };
 }
 
-export function isSameConfig(a: DeployerConfig, b: DeployerConfig): boolean {
+export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): boolean {
   const isSameRelease =
     a.release?.name === b.release?.name &&
     a.release?.namespace === b.release?.namespace &&
@@ -76,19 +76,19 @@ export function getControllerKey({ value, name, namespace }: DeployerObject): Ob
   return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
 }
 
-export function getSettingsKey(controller: DeployerObject): ObjectKey | undefined {
-  return findDeployer({ controller })?.settingsKey?.(controller);
+export function getSettingsObjectKey(controller: DeployerObject): ObjectKey | undefined {
+  return findDeployer({ controller })?.getSettingsObjectKey?.(controller);
 }
 
 /** Reads the controller object from the cluster; undefined if it is missing or applies another folder there. */
 export function readLiveController(liveObjects: LiveObjectLookup, target: ClusterTarget, controller: DeployerObject): Value | undefined {
   const key = getControllerKey(controller);
-  const liveController = key && getCurrentObject(liveObjects.answer(target, key));
+  const liveController = key && getUpToDateLiveObject(liveObjects.answer(target, key));
   return liveController !== undefined && joinSourcePaths(liveController) === joinSourcePaths(controller.value) ? liveController : undefined;
 }
 
 /** Whether the live controller object matches the folders of another object with the same name, rather than this one's. */
-export function belongsToOtherCluster({ value, sameName }: DeployerObject, answer: LiveAnswer | undefined): boolean {
+export function belongsToOtherCluster({ value, sameName }: DeployerObject, answer: LiveLookupResult | undefined): boolean {
   if (answer === undefined || !("live" in answer)) return false;
   const liveSourcePaths = joinSourcePaths(answer.live.object);
   return (

@@ -17,44 +17,44 @@ export interface Deployer {
   /** The field manager name that this deployer applies with. */
   readonly manager: string;
   /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
-  isApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
+  matchesApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
   /** Chooses the apply method. `inferredMethod` is the one that this tool used before, for this object or its neighbours. */
-  chooseMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod;
+  chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod;
   /** Whether the user's options make the deployer force conflicts. Only for deployers that don't always force. */
   isForced?(request: ApplyRequest): boolean;
   /** Returns why the deployer skips the object; undefined if it applies the object. */
-  findExemption?(request: ApplyRequest): string | undefined;
+  findSkipReason?(request: ApplyRequest): string | undefined;
   policy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy;
-  prunePolicy(config: DeployerConfig, liveObject: Value): PrunePolicy;
+  getPrunePolicy(config: DeployerConfig, liveObject: Value): PrunePolicy;
   /** Returns the Application, Kustomization or release that last applied a live object, according to its tracking labels or annotations. */
-  findTracker(liveObject: Value, config: DeployerConfig): Tracker | undefined;
+  findTrackingOwner(liveObject: Value, config: DeployerConfig): TrackingOwner | undefined;
   /** Lists the objects that the deployer last applied, from the status of its live controller object. */
   inventory?(liveController: Value): readonly ObjectKey[];
   /** Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this tool's objects. */
-  findCascade?(owner: Value): CascadingDeletion | undefined;
+  findCascadingDeletion?(owner: Value): CascadingDeletion | undefined;
   /** Returns the key of the object that holds the tool's cluster-wide settings, such as argocd-cm. */
-  settingsKey?(controller: ControllerObject): ObjectKey | undefined;
+  getSettingsObjectKey?(controller: ControllerObject): ObjectKey | undefined;
   /** Returns the key path at which a controller object takes Helm values; undefined if it has no single such place. */
-  findValuesKeys?(controller: Value): KeyPath | undefined;
+  findHelmValuesKeyPath?(controller: Value): KeyPath | undefined;
   /** Returns the namespace of the Helm release Secret that a live object's labels imply, for when the controller object is unknown. */
-  findStorageNamespace?(liveObject: Value): string | undefined;
+  findHelmStorageNamespace?(liveObject: Value): string | undefined;
   /** Whether a manifest opts out of this tool's `${…}` substitution. */
-  optsOutOfVariables?(manifest: Value): boolean;
-  readonly migration: MigrationAdvice;
+  disablesSubstitution?(manifest: Value): boolean;
+  readonly migrationAdvice: MigrationAdvice;
 }
 
 /** What a user must know to move the tool's objects to server-side apply, and back. */
 export interface MigrationAdvice {
   /** How the tool migrates its objects by itself; absent if the user runs a command. */
-  readonly automatic?: string;
+  readonly automaticMigrationNote?: string;
   /** The step that returns the tool to client-side apply, in addition to the undo script. */
-  readonly rollback: string;
+  readonly rollbackStep: string;
 }
 
 export interface CascadingDeletion {
   readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "keepsManualAnnotation">;
   /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
-  readonly keys: readonly ObjectKey[] | undefined;
+  readonly managedObjectKeys: readonly ObjectKey[] | undefined;
   /** Set if the objects are deleted even when another apply unit has taken them over. */
   readonly ignoresTracking?: true;
   deletesObject(liveObject: Value): boolean;
@@ -68,20 +68,20 @@ export interface DeployerConfig {
   readonly controller?: ControllerObject | undefined;
   /** True if the controller object is suspended, in its file or in the cluster. */
   readonly isSuspended?: boolean;
-  /** The deployer's live settings object (see `Deployer.settingsKey`), if it could be read. */
+  /** The deployer's live settings object (see `Deployer.getSettingsObjectKey`), if it could be read. */
   readonly settings?: Value | undefined;
   /** The Helm release, if the unit is a chart. */
-  readonly release?: Tracker | undefined;
-  readonly lastRelease?: LastRelease | undefined;
+  readonly release?: TrackingOwner | undefined;
+  readonly lastRelease?: LastHelmRelease | undefined;
   readonly upgradeFlags?: UpgradeFlags | undefined;
 }
 
 /** The release revision that Helm last deployed. */
-export interface LastRelease {
+export interface LastHelmRelease {
   /** The release's apply method. Undefined if the user supplied the manifest, which names neither the method nor the release. */
   readonly method: "server-side" | "helm3" | undefined;
-  readonly keys: readonly ObjectKey[];
-  find(key: ObjectKey): Value | undefined;
+  readonly objectKeys: readonly ObjectKey[];
+  findManifest(key: ObjectKey): Value | undefined;
 }
 
 /** The inputs for applying one object: its manifest, its live state and the deployer's configuration. */
@@ -90,7 +90,7 @@ export interface ApplyRequest extends DeployerConfig {
   readonly live: LiveObject | undefined;
 }
 
-export interface Tracker {
+export interface TrackingOwner {
   readonly name: string;
   /** The namespace of the tracking unit; undefined if the tool does not record it. */
   readonly namespace: string | undefined;
@@ -112,7 +112,7 @@ export function isOwnedBy(object: Value | undefined, owner: Value): boolean {
   );
 }
 
-export function isSameTracker(a: Tracker, b: Tracker): boolean {
+export function isSameTrackingOwner(a: TrackingOwner, b: TrackingOwner): boolean {
   return a.name === b.name && (a.namespace === undefined || b.namespace === undefined || a.namespace === b.namespace);
 }
 

@@ -1,24 +1,24 @@
 /** The interfaces through which a deployer finds its apply units and passes them to the renderers. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
-import type { ListedResource } from "../cluster/ports.ts";
-import type { Declaration, DeclarationReader, Repository } from "../files/declarations.ts";
+import type { ListableCustomResource } from "../cluster/ports.ts";
+import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "../files/declarations.ts";
 import type { Release } from "../render/helm/release.ts";
-import type { BuildOverrides } from "../render/kustomize/layerModel.ts";
+import type { DeployerBuildOptions } from "../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
 import type { RemoteSource } from "../sources/model.ts";
 import type { ApplyUnit, ReleaseRequest } from "./applyUnit.ts";
 
-export interface UnitDiscovery extends DeclarationReader {
+export interface UnitDiscovery extends ApplyDeclarationReader {
   /** Whether `render` takes this declaration. */
-  accepts(declaration: Declaration): boolean;
-  /** Renders a declared unit. `object` is the declaring object after its own build. Throws `Refused` if it cannot be rendered. */
-  render(declaration: Declaration, object: LocatedValue, workspace: UnitWorkspace): Promise<DeployedRendering>;
+  canRender(declaration: ApplyDeclaration): boolean;
+  /** Renders a declared unit. `object` is the declaring object after its own build. Throws `RenderError` if it cannot be rendered. */
+  render(declaration: ApplyDeclaration, object: LocatedValue, workspace: UnitWorkspace): Promise<RenderingWithRelease>;
   /** Set if the deployer has objects that generate other objects, such as Argo CD's ApplicationSets. */
   readonly generator?: ObjectGenerator;
   /** The resource to list, for a deployer whose objects may exist only in the cluster and not in the repository. */
-  readonly live?: ListedResource & {
+  readonly live?: ListableCustomResource & {
     /** Whether a live object certainly deploys from this repository, to its own cluster. */
     deploysFromRepository(object: Value, repository: Repository): boolean;
   };
@@ -28,23 +28,23 @@ export interface ObjectGenerator {
   readonly tool: ApplyUnit["tool"];
   /** The next step for a user who needs to know what is generated, where that cannot be predicted. */
   readonly previewAdvice: string;
-  accepts(object: Value): boolean;
+  isGenerator(object: Value): boolean;
   /** Returns those of the generator's live owned objects that it no longer generates. */
-  findUngenerated(generator: Value, ownedObjects: readonly Value[], repository: Repository): Promise<UngeneratedObjects>;
-  prunePolicy(generator: Value): PrunePolicy;
+  findNoLongerGenerated(generator: Value, ownedObjects: readonly Value[], repository: Repository): Promise<NoLongerGeneratedObjects>;
+  getPrunePolicy(generator: Value): PrunePolicy;
 }
 
-export interface UngeneratedObjects {
-  readonly certain: readonly Value[];
+export interface NoLongerGeneratedObjects {
+  readonly certainlyDropped: readonly Value[];
   readonly possible: readonly Value[];
 }
 
-export interface DeployedRendering {
+export interface RenderingWithRelease {
   readonly rendering: Rendering;
   readonly release?: Release;
 }
 
-/** What a deployer may read and run for one unit. Every file that is read becomes an input of the unit. The methods throw `Refused`. */
+/** What a deployer may read and run for one unit. Every file that is read becomes an input of the unit. The methods throw `RenderError`. */
 export interface UnitWorkspace {
   readonly repository: Repository;
   /** Unsaved texts by absolute path. */
@@ -60,8 +60,12 @@ export interface UnitWorkspace {
   /** The path of a remote source in the cache. */
   resolveRemote(source: RemoteSource, declaringField: LocatedValue): Promise<string>;
   /** Runs a kustomize build. `generatedFiles` are files that exist only for this build. */
-  buildKustomization(source: SourceFolder, overrides: BuildOverrides, generatedFiles?: ReadonlyMap<string, string>): Promise<Rendering>;
-  renderChart(release: ReleaseRequest): Promise<Required<DeployedRendering>>;
+  buildKustomization(
+    source: SourceFolder,
+    overrides: DeployerBuildOptions,
+    generatedFiles?: ReadonlyMap<string, string>,
+  ): Promise<Rendering>;
+  renderChart(release: ReleaseRequest): Promise<Required<RenderingWithRelease>>;
 }
 
 /** A folder of this repository or of a fetched one. */

@@ -2,7 +2,7 @@
 import type { FieldSelector, SelectorStep } from "../../shared/ownership/applyPolicy.ts";
 
 /** Each selector may walk the whole object, so their number and length are bounded. */
-export const maxSelectors = 200;
+export const maxFieldSelectors = 200;
 const maxSelectorLength = 1_000;
 
 export function parseJsonPointer(pointer: string): FieldSelector | undefined {
@@ -22,7 +22,7 @@ export function parseJqPath(expression: string): FieldSelector | undefined {
     const [match, name, quotedKey, bracketedKey, index, wildcard, condition] = jqStepPattern.exec(remainingText) ?? [];
     const step =
       condition !== undefined
-        ? parseCondition(condition)
+        ? parseJqSelectCondition(condition)
         : wildcard !== undefined
           ? wildcardStep
           : (name ?? quotedKey ?? bracketedKey ?? index);
@@ -37,7 +37,7 @@ const wildcardStep: SelectorStep = { each: true };
 const jqStepPattern = /^(?:\.([A-Za-z_]\w*)|\."([^"\\]*)"|\.?\["([^"\\]*)"\]|\.?\[(\d+)\]|\.?(\[\])|select ?\(([^()]*)\))/;
 
 /** Parses `.name == "a" or .name == "b"`, or a single `.name != "a"`. */
-function parseCondition(condition: string): SelectorStep | undefined {
+function parseJqSelectCondition(condition: string): SelectorStep | undefined {
   const comparisons = condition.split(" or ").map((text) => /^([^\s=!]+)\s*([=!]=)\s*"([^"\\]*)"$/.exec(text.trim()));
   const [, field = "", operator] = comparisons[0] ?? [];
   const fieldPath = parseJqPath(field);

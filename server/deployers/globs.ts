@@ -1,18 +1,18 @@
 /** Translates the glob syntaxes of Flux and Argo CD to our own glob matcher, which runs in bounded time. */
-import { checkGlob, type Glob, parseGlob } from "../../shared/manifest/glob.ts";
+import { findGlobLimitError, type Glob, parseGlob } from "../../shared/manifest/glob.ts";
 
 /** Parses a glob with character classes in which `*` does not match slashes. Undefined if it uses unsupported syntax. */
 export function parsePathGlob(pattern: string): Glob | undefined {
-  if (checkGlob(pattern) !== undefined) return undefined;
+  if (findGlobLimitError(pattern) !== undefined) return undefined;
   const expandedPattern = pattern.replace(
     /\[([\w.-]+)\]/g,
     (_, classMembers: string) => `{${[...classMembers.replace(/(.)-(.)/g, expandCharacterRange)].join(",")}}`,
   );
-  return /[[\\]/.test(expandedPattern) || checkGlob(expandedPattern) !== undefined ? undefined : parseGlob(expandedPattern);
+  return /[[\\]/.test(expandedPattern) || findGlobLimitError(expandedPattern) !== undefined ? undefined : parseGlob(expandedPattern);
 }
 
 /** Like `parsePathGlob`, but `*` also matches slashes. */
-export function parseFlatGlob(pattern: string): Glob | undefined {
+export function parseSlashMatchingGlob(pattern: string): Glob | undefined {
   const glob = parsePathGlob(pattern.replaceAll("/", "\0"));
   return glob && { test: (name) => glob.test(name.replaceAll("/", "\0")) };
 }

@@ -1,19 +1,19 @@
-import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
+import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 
-export interface RenderedKey extends ObjectKey {
+export interface RenderedObjectKey extends ObjectKey {
   /** The file in which the object begins. */
   readonly file: string | undefined;
 }
 
-export interface MissingObject {
+export interface NoLongerRenderedObject {
   readonly key: ObjectKey;
   /** The newly rendered object that appears to replace the missing one. */
-  readonly successor: RenderedKey | undefined;
+  readonly successor: RenderedObjectKey | undefined;
 }
 
 export interface InventoryDiff {
-  readonly missing: readonly MissingObject[];
+  readonly missing: readonly NoLongerRenderedObject[];
   /** Set if the list of missing objects may be incomplete, with the reason. */
   readonly incompleteReason?: string;
 }
@@ -23,11 +23,11 @@ const maxMissingObjects = 5_000;
 
 export function diffInventory(
   appliedKeys: readonly ObjectKey[],
-  renderedKeys: readonly RenderedKey[],
+  renderedKeys: readonly RenderedObjectKey[],
   sourceKind: "chart" | "folder",
 ): InventoryDiff {
-  const getId = sourceKind === "chart" ? getIdentity : getIdentityWithoutHash;
-  const [appliedIndex, renderedIndex] = [indexKeys(appliedKeys, getId), indexKeys(renderedKeys, getId)];
+  const getId = sourceKind === "chart" ? getGroupKindAndName : getIdentityWithoutHash;
+  const [appliedIndex, renderedIndex] = [indexObjectKeys(appliedKeys, getId), indexObjectKeys(renderedKeys, getId)];
   const addedKeys = renderedKeys.filter((candidate) => !appliedIndex.has(candidate));
   if (
     sourceKind === "folder" &&
@@ -35,7 +35,7 @@ export function diffInventory(
     addedKeys.some((candidate) => !appliedIndex.kinds.has(getGroupKind(candidate)))
   )
     return { missing: [], incompleteReason: "it applied none of these objects, so its folder may be in another repository" };
-  const placeholderNamedKinds = new Set(renderedKeys.filter(({ name }) => isPlaceholderName(name)).map(getGroupKind));
+  const placeholderNamedKinds = new Set(renderedKeys.filter(({ name }) => nameContainsPlaceholder(name)).map(getGroupKind));
   const unmatchedKeys = appliedKeys.filter((key) => !renderedIndex.has(key));
   const missingKeys = unmatchedKeys.filter((key) => !placeholderNamedKinds.has(getGroupKind(key)));
   const missingObjects = missingKeys.slice(0, maxMissingObjects).map((key) => {
@@ -56,11 +56,11 @@ export function diffInventory(
 }
 
 /** Indexes object keys. A missing namespace matches any, because kustomize also sets one on cluster-scoped custom kinds. */
-export function indexKeys(
+export function indexObjectKeys(
   keys: readonly ObjectKey[],
-  getId: (key: ObjectKey) => string = getIdentity,
+  getId: (key: ObjectKey) => string = getGroupKindAndName,
 ): { readonly kinds: ReadonlySet<string>; has(key: ObjectKey): boolean } {
-  const getNamespace = ({ namespace = "" }: ObjectKey): string => (isPlaceholderName(namespace) ? "" : namespace);
+  const getNamespace = ({ namespace = "" }: ObjectKey): string => (nameContainsPlaceholder(namespace) ? "" : namespace);
   const namespacesById = new Map<string, Set<string>>();
   for (const key of keys) namespacesById.set(getId(key), (namespacesById.get(getId(key)) ?? new Set<string>()).add(getNamespace(key)));
   return {
@@ -89,6 +89,6 @@ function getIdentityWithoutHash(key: ObjectKey): string {
   return `${getGroupKind(key)} ${isGenerated ? key.name.replace(/-[24-9bcdfghkmt]{10}$/, "-") : key.name}`;
 }
 
-function getIdentity(key: ObjectKey): string {
+function getGroupKindAndName(key: ObjectKey): string {
   return `${getGroupKind(key)} ${key.name}`;
 }

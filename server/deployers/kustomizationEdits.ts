@@ -4,34 +4,36 @@ import { valueAt } from "../../shared/fieldpath/value.ts";
 import { isWithin } from "../files/findFiles.ts";
 import { pathExists } from "../files/repository.ts";
 import type { KustomizationFields } from "../render/kustomize/layerModel.ts";
-import { assembleList, assembleMap, getFields, type LocatedValue } from "../render/locatedValues.ts";
+import { assembleLocatedList, assembleLocatedMap, getFields, type LocatedValue } from "../render/locatedValues.ts";
 import type { SourceFolder } from "./discovery.ts";
 import { hasNonZeroValue, itemsAt } from "./locatedFields.ts";
 
-type FieldReplacements = readonly (readonly [string, LocatedValue])[];
+type KustomizationFieldUpdates = readonly (readonly [string, LocatedValue])[];
 
-export function setField(name: string, newValue: LocatedValue | undefined): FieldReplacements {
+export function setKustomizationField(name: string, newValue: LocatedValue | undefined): KustomizationFieldUpdates {
   return newValue === undefined || !hasNonZeroValue(newValue.value) ? [] : [[name, newValue]];
 }
 
-export function appendItems(fields: KustomizationFields, name: string, items: readonly LocatedValue[]): FieldReplacements {
+export function appendToListField(fields: KustomizationFields, name: string, items: readonly LocatedValue[]): KustomizationFieldUpdates {
   const [firstItem] = items;
-  return firstItem === undefined ? [] : [[name, assembleList([...itemsAt(fields.get(name)), ...items], fields.get(name) ?? firstItem)]];
+  return firstItem === undefined
+    ? []
+    : [[name, assembleLocatedList([...itemsAt(fields.get(name)), ...items], fields.get(name) ?? firstItem)]];
 }
 
-export function addEntries(fields: KustomizationFields, name: string, entries: LocatedValue | undefined): FieldReplacements {
+export function addToMapField(fields: KustomizationFields, name: string, entries: LocatedValue | undefined): KustomizationFieldUpdates {
   if (entries === undefined) return [];
   const existingMap = fields.get(name) ?? entries;
-  return [[name, assembleMap(new Map([...getFields(existingMap), ...getFields(entries)]), existingMap)]];
+  return [[name, assembleLocatedMap(new Map([...getFields(existingMap), ...getFields(entries)]), existingMap)]];
 }
 
 /** Merges items into the kustomization list `name`, matching existing items by their own `name` field. */
-export function mergeItems(
+export function mergeListFieldByName(
   fields: KustomizationFields,
   name: string,
   items: readonly LocatedValue[],
   mergeItem: (existingItem: LocatedValue, item: LocatedValue) => LocatedValue,
-): FieldReplacements {
+): KustomizationFieldUpdates {
   const mergedItems = [...itemsAt(fields.get(name))];
   const indexByName = new Map(mergedItems.map(({ value }, index) => [valueAt(value, "name"), index]));
   for (const item of items) {
@@ -39,7 +41,7 @@ export function mergeItems(
     const existingItem = mergedItems[index];
     mergedItems[index] = existingItem === undefined ? item : mergeItem(existingItem, item);
   }
-  return items.length === 0 ? [] : appendItems(new Map(), name, mergedItems);
+  return items.length === 0 ? [] : appendToListField(new Map(), name, mergedItems);
 }
 
 /** Merges an image override into an existing `images` entry. A new tag or digest replaces both the old tag and the old digest. */
@@ -47,7 +49,7 @@ export function mergeImage(existingImage: LocatedValue, image: LocatedValue): Lo
   const changedFields = [...getFields(image)].filter(([, { value }]) => hasNonZeroValue(value));
   const isTagOrDigest = ([name]: readonly [string, LocatedValue]): boolean => name === "newTag" || name === "digest";
   const keptFields = [...getFields(existingImage)].filter((field) => !(isTagOrDigest(field) && changedFields.some(isTagOrDigest)));
-  return assembleMap(new Map([...keptFields, ...changedFields]), existingImage);
+  return assembleLocatedMap(new Map([...keptFields, ...changedFields]), existingImage);
 }
 
 /** Lists the kustomize `components` in a deployer's options, leaving out missing folders if `ignoreMissingComponents` is set. */

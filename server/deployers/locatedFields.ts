@@ -1,8 +1,8 @@
 /** Reads and builds located values (YAML values with their source positions), which deployers pass to renderers. */
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import {
-  assembleMap,
-  attachExpandedValues,
+  assembleLocatedMap,
+  attachTemplateLocations,
   extractEmbeddedText,
   getFields,
   type LocatedValue,
@@ -10,7 +10,7 @@ import {
   locateWholeFile,
   parseLocatedDocuments,
 } from "../render/locatedValues.ts";
-import { toRefusal } from "../render/refusals.ts";
+import { toRenderProblem } from "../render/refusals.ts";
 
 export function fieldAt(root: LocatedValue | undefined, ...names: readonly string[]): LocatedValue | undefined {
   return names.reduce((parent, name) => parent && getFields(parent).get(name), root);
@@ -21,8 +21,8 @@ export function itemsAt(root: LocatedValue | undefined, ...names: readonly strin
   return list === undefined ? [] : listItems(list);
 }
 
-/** Parses a file's YAML documents, expanding each List into its items. Throws `Refused` on invalid YAML. */
-export function parseObjects(file: string, text: string): readonly LocatedValue[] {
+/** Parses a file's YAML documents, expanding each List into its items. Throws `RenderError` on invalid YAML. */
+export function parseLocatedObjects(file: string, text: string): readonly LocatedValue[] {
   return parseLocatedDocuments(text, locateWholeFile(file, text)).flatMap((document) =>
     stringAt(document.value, "kind")?.endsWith("List") && fieldAt(document, "items") ? itemsAt(document, "items") : document,
   );
@@ -33,31 +33,31 @@ export function parseFirstYamlValue(text: string): Value | undefined {
   try {
     return parseLocatedDocuments(text, locateWholeFile("", text))[0]?.value ?? null;
   } catch (error) {
-    toRefusal(error);
+    toRenderProblem(error);
     return undefined;
   }
 }
 
-/** Parses the YAML documents embedded in a string value. Throws `Refused` on invalid YAML. */
+/** Parses the YAML documents embedded in a string value. Throws `RenderError` on invalid YAML. */
 export function parseEmbeddedYaml(stringField: LocatedValue): readonly LocatedValue[] {
   const { text, location } = extractEmbeddedText(stringField);
   const { file, fileText } = stringField.text;
   if (fileText === text) return parseLocatedDocuments(text, locateWholeFile(file, text));
   const documents = parseLocatedDocuments(text, location);
   // Substituted variables shift the offsets, so locate each value by its key in the original, unsubstituted text.
-  const originalDocuments = fileText === undefined ? [] : parseIfValid(file, fileText);
+  const originalDocuments = fileText === undefined ? [] : parseDocumentsIfValid(file, fileText);
   return documents.map((document, index) => {
     const originalDocument = originalDocuments.length === documents.length ? originalDocuments[index] : undefined;
-    return originalDocument === undefined ? document : attachExpandedValues(originalDocument, document.value);
+    return originalDocument === undefined ? document : attachTemplateLocations(originalDocument, document.value);
   });
 }
 
 /** Parses a file's YAML documents. Returns none if it is invalid, as it may be during typing or before its variables are substituted. */
-export function parseIfValid(file: string, text: string): readonly LocatedValue[] {
+export function parseDocumentsIfValid(file: string, text: string): readonly LocatedValue[] {
   try {
     return parseLocatedDocuments(text, locateWholeFile(file, text));
   } catch (error) {
-    toRefusal(error);
+    toRenderProblem(error);
     return [];
   }
 }
@@ -70,7 +70,7 @@ export function mergeLocatedValues(base: LocatedValue | undefined, patch: Locate
     if (field.value === null) fields.delete(name);
     else fields.set(name, mergeLocatedValues(fields.get(name), field));
   }
-  return assembleMap(fields, base);
+  return assembleLocatedMap(fields, base);
 }
 
 export function isKind(object: Value, group: string, kind: string): boolean {

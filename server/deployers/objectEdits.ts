@@ -1,6 +1,6 @@
 /** The edits that deployers make to rendered objects. */
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { setAt } from "../render/kustomize/inProcess.ts";
+import { setFieldWithSource } from "../render/kustomize/inProcess.ts";
 import { toValueSource } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { RenderedObject } from "../render/model.ts";
@@ -16,7 +16,7 @@ export function setFields(object: RenderedObject, edits: readonly FieldEdit[]): 
   const editedObject = { ...object, sources: new Map(object.sources) };
   for (const { path, newValue } of edits) {
     const isSettable = path.every((_, depth) => isMap(valueAt(editedObject.value, ...path.slice(0, depth)) ?? new Map()));
-    if (isSettable) setAt(editedObject, path, newValue.value, toValueSource(newValue, newValue.value));
+    if (isSettable) setFieldWithSource(editedObject, path, newValue.value, toValueSource(newValue, newValue.value));
   }
   return editedObject;
 }

@@ -5,31 +5,31 @@ import type { ApplyPolicy, PrunedObject } from "../../shared/ownership/applyPoli
 import type { MajorityApplier } from "../../shared/ownership/folderVotes.ts";
 import { forcesConflicts } from "../../shared/ownership/managers.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
-import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTracker } from "./deployer.ts";
-import { helmCommand } from "./helm/command.ts";
-import { findDeployer, findDeployerOfApplier, hasCascade } from "./registry.ts";
+import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTrackingOwner } from "./deployer.ts";
+import { helmCliDeployer } from "./helm/command.ts";
+import { findDeployer, findDeployerOfApplier, hasCascadingDeletion } from "./registry.ts";
 
 /**
  * Returns the unit's deployer as the applier; undefined if the unit has none. It takes precedence over another tool that managedFields name
- * (`recordedApplier`). `readVote` is called only for an object that the deployer has not applied yet.
+ * (`recordedApplier`). `getMajorityApplier` is called only for an object that the deployer has not applied yet.
  */
 export function findUnitApplier(
   request: ApplyRequest,
   recordedApplier: Applier,
-  readVote: () => MajorityApplier | undefined,
+  getMajorityApplier: () => MajorityApplier | undefined,
 ): Applier | undefined {
   const { controller, release, lastRelease, live } = request;
-  const deployer = findDeployer(request) ?? (lastRelease && helmCommand);
+  const deployer = findDeployer(request) ?? (lastRelease && helmCliDeployer);
   if (deployer === undefined) return undefined;
   // If another Helm release owns the object, its managedFields say nothing about this release's apply method.
-  const trackingRelease = deployer === helmCommand && live !== undefined ? deployer.findTracker(live.object, request) : undefined;
-  const isOtherRelease = trackingRelease !== undefined && !isSameTracker(trackingRelease, release ?? trackingRelease);
-  if (recordedApplier.decided && deployer.isApplier(recordedApplier) && !recordedApplier.isMethodAssumed && !isOtherRelease)
+  const trackingRelease = deployer === helmCliDeployer && live !== undefined ? deployer.findTrackingOwner(live.object, request) : undefined;
+  const isOtherRelease = trackingRelease !== undefined && !isSameTrackingOwner(trackingRelease, release ?? trackingRelease);
+  if (recordedApplier.decided && deployer.matchesApplier(recordedApplier) && !recordedApplier.isMethodAssumed && !isOtherRelease)
     return recordedApplier;
-  const vote = readVote();
-  const neighbourApplier = vote !== undefined && deployer.isApplier(vote) ? vote : undefined;
+  const vote = getMajorityApplier();
+  const neighbourApplier = vote !== undefined && deployer.matchesApplier(vote) ? vote : undefined;
   const manager = neighbourApplier?.manager ?? deployer.manager;
-  const method = deployer.chooseMethod(request, neighbourApplier?.with);
+  const method = deployer.chooseApplyMethod(request, neighbourApplier?.with);
   const evidence =
     controller === undefined
       ? `because it is part of the release ${release?.name ?? "that was given"}`
@@ -38,13 +38,13 @@ export function findUnitApplier(
 }
 
 /** Adjusts an applier for the deployer's options and the object's annotations. An apply method that the user configured is kept. */
-export function resolveApplier(applier: Applier, request: ApplyRequest, isMethodConfigured: boolean): Applier {
+export function adjustApplierForDeployer(applier: Applier, request: ApplyRequest, isMethodConfigured: boolean): Applier {
   const deployer = findDeployerOfApplier(applier);
   if (deployer === undefined || !applier.decided) return applier;
   const deployerRequest = restrictRequestToDeployer(deployer, request);
-  const exemption = deployer.findExemption?.(deployerRequest);
+  const exemption = deployer.findSkipReason?.(deployerRequest);
   if (exemption !== undefined) return { decided: false, ask: false, candidates: [], isExempt: true, evidence: exemption };
-  const method = isMethodConfigured ? applier.with : deployer.chooseMethod(deployerRequest, applier.with);
+  const method = isMethodConfigured ? applier.with : deployer.chooseApplyMethod(deployerRequest, applier.with);
   const isForced = method === "server-side" && deployer.isForced?.(deployerRequest) === true;
   if (method === applier.with) return isForced ? { ...applier, force: true } : applier;
   // Server-side apply uses the deployer's fixed field manager name. Its other names come from its user agent.
@@ -53,7 +53,7 @@ export function resolveApplier(applier: Applier, request: ApplyRequest, isMethod
 }
 
 /** Returns the apply policy of the deployer that applies the object; undefined if no known deployer does. */
-export function resolvePolicy(applier: Applier, request: ApplyRequest): ApplyPolicy | undefined {
+export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): ApplyPolicy | undefined {
   const deployer = findDeployerOfApplier(applier);
   return deployer !== undefined && applier.decided
     ? deployer.policy(restrictRequestToDeployer(deployer, request), applier.with)
@@ -61,11 +61,15 @@ export function resolvePolicy(applier: Applier, request: ApplyRequest): ApplyPol
 }
 
 /** Determines whether the deployer prunes or keeps each live object that was removed from its unit. */
-export function resolveRemovals(config: DeployerConfig, objects: readonly Value[]): readonly PrunedObject[] {
+export function resolvePrunedObjects(config: DeployerConfig, objects: readonly Value[]): readonly PrunedObject[] {
   const deployer = findDeployer(config);
   return deployer === undefined
     ? []
-    : objects.map((liveObject) => ({ ...deployer.prunePolicy(config, liveObject), live: liveObject, cascades: hasCascade(liveObject) }));
+    : objects.map((liveObject) => ({
+        ...deployer.getPrunePolicy(config, liveObject),
+        live: liveObject,
+        cascades: hasCascadingDeletion(liveObject),
+      }));
 }
 
 /** Removes the unit's deployer configuration from the request if the user named a different tool as the applier. */

@@ -5,11 +5,11 @@ import { getOrCompute } from "../common/maps.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
 import { withDiskTimeout } from "../files/regularFile.ts";
-import { hasOtherOwner, isSameRepository, joinWithin, pathExists } from "../files/repository.ts";
-import { relocateToEntry } from "../render/kustomize/remoteEntries.ts";
+import { hasSameHostButOtherOwner, hasSameRepositoryName, joinWithin, pathExists } from "../files/repository.ts";
+import { relocateSourcesToEntry } from "../render/kustomize/remoteEntries.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
-import { refuseAt } from "../render/refusals.ts";
+import { throwRenderErrorAt } from "../render/refusals.ts";
 import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
 
 export interface GitFolder {
@@ -26,8 +26,8 @@ const maxWalkedEntries = 10_000;
  * Whether a Git URL may refer to this repository. True also if it cannot be compared: the URL is missing or has a variable, or there are no
  * remotes.
  */
-export function mayBeOwnRepository(url: string | undefined, remotes: readonly string[]): boolean {
-  return url === undefined || url.includes("${") || remotes.length === 0 || remotes.some((remote) => isSameRepository(url, remote));
+export function mayBeThisRepository(url: string | undefined, remotes: readonly string[]): boolean {
+  return url === undefined || url.includes("${") || remotes.length === 0 || remotes.some((remote) => hasSameRepositoryName(url, remote));
 }
 
 /** Opens the folder in the working tree if the URL is this repository's, whatever the revision; otherwise in a fetched checkout. */
@@ -38,13 +38,13 @@ export async function openGitFolder(
   workspace: UnitWorkspace,
 ): Promise<SourceFolder> {
   const { repository, unsavedTexts } = workspace;
-  const folder = mayBeOwnRepository(gitFolder.url, remotes) ? await repository.resolve(gitFolder.path) : undefined;
+  const folder = mayBeThisRepository(gitFolder.url, remotes) ? await repository.resolvePath(gitFolder.path) : undefined;
   if (folder !== undefined && ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder))))
     return { folder, top: repository.top };
-  if (gitFolder.url === undefined || (folder !== undefined && remotes.length > 0 && followsWorkingTree(gitFolder, remotes))) {
+  if (gitFolder.url === undefined || (folder !== undefined && remotes.length > 0 && isWorkingTreeBranch(gitFolder, remotes))) {
     const isDefaultBranch = gitFolder.ref === undefined || ["", "HEAD", "main", "master"].includes(gitFolder.ref);
     const alternativeAdvice = isDefaultBranch ? "check the repository that holds it" : `run the check on the branch ${gitFolder.ref}`;
-    refuseAt(errorLocation, `${gitFolder.path} is not in this repository`, `Correct the path, or ${alternativeAdvice}`);
+    throwRenderErrorAt(errorLocation, `${gitFolder.path} is not in this repository`, `Correct the path, or ${alternativeAdvice}`);
   }
   const remoteSource = {
     kind: "git",
@@ -54,7 +54,7 @@ export async function openGitFolder(
   } as const;
   const checkoutRoot = await workspace.resolveRemote(remoteSource, errorLocation);
   if (!(await pathExists(joinWithin(checkoutRoot, gitFolder.path))))
-    refuseAt(errorLocation, `${gitFolder.path} is not in the fetched repository`, "Correct the path or the revision");
+    throwRenderErrorAt(errorLocation, `${gitFolder.path} is not in the fetched repository`, "Correct the path or the revision");
   return { folder: joinWithin(checkoutRoot, gitFolder.path), top: checkoutRoot, remote: remoteSource };
 }
 
@@ -62,12 +62,12 @@ export async function openGitFolder(
  * Whether the ref is a branch of this repository that the working tree's files will be pushed to. Such a ref must not be fetched, since
  * that would hide a deleted folder. False for a commit, a version, a range, or another owner's repository of the same name.
  */
-function followsWorkingTree({ url = "", ref = "", rangeOf }: GitFolder, remotes: readonly string[]): boolean {
+function isWorkingTreeBranch({ url = "", ref = "", rangeOf }: GitFolder, remotes: readonly string[]): boolean {
   if (url.includes("${")) return true;
   // For Argo CD, a range such as 1.x may name a branch.
   const isTagRange = rangeOf === "flux" || (rangeOf === "argo" && /[^\w.-]/.test(ref));
   const isPinned = isTagRange || /^(?:[\da-f]{40}$|v?\d+\.\d+\.\d)/.test(ref);
-  return !isPinned && remotes.some((remote) => isSameRepository(url, remote) && !hasOtherOwner(url, remote));
+  return !isPinned && remotes.some((remote) => hasSameRepositoryName(url, remote) && !hasSameHostButOtherOwner(url, remote));
 }
 
 export async function hasKustomization(folder: string, exists: (file: string) => Promise<boolean> = pathExists): Promise<boolean> {
@@ -102,13 +102,13 @@ export async function walkFolder(
     const diskEntries = await withDiskTimeout(() => readdir(folder, { withFileTypes: true })).catch(() =>
       typesByName.size > 0
         ? []
-        : refuseAt(errorLocation, `${path.basename(folder)} is not a readable folder`, "Check the path and its permissions"),
+        : throwRenderErrorAt(errorLocation, `${path.basename(folder)} is not a readable folder`, "Check the path and its permissions"),
     );
     for (const entry of diskEntries) typesByName.set(entry.name, entry.isDirectory() ? "folder" : entry.isSymbolicLink() ? "link" : "file");
     typesByName.delete(".git");
     entryCount += typesByName.size;
     if (entryCount > maxWalkedEntries)
-      refuseAt(errorLocation, `${path.basename(root)} holds too many files`, "List its manifests in a kustomization.yaml");
+      throwRenderErrorAt(errorLocation, `${path.basename(root)} holds too many files`, "List its manifests in a kustomization.yaml");
     for (const [name, type] of [...typesByName].sort(([a], [b]) => (a < b ? -1 : 1))) {
       const file = path.join(folder, name);
       if ((await visit({ file, name: toSlashes(path.relative(root, file)), type })) && type === "folder") await walk(file);
@@ -121,6 +121,6 @@ export async function walkFolder(
  * Moves source locations inside a fetched checkout to the field that references the checkout, so that no finding or fix points into the
  * cache.
  */
-export function relocateFetchedSources(rendering: Rendering, { top, remote }: SourceFolder, declaringField: LocatedValue): Rendering {
-  return remote === undefined ? rendering : relocateToEntry(rendering, top, declaringField);
+export function relocateToDeclaringField(rendering: Rendering, { top, remote }: SourceFolder, declaringField: LocatedValue): Rendering {
+  return remote === undefined ? rendering : relocateSourcesToEntry(rendering, top, declaringField);
 }

@@ -2,17 +2,17 @@
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue } from "../render/locatedValues.ts";
 import { appendToPointer, type Rendering } from "../render/model.ts";
-import { refuseAt } from "../render/refusals.ts";
+import { throwRenderErrorAt } from "../render/refusals.ts";
 import { hasNonZeroValue } from "./locatedFields.ts";
 
 /**
- * Throws `Refused` for an option that is not in `knownOptions`, since it could change any object. `label` names the options in the message,
+ * Throws `RenderError` for an option that is not in `knownOptions`, since it could change any object. `label` names the options in the message,
  * such as "source.helm".
  */
 export function refuseUnknownOptions(options: LocatedValue | undefined, label: string, knownOptions: readonly string[]): void {
   for (const [name, option] of options === undefined ? [] : getFields(options)) {
     if (!knownOptions.includes(name) && hasNonZeroValue(option.value))
-      refuseAt(
+      throwRenderErrorAt(
         option,
         `${label}.${name} may change what is applied, and is not modelled`,
         "Check its spelling, or check the tool's own output with -f -",
@@ -21,14 +21,14 @@ export function refuseUnknownOptions(options: LocatedValue | undefined, label: s
 }
 
 /** Returns the path (keys and list indexes) of each string that satisfies the predicate. */
-export function findStrings(
+export function findMatchingStringPaths(
   value: Value,
   predicate: (text: string) => boolean,
   parentKeys: readonly (string | number)[] = [],
 ): readonly (readonly (string | number)[])[] {
   if (typeof value === "string") return predicate(value) ? [parentKeys] : [];
   return isMap(value) || isList(value)
-    ? [...value.entries()].flatMap(([key, child]) => findStrings(child, predicate, [...parentKeys, key]))
+    ? [...value.entries()].flatMap(([key, child]) => findMatchingStringPaths(child, predicate, [...parentKeys, key]))
     : [];
 }
 
@@ -38,7 +38,7 @@ export function findStrings(
  */
 export function markUnknownStrings(rendering: Rendering, inputName: string, isUnknown: (text: string) => boolean): Rendering {
   const objects = rendering.objects.map((object) => {
-    const fieldPointers = findStrings(object.value, isUnknown).map((keys) => keys.map(String).reduce(appendToPointer, ""));
+    const fieldPointers = findMatchingStringPaths(object.value, isUnknown).map((keys) => keys.map(String).reduce(appendToPointer, ""));
     return fieldPointers.length === 0
       ? object
       : { ...object, unknownInputs: [...(object.unknownInputs ?? []), { name: inputName, fields: fieldPointers, incomplete: [] }] };

@@ -5,23 +5,23 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
-import { describeHook } from "../../shared/ownership/deployers.ts";
+import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { type Graph, hasSameElements, isSameJson } from "../common/graph.ts";
+import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { createWeightedLruCache, type LruCache } from "../common/lruCache.ts";
 import type { FileRole } from "../files/files.ts";
-import { processDigest } from "../files/processDigest.ts";
+import { hashWithProcessKey } from "../files/processDigest.ts";
 import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
 import { getObjectId } from "./targets.ts";
 import {
-  awaitsValue,
   findLastEditedLine,
-  isReadWithGaps,
+  hasUnparsedRanges,
+  isLineMissingValue,
   mapRangeToCurrentText,
   recoverValidPart,
   updateLastValidParse,
@@ -56,13 +56,13 @@ const maxParsedDocuments = 32;
  * The bounds on a document's cache weight, in characters. In the editor every document has the maximum weight; in a batch run it weighs its
  * length, within these bounds.
  */
-const [maxDocumentWeight, minBatchWeight] = [16 * 1024, 512];
+const [maxDocumentCacheWeight, minBatchCacheWeight] = [16 * 1024, 512];
 /** Documents longer than this are parsed only when typing pauses. */
-export const longTextLength: number = 1024 * 1024;
+export const deferredParseMinLength: number = 1024 * 1024;
 
 interface DocumentCacheOptions {
   /** Analyze the valid remainder of a document with syntax errors, for interactive use. */
-  readonly recoversFromErrors: boolean;
+  readonly recoversFromSyntaxErrors: boolean;
   readonly isBatch?: boolean;
 }
 
@@ -71,20 +71,23 @@ interface DocumentCacheOptions {
  * ones.
  */
 export function createPerDocumentCache<K, V>(isBatch: boolean, getLength: (key: K, value: V) => number): LruCache<K, V> {
-  const minWeight = isBatch ? minBatchWeight : maxDocumentWeight;
-  return createWeightedLruCache(maxParsedDocuments * maxDocumentWeight, (key, value) =>
-    Math.min(maxDocumentWeight, Math.max(minWeight, getLength(key, value))),
+  const minWeight = isBatch ? minBatchCacheWeight : maxDocumentCacheWeight;
+  return createWeightedLruCache(maxParsedDocuments * maxDocumentCacheWeight, (key, value) =>
+    Math.min(maxDocumentCacheWeight, Math.max(minWeight, getLength(key, value))),
   );
 }
 
-export function createDocumentCache(graph: Graph, { recoversFromErrors, isBatch = false }: DocumentCacheOptions): DocumentCache {
+export function createDocumentCache(
+  graph: IncrementalGraph,
+  { recoversFromSyntaxErrors, isBatch = false }: DocumentCacheOptions,
+): DocumentCache {
   const parseCache = createPerDocumentCache<YamlDocument, ManifestDocument>(isBatch, ({ text }) => text.length);
 
   function parse(yamlDocument: YamlDocument): ManifestDocument {
     const cachedParse = parseCache.get(yamlDocument);
     if (cachedParse !== undefined) return cachedParse;
     const newParse = mayHoldObject(yamlDocument.text)
-      ? hideSecrets(parseDocument(yamlDocument.text))
+      ? maskDocumentSecrets(parseDocument(yamlDocument.text))
       : summarizeNonManifest(yamlDocument.text);
     parseCache.set(yamlDocument, newParse);
     return newParse;
@@ -108,21 +111,22 @@ export function createDocumentCache(graph: Graph, { recoversFromErrors, isBatch 
     const wasParsed = previousVersion !== undefined && isFullyParsed(previousVersion);
     const isFinished =
       kind === "empty" ||
-      (objects.length > 0 && !(wasParsed && yamlDocument.editedLine !== undefined && awaitsValue(yamlDocument, yamlDocument.editedLine)));
+      (objects.length > 0 &&
+        !(wasParsed && yamlDocument.editedLine !== undefined && isLineMissingValue(yamlDocument, yamlDocument.editedLine)));
     if (wasParsed && !isFinished) return updateLastValidParse(previousVersion, yamlDocument, holdsObjects);
-    return kind === "broken" && recoversFromErrors ? recoverValidPart(yamlDocument) : undefined;
+    return kind === "broken" && recoversFromSyntaxErrors ? recoverValidPart(yamlDocument) : undefined;
   }
 
   /** Whether all of the document's objects are known, from its current text or its last valid parse. */
   const isFullyParsed = (yamlDocument: YamlDocument): boolean =>
-    getSummary(yamlDocument).objects.length > 0 && !isReadWithGaps(yamlDocument);
+    getSummary(yamlDocument).objects.length > 0 && !hasUnparsedRanges(yamlDocument);
 
   const getDocumentToAnalyze = (yamlDocument: YamlDocument): YamlDocument => getLastValidParse(yamlDocument)?.yamlDocument ?? yamlDocument;
 
   function getSummary(yamlDocument: YamlDocument): DocumentSummary {
     if (yamlDocument.summary !== undefined) return yamlDocument.summary;
     const lastValidParse = getLastValidParse(yamlDocument);
-    const { objects, ranges } =
+    const { objects, objectRanges } =
       lastValidParse === undefined ? summarizeDocument(parse(yamlDocument)) : getSummary(lastValidParse.yamlDocument);
     const previousObjects = yamlDocument.previousVersion?.summary?.objects;
     yamlDocument.summary = {
@@ -130,7 +134,7 @@ export function createDocumentCache(graph: Graph, { recoversFromErrors, isBatch 
       lacks: parse(yamlDocument).lacks,
       hasNestedList: parse(yamlDocument).hasNestedList,
       objects: previousObjects !== undefined && isSameJson(previousObjects, objects) ? previousObjects : objects,
-      ranges: ranges.map((range) => mapRangeToCurrentText(lastValidParse, range)),
+      objectRanges: objectRanges.map((range) => mapRangeToCurrentText(lastValidParse, range)),
     };
     return yamlDocument.summary;
   }
@@ -168,7 +172,8 @@ export function createDocumentCache(graph: Graph, { recoversFromErrors, isBatch 
     },
     onEdit({ parts }) {
       for (const yamlDocument of parts)
-        if (yamlDocument.previousVersion !== undefined && yamlDocument.text.length < longTextLength) getLastValidParse(yamlDocument);
+        if (yamlDocument.previousVersion !== undefined && yamlDocument.text.length < deferredParseMinLength)
+          getLastValidParse(yamlDocument);
     },
     holdLastValidParse(file, heldDocuments) {
       replaceLastValidParses(file, (yamlDocument) => {
@@ -220,16 +225,16 @@ function summarizeNonManifest(text: string): ManifestDocument {
   return { text, kind: isBlank ? "empty" : "other", problems: [], objects: [] };
 }
 
-export function hideSecrets(document: ManifestDocument): ManifestDocument {
+export function maskDocumentSecrets(document: ManifestDocument): ManifestDocument {
   const objects = document.objects.map((object) => {
-    const value = maskSecret(object.value, processDigest, mentionsSecretKind(object.source.root));
-    return value === object.value ? object : { ...object, value, hidesValues: true };
+    const value = maskSecret(object.value, hashWithProcessKey, mentionsSecretKind(object.source.root));
+    return value === object.value ? object : { ...object, value, hasMaskedValues: true };
   });
   return { ...document, objects };
 }
 
 function summarizeDocument(document: ManifestDocument): DocumentSummary {
-  return { kind: document.kind, objects: document.objects.map(summarizeObject), ranges: document.objects.map(({ range }) => range) };
+  return { kind: document.kind, objects: document.objects.map(summarizeObject), objectRanges: document.objects.map(({ range }) => range) };
 }
 
 function summarizeObject(object: ManifestObject): ObjectSummary {
@@ -237,8 +242,8 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
   // Cluster-scoped kinds ignore the namespace, so it is not part of their identity.
   const namespace = findBundledKind(apiVersion, kind)?.namespaced === false ? undefined : object.namespace;
   const key = { apiVersion, kind, namespace, name: name ?? "" };
-  const placeholder = [apiVersion, kind, namespace ?? "", name ?? ""].find(isPlaceholderName);
-  const hookDescription = describeHook(value);
+  const placeholder = [apiVersion, kind, namespace ?? "", name ?? ""].find(nameContainsPlaceholder);
+  const hookDescription = describeHelmOrArgoHook(value);
   const isForHelm = stringAt(value, "metadata", "annotations", "helm.sh/hook") !== undefined;
   return {
     key,
@@ -246,7 +251,7 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
     directives,
     namelessReason: explainMissingName(placeholder, name, generateName),
     ...(hookDescription !== undefined && { hook: { description: hookDescription, isForHelm } }),
-    providedIds: listProvidedIds(key, value),
+    definedNamespaceAndKindIds: listDefinedNamespaceAndKindIds(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
     isLiveDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),
   };
@@ -262,7 +267,7 @@ export function toKindId(apiVersion: string, kind: string): string {
   return `kind ${apiVersion} ${kind}`;
 }
 
-function listProvidedIds({ apiVersion, kind, name }: ObjectKey, value: Value): readonly string[] {
+function listDefinedNamespaceAndKindIds({ apiVersion, kind, name }: ObjectKey, value: Value): readonly string[] {
   if (apiVersion === "v1" && kind === "Namespace") return [toNamespaceId(name)];
   if (kind !== "CustomResourceDefinition" || apiVersion !== "apiextensions.k8s.io/v1") return [];
   return readCrdKindNames(value).map((definedKind) => toKindId(definedKind.apiVersion, definedKind.kind));

@@ -7,7 +7,7 @@ import type { ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
 
 export interface ObjectHistory {
   /** Returns the same array until the file is saved again, so that callers can memoize on it. */
-  getEarlierValues(file: OpenFile, object: ObjectSummary): readonly Value[];
+  getEarlierManifests(file: OpenFile, object: ObjectSummary): readonly Value[];
 }
 
 const maxCachedObjects = 64;
@@ -17,7 +17,7 @@ export function createObjectHistory(documentCache: DocumentCache): ObjectHistory
     maxCachedObjects,
   );
   return {
-    getEarlierValues({ uri, earlierParts: fileVersions }, object) {
+    getEarlierManifests({ uri, earlierParts: fileVersions }, object) {
       const cacheKey = `${uri}\n${object.id}`;
       const cachedEntry = valuesCache.get(cacheKey);
       if (cachedEntry?.fileVersions === fileVersions) return cachedEntry.values;

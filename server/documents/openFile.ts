@@ -4,13 +4,13 @@
  */
 
 import { copyDocumentText, findDocumentStarts } from "../../shared/manifest/documents.ts";
-import type { Directives, ManifestDocument, ManifestObject, Range } from "../../shared/manifest/model.ts";
-import { parseDirectives } from "../../shared/manifest/parseDocument.ts";
+import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../shared/manifest/model.ts";
+import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
 import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
 import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
-import type { ManagerNameSettings, SeverityByRuleCode, Snapshot, Suppression } from "../../shared/ownership/snapshot.ts";
+import type { ManagerNameSettings, RuleSuppression, SeverityByRuleCode, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
-import type { Derived, Graph, Input } from "../common/graph.ts";
+import type { Derived, GraphInput, IncrementalGraph } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { FileRole } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
@@ -54,7 +54,7 @@ export interface DocumentSummary {
   /** The document's objects. The array keeps its identity until an edit changes an entry. */
   readonly objects: readonly ObjectSummary[];
   /** The range of each object, relative to the document. */
-  readonly ranges: readonly Range[];
+  readonly objectRanges: readonly Range[];
 }
 
 export interface ObjectSummary {
@@ -66,7 +66,7 @@ export interface ObjectSummary {
   /** Set if the object has a hook annotation. Whether it is a hook depends on the tool that applies it; see `explainUncompared`. */
   readonly hook?: { readonly description: string; readonly isForHelm: boolean };
   /** The IDs of the namespace or CRD kinds that this object creates; see `toNamespaceId` and `toKindId`. */
-  readonly providedIds: readonly string[];
+  readonly definedNamespaceAndKindIds: readonly string[];
   /** Whether the object has a UID, which only the API server sets. */
   readonly hasUid: boolean;
   /** True if the object has a status and managedFields, as in the output of `kubectl get --show-managed-fields`. */
@@ -92,10 +92,10 @@ export interface FileConfig {
   /** The configured field manager and apply options. */
   readonly applier: ConfiguredApplier;
   /** Warnings about entries in `.field-ownership.yaml` or the settings that have no effect. */
-  readonly ruleWarnings: readonly string[];
+  readonly configWarnings: readonly string[];
   /** Severity overrides and suppressions from the settings and `.field-ownership.yaml`. */
   readonly levels: SeverityByRuleCode;
-  readonly ignores: readonly Suppression[];
+  readonly ignores: readonly RuleSuppression[];
   /** The configured descriptions of field manager names. */
   readonly names: ManagerNameSettings;
   /** The Flux or Argo CD objects in the workspace that apply the file. */
@@ -116,11 +116,11 @@ export class OpenFile implements FileConfig {
   /** `performance.now()` of the last edit. */
   editedAt: number = Number.NEGATIVE_INFINITY;
   private readonly config: Derived<FileConfig>;
-  private readonly documentsInput: Input<readonly YamlDocument[]>;
-  private readonly savedVersionsInput: Input<SavedVersions>;
-  private readonly fileDirectivesInput: Input<Directives>;
+  private readonly documentsInput: GraphInput<readonly YamlDocument[]>;
+  private readonly savedVersionsInput: GraphInput<SavedVersions>;
+  private readonly fileDirectivesInput: GraphInput<ApplyDirectiveComments>;
 
-  constructor(graph: Graph, { uri, path, text, version }: SourceFile, config: Derived<FileConfig>) {
+  constructor(graph: IncrementalGraph, { uri, path, text, version }: SourceFile, config: Derived<FileConfig>) {
     const documents = splitIntoDocuments(text, [], false);
     this.uri = uri;
     this.path = path;
@@ -151,7 +151,7 @@ export class OpenFile implements FileConfig {
     return this.savedVersionsInput.get().earlierVersions;
   }
   /** Directive comments above the first separator. They apply to documents without directives of their own. */
-  get head(): Directives {
+  get head(): ApplyDirectiveComments {
     return this.fileDirectivesInput.get();
   }
 
@@ -164,13 +164,13 @@ export class OpenFile implements FileConfig {
   get applier(): ConfiguredApplier {
     return this.config.get().applier;
   }
-  get ruleWarnings(): readonly string[] {
-    return this.config.get().ruleWarnings;
+  get configWarnings(): readonly string[] {
+    return this.config.get().configWarnings;
   }
   get levels(): SeverityByRuleCode {
     return this.config.get().levels;
   }
-  get ignores(): readonly Suppression[] {
+  get ignores(): readonly RuleSuppression[] {
     return this.config.get().ignores;
   }
   get names(): ManagerNameSettings {
@@ -216,7 +216,7 @@ interface SavedVersions {
 
 const maxEarlierVersions = 8;
 
-function isSameFileDirectives(oldDirectives: Directives, newDirectives: Directives): boolean {
+function isSameFileDirectives(oldDirectives: ApplyDirectiveComments, newDirectives: ApplyDirectiveComments): boolean {
   return (
     oldDirectives.manager === newDirectives.manager &&
     oldDirectives.applyWith === newDirectives.applyWith &&
@@ -225,8 +225,8 @@ function isSameFileDirectives(oldDirectives: Directives, newDirectives: Directiv
 }
 
 /** Reads file-level directives. If the text starts with a separator, comments after it belong to the first document. */
-function readFileDirectives(text: string): Directives {
-  return /^\ufeff?---/.test(text) ? {} : parseDirectives(text);
+function readFileDirectives(text: string): ApplyDirectiveComments {
+  return /^\ufeff?---/.test(text) ? {} : parseDirectiveComments(text);
 }
 
 /** Returns the document containing an offset, or undefined for an empty file. */

@@ -1,19 +1,19 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
-import { type Graph, hasSameElements, isSameJson } from "../common/graph.ts";
-import { getControllerKey, getSettingsKey } from "../deployers/deployedBy.ts";
-import type { FileRole, Files } from "../files/files.ts";
+import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import { getControllerKey, getSettingsObjectKey } from "../deployers/deployedBy.ts";
+import type { FileRole, WorkspaceFiles } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import type { FileRules } from "../files/projectConfig.ts";
+import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
 import type { SourceFile } from "../model/session.ts";
 import { type FileConfig, OpenFile } from "./openFile.ts";
-import { getTargetId, type TargetedKey, type TargetResolver } from "./targets.ts";
+import { type ClusterObjectKey, getTargetId, type TargetResolver } from "./targets.ts";
 
 export interface OpenFiles {
   get(uri: string): OpenFile | undefined;
   listAll(): readonly OpenFile[];
   /** Starts tracking a file. `role` overrides the role detected on disk; `getAppliedAs` then describes how the file is applied. */
-  add(source: SourceFile, role?: FileRole, getAppliedAs?: () => AppliedAs | undefined): OpenFile;
+  add(source: SourceFile, role?: FileRole, getAppliedAs?: () => FileApplyContext | undefined): OpenFile;
   /** Creates an untracked `OpenFile` for a file that is not open, so that edits to it can be computed. */
   createDetached(path: string, text: string): OpenFile;
   remove(uri: string): void;
@@ -25,33 +25,33 @@ export interface OpenFiles {
   /** Returns the files with the same target cluster, including `file`, in opening order. */
   listInSameCluster(file: OpenFile): readonly OpenFile[];
   /** Returns all objects parsed so far, plus the deployer objects that identify their cluster. */
-  listObjectKeys(): readonly TargetedKey[];
+  listObjectKeys(): readonly ClusterObjectKey[];
 }
 
-export interface AppliedAs extends Pick<FileConfig, "rendered" | "renderFacts" | "unit"> {
+export interface FileApplyContext extends Pick<FileConfig, "rendered" | "renderFacts" | "unit"> {
   readonly deployer: DeployerObject | undefined;
   /** Rules that replace those that `.field-ownership.yaml` sets for the file's path. */
-  readonly rules: FileRules | undefined;
+  readonly rules: ResolvedProjectConfig | undefined;
   /** The default namespace, as set by the Flux or Argo CD object. */
   readonly namespace: string | undefined;
 }
 
-export function createOpenFiles(graph: Graph, disk: Files, targets: TargetResolver): OpenFiles {
+export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, targets: TargetResolver): OpenFiles {
   const filesByUri = new Map<string, OpenFile>();
   // Wrap the collection instead of copying it: a copy per opened file is quadratic with thousands of files.
   const fileListInput = graph.input({ files: filesByUri });
   const notifyListChanged = (): void => fileListInput.set({ files: filesByUri });
-  const diskState = graph.external();
+  const diskState = graph.createExternalInput();
   const lastTargetIds = new WeakMap<OpenFile, string>();
 
-  function readConfig(path: string | undefined, ruleOverrides?: FileRules): FileConfig {
+  function readConfig(path: string | undefined, ruleOverrides?: ResolvedProjectConfig): FileConfig {
     diskState.trackRead();
     const rules = ruleOverrides ?? (path === undefined ? undefined : disk.getRules(path));
     return {
       role: path === undefined ? { kind: "manifest" } : disk.getRole(path),
       target: targets.resolve(path, rules),
       applier: targets.resolveApplier(path, rules),
-      ruleWarnings: [...(rules?.warnings ?? []), ...disk.listGlobProblems()],
+      configWarnings: [...(rules?.warnings ?? []), ...disk.listGlobProblems()],
       levels: targets.resolveSeverities(path, rules),
       ignores: targets.listActiveIgnores(rules),
       names: { aliases: rules?.aliases ?? {}, us: rules?.us ?? [] },
@@ -62,7 +62,7 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: TargetResolv
   /** Thousands of files can have equal configuration, so share one instance. */
   let lastConfig: FileConfig | undefined;
   function internConfig(config: FileConfig): FileConfig {
-    if (lastConfig === undefined || !isSameConfig(lastConfig, config)) lastConfig = config;
+    if (lastConfig === undefined || !isSameFileConfig(lastConfig, config)) lastConfig = config;
     return lastConfig;
   }
 
@@ -95,7 +95,7 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: TargetResolv
           unit,
           deployers: deployer === undefined ? [] : [deployer],
         });
-      }, isSameConfig);
+      }, isSameFileConfig);
       const file = new OpenFile(graph, source, config);
       filesByUri.set(source.uri, file);
       notifyListChanged();
@@ -141,19 +141,21 @@ export function createOpenFiles(graph: Graph, disk: Files, targets: TargetResolv
 }
 
 /** The maximum number of deployer objects read from the cluster per file. */
-const maxDeployers = 10;
+const maxDeployerObjectsPerFile = 10;
 
 /**
  * Lists the deployer objects to read for a file. Only their live state shows which one is in charge, what it last applied, and
  * whether it is suspended.
  */
-export function listDeployerObjects({ target, deployers }: Pick<OpenFile, "target" | "deployers">): readonly TargetedKey[] {
-  const keys = deployers.slice(0, maxDeployers).flatMap((deployer) => [getControllerKey(deployer), getSettingsKey(deployer)]);
+export function listDeployerObjects({ target, deployers }: Pick<OpenFile, "target" | "deployers">): readonly ClusterObjectKey[] {
+  const keys = deployers
+    .slice(0, maxDeployerObjectsPerFile)
+    .flatMap((deployer) => [getControllerKey(deployer), getSettingsObjectKey(deployer)]);
   return keys.flatMap((key) => (key === undefined ? [] : [{ target, key }]));
 }
 
 /** Compares deployer objects by identity, since they all serialize to the same JSON. */
-function isSameConfig(oldConfig: FileConfig, newConfig: FileConfig): boolean {
+function isSameFileConfig(oldConfig: FileConfig, newConfig: FileConfig): boolean {
   return hasSameElements(oldConfig.deployers, newConfig.deployers) && isSameJson(oldConfig, newConfig);
 }
 

@@ -4,29 +4,29 @@
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
 import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
-import type { SeverityByRuleCode, SeverityOrOff, Suppression } from "../../shared/ownership/snapshot.ts";
+import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
-import type { Graph } from "../common/graph.ts";
+import type { IncrementalGraph } from "../common/graph.ts";
 import { isWithin } from "../files/findFiles.ts";
-import type { FileRules } from "../files/projectConfig.ts";
+import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
 import type { FolderSettings } from "../model/session.ts";
 
 /** An object key together with its target cluster. */
-export interface TargetedKey {
+export interface ClusterObjectKey {
   readonly target: ClusterTarget;
   readonly key: ObjectKey;
 }
 
 export interface TargetResolver {
   /** Returns a file's target. `rules`: its `.field-ownership.yaml` entries. A file without a path uses the settings. */
-  resolve(path: string | undefined, rules: FileRules | undefined): ClusterTarget;
+  resolve(path: string | undefined, rules: ResolvedProjectConfig | undefined): ClusterTarget;
   /** Returns the applier that the project config and settings specify for a file. */
-  resolveApplier(path: string | undefined, rules: FileRules | undefined): ConfiguredApplier;
+  resolveApplier(path: string | undefined, rules: ResolvedProjectConfig | undefined): ConfiguredApplier;
   /** Returns the finding severities configured in the settings and `.field-ownership.yaml`. */
-  resolveSeverities(path: string | undefined, rules: FileRules | undefined): SeverityByRuleCode;
+  resolveSeverities(path: string | undefined, rules: ResolvedProjectConfig | undefined): SeverityByRuleCode;
   /** Returns the suppressions that have not expired. */
-  listActiveIgnores(rules: FileRules | undefined): readonly Suppression[];
+  listActiveIgnores(rules: ResolvedProjectConfig | undefined): readonly RuleSuppression[];
 }
 
 /** The user's session-wide configuration. */
@@ -46,7 +46,10 @@ export interface TargetResolverOptions {
   readonly clock: () => number;
 }
 
-export function createTargetResolver(graph: Graph, { getSessionConfig, isFromCliFlags, clock }: TargetResolverOptions): TargetResolver {
+export function createTargetResolver(
+  graph: IncrementalGraph,
+  { getSessionConfig, isFromCliFlags, clock }: TargetResolverOptions,
+): TargetResolver {
   const today = graph.derived(() => new Date(clock()).toISOString().slice(0, 10));
 
   function findFolder(path: string | undefined): FolderSettings | undefined {
@@ -58,7 +61,12 @@ export function createTargetResolver(graph: Graph, { getSessionConfig, isFromCli
   const getSettings = (path: string | undefined): Settings => findFolder(path)?.settings ?? getSessionConfig().settings;
 
   /** Returns the origin of the kubeconfig or context if the user did not choose it. */
-  function findWorkspaceChoice(path: string | undefined, settings: Settings, context: string | undefined, rules: FileRules | undefined) {
+  function findClusterChoiceOrigin(
+    path: string | undefined,
+    settings: Settings,
+    context: string | undefined,
+    rules: ResolvedProjectConfig | undefined,
+  ) {
     const chosenSetting = settings["cluster.chosenByWorkspace"];
     const origin =
       findFolder(path)?.path ??
@@ -93,7 +101,7 @@ export function createTargetResolver(graph: Graph, { getSessionConfig, isFromCli
         context,
         namespace,
         ...namespaceOrigin,
-        ...findWorkspaceChoice(path, settings, context, rules),
+        ...findClusterChoiceOrigin(path, settings, context, rules),
       };
     },
     resolveApplier(path, rules) {
@@ -103,12 +111,12 @@ export function createTargetResolver(graph: Graph, { getSessionConfig, isFromCli
         with: rules?.applyWith,
         force: rules?.force,
         partial: rules?.partial,
-        evidence: `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`,
+        configSourceText: `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`,
       };
       return isFromCliFlags ? mergeApplierConfigs(fromSettings, fromProjectConfig) : mergeApplierConfigs(fromProjectConfig, fromSettings);
     },
     resolveSeverities(path, rules) {
-      const severityEntries = Object.entries(getSettings(path)["rules.severities"]).filter(([, level]) => isLevel(level));
+      const severityEntries = Object.entries(getSettings(path)["rules.severities"]).filter(([, level]) => isSeverityOrOff(level));
       return { ...(Object.fromEntries(severityEntries) as SeverityByRuleCode), ...rules?.severities };
     },
     listActiveIgnores(rules) {
@@ -118,7 +126,7 @@ export function createTargetResolver(graph: Graph, { getSessionConfig, isFromCli
   };
 }
 
-function isLevel(text: string): text is SeverityOrOff {
+function isSeverityOrOff(text: string): text is SeverityOrOff {
   return ["error", "warning", "information", "hint", "off"].includes(text);
 }
 
@@ -129,7 +137,7 @@ export function getTargetId({ kubeconfig, context, namespace, chosenBy, insteadO
 }
 
 /** Identifies an object across clusters. */
-export function getTargetedObjectId(target: ClusterTarget, key: ObjectKey): string {
+export function getClusterObjectId(target: ClusterTarget, key: ObjectKey): string {
   return `${getTargetId(target)}\n${getObjectId(key)}`;
 }
 
@@ -145,7 +153,7 @@ function toConfiguredApplier(settings: Settings): ConfiguredApplier {
     with: method === "auto" ? undefined : method,
     force: force === "auto" ? undefined : force === "on",
     partial: undefined,
-    evidence: "as configured",
+    configSourceText: "as configured",
   };
 }
 
@@ -156,6 +164,6 @@ function mergeApplierConfigs(primary: ConfiguredApplier, fallback: ConfiguredApp
     with: primary.with ?? fallback.with,
     force: primary.force ?? fallback.force,
     partial: primary.partial ?? fallback.partial,
-    evidence: primary.manager === undefined ? fallback.evidence : primary.evidence,
+    configSourceText: primary.manager === undefined ? fallback.configSourceText : primary.configSourceText,
   };
 }

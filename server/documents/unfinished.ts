@@ -38,7 +38,7 @@ export function mapOffsetToLastParse(lastValidParse: LastValidParse | null | und
 }
 
 /** Whether error recovery dropped part of the document. */
-export function isReadWithGaps({ lastValidParse }: YamlDocument): boolean {
+export function hasUnparsedRanges({ lastValidParse }: YamlDocument): boolean {
   return lastValidParse?.yamlDocument.gaps !== undefined;
 }
 
@@ -100,7 +100,7 @@ export function findLastEditedLine(previousDocument: YamlDocument, { text }: Yam
 }
 
 /** Whether a line ends with a key or dash that has no value yet. */
-export function awaitsValue({ text }: YamlDocument, { start, end }: Range): boolean {
+export function isLineMissingValue({ text }: YamlDocument, { start, end }: Range): boolean {
   const [, indentation = "", key] = /^([ -]*)(-|[^\s"'#:-][^"'#:]*:)$/.exec(text.slice(start, end)) ?? [];
   if (key === undefined) return false;
   const nextTokenOffset = end + text.slice(end).search(/\S|$/);
@@ -117,16 +117,16 @@ export function isMalformedInputFinding({ code }: Pick<Finding, "code">): boolea
 const malformedInputRules = [wrongType, yamlProblem, unknownField, invalidField, duplicateItem, missingMergeKey];
 
 /** Whether a finding is still valid although error recovery dropped part of its document. */
-export function isValidDespiteGaps(snapshot: Snapshot, finding: Finding, gaps: readonly Range[]): boolean {
-  return !isMalformedInputFinding(finding) && !mayBeIncomplete(snapshot, finding.path, gaps);
+export function isValidDespiteSyntaxErrors(snapshot: Snapshot, finding: Finding, gaps: readonly Range[]): boolean {
+  return !isMalformedInputFinding(finding) && !mayFieldBeIncomplete(snapshot, finding.path, gaps);
 }
 
 /** Whether a field is absent or may be incomplete after error recovery. */
-function mayBeIncomplete(snapshot: Snapshot, path: FieldPath, gaps: readonly Range[]): boolean {
+function mayFieldBeIncomplete(snapshot: Snapshot, path: FieldPath, gaps: readonly Range[]): boolean {
   const { document, object, kind } = snapshot;
   if (path.length === 0) return gaps.length > 0;
   // A finding on a list item may depend on the other items.
-  if (path.at(-1)?.kind !== "field" && mayBeIncomplete(snapshot, path.slice(0, -1), gaps)) return true;
+  if (path.at(-1)?.kind !== "field" && mayFieldBeIncomplete(snapshot, path.slice(0, -1), gaps)) return true;
   const locations = findFieldLocations(object, path, kind.type);
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   const isScalar = value !== null && !isMap(value) && !isList(value);

@@ -2,13 +2,13 @@
  * Explains the apply errors in a tool's output: the conflicting field manager, what to do, and the source lines that each error refers to.
  */
 import type { ManagerIdentity } from "../../shared/apply/model.ts";
-import { findKnownManager, type ManagerKind, nameManager } from "../../shared/ownership/managers.ts";
-import { toOneLine } from "../../shared/ownership/words.ts";
+import { findKnownManager, getManagerDisplayName, type ManagerKind } from "../../shared/ownership/managers.ts";
+import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { ExplainedError } from "../../shared/protocol/explain.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
 import { isPlatformManager } from "../rules/advice/platforms.ts";
-import { type ErrorMatch, matchError, mayBeObject } from "./matchSources.ts";
-import { type ApplyError, parseErrors } from "./parseErrors.ts";
+import { type ErrorSourceMatch, findErrorSourcesInPlan, matchesPartialIdentity } from "./matchSources.ts";
+import { type ApplyError, parseApplyErrors } from "./parseErrors.ts";
 
 export const noErrorRecognizedMessage =
   "No apply error was recognized in this text. Use the whole error from kubectl, Helm, Flux, Argo CD, Terraform or Pulumi";
@@ -20,11 +20,11 @@ export interface ErrorExplainer {
   explain(): readonly ExplainedError[];
 }
 
-const maxSources = 10;
+const maxSourcesPerError = 10;
 
 /** Creates an explainer for a tool's output; undefined if no error in it is recognized. */
-export function createExplainer(text: string): ErrorExplainer | undefined {
-  const errors = parseErrors(text).map((error) => ({ error, matches: [] as ErrorMatch[] }));
+export function createErrorExplainer(text: string): ErrorExplainer | undefined {
+  const errors = parseApplyErrors(text).map((error) => ({ error, matches: [] as ErrorSourceMatch[] }));
   if (errors.length === 0) return undefined;
   const forceOption = forceOptionsByPattern.find(([pattern]) => pattern.test(text))?.[1] ?? "--force-conflicts";
   return {
@@ -32,10 +32,10 @@ export function createExplainer(text: string): ErrorExplainer | undefined {
       states: true,
       snapshots: true,
       locations: true,
-      detailsFor: ({ object }) => errors.some(({ error }) => mayBeObject(error.object, object)),
+      detailsFor: ({ object }) => errors.some(({ error }) => matchesPartialIdentity(error.object, object)),
     },
     addPlan(plan) {
-      for (const { error, matches } of errors) matches.push(...matchError(error, plan));
+      for (const { error, matches } of errors) matches.push(...findErrorSourcesInPlan(error, plan));
     },
     explain: () => errors.map(({ error, matches }) => explainError(error, matches, forceOption)),
   };
@@ -49,24 +49,24 @@ const forceOptionsByPattern: readonly (readonly [RegExp, string])[] = [
   [/failed to run apply/, "force_conflicts = true"],
 ];
 
-function explainError({ object, path, cause }: ApplyError, matches: readonly ErrorMatch[], forceOption: string): ExplainedError {
+function explainError({ object, path, cause }: ApplyError, matches: readonly ErrorSourceMatch[], forceOption: string): ExplainedError {
   const objectName = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
-  const bestRank = Math.max(0, ...new Set(matches.map(({ rank }) => rank)));
-  const bestMatches = matches.filter(({ rank }) => rank === bestRank).slice(0, maxSources);
+  const bestRank = Math.max(0, ...new Set(matches.map(({ matchStrength }) => matchStrength)));
+  const bestMatches = matches.filter(({ matchStrength }) => matchStrength === bestRank).slice(0, maxSourcesPerError);
   const { reason, advice } = "manager" in cause ? explainConflict(cause, forceOption) : cause;
   const subject = [objectName, path ?? ""].filter((part) => part !== "").join(": ");
   return {
-    summary: toOneLine(`${subject} ${reason}`.trim()),
+    summary: toSanitizedLine(`${subject} ${reason}`.trim()),
     // Prefer the advice of a single matching finding, because that advice was checked against the live object.
-    advice: toOneLine((bestMatches.length === 1 ? bestMatches[0]?.advice : undefined) ?? advice),
-    ...(path !== undefined && { path: toOneLine(path) }),
-    ...("manager" in cause && { manager: toOneLine(nameManager(cause, { aliases: {} })) }),
+    advice: toSanitizedLine((bestMatches.length === 1 ? bestMatches[0]?.advice : undefined) ?? advice),
+    ...(path !== undefined && { path: toSanitizedLine(path) }),
+    ...("manager" in cause && { manager: toSanitizedLine(getManagerDisplayName(cause, { aliases: {} })) }),
     sources: bestMatches.map(({ source }) => source),
   };
 }
 
 function explainConflict(owner: ManagerIdentity, forceOption: string): { readonly reason: string; readonly advice: string } {
-  const name = nameManager(owner, { aliases: {} });
+  const name = getManagerDisplayName(owner, { aliases: {} });
   const reason = `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
   const controllerAdvice = "Leave the field out of the manifest, or use the live value. After a forced apply it would be written again";
   if (isPlatformManager(owner.manager)) return { reason, advice: controllerAdvice };

@@ -4,28 +4,28 @@
  */
 import { stripVTControlCharacters } from "node:util";
 import type { ManagerIdentity } from "../../shared/apply/model.ts";
-import { type Refusal, refusals } from "./refusals.ts";
+import { type KnownApplyError, knownApplyErrors } from "./refusals.ts";
 
 export interface ApplyError {
-  readonly object: ObjectHint;
+  readonly object: PartialObjectIdentity;
   /** The field path as kubectl prints it: `.spec.containers[name="web"].image`. */
   readonly path: string | undefined;
-  readonly cause: ManagerIdentity | Refusal;
+  readonly cause: ManagerIdentity | KnownApplyError;
 }
 
 /** The parts of an object's identity that the error text mentions. kubectl's conflict errors mention none. */
-export type ObjectHint = Readonly<Partial<Record<"kind" | "namespace" | "name", string>>>;
+export type PartialObjectIdentity = Readonly<Partial<Record<"kind" | "namespace" | "name", string>>>;
 
 /** Longer output is truncated from the start, because the error is at the end of a log. */
 const maxOutputLength = 1_000_000;
 const maxErrors = 200;
 /** How many characters before an error are searched for the name of its object. */
-const contextLength = 800;
+const objectNameLookbehindLength = 800;
 
-export function parseErrors(output: string): readonly ApplyError[] {
+export function parseApplyErrors(output: string): readonly ApplyError[] {
   const text = stripLogFormatting(output.slice(-maxOutputLength));
   const uniqueErrors = new Map<string, ApplyError>();
-  for (const error of [...findConflicts(text), ...findRefusals(text)]) uniqueErrors.set(JSON.stringify(error), error);
+  for (const error of [...parseConflictErrors(text), ...parseNonConflictErrors(text)]) uniqueErrors.set(JSON.stringify(error), error);
   return [...uniqueErrors.values()].slice(0, maxErrors);
 }
 
@@ -40,13 +40,13 @@ function stripLogFormatting(output: string): string {
 
 const pathPattern = String.raw`(?:[^\s"\[\]]|\[[^\[\]]{0,300}\]){1,400}`;
 
-function findConflicts(text: string): readonly ApplyError[] {
+function parseConflictErrors(text: string): readonly ApplyError[] {
   const blocks = text.split("Apply failed with ", 10 * maxErrors);
   const headingPattern =
     /conflicts? with "([^"]{0,128})"(?: with subresource "([^"]{1,64})")?(?: using ([\w./-]{1,300}))?(?: at [\dTZ:-]{20})?:/g;
   const fieldPattern = new RegExp(String.raw` (?:- )?(\.${pathPattern})`, "y");
   return blocks.flatMap((block, index) => {
-    const object = findLastNamedObject(blocks[index - 1]?.slice(-contextLength) ?? "");
+    const object = findLastNamedObject(blocks[index - 1]?.slice(-objectNameLookbehindLength) ?? "");
     return [...block.matchAll(headingPattern)].flatMap(
       ({ 0: headingText, 1: manager = "", 2: subresource = "", 3: apiVersion = "", index: start }) => {
         const cause: ManagerIdentity = { manager, subresource, apiVersion, operation: apiVersion === "" ? "Apply" : "Update" };
@@ -60,15 +60,18 @@ function findConflicts(text: string): readonly ApplyError[] {
   });
 }
 
-function findRefusals(text: string): readonly ApplyError[] {
-  const refusalMatches = refusals.flatMap((cause) =>
+function parseNonConflictErrors(text: string): readonly ApplyError[] {
+  const refusalMatches = knownApplyErrors.flatMap((cause) =>
     [...text.matchAll(cause.pattern)].slice(0, maxErrors).map((match) => ({ cause, match })),
   );
   const errors = refusalMatches.map(({ cause, match }): ApplyError => {
     const end = match.index + match[0].length;
     // A validation error may quote a whole pod template between its path and its reason.
-    const precedingText = text.slice(Math.max(0, end - (cause.pathFrom === "validation" ? 20_000 : contextLength)), end);
-    const path = match.groups?.path ?? findPath(cause, precedingText, match[0].length);
+    const precedingText = text.slice(
+      Math.max(0, end - (cause.fieldPathFormat === "validation" ? 20_000 : objectNameLookbehindLength)),
+      end,
+    );
+    const path = match.groups?.path ?? findErrorFieldPath(cause, precedingText, match[0].length);
     return { object: cause.isAboutFlags ? {} : findLastNamedObject(precedingText), path: path?.replace(/^\.?/, "."), cause };
   });
   // Keep only the first error for each field. Generic refusals are listed last, so a specific one wins.
@@ -77,12 +80,12 @@ function findRefusals(text: string): readonly ApplyError[] {
   return errors.filter((error, index) => error.path === undefined || keys.indexOf(getErrorKey(error)) === index);
 }
 
-function findPath({ pathFrom }: Refusal, text: string, reasonLength: number): string | undefined {
-  if (pathFrom === undefined) return undefined;
+function findErrorFieldPath({ fieldPathFormat }: KnownApplyError, text: string, reasonLength: number): string | undefined {
+  if (fieldPathFormat === undefined) return undefined;
   const errorTypeMatches = [
     ...text.matchAll(/: (?:Invalid value|Forbidden|Required value|Unsupported value|Duplicate value|Too long|Not found)/g),
   ];
-  const end = pathFrom === "schema" ? text.length - reasonLength : errorTypeMatches.at(-1)?.index;
+  const end = fieldPathFormat === "schema" ? text.length - reasonLength : errorTypeMatches.at(-1)?.index;
   return end === undefined
     ? undefined
     : new RegExp(String.raw` \[?(${pathPattern})$`).exec(` ${text.slice(Math.max(0, end - 400), end)}`)?.[1];
@@ -93,7 +96,7 @@ const [kindPattern, namespacePattern, namePattern] = [
   String.raw`(?<namespace>[\w-]{0,63})`,
   String.raw`(?<name>[\w.:-]{0,252}\w)`,
 ];
-const objectPatterns: readonly RegExp[] = [
+const objectMentionPatterns: readonly RegExp[] = [
   String.raw`object \(?${namespacePattern}/${namePattern};? \S{1,300} Kind=${kindPattern}`,
   String.raw`Kind=${kindPattern}: ${namePattern}\) keeps changing`,
   `\\b${kindPattern} "${namePattern}" in namespace "${namespacePattern}" exists`,
@@ -105,8 +108,8 @@ const objectPatterns: readonly RegExp[] = [
 ].map((source) => new RegExp(source, "g"));
 
 /** Returns the last object that the text mentions. Its namespace may come from an earlier mention of the same name. */
-function findLastNamedObject(text: string): ObjectHint {
-  const mentions = objectPatterns.flatMap((pattern) => [...text.matchAll(pattern)]).sort((a, b) => a.index - b.index);
+function findLastNamedObject(text: string): PartialObjectIdentity {
+  const mentions = objectMentionPatterns.flatMap((pattern) => [...text.matchAll(pattern)]).sort((a, b) => a.index - b.index);
   const lastMention = mentions.at(-1)?.groups;
   const mentionedNamespace = mentions.findLast(({ groups }) => groups?.name === lastMention?.name && groups?.namespace)?.groups?.namespace;
   return {

@@ -3,8 +3,8 @@
  * This shows why a controller and an apply keep reverting each other.
  */
 
-import { extractApplied } from "../../shared/apply/extractApplied.ts";
-import { serializeIdentity } from "../../shared/apply/identity.ts";
+import { extractAppliedConfiguration } from "../../shared/apply/extractApplied.ts";
+import { serializeManagerIdentity } from "../../shared/apply/identity.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
@@ -12,10 +12,10 @@ import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.
 import { difference, emptySet, type FieldSet, iteratePaths, leaves, listTopmostPaths, union } from "../../shared/fieldpath/set.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { compareCollections, describeItemsOrKeys } from "../../shared/ownership/changeText.ts";
-import { shortenPair } from "../../shared/ownership/differingText.ts";
-import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
-import { findKnownManager, forcesConflicts, getApplyMethod, nameManager } from "../../shared/ownership/managers.ts";
-import { findOwners, readLastAppliedObject } from "../../shared/ownership/owners.ts";
+import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
+import { formatFieldPaths } from "../../shared/ownership/groupByAncestor.ts";
+import { findKnownManager, forcesConflicts, getApplyMethod, getManagerDisplayName } from "../../shared/ownership/managers.ts";
+import { findFieldOwners, readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import { predictWrite, type WriteRequest } from "../../shared/ownership/predictWrite.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { serverSetMetadataPaths } from "../../shared/ownership/verification.ts";
@@ -23,15 +23,15 @@ import {
   capitalize,
   formatCount,
   formatList,
-  nameInNamespace,
+  formatShortFieldPath,
+  formatShortValue,
+  getObjectNameWithoutContext,
   pluralize,
-  shortenPath,
-  shortenValue,
 } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { compare } from "../../shared/typed/compare.ts";
 import { composeDiff } from "./diffDocuments.ts";
-import { describeMaskTokens } from "./liveObject.ts";
+import { describeMaskedSecrets } from "./liveObject.ts";
 
 /** The predicted result of a write (apply, patch or replace) to a live object. */
 export interface WriteExplanation {
@@ -63,17 +63,17 @@ export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExpl
   const liveBefore = "live" in live ? live.live : undefined;
   const outcome = predictWrite({ object: { ...object, name: object.name ?? "" }, kind, live: liveBefore }, write);
   const verb = `${verbsByWriteMethod[write.how]}${write.subresource === "" ? "" : ` of the ${write.subresource}`}`;
-  const name = nameInNamespace(snapshot);
+  const name = getObjectNameWithoutContext(snapshot);
   const noEffects = { fields: [], next: [] };
   switch (outcome.verdict) {
     case "undecided": {
-      const reasons = describeMaskTokens(formatList(outcome.reasons));
+      const reasons = describeMaskedSecrets(formatList(outcome.reasons));
       return { ...noEffects, verdict: "undecided", summary: `Only the cluster can tell what it does to ${name}: ${reasons}` };
     }
     case "refused":
     case "conflict": {
-      const refusal = { code: outcome.verdict === "refused" ? outcome.code : 409, message: describeMaskTokens(outcome.message) };
-      const next = "reason" in outcome && outcome.reason !== undefined ? [describeMaskTokens(capitalize(outcome.reason))] : [];
+      const refusal = { code: outcome.verdict === "refused" ? outcome.code : 409, message: describeMaskedSecrets(outcome.message) };
+      const next = "reason" in outcome && outcome.reason !== undefined ? [describeMaskedSecrets(capitalize(outcome.reason))] : [];
       return { ...noEffects, verdict: outcome.verdict, summary: `${verb} will fail for ${name}`, refusal, next };
     }
   }
@@ -94,7 +94,7 @@ export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExpl
   };
 }
 
-const maxComments = 200;
+const maxDiffComments = 200;
 
 /** The live object before and after the write, for the diff view. Undefined if either does not exist. */
 export function buildWriteDiff(
@@ -103,7 +103,7 @@ export function buildWriteDiff(
 ): { readonly before: string; readonly after: string } | undefined {
   const { live } = snapshot;
   if (!("live" in live) || after === undefined) return undefined;
-  const commentedFields = fields.filter((field) => !isValueUnchanged(field)).slice(0, maxComments);
+  const commentedFields = fields.filter((field) => !isValueUnchanged(field)).slice(0, maxDiffComments);
   const documents = composeDiff(
     { before: live.live, after, type: snapshot.kind.type },
     {
@@ -125,9 +125,9 @@ export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields
   const describeOwners = ({ ownersAfter, ownersBefore }: WrittenField): string => {
     // Managers that share a display name, such as autoscalers, are shown by their field manager names.
     const nameOwner = (owner: ManagedFieldsEntry): string => {
-      const name = nameManager(owner, names);
+      const name = getManagerDisplayName(owner, names);
       const isNameAmbiguous = [...ownersAfter, ...ownersBefore].some(
-        (other) => other.manager !== owner.manager && nameManager(other, names) === name,
+        (other) => other.manager !== owner.manager && getManagerDisplayName(other, names) === name,
       );
       return isNameAmbiguous ? `"${owner.manager}"` : name;
     };
@@ -143,28 +143,28 @@ export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields
   return [
     ...fields
       .filter((field) => !isValueUnchanged(field))
-      .map((field) => `${shortenPath(field.path)}: ${describeFieldWrite(field)}${describeOwners(field)}`),
+      .map((field) => `${formatShortFieldPath(field.path)}: ${describeFieldWrite(field)}${describeOwners(field)}`),
     ...[...unchangedByOwnerText].map(
-      ([ownerText, group]) => `${formatPaths(group)}: same value${ownerText.startsWith(",") ? "" : ", no longer owned"}${ownerText}`,
+      ([ownerText, group]) => `${formatFieldPaths(group)}: same value${ownerText.startsWith(",") ? "" : ", no longer owned"}${ownerText}`,
     ),
   ];
 }
 
 function describeFieldWrite(field: WrittenField): string {
   const { before, after } = field;
-  if (after === undefined) return before === undefined ? "not there" : `${shortenValue(before)} goes`;
-  if (before === undefined) return `${shortenValue(after)} is new`;
+  if (after === undefined) return before === undefined ? "not there" : `${formatShortValue(before)} goes`;
+  if (before === undefined) return `${formatShortValue(after)} is new`;
   const partComparison = compareCollections(before, after);
   if (partComparison !== undefined) {
-    const { lacks, adds, differs } = partComparison;
-    const changes = [["loses", lacks] as const, ["gets", adds] as const, ["has other values in", differs] as const].filter(
+    const { lacks, addedNames, changeDescriptions } = partComparison;
+    const changes = [["loses", lacks] as const, ["gets", addedNames] as const, ["has other values in", changeDescriptions] as const].filter(
       ([, items]) => items.length > 0,
     );
     return changes.length === 0
       ? "another order"
       : formatList(changes.map(([verb, items]) => `${verb} ${describeItemsOrKeys(partComparison, items)}`));
   }
-  const [oldText, newText] = shortenPair(before, after);
+  const [oldText, newText] = shortenDifferingValues(before, after);
   return `${oldText} becomes ${newText}`;
 }
 
@@ -175,7 +175,7 @@ function isValueUnchanged({ before, after }: WrittenField): boolean {
 /** Lists the affected fields in object order, value changes first. */
 function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, after: LiveObject): readonly WrittenField[] {
   const listOwners = (live: LiveObject, path: FieldPath): readonly ManagedFieldsEntry[] => {
-    const { owners, descendantOwners } = findOwners(live, path, type);
+    const { owners, descendantOwners } = findFieldOwners(live, path, type);
     return (owners.length > 0 ? owners : descendantOwners.map(({ owner }) => owner)).map(({ entry }) => entry);
   };
   const { removed, modified, added } = compare(before.object, after.object, type);
@@ -199,7 +199,7 @@ function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, aft
 /** Returns the fields that any manager gained or lost. */
 function findOwnershipChanges(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): FieldSet {
   const [oldFields, newFields] = [before, after].map(
-    (entries) => new Map(entries.map((entry) => [serializeIdentity(entry), entry.fields])),
+    (entries) => new Map(entries.map((entry) => [serializeManagerIdentity(entry), entry.fields])),
   );
   return [...new Set([...(oldFields?.keys() ?? []), ...(newFields?.keys() ?? [])])].reduce((changedFields, id) => {
     const [oldSet, newSet] = [oldFields?.get(id) ?? emptySet, newFields?.get(id) ?? emptySet];
@@ -222,7 +222,7 @@ function describeConsequences(
       ? ["The object is removed: it was being deleted, and this was its last finalizer"]
       : []),
     ...describeNextApplies(snapshot, write, before, after, changedFields),
-    ...describeReclaimedFields(snapshot, before, changedFields),
+    ...describeRevertsByUpdaters(snapshot, before, changedFields),
   ];
 }
 
@@ -245,38 +245,42 @@ function describeNextApplies(
     const { manager, operation, subresource } = entry;
     const isWriter = write.how === "apply" && write.manager === manager;
     const appliedConfig =
-      operation !== "Apply" || subresource !== "" || isWriter ? undefined : extractApplied(before, manager, "", type).value;
+      operation !== "Apply" || subresource !== "" || isWriter ? undefined : extractAppliedConfiguration(before, manager, "", type).value;
     if (appliedConfig === undefined) return [];
     const force = forcesConflicts(manager, "server-side") === true;
     const nextApply = predictApply({ live: after, config: appliedConfig, type, typeAt, manager, force, subresource, resetFields });
-    const name = nameManager(entry, names);
+    const name = getManagerDisplayName(entry, names);
     if (nextApply.verdict === "accepted") {
       const revertedFields = changedFields.filter(
-        (field) => field.before !== undefined && isRestored(field, valueAtPath(nextApply.object, field.path, type)),
+        (field) => field.before !== undefined && isValueReverted(field, valueAtPath(nextApply.object, field.path, type)),
       );
-      return revertedFields.length === 0 ? [] : [`The next apply by ${name} will undo it: ${formatPaths(revertedFields)}`];
+      return revertedFields.length === 0 ? [] : [`The next apply by ${name} will undo it: ${formatFieldPaths(revertedFields)}`];
     }
     if (nextApply.verdict !== "conflict") return [];
     const relatedConflicts = nextApply.conflicts.filter(({ path }) =>
       changedFields.some((field) => isAtOrBelow(path, field.path) || isAtOrBelow(field.path, path)),
     );
-    const conflictingManagers = [...new Set(relatedConflicts.map((conflict) => nameManager(conflict.manager, names)))];
+    const conflictingManagers = [...new Set(relatedConflicts.map((conflict) => getManagerDisplayName(conflict.manager, names)))];
     return relatedConflicts.length === 0
       ? []
       : [
-          `The next apply by ${name} will fail: ${formatList(conflictingManagers)} ${pluralize(conflictingManagers.length, "sets", "set")} ${formatPaths(relatedConflicts)}`,
+          `The next apply by ${name} will fail: ${formatList(conflictingManagers)} ${pluralize(conflictingManagers.length, "sets", "set")} ${formatFieldPaths(relatedConflicts)}`,
         ];
   });
 }
 
-function isRestored({ before }: WrittenField, value: Value | undefined): boolean {
+function isValueReverted({ before }: WrittenField, value: Value | undefined): boolean {
   return before !== undefined && value !== undefined && equalValues(before, value);
 }
 
 /**
  * Describes the field managers that will revert a changed field: controllers when they reconcile, client-side appliers on their next apply.
  */
-function describeReclaimedFields({ kind, names }: Snapshot, before: LiveObject, changedFields: readonly WrittenField[]): readonly string[] {
+function describeRevertsByUpdaters(
+  { kind, names }: Snapshot,
+  before: LiveObject,
+  changedFields: readonly WrittenField[],
+): readonly string[] {
   const lastApplied = readLastAppliedObject(before);
   return before.managedFields.flatMap((entry) => {
     if (entry.operation === "Apply") return [];
@@ -286,16 +290,17 @@ function describeReclaimedFields({ kind, names }: Snapshot, before: LiveObject, 
         const lastAppliedValue = valueAtPath(lastApplied, field.path, kind.type);
         return lastAppliedValue !== undefined && (field.after === undefined || !equalValues(lastAppliedValue, field.after));
       }
-      const id = serializeIdentity(entry);
-      const hasLostOwnership = field.ownersBefore.includes(entry) && !field.ownersAfter.some((owner) => serializeIdentity(owner) === id);
-      return hasLostOwnership && findKnownManager(entry)?.reverts === "yes";
+      const id = serializeManagerIdentity(entry);
+      const hasLostOwnership =
+        field.ownersBefore.includes(entry) && !field.ownersAfter.some((owner) => serializeManagerIdentity(owner) === id);
+      return hasLostOwnership && findKnownManager(entry)?.revertsChanges === "yes";
     });
-    const name = nameManager(entry, names);
+    const name = getManagerDisplayName(entry, names);
     if (reclaimedFields.length === 0) return [];
     return [
       isClientSide
-        ? `The next ${name} will undo it: ${formatPaths(reclaimedFields)}`
-        : `${capitalize(name)} will write ${formatPaths(reclaimedFields)} again`,
+        ? `The next ${name} will undo it: ${formatFieldPaths(reclaimedFields)}`
+        : `${capitalize(name)} will write ${formatFieldPaths(reclaimedFields)} again`,
     ];
   });
 }

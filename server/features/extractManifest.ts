@@ -5,10 +5,10 @@ import { childAt, createFieldSet, difference, emptySet, type FieldSet, has, iter
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { printYaml } from "../../shared/manifest/printYaml.ts";
 import { describeMergeStrategy } from "../../shared/ownership/owners.ts";
-import { renameStringData } from "../../shared/ownership/secrets.ts";
-import { formatList, toOneLine } from "../../shared/ownership/words.ts";
-import { listValueChildren, type ValueChild } from "../../shared/typed/atPath.ts";
-import { type DescribedLiveObject, describeMaskTokens, isTooLargeToPrint, orderForReading } from "./liveObject.ts";
+import { renameStringDataToData } from "../../shared/ownership/secrets.ts";
+import { formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
+import { listValueChildren, type MapFieldOrListItem } from "../../shared/typed/atPath.ts";
+import { describeMaskedSecrets, isTooLargeToPrint, type LiveObjectWithSchema, orderKeysForDisplay } from "./liveObject.ts";
 
 const identityFields = createFieldSet(
   fieldPath("apiVersion"),
@@ -22,12 +22,12 @@ const clientSideOnlyFields = createFieldSet(
 );
 
 /** Lists the managers whose fields can be extracted. Subresource entries are skipped, because a manifest cannot write them. */
-export function listExtractableManagers({ live }: DescribedLiveObject): readonly string[] {
+export function listExtractableManagers({ live }: LiveObjectWithSchema): readonly string[] {
   return [...new Set(live.live.managedFields.filter(({ subresource }) => subresource === "").map(({ manager }) => manager))];
 }
 
-export function extractManifest(
-  liveObject: DescribedLiveObject,
+export function extractManifestOfManager(
+  liveObject: LiveObjectWithSchema,
   manager: string,
 ): { readonly text: string } | { readonly problem: string } {
   const { object, managedFields } = liveObject.live.live;
@@ -37,7 +37,7 @@ export function extractManifest(
   const entries = applyEntry === undefined ? managerEntries : [applyEntry];
   const ownedFields = entries.map(({ fields }) => fields).reduce(union, emptySet);
   const otherVersionEntry = entries.find(({ apiVersion }) => apiVersion !== stringAt(object, "apiVersion"));
-  const refuse = (problem: string) => ({ problem: toOneLine(problem) });
+  const refuse = (problem: string) => ({ problem: toSanitizedLine(problem) });
   if (entries.length === 0)
     return refuse(
       `"${manager}" owns no field that a manifest can set. Managers: ${formatList(listExtractableManagers(liveObject), 20) || "none"}`,
@@ -51,37 +51,39 @@ export function extractManifest(
   )
     return refuse(`The lists of ${liveObject.object.kind} cannot be extracted without its CRD`);
 
-  const storedFields = liveObject.object.kind === "Secret" ? renameStringData(ownedFields) : ownedFields;
+  const storedFields = liveObject.object.kind === "Secret" ? renameStringDataToData(ownedFields) : ownedFields;
   const fields = union(applyEntry === undefined ? difference(storedFields, clientSideOnlyFields) : storedFields, identityFields);
   let hasMaskedValues = false;
   // Replaces each masked Secret value with a map, so that the API server rejects the manifest instead of storing a placeholder string.
   function redact(value: Value): Value {
     if (isList(value)) return value.map(redact);
     if (isMap(value)) return new Map([...value].map(([key, child]) => [key, redact(child)]));
-    if (typeof value !== "string" || describeMaskTokens(value) === value) return value;
+    if (typeof value !== "string" || describeMaskedSecrets(value) === value) return value;
     hasMaskedValues = true;
-    return new Map([["REPLACE", describeMaskTokens(value)]]);
+    return new Map([["REPLACE", describeMaskedSecrets(value)]]);
   }
-  const manifest = redact(orderForReading(selectFields({ value: object, type: liveObject.kind.type }, fields, applyEntry === undefined)));
+  const manifest = redact(
+    orderKeysForDisplay(selectFields({ value: object, type: liveObject.kind.type }, fields, applyEntry === undefined)),
+  );
   const note = hasMaskedValues ? "# Secret values are hidden. Fill in each REPLACE before you apply this.\n" : "";
   return { text: note + printYaml(manifest, { indent: 2, indentSeq: true }) };
 }
 
 /**
  * Keeps only the given fields of a value. Unlike client-go's extraction, it keeps an owned empty map as `{}` instead of null, and supports
- * Update entries. Pass `addsKeys` for an Update entry, which can own a field of a list item without the item's key.
+ * Update entries. Pass `includesListItemKeys` for an Update entry, which can own a field of a list item without the item's key.
  */
-function selectFields({ value, type }: Pick<ValueChild, "value" | "type">, fields: FieldSet, addsKeys: boolean): Value {
+function selectFields({ value, type }: Pick<MapFieldOrListItem, "value" | "type">, fields: FieldSet, includesListItemKeys: boolean): Value {
   if (!(isMap(value) || isList(value)) || describeMergeStrategy(type, value)?.startsWith("atomic")) return value;
   const selectedEntries = listValueChildren(value, type).flatMap((child): (readonly [string, Value])[] => {
     const { element } = child;
     const childFields = childAt(fields, element);
     if (childFields === undefined && !has(fields, [element])) return [];
-    const keys = addsKeys && element.kind === "key" ? element.keys.map(({ name }) => fieldPath(name)) : [];
+    const keys = includesListItemKeys && element.kind === "key" ? element.keys.map(({ name }) => fieldPath(name)) : [];
     return [
       [
         element.kind === "field" ? element.name : "",
-        selectFields(child, union(childFields ?? emptySet, createFieldSet(...keys)), addsKeys),
+        selectFields(child, union(childFields ?? emptySet, createFieldSet(...keys)), includesListItemKeys),
       ],
     ];
   });

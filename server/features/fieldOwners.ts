@@ -4,7 +4,7 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { describeMergeStrategy } from "../../shared/ownership/owners.ts";
-import { renameStringData } from "../../shared/ownership/secrets.ts";
+import { renameStringDataToData } from "../../shared/ownership/secrets.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 
@@ -16,16 +16,23 @@ export interface OwnedField {
   readonly managers: readonly ManagedFieldsEntry[];
 }
 
-interface OwnedObject {
+interface ObjectWithManagedFields {
   readonly object: Value;
   readonly managedFields: readonly ManagedFieldsEntry[];
 }
 
 /** The fields at or below `root`, in the object's order. */
-export function* listFieldOwners({ object, managedFields }: OwnedObject, type: SchemaType, root: FieldPath = []): Generator<OwnedField> {
+export function* listFieldOwners(
+  { object, managedFields }: ObjectWithManagedFields,
+  type: SchemaType,
+  root: FieldPath = [],
+): Generator<OwnedField> {
   // The manager of a Secret's stringData owns the data that the server stores for it.
   const isSecret = stringAt(object, "kind") === "Secret";
-  const fieldSetsWithEntry = managedFields.map((entry) => ({ entry, fields: isSecret ? renameStringData(entry.fields) : entry.fields }));
+  const fieldSetsWithEntry = managedFields.map((entry) => ({
+    entry,
+    fields: isSecret ? renameStringDataToData(entry.fields) : entry.fields,
+  }));
 
   function* visit(path: FieldPath, value: Value, valueType: SchemaType | undefined): Generator<OwnedField> {
     const children = describeMergeStrategy(valueType, value)?.startsWith("atomic") ? [] : listValueChildren(value, valueType);

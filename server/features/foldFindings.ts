@@ -7,7 +7,7 @@ import type { Finding } from "../../shared/ownership/finding.ts";
 const maxInformationFindings = 3;
 
 /** Hides the information findings beyond the limit. `findings` must belong to one object and be in text order. */
-export function foldFindings<F extends Pick<Finding, "severity" | "message" | "range">>(findings: readonly F[]): readonly F[] {
+export function limitInformationFindings<F extends Pick<Finding, "severity" | "message" | "range">>(findings: readonly F[]): readonly F[] {
   const informationFindings = findings.filter(({ severity }) => severity === "information");
   const hiddenCount = informationFindings.length - maxInformationFindings;
   if (hiddenCount <= 0) return findings;

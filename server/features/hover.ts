@@ -7,38 +7,38 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { findAliasUsesAt, findFieldLocations, type PathAtOffset, pathAt } from "../../shared/manifest/locate.ts";
+import { fieldPathAtOffset, findAliasUsesAt, findFieldLocations, type PathAtOffset } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { describeChange } from "../../shared/ownership/changeText.ts";
-import { compareWithDefault } from "../../shared/ownership/defaults.ts";
-import { survivesIfOmitted } from "../../shared/ownership/droppedFields.ts";
-import { composeMessage, type Finding } from "../../shared/ownership/finding.ts";
+import { describeValueChange } from "../../shared/ownership/changeText.ts";
+import { compareLiveValueWithDefault } from "../../shared/ownership/defaults.ts";
+import { keepsLiveValueIfOmitted } from "../../shared/ownership/droppedFields.ts";
+import { composeFindingMessage, type Finding } from "../../shared/ownership/finding.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
-import { findSchemaCaveat } from "../../shared/ownership/outcome.ts";
-import { describeMergeStrategy, findAtomicAncestor, findOwners } from "../../shared/ownership/owners.ts";
+import { findOutdatedCrdCaveat } from "../../shared/ownership/outcome.ts";
+import { describeMergeStrategy, findAtomicAncestor, findFieldOwners } from "../../shared/ownership/owners.ts";
 import { findContestedField, predict } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import {
   capitalize,
+  describeLiveSource,
   describeReadTime,
   formatAge,
   formatList,
+  formatShortFieldPath,
+  formatShortValue,
   ignoredStatusStatement,
-  nameLiveSource,
-  shortenPath,
-  shortenValue,
 } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { findExistingPrefix, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { findExistingPathPrefix, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { escapeMarkdown, formatCode } from "./markdown.ts";
 import { describeObjectStatus } from "./objectStatus.ts";
 import {
   describeCoOwners,
-  describeFieldCounts,
+  describeFieldCountsByOwner,
   describeFieldOwners,
   describeMissingManagedFields,
-  type ManagedObject,
+  type OwnerDescriptionContext,
 } from "./ownerLines.ts";
 
 export interface Hover {
@@ -62,7 +62,7 @@ export interface HoverRequest {
 }
 
 /** The maximum number of hover lines, excluding the line of links. */
-const maxLines = 3;
+const maxHoverLines = 3;
 
 /** Returns the hover at a document offset; undefined if there is no field. `findings`: the object's findings. */
 export function buildHover(
@@ -79,14 +79,14 @@ export function buildHover(
   const ownedPath = findAtomicAncestor(kind.type, path) ?? path;
   const fieldFindings = findings.filter((finding) => equalPaths(finding.path, path) || equalPaths(finding.path, ownedPath));
   const isOverDiagnostic = fieldFindings.some(({ range }) => range.start <= offset && offset <= range.end);
-  const sharedTextPaths = findAliasUsesAt(object, offset, path, kind.type).map((use) => formatCode(shortenPath(use)));
+  const sharedTextPaths = findAliasUsesAt(object, offset, path, kind.type).map((use) => formatCode(formatShortFieldPath(use)));
   const lines = [
     // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
     ...(isOverDiagnostic ? [] : fieldFindings.slice(0, 1).map(({ message }) => escapeMarkdown(message))),
     ...buildHoverLines(snapshot, hoveredField, fieldFindings, request),
-  ].slice(0, sharedTextPaths.length > 0 ? maxLines - 1 : maxLines);
+  ].slice(0, sharedTextPaths.length > 0 ? maxHoverLines - 1 : maxHoverLines);
   if (sharedTextPaths.length > 0) lines.push(`The same text is used for ${formatList(sharedTextPaths)}`);
-  const actions = selectHoverActions(snapshot, identifiesObject(path) ? "object" : "field");
+  const actions = selectHoverActions(snapshot, isIdentityFieldPath(path) ? "object" : "field");
   return {
     range: findHoverRange(object, kind.type, hoveredField, document.text),
     markdown: lines.join("  \n"),
@@ -101,7 +101,7 @@ function buildHoverLines(
   findings: readonly Finding[],
   request: HoverRequest,
 ): readonly string[] {
-  if (identifiesObject(hoveredField.path)) return describeObject(snapshot, findings, request);
+  if (isIdentityFieldPath(hoveredField.path)) return describeObject(snapshot, findings, request);
   if (!isOverriddenByDuplicate(snapshot.object, hoveredField, snapshot.kind.type))
     return describeField(snapshot, hoveredField.path, findings, request);
   return findings.length > 0 ? [] : ["Not sent: the same key appears again below"];
@@ -116,15 +116,19 @@ export function buildLiveObjectHover(
   const { document, object, kind } = snapshot;
   const hoveredField = findFieldAt(object, offset, kind.type);
   if (document.kind !== "objects" || hoveredField === undefined) return undefined;
-  const managedObject: ManagedObject = { ...snapshot, live, applier: { decided: false, ask: false, candidates: [], evidence: "" } };
-  const lines = identifiesObject(hoveredField.path)
-    ? [describeFieldCounts(managedObject, []) ?? describeMissingManagedFields(live)]
+  const managedObject: OwnerDescriptionContext = {
+    ...snapshot,
+    live,
+    applier: { decided: false, ask: false, candidates: [], evidence: "" },
+  };
+  const lines = isIdentityFieldPath(hoveredField.path)
+    ? [describeFieldCountsByOwner(managedObject, []) ?? describeMissingManagedFields(live)]
     : describeFieldOwners(managedObject, hoveredField.path);
   return { range: findHoverRange(object, kind.type, hoveredField, document.text), markdown: lines.join("  \n"), actions: [], findings: [] };
 }
 
 /** Identity fields have no owner, so their hover describes the whole object. */
-function identifiesObject(path: FieldPath): boolean {
+function isIdentityFieldPath(path: FieldPath): boolean {
   const identityPaths = [fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace")];
   return path.length === 0 || identityPaths.some((identityPath) => isAtOrBelow(path, identityPath));
 }
@@ -134,10 +138,10 @@ function identifiesObject(path: FieldPath): boolean {
  * or misplaced in a Secret, may themselves be secret.
  */
 function findFieldAt(object: ManifestObject, offset: number, type: SchemaType): PathAtOffset | undefined {
-  const fieldAtOffset = pathAt(object, offset, type);
-  if (fieldAtOffset === undefined || !object.hidesValues) return fieldAtOffset;
-  const path = findExistingPrefix(object.value, fieldAtOffset.path, type);
-  return path.length === fieldAtOffset.path.length ? fieldAtOffset : { path, ordinal: 0, part: "value" };
+  const fieldAtOffset = fieldPathAtOffset(object, offset, type);
+  if (fieldAtOffset === undefined || !object.hasMaskedValues) return fieldAtOffset;
+  const path = findExistingPathPrefix(object.value, fieldAtOffset.path, type);
+  return path.length === fieldAtOffset.path.length ? fieldAtOffset : { path, ordinal: 0, partAtOffset: "value" };
 }
 
 /** Whether a later duplicate key overrides this occurrence. kubectl sends only the last occurrence. */
@@ -151,7 +155,7 @@ function findHoverRange(object: ManifestObject, type: SchemaType, hoveredField: 
   if (fieldLocation === undefined) return { start: object.range.start, end: object.range.start };
   const { key, value } = fieldLocation;
   const firstLineBreak = text.slice(value.start, value.end).search(/[\r\n]/);
-  if (key !== undefined && (hoveredField.part === "key" || firstLineBreak >= 0)) return key;
+  if (key !== undefined && (hoveredField.partAtOffset === "key" || firstLineBreak >= 0)) return key;
   return firstLineBreak < 0 ? value : { start: value.start, end: value.start + firstLineBreak };
 }
 
@@ -170,10 +174,10 @@ function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now,
     live.stale === undefined
       ? escapeMarkdown(capitalize([...verdict, ...listUncheckedAspects(snapshot)].join(" · ")))
       : describeStaleObject(snapshot).join("");
-  const sourceText = `Compared with ${nameLiveSource(live.source)}`;
+  const sourceText = `Compared with ${describeLiveSource(live.source)}`;
   return [
     ...(verdictLine === "" ? [] : [verdictLine]),
-    describeFieldCounts({ ...snapshot, live: live.live }, []) ?? describeMissingManagedFields(live.live),
+    describeFieldCountsByOwner({ ...snapshot, live: live.live }, []) ?? describeMissingManagedFields(live.live),
     escapeMarkdown(
       [
         live.stale === undefined ? `${sourceText}, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}` : sourceText,
@@ -206,7 +210,7 @@ function describeField(
   const effectLines = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
   const liveValue = valueAtPath(live.live.object, findAtomicAncestor(kind.type, path) ?? path, kind.type);
   if (liveValue === undefined) return [...describeStaleObject(snapshot), ...effectLines];
-  const managedObject: ManagedObject = { ...snapshot, live: live.live, now };
+  const managedObject: OwnerDescriptionContext = { ...snapshot, live: live.live, now };
   if (!isReported && effectLines.length === 0) {
     if (isUnownedDefault(snapshot, path)) return [...describeStaleObject(snapshot), "Kubernetes default: nobody has set it"];
     const coOwnerLines = isAtomicValue(kind.type, path, liveValue) ? describeCoOwners(managedObject, path, liveValue) : undefined;
@@ -228,8 +232,8 @@ function describeField(
 
 function isUnownedDefault(snapshot: Snapshot, path: FieldPath): boolean {
   const { live, kind } = snapshot;
-  if (live.state !== "live" || compareWithDefault(snapshot, path) !== "default") return false;
-  const { owners, descendantOwners } = findOwners(live.live, path, kind.type);
+  if (live.state !== "live" || compareLiveValueWithDefault(snapshot, path) !== "default") return false;
+  const { owners, descendantOwners } = findFieldOwners(live.live, path, kind.type);
   return owners.length + descendantOwners.length === 0;
 }
 
@@ -239,8 +243,8 @@ function isUnownedDefault(snapshot: Snapshot, path: FieldPath): boolean {
  */
 function describeRemovalEffect(snapshot: Snapshot, path: FieldPath, liveValue: Value): string[] {
   const contestedField = isList(liveValue) || isMap(liveValue) ? undefined : findContestedField(snapshot, path);
-  if (contestedField === undefined || contestedField.taken || !survivesIfOmitted(snapshot, contestedField.conflict)) return [];
-  return [`Remove it from the file and it stays ${escapeMarkdown(shortenValue(liveValue, 40))}`];
+  if (contestedField === undefined || contestedField.taken || !keepsLiveValueIfOmitted(snapshot, contestedField.conflict)) return [];
+  return [`Remove it from the file and it stays ${escapeMarkdown(formatShortValue(liveValue, 40))}`];
 }
 
 /** Describes the apply's effect on the field; empty if it is unchanged. */
@@ -249,7 +253,7 @@ function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPa
   if (isResetField(snapshot, path)) {
     return [
       path[0]?.kind === "field" && path[0].name === "status"
-        ? composeMessage(ignoredStatusStatement)
+        ? composeFindingMessage(ignoredStatusStatement)
         : "Apply leaves it as it is, whatever the file says",
     ];
   }
@@ -258,22 +262,22 @@ function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPa
   const sentValue = valueAtPath(object.value, path, kind.type);
   const ignoredField = findIgnoredField(snapshot, path);
   if (ignoredField !== undefined && !ignoredField.isApplied) return [escapeMarkdown(`Apply won't change it: ${ignoredField.because}`)];
-  if (liveValue === undefined) return [describeNewItem(snapshot, live, path) ?? "Not in the cluster yet"];
+  if (liveValue === undefined) return [describeNewListItem(snapshot, live, path) ?? "Not in the cluster yet"];
   if (sentValue === undefined || equalValues(liveValue, sentValue) || !isAtomicValue(kind.type, path, sentValue)) return [];
   const { verdict, result } = predict(snapshot);
   const predictedValue = valueAtPath(result?.object, path, kind.type);
   if (predictedValue !== undefined && equalValues(predictedValue, liveValue)) return ["Apply won't change it"];
-  const change = describeChange(snapshot, { path, live: liveValue, sent: sentValue });
+  const change = describeValueChange(snapshot, { path, live: liveValue, sent: sentValue });
   return [
     escapeMarkdown(
-      verdict === "changes" && findSchemaCaveat(snapshot) === undefined ? `Apply will change it: ${change}` : capitalize(change),
+      verdict === "changes" && findOutdatedCrdCaveat(snapshot) === undefined ? `Apply will change it: ${change}` : capitalize(change),
     ),
   ];
 }
 
 /** For a field in a new list item, explains which keys distinguish the item from the live ones. */
-function describeNewItem({ object, kind }: Snapshot, live: LiveObject, path: FieldPath): string | undefined {
-  const listPath = findExistingPrefix(live.object, path, kind.type);
+function describeNewListItem({ object, kind }: Snapshot, live: LiveObject, path: FieldPath): string | undefined {
+  const listPath = findExistingPathPrefix(live.object, path, kind.type);
   const element = path[listPath.length];
   if (element?.kind !== "key") return undefined;
   const item = valueAtPath(object.value, [...listPath, element], kind.type);
@@ -299,18 +303,18 @@ function describeMissingLiveObject({ live, namespaceProblem }: Snapshot): string
     case "live":
       return "";
     case "absent":
-      if (namespaceProblem === "missing") return `Apply will fail: there is no such namespace yet (${nameLiveSource(live.source)})`;
-      if (namespaceProblem === "terminating") return `Apply will fail: the namespace is being deleted (${nameLiveSource(live.source)})`;
-      return `Not in ${nameLiveSource(live.source)} yet`;
+      if (namespaceProblem === "missing") return `Apply will fail: there is no such namespace yet (${describeLiveSource(live.source)})`;
+      if (namespaceProblem === "terminating") return `Apply will fail: the namespace is being deleted (${describeLiveSource(live.source)})`;
+      return `Not in ${describeLiveSource(live.source)} yet`;
     case "ownersUnknown":
-      return `Not checked: ${nameLiveSource(live.source)} has no managedFields. Save it again with --show-managed-fields`;
+      return `Not checked: ${describeLiveSource(live.source)} has no managedFields. Save it again with --show-managed-fields`;
     case "pending":
       return "Reading the live object";
     case "untrusted":
     case "off":
       return `Not checked: ${live.message}`;
     default:
-      return `Not checked with ${nameLiveSource(live.source)}: ${live.message}`;
+      return `Not checked with ${describeLiveSource(live.source)}: ${live.message}`;
   }
 }
 

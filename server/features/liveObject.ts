@@ -11,18 +11,18 @@ import { createFieldSet, isEmpty } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { printYaml, type YamlLayout } from "../../shared/manifest/printYaml.ts";
-import { type FieldDefault, findDefault } from "../../shared/ownership/defaults.ts";
-import { nameManager } from "../../shared/ownership/managers.ts";
-import { describeMergeStrategy, findOwners } from "../../shared/ownership/owners.ts";
-import { describeTokens, renameStringData } from "../../shared/ownership/secrets.ts";
-import type { KindInfo, LiveAnswer, LiveObject, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatCount, formatList, nameLiveSource, toOneLine } from "../../shared/ownership/words.ts";
+import { type FieldDefault, findServerDefault } from "../../shared/ownership/defaults.ts";
+import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
+import { describeMergeStrategy, findFieldOwners } from "../../shared/ownership/owners.ts";
+import { describeMaskTokens, renameStringDataToData } from "../../shared/ownership/secrets.ts";
+import type { KindInfo, LiveLookupResult, LiveObject, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { describeLiveSource, formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren } from "../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../shared/yaml/node.ts";
 import { parseYaml } from "../../shared/yaml/parseYaml.ts";
 
-export interface LiveDocument {
+export interface PrintedLiveObject {
   readonly text: string;
   /** The 0-based line of the requested field or its nearest existing ancestor. */
   readonly line: number;
@@ -31,24 +31,24 @@ export interface LiveDocument {
 }
 
 /** A live object with its kind's schema and the display names of its field managers. */
-export interface DescribedLiveObject extends Pick<Snapshot, "kind" | "names"> {
+export interface LiveObjectWithSchema extends Pick<Snapshot, "kind" | "names"> {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "name" | "namespace">;
-  readonly live: Extract<LiveAnswer, { readonly live: LiveObject }>;
+  readonly live: Extract<LiveLookupResult, { readonly live: LiveObject }>;
 }
 
 /**
  * Prints the object; undefined if it is so large that printing would block the server. `focusPath` is the field to reveal. With `isBlame`,
  * every field gets its own comment with the raw manager names.
  */
-export function printLiveDocument(
-  subject: DescribedLiveObject,
+export function printLiveObjectWithOwners(
+  subject: LiveObjectWithSchema,
   focusPath: FieldPath,
   { isBlame = false }: { readonly isBlame?: boolean } = {},
-): LiveDocument | undefined {
-  const object = orderForReading(subject.live.live.object);
+): PrintedLiveObject | undefined {
+  const object = orderKeysForDisplay(subject.live.live.object);
   const maxSize = Math.floor(maxOwnerLookups / (subject.live.live.managedFields.length + 10));
   if (estimateSize(object, maxSize) > maxSize) return undefined;
-  const yaml = printYaml(replaceMaskTokens(object), liveObjectLayout);
+  const yaml = printYaml(replaceMaskedSecretValues(object), liveObjectLayout);
   const { positionAt } = createLineIndex(yaml);
   const describeOwners = createOwnerDescriber(subject, isBlame);
   const commentsByLine = new Map<number, string>();
@@ -56,7 +56,7 @@ export function printLiveDocument(
   let focusLine = 0;
 
   /** Returns the owners shared by a node's whole subtree; undefined if they differ, in which case its children are annotated. */
-  function annotate(node: YamlNode | undefined, { value, type, path, siblings }: PrintPosition): string | undefined {
+  function annotate(node: YamlNode | undefined, { value, type, path, siblings }: PrintedValueContext): string | undefined {
     const childValues = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listValueChildren(value, type);
     if (childValues.length === 0 || node === undefined || !("entries" in node)) return describeOwners(path, value, siblings);
     const children = childValues.map((part, index) => {
@@ -74,7 +74,7 @@ export function printLiveDocument(
   }
 
   annotate(parseYaml(yaml, 0).root, { value: object, type: subject.kind.type, path: [], siblings: emptyMap });
-  const headerLines = buildHeader(subject).map((text) => `# ${toOneLine(text)}`);
+  const headerLines = buildHeader(subject).map((text) => `# ${toSanitizedLine(text)}`);
   const bodyLines = appendComments(yaml.split("\n"), commentsByLine);
   return {
     text: [...headerLines, ...bodyLines].join("\n"),
@@ -109,7 +109,7 @@ export function isTooLargeToPrint(object: Value): boolean {
   return estimateSize(object, maxSize) > maxSize;
 }
 
-interface PrintPosition {
+interface PrintedValueContext {
   readonly value: Value;
   readonly type: SchemaType | undefined;
   readonly path: FieldPath;
@@ -122,27 +122,27 @@ const emptyMap: ValueMap = new Map();
 const initiallyFoldedPaths: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
 
 /** Builds the header: the object's name, its source, and a readable summary of managedFields. */
-function buildHeader({ object, live, names }: DescribedLiveObject): string[] {
+function buildHeader({ object, live, names }: LiveObjectWithSchema): string[] {
   const { managedFields, problems } = live.live;
   const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
   const stale = live.state === "live" ? live.stale : undefined;
   const staleNote = stale === undefined ? "" : `. It may have changed since ${formatTime(live.readAt)}: ${stale.message}`;
-  const origin = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${nameLiveSource(live.source)}`;
+  const origin = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${describeLiveSource(live.source)}`;
   const headerLines = [`${object.kind} ${name}, ${origin}${staleNote}`];
   if (live.state === "ownersUnknown")
     return [...headerLines, "It was saved without managedFields: save it again with --show-managed-fields"];
   if (problems.length > 0) headerLines.push(`Some managedFields entries can't be read: ${formatList(problems)}`);
   if (managedFields.length === 0) return [...headerLines, "It has no managedFields"];
-  const entryLines = managedFields.map((entry) => formatEntry(entry, names));
-  return [...headerLines, legend, ...entryLines];
+  const entryLines = managedFields.map((entry) => formatManagedFieldsEntry(entry, names));
+  return [...headerLines, ownerCommentLegend, ...entryLines];
 }
 
-const legend = "Each comment names the manager of its line and of everything indented below it";
+const ownerCommentLegend = "Each comment names the manager of its line and of everything indented below it";
 
 /** Formats an entry: "- the autoscaler: kube-controller-manager (Update, scale), last write 2026-11-28 17:40 UTC". */
-function formatEntry(entry: ManagedFieldsEntry, names: ManagerNameSettings): string {
+function formatManagedFieldsEntry(entry: ManagedFieldsEntry, names: ManagerNameSettings): string {
   const { manager, time } = entry;
-  const name = nameManager(entry, names);
+  const name = getManagerDisplayName(entry, names);
   const operationText = describeOperation(entry);
   const lastWriteText = time === undefined ? "" : `, last write ${formatTime(Date.parse(time))}`;
   return `- ${name === `"${manager}"` ? name : `${name}: ${manager}`} (${operationText})${lastWriteText}`;
@@ -158,17 +158,17 @@ function formatTime(time: number): string {
 }
 
 /** Creates the function that describes a value's owners. Untracked fields get no comment. */
-function createOwnerDescriber({ live: { live }, object, kind, names }: DescribedLiveObject, isBlame: boolean) {
+function createOwnerDescriber({ live: { live }, object, kind, names }: LiveObjectWithSchema, isBlame: boolean) {
   // The owner of a `stringData` key also owns the resulting `data` key.
   const isSecret = object.kind === "Secret";
-  const managedFields = live.managedFields.map((entry) => (isSecret ? { ...entry, fields: renameStringData(entry.fields) } : entry));
+  const managedFields = live.managedFields.map((entry) => (isSecret ? { ...entry, fields: renameStringDataToData(entry.fields) } : entry));
   const liveWithDataOwners = { ...live, managedFields };
   return (path: FieldPath, value: Value, siblings: ValueMap): string => {
     if (managedFields.length === 0 || isEmpty(stripMeta(createFieldSet(path)))) return "";
-    const { owners } = findOwners(liveWithDataOwners, path, kind.type);
+    const { owners } = findFieldOwners(liveWithDataOwners, path, kind.type);
     if (isBlame && owners.length > 0) return owners.map(({ entry }) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
-    if (owners.length > 0) return formatList([...new Set(owners.map(({ entry }) => nameManager(entry, names)))], owners.length);
-    return isServerDefaulted(findDefault({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
+    if (owners.length > 0) return formatList([...new Set(owners.map(({ entry }) => getManagerDisplayName(entry, names)))], owners.length);
+    return isServerDefaulted(findServerDefault({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
   };
 }
 
@@ -181,19 +181,19 @@ function isServerDefaulted(fieldDefault: FieldDefault, value: Value, { schemaSou
 }
 
 /** Orders identifying fields first and status last. Drops managedFields, which the comments replace. */
-export function orderForReading(object: Value): Value {
+export function orderKeysForDisplay(object: Value): Value {
   if (!isMap(object)) return object;
   const metadata = object.get("metadata");
   const orderedMetadata = isMap(metadata) ? orderKeys(metadata, ["name", "namespace", "labels", "annotations"]) : new Map<string, Value>();
   orderedMetadata.delete("managedFields");
   const orderedObject = orderKeys(object, ["apiVersion", "kind", "metadata"], ["status"]);
-  for (const [key, value] of orderedObject) orderedObject.set(key, key === "metadata" ? orderedMetadata : orderNamesFirst(value));
+  for (const [key, value] of orderedObject) orderedObject.set(key, key === "metadata" ? orderedMetadata : moveNameKeysFirst(value));
   return orderedObject;
 }
 
-function orderNamesFirst(value: Value): Value {
-  if (isList(value)) return value.map(orderNamesFirst);
-  return isMap(value) ? new Map([...orderKeys(value, ["name"])].map(([key, item]) => [key, orderNamesFirst(item)])) : value;
+function moveNameKeysFirst(value: Value): Value {
+  if (isList(value)) return value.map(moveNameKeysFirst);
+  return isMap(value) ? new Map([...orderKeys(value, ["name"])].map(([key, item]) => [key, moveNameKeysFirst(item)])) : value;
 }
 
 function orderKeys(map: ValueMap, firstKeys: readonly string[], lastKeys: readonly string[] = []): Map<string, Value> {
@@ -202,15 +202,15 @@ function orderKeys(map: ValueMap, firstKeys: readonly string[], lastKeys: readon
 }
 
 /** Replaces masked Secret values with readable placeholders, recursively. */
-export function replaceMaskTokens(value: Value): Value {
-  if (typeof value === "string") return describeMaskTokens(value);
-  if (isList(value)) return value.map(replaceMaskTokens);
-  return isMap(value) ? new Map([...value].map(([key, item]) => [key, replaceMaskTokens(item)])) : value;
+export function replaceMaskedSecretValues(value: Value): Value {
+  if (typeof value === "string") return describeMaskedSecrets(value);
+  if (isList(value)) return value.map(replaceMaskedSecretValues);
+  return isMap(value) ? new Map([...value].map(([key, item]) => [key, replaceMaskedSecretValues(item)])) : value;
 }
 
 /** Replaces each masked value in a string with a readable placeholder. */
-export function describeMaskTokens(text: string): string {
-  return describeTokens(text, (bytes) => `(hidden, ${formatCount(bytes, "byte")})`);
+export function describeMaskedSecrets(text: string): string {
+  return describeMaskTokens(text, (bytes) => `(hidden, ${formatCount(bytes, "byte")})`);
 }
 
 /** Appends the comments, aligned in one column except on longer lines. */
@@ -221,7 +221,7 @@ function appendComments(lines: readonly string[], commentsByLine: ReadonlyMap<nu
   const column = Math.max(0, ...lengths);
   return lines.map((line, lineIndex) => {
     const note = commentsByLine.get(lineIndex);
-    return note === undefined ? line : `${line.padEnd(column)}  # ${toOneLine(note)}`;
+    return note === undefined ? line : `${line.padEnd(column)}  # ${toSanitizedLine(note)}`;
   });
 }
 

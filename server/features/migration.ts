@@ -1,21 +1,21 @@
 /** Describes an object's migration to server-side apply, as sentences and as documents for a diff. */
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
-import { describeChange } from "../../shared/ownership/changeText.ts";
+import { describeValueChange } from "../../shared/ownership/changeText.ts";
 import { describeRemovals } from "../../shared/ownership/droppedFields.ts";
-import { nameManager } from "../../shared/ownership/managers.ts";
-import { conflictsWithItselfOnly, type Migration, predictMigration } from "../../shared/ownership/migration.ts";
+import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
+import { conflictsOnlyWithMigratedEntries, predictMigration, type ServerSideMigration } from "../../shared/ownership/migration.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatCount, formatList, nameLiveSource, pluralize, shortenPath } from "../../shared/ownership/words.ts";
+import { describeLiveSource, formatCount, formatList, formatShortFieldPath, pluralize } from "../../shared/ownership/words.ts";
 import { composeDiff } from "./diffDocuments.ts";
 
 /** Lists the effects in order, such as "will fail: …" or "will cut replicas from 5 to 1, the default". Never empty. */
-export function describeMigrationEffects(snapshot: Snapshot, migration: Migration): readonly string[] {
+export function describeMigrationEffects(snapshot: Snapshot, migration: ServerSideMigration): readonly string[] {
   const { applier, conflicts, removedFields, changedPaths } = migration;
-  const hasOnlySelfConflicts = applier.force !== true && conflictsWithItselfOnly(migration);
+  const hasOnlySelfConflicts = applier.force !== true && conflictsOnlyWithMigratedEntries(migration);
   const conflictTexts = hasOnlySelfConflicts
     ? []
-    : conflicts.slice(0, maxConflicts).map((conflict) => describeConflict(snapshot, conflict));
+    : conflicts.slice(0, maxListedConflicts).map((conflict) => describeConflict(snapshot, conflict));
   const omittedCount = hasOnlySelfConflicts ? 0 : conflicts.length - conflictTexts.length;
   const conflictPrefix = applier.force === true ? "will overwrite" : "will fail unless forced:";
   const removals = describeRemovals({ ...snapshot, applier }, removedFields);
@@ -26,7 +26,7 @@ export function describeMigrationEffects(snapshot: Snapshot, migration: Migratio
     ...(hasOnlySelfConflicts
       ? [
           `needs --force-conflicts: ${formatList(
-            conflicts.map(({ path }) => shortenPath(path)),
+            conflicts.map(({ path }) => formatShortFieldPath(path)),
             3,
           )} ${pluralize(conflicts.length, "conflicts", "conflict")} only with your own earlier applies`,
         ]
@@ -40,9 +40,7 @@ export function describeMigrationEffects(snapshot: Snapshot, migration: Migratio
 }
 
 /** The live object before and after the migration, for the diff view. */
-export function buildMigrationDocuments(
-  snapshot: Snapshot,
-): { readonly before: string; readonly after: string } | { readonly problem: string } {
+export function buildMigrationDiff(snapshot: Snapshot): { readonly before: string; readonly after: string } | { readonly problem: string } {
   const { live } = snapshot;
   const migration = predictMigration(snapshot);
   if (migration === undefined || live.state !== "live") return { problem: "nothing to migrate, it was not applied client-side" };
@@ -51,17 +49,17 @@ export function buildMigrationDocuments(
     { before: live.live, after: migration.after, type: snapshot.kind.type },
     {
       summary: describeMigrationEffects(snapshot, migration).map((text) => `The first server-side apply ${text}`),
-      captions: [`Live (${nameLiveSource(live.source)})`, "After the migration"],
+      captions: [`Live (${describeLiveSource(live.source)})`, "After the migration"],
     },
   );
   return { before, after };
 }
 
 /** The maximum number of conflicts listed, to keep terminal output readable. */
-const maxConflicts = 5;
+const maxListedConflicts = 5;
 
 /** Formats a conflict: "replicas, set by the autoscaler (live 5, file 3)". */
 function describeConflict(snapshot: Snapshot, { path, managers, live, sent }: FieldConflict): string {
-  const names = [...new Set(managers.map((owner) => nameManager(owner, snapshot.names)))];
-  return `${shortenPath(path)}, set by ${formatList(names)} (${describeChange(snapshot, { path, live, sent })})`;
+  const names = [...new Set(managers.map((owner) => getManagerDisplayName(owner, snapshot.names)))];
+  return `${formatShortFieldPath(path)}, set by ${formatList(names)} (${describeValueChange(snapshot, { path, live, sent })})`;
 }

@@ -2,18 +2,18 @@
  * Summarizes an apply's effect on one object, or why it is unknown, for the status bar and the code lens. A file's status
  * combines those of its objects.
  */
-import { measureChange } from "../../shared/ownership/changedFields.ts";
-import { isPartial } from "../../shared/ownership/droppedFields.ts";
-import { findKnownManager, forcesConflicts, kubectlClientSideManager, nameManager } from "../../shared/ownership/managers.ts";
+import { measureChangeExtent } from "../../shared/ownership/changedFields.ts";
+import { isPartialManifest } from "../../shared/ownership/droppedFields.ts";
+import { findKnownManager, forcesConflicts, getManagerDisplayName, kubectlClientSideManager } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
-import { getOutcome, listRefusedFields } from "../../shared/ownership/outcome.ts";
+import { getFinalApplyOutcome, listRefusedFields } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
-import type { Applier, LiveAnswer, LiveSource, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { Applier, LiveLookupResult, LiveSource, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatAge, formatCount, formatList } from "../../shared/ownership/words.ts";
 
 /** The predicted effect of an apply on one object, or the reason why it is unknown. */
-export interface ObjectStatus {
-  readonly state: ObjectState;
+export interface ObjectApplyStatus {
+  readonly state: ObjectApplyState;
   /** The code lens text, such as "Apply will fail (4 apply conflicts)"; undefined if there is nothing to compare with. */
   readonly sentence: string | undefined;
   /** `sentence` without its subject, such as "will fail (4 apply conflicts)". Set only if the result is known. */
@@ -35,7 +35,7 @@ export interface ObjectStatus {
 }
 
 /** In priority order: a file takes the first state that any of its objects has. */
-export const objectStates = [
+export const applyStatesByPriority = [
   "fails",
   "asks",
   "deletes",
@@ -47,56 +47,56 @@ export const objectStates = [
   "unchanged",
   "reading",
 ] as const;
-export type ObjectState = (typeof objectStates)[number];
+export type ObjectApplyState = (typeof applyStatesByPriority)[number];
 
-export function describeObjectStatus(snapshot: Snapshot): ObjectStatus {
+export function describeObjectStatus(snapshot: Snapshot): ObjectApplyStatus {
   const { applier, live } = snapshot;
   const commonStatus = {
     count: 0,
     place: "source" in live ? getContextOrFileName(live.source) : undefined,
-    appliedBy: applier.decided ? [describeApplier(applier), ...describePause(snapshot)].join(", ") : undefined,
+    appliedBy: applier.decided ? [describeApplier(applier), ...describeDeployerPause(snapshot)].join(", ") : undefined,
     canMove: live.state === "live" && isAppliedClientSide(live.live),
   };
-  const predictedStatus = predictEffect(snapshot);
+  const predictedStatus = describePredictedApply(snapshot);
   if (predictedStatus !== undefined)
     return {
       ...commonStatus,
-      ...(isReleaseMissing(snapshot) && { reason: releaseMissingMessage }),
+      ...(isLastHelmReleaseUnread(snapshot) && { reason: lastReleaseUnreadMessage }),
       ...predictedStatus,
       sentence: `Apply ${predictedStatus.effect}`,
     };
-  if (live.state === "live" || live.state === "absent") return { ...commonStatus, ...describeUnpredictable(snapshot) };
-  return { ...commonStatus, sentence: undefined, ...describeUnavailableLive(live) };
+  if (live.state === "live" || live.state === "absent") return { ...commonStatus, ...describeUnpredictableApply(snapshot) };
+  return { ...commonStatus, sentence: undefined, ...describeUnavailableLiveObject(live) };
 }
 
 /** Builds the verdict for a code lens or preview, such as "Apply of overlays/prod would change 2 fields". */
-export function describeVerdict({ sentence, effect }: ObjectStatus, unitName: string | undefined): string | undefined {
+export function describeVerdict({ sentence, effect }: ObjectApplyStatus, unitName: string | undefined): string | undefined {
   if (unitName === undefined || sentence === undefined) return sentence;
   return effect === undefined ? `${unitName}: ${sentence}` : `Apply of ${unitName} ${effect}`;
 }
 
 /** Explains why Flux or Argo CD is not currently applying the object. */
-function describePause({ policy }: Snapshot): readonly string[] {
-  if (policy?.paused === undefined) return [];
-  return [policy.paused === "suspended" ? "but suspended" : "on a manual sync"];
+function describeDeployerPause({ policy }: Snapshot): readonly string[] {
+  if (policy?.pauseReason === undefined) return [];
+  return [policy.pauseReason === "suspended" ? "but suspended" : "on a manual sync"];
 }
 
 /**
  * Whether Helm 3's last release is needed but not loaded. Helm 3 removes fields that the last release set, even if other managers have set
  * them since.
  */
-function isReleaseMissing({ applier, live, released }: Snapshot): boolean {
+function isLastHelmReleaseUnread({ applier, live, released }: Snapshot): boolean {
   return applier.decided && applier.with === "helm3" && live.state === "live" && released === undefined;
 }
 
-const releaseMissingMessage = "Helm's last release isn't read: it may remove more. Click to read it";
+const lastReleaseUnreadMessage = "Helm's last release isn't read: it may remove more. Click to read it";
 
-type StatusDetails = Omit<ObjectStatus, "place" | "appliedBy" | "canMove" | "count"> & Partial<Pick<ObjectStatus, "count">>;
+type StatusDetails = Omit<ObjectApplyStatus, "place" | "appliedBy" | "canMove" | "count"> & Partial<Pick<ObjectApplyStatus, "count">>;
 
 /** Describes what an apply would do; undefined if that cannot be predicted. */
-function predictEffect(snapshot: Snapshot): Omit<StatusDetails, "sentence"> | undefined {
+function describePredictedApply(snapshot: Snapshot): Omit<StatusDetails, "sentence"> | undefined {
   const { live, applier } = snapshot;
-  const { verdict } = getOutcome(snapshot);
+  const { verdict } = getFinalApplyOutcome(snapshot);
   if (verdict === "refused" || verdict === "conflict") {
     const conflictCount = predict(snapshot).conflicts.length;
     const errors = verdict === "refused" ? listRefusedFields(snapshot).length : 0;
@@ -115,17 +115,17 @@ function predictEffect(snapshot: Snapshot): Omit<StatusDetails, "sentence"> | un
   }
   if (verdict !== "changes") return undefined;
   // If the manifest is only part of the object, skip the count: fields declared elsewhere would wrongly count as removed.
-  const changeSize = isPartial(snapshot) ? undefined : measureChange(snapshot);
+  const changeSize = isPartialManifest(snapshot) ? undefined : measureChangeExtent(snapshot);
   if (changeSize === undefined || changeSize.fields === 0) return { state: "changes", effect: "would change it" };
   const restartNote = changeSize.rollsOut ? " and restart pods" : "";
   return { state: "changes", effect: `would change ${formatCount(changeSize.fields, "field")}${restartNote}`, count: changeSize.fields };
 }
 
 /** The status of an object whose apply can't be predicted. */
-function describeUnpredictable(snapshot: Snapshot): StatusDetails {
+function describeUnpredictableApply(snapshot: Snapshot): StatusDetails {
   const { applier, live, kind, object, now } = snapshot;
   if (live.state === "live" && live.stale !== undefined) {
-    const text = failureTexts[live.stale.state](getContextOrFileName(live.source));
+    const text = clusterFailureTexts[live.stale.state](getContextOrFileName(live.source));
     return {
       state: "unreachable",
       sentence: `Not checked: ${text}`,
@@ -140,11 +140,11 @@ function describeUnpredictable(snapshot: Snapshot): StatusDetails {
   const serverSideReason = kind.schemaSource === "deduced" ? `no schema found for ${object.kind}` : "only the cluster can tell";
   const reason =
     snapshot.policy?.unmodelled?.[0] ?? (applier.with === "server-side" ? serverSideReason : `applied ${describeApplier(applier)}`);
-  return { state: "notChecked", sentence: `Not checked: ${reason}`, reason: formatList(getOutcome(snapshot).uncertain) };
+  return { state: "notChecked", sentence: `Not checked: ${reason}`, reason: formatList(getFinalApplyOutcome(snapshot).uncertain) };
 }
 
-function describeUnavailableLive(
-  live: Exclude<LiveAnswer, { readonly state: "live" | "absent" }>,
+function describeUnavailableLiveObject(
+  live: Exclude<LiveLookupResult, { readonly state: "live" | "absent" }>,
 ): Omit<StatusDetails, "sentence"> & Partial<Pick<StatusDetails, "sentence">> {
   switch (live.state) {
     case "pending":
@@ -165,12 +165,12 @@ function describeUnavailableLive(
     case "ownersNotTracked":
       return { state: "notChecked", reason: live.message };
     default:
-      return { state: "unreachable", text: failureTexts[live.state](getContextOrFileName(live.source)), reason: live.message };
+      return { state: "unreachable", text: clusterFailureTexts[live.state](getContextOrFileName(live.source)), reason: live.message };
   }
 }
 
 /** Short status bar texts for cluster failures. */
-const failureTexts = {
+const clusterFailureTexts = {
   unreachable: (context: string) => `${context} unreachable`,
   slow: (context: string) => `${context} doesn't answer`,
   signedOut: (context: string) => `signed out of ${context}`,
@@ -196,5 +196,5 @@ export function describeApplier({
   const isDeploymentTool = kind === "deployer" || kind === "release";
   // Flux and Argo CD always override conflicts, and their own "force" option means recreating the object.
   const forceNote = force === true && !forcesConflicts(manager, "server-side") ? ", with force" : "";
-  return isDeploymentTool ? `by ${nameManager(identity, { aliases: {} })}${forceNote}` : `${method} as ${manager}${forceNote}`;
+  return isDeploymentTool ? `by ${getManagerDisplayName(identity, { aliases: {} })}${forceNote}` : `${method} as ${manager}${forceNote}`;
 }

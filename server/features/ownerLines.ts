@@ -2,39 +2,49 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, type Value } from "../../shared/fieldpath/value.ts";
-import { nameManager } from "../../shared/ownership/managers.ts";
-import { describeMergeStrategy, findOwners, isOwnEntry, type Owner } from "../../shared/ownership/owners.ts";
+import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
+import { describeMergeStrategy, findFieldOwners, isEntryOfApplier, type OwningEntry } from "../../shared/ownership/owners.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatAge, formatCount, formatList, nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
+import {
+  formatAge,
+  formatCount,
+  formatList,
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../shared/ownership/words.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { escapeMarkdown, formatCode } from "./markdown.ts";
 
 /** A live object with the context needed to name its managers. */
-export interface ManagedObject extends Pick<Snapshot, "applier" | "names" | "now"> {
+export interface OwnerDescriptionContext extends Pick<Snapshot, "applier" | "names" | "now"> {
   readonly live: LiveObject;
   readonly kind: Pick<KindInfo, "type" | "schemaSource">;
 }
 
 /**
- * Describes a field's owners. If `isReported`, a finding already names the first owner, so only that owner's managedFields entry is shown.
+ * Describes a field's owners. If `isOwnerNamedByFinding`, a finding already names the first owner, so only that owner's managedFields entry is shown.
  */
-export function describeFieldOwners(subject: ManagedObject, path: FieldPath, isReported = false): string[] {
+export function describeFieldOwners(subject: OwnerDescriptionContext, path: FieldPath, isOwnerNamedByFinding = false): string[] {
   const { live, kind } = subject;
   if (live.managedFields.length === 0) return [describeMissingManagedFields(live)];
-  const { ownEntries, otherOwners, atomicNote } = groupOwners(subject, path);
-  const countsLine = atomicNote === "" ? describeFieldCounts(subject, path) : undefined;
+  const { applierEntries, otherOwners, atomicNote } = groupOwners(subject, path);
+  const countsLine = atomicNote === "" ? describeFieldCountsByOwner(subject, path) : undefined;
   const listOwnerLines = listWholeListOwners(subject, path).map((name) => `${name} owns the list, but none of its items`);
   if (countsLine !== undefined) return [countsLine, ...listOwnerLines];
   if (listOwnerLines.length > 0 && isList(valueAtPath(live.object, path, kind.type))) return listOwnerLines;
   const [latestOwner, ...earlierOwners] = otherOwners;
   if (latestOwner === undefined)
-    return ownEntries[0] === undefined
+    return applierEntries[0] === undefined
       ? ["No field manager owns it", ...listOwnerLines]
-      : [describeOwnEntry(ownEntries[0], subject, atomicNote)];
-  const coOwners = [...(ownEntries.length > 0 ? ["this file"] : []), ...earlierOwners.map(({ entry }) => formatOwnerName(subject, entry))];
-  const entryText = formatEntry(latestOwner, subject, atomicNote);
+      : [describeApplierEntry(applierEntries[0], subject, atomicNote)];
+  const coOwners = [
+    ...(applierEntries.length > 0 ? ["this file"] : []),
+    ...earlierOwners.map(({ entry }) => formatOwnerName(subject, entry)),
+  ];
+  const entryText = formatManagedFieldsEntry(latestOwner, subject, atomicNote);
   return [
-    isReported || includesManagerName(subject, latestOwner)
+    isOwnerNamedByFinding || includesManagerName(subject, latestOwner)
       ? entryText
       : `Set by ${formatOwnerName(subject, latestOwner.entry)} · ${entryText}`,
     ...(coOwners.length > 0 ? [`Also set by ${formatList(coOwners)}`] : []),
@@ -42,64 +52,68 @@ export function describeFieldOwners(subject: ManagedObject, path: FieldPath, isR
 }
 
 /** Describes the co-owners of a field whose live value matches the file; undefined if there are none. */
-export function describeCoOwners(subject: ManagedObject, path: FieldPath, value: Value): string[] | undefined {
+export function describeCoOwners(subject: OwnerDescriptionContext, path: FieldPath, value: Value): string[] | undefined {
   const { applier } = subject;
   const { otherOwners, atomicNote } = groupOwners(subject, path);
   if (!applier.decided || otherOwners.length === 0) return undefined;
   const names = formatList(otherOwners.map(({ entry }) => formatOwnerName(subject, entry)));
   const warning = applier.with === "server-side" && applier.force !== true ? ": another value here will conflict" : "";
-  const entryTexts = otherOwners.filter((owner) => !includesManagerName(subject, owner)).map((owner) => formatEntry(owner, subject));
-  return [`Also set by ${names} to the same value (${escapeMarkdown(shortenValue(value, 40))})${warning}${atomicNote}`, ...entryTexts];
+  const entryTexts = otherOwners
+    .filter((owner) => !includesManagerName(subject, owner))
+    .map((owner) => formatManagedFieldsEntry(owner, subject));
+  return [`Also set by ${names} to the same value (${escapeMarkdown(formatShortValue(value, 40))})${warning}${atomicNote}`, ...entryTexts];
 }
 
 interface OwnerGroups {
   /** The managedFields entries of the tool that applies this file, under any of its field manager names. */
-  readonly ownEntries: readonly Owner[];
+  readonly applierEntries: readonly OwningEntry[];
   /** All other owners, most recent writer first. */
-  readonly otherOwners: readonly Owner[];
+  readonly otherOwners: readonly OwningEntry[];
   /** A suffix such as " · atomic list, owned as a whole" if the field is atomic or inside an atomic value; otherwise empty. */
   readonly atomicNote: string;
 }
 
-function groupOwners(subject: ManagedObject, path: FieldPath): OwnerGroups {
-  const { owners, ownedPath } = findOwners(subject.live, path, subject.kind.type);
+function groupOwners(subject: OwnerDescriptionContext, path: FieldPath): OwnerGroups {
+  const { owners, ownedPath } = findFieldOwners(subject.live, path, subject.kind.type);
   const { live, kind } = subject;
   const strategy = describeMergeStrategy(typeAtPath(kind.type, ownedPath), valueAtPath(live.object, ownedPath, kind.type));
   // Without a schema every list looks atomic, so also require a managedFields entry that owns the list itself.
   const isAtomic = strategy?.startsWith("atomic") === true && owners.length > 0;
   return {
-    ownEntries: owners.filter(({ entry }) => isOwnEntry(subject, entry)),
-    otherOwners: owners.filter(({ entry }) => !isOwnEntry(subject, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
+    applierEntries: owners.filter(({ entry }) => isEntryOfApplier(subject, entry)),
+    otherOwners: owners.filter(({ entry }) => !isEntryOfApplier(subject, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
     atomicNote: isAtomic
-      ? ` · ${ownedPath.length < path.length ? `${formatCode(shortenPath(ownedPath))} is an ` : ""}${strategy}, owned as a whole`
+      ? ` · ${ownedPath.length < path.length ? `${formatCode(formatShortFieldPath(ownedPath))} is an ` : ""}${strategy}, owned as a whole`
       : "",
   };
 }
 
-function getWriteTime({ entry }: Owner): number {
+function getWriteTime({ entry }: OwningEntry): number {
   return Date.parse(entry.time ?? "") || 0;
 }
 
 /** Returns an owner's display name, such as 'this file', 'the autoscaler' or '"ops"'. */
-function formatOwnerName(subject: ManagedObject, entry: ManagedFieldsEntry): string {
-  return escapeMarkdown(nameOwners(subject, [entry]));
+function formatOwnerName(subject: OwnerDescriptionContext, entry: ManagedFieldsEntry): string {
+  return escapeMarkdown(formatOwnerNames(subject, [entry]));
 }
 
 /** Whether the display name already contains the field manager name. */
-function includesManagerName({ names }: ManagedObject, { entry }: Owner): boolean {
-  return nameManager(entry, names).includes(`"${entry.manager}"`);
+function includesManagerName({ names }: OwnerDescriptionContext, { entry }: OwningEntry): boolean {
+  return getManagerDisplayName(entry, names).includes(`"${entry.manager}"`);
 }
 
 /** Formats an entry: "`kube-controller-manager` (Update, scale) · last write 3 hours ago". The time is per entry, not per field. */
-function formatEntry({ entry, isSameVersion }: Owner, { now }: ManagedObject, atomicNote = ""): string {
+function formatManagedFieldsEntry({ entry, hasObjectsApiVersion }: OwningEntry, { now }: OwnerDescriptionContext, atomicNote = ""): string {
   const { manager, operation, subresource, apiVersion, time } = entry;
-  const operationText = [operation, subresource, isSameVersion ? "" : `as ${apiVersion}`].filter((detail) => detail !== "").join(", ");
+  const operationText = [operation, subresource, hasObjectsApiVersion ? "" : `as ${apiVersion}`]
+    .filter((detail) => detail !== "")
+    .join(", ");
   const lastWriteText = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
   return `${formatCode(manager)} (${escapeMarkdown(operationText)})${lastWriteText}${atomicNote}`;
 }
 
 /** Formats the applier's own entry: "Set by this file · `team-cd`, last apply 43 days ago". */
-function describeOwnEntry({ entry }: Owner, subject: ManagedObject, atomicNote = ""): string {
+function describeApplierEntry({ entry }: OwningEntry, subject: OwnerDescriptionContext, atomicNote = ""): string {
   const { applier, now } = subject;
   const isFromApply =
     applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
@@ -112,9 +126,9 @@ function describeOwnEntry({ entry }: Owner, subject: ManagedObject, atomicNote =
  * Counts fields per owner: "Set by this file (22 fields) and the autoscaler (1)". The count for a whole object excludes status,
  * which no file sets.
  */
-export function describeFieldCounts(subject: ManagedObject, path: FieldPath): string | undefined {
+export function describeFieldCountsByOwner(subject: OwnerDescriptionContext, path: FieldPath): string | undefined {
   const fieldCountsByOwner = new Map<string, number>();
-  for (const { owner, fields } of findOwners(subject.live, path, subject.kind.type).descendantOwners) {
+  for (const { owner, fields } of findFieldOwners(subject.live, path, subject.kind.type).descendantOwners) {
     if (path.length === 0 && owner.entry.subresource === "status") continue;
     const name = formatOwnerName(subject, owner.entry);
     fieldCountsByOwner.set(name, (fieldCountsByOwner.get(name) ?? 0) + fields);
@@ -136,14 +150,14 @@ export function describeMissingManagedFields({ problems }: LiveObject): string {
  * Lists managers that own a granular list as a whole. The list was atomic or empty when they wrote it, and their entries cover no
  * items.
  */
-function listWholeListOwners({ live, kind: { type, schemaSource } }: ManagedObject, path: FieldPath): string[] {
+function listWholeListOwners({ live, kind: { type, schemaSource } }: OwnerDescriptionContext, path: FieldPath): string[] {
   if (schemaSource === "deduced") return [];
   for (let length = 1; length <= path.length; length++) {
     const listPath = path.slice(0, length);
     const value = valueAtPath(live.object, listPath, type);
     if (!isList(value) || value.length === 0) continue;
     if (describeMergeStrategy(typeAtPath(type, listPath), value)?.startsWith("atomic") !== false) return [];
-    const { owners, descendantOwners } = findOwners(live, listPath, type);
+    const { owners, descendantOwners } = findFieldOwners(live, listPath, type);
     const listOnlyOwners = owners.filter(({ entry }) => !descendantOwners.some(({ owner }) => owner.entry === entry));
     if (listOnlyOwners.length > 0) return listOnlyOwners.map(({ entry }) => formatCode(entry.manager));
   }

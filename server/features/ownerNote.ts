@@ -2,20 +2,20 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { nameManager } from "../../shared/ownership/managers.ts";
-import { findAtomicAncestor, isOwnEntry } from "../../shared/ownership/owners.ts";
+import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
+import { findAtomicAncestor, isEntryOfApplier } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatList, pluralize, shortenValue, toOneLine } from "../../shared/ownership/words.ts";
+import { formatList, formatShortValue, pluralize, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import { listFieldOwners } from "./fieldOwners.ts";
 
 const maxNoteLength = 60;
 
 /**
- * Describes the owners of one line's field. `isBlock` means that the value continues on later lines; such a line gets owners only if all
+ * Describes the owners of one line's field. `isMultilineValue` means that the value continues on later lines; such a line gets owners only if all
  * fields below it have the same owner.
  */
-export function describeOwners(snapshot: Snapshot, manifestPath: FieldPath, isBlock: boolean): FieldOwners | undefined {
+export function describeLineOwners(snapshot: Snapshot, manifestPath: FieldPath, isMultilineValue: boolean): FieldOwners | undefined {
   const { live, kind, object, names } = snapshot;
   if (live.state !== "live") return undefined;
   const isStringData = object.kind === "Secret" && isAtOrBelow(manifestPath, fieldPath("stringData"));
@@ -25,13 +25,13 @@ export function describeOwners(snapshot: Snapshot, manifestPath: FieldPath, isBl
   for (const ownedField of listFieldOwners(live.live, kind.type, path)) {
     for (const entry of ownedField.managers) entries.add(entry);
     if (ownedField.path.length === path.length) value = ownedField.value;
-    else if (isBlock && entries.size > 1) return undefined;
+    else if (isMultilineValue && entries.size > 1) return undefined;
   }
   if (entries.size === 0) return undefined;
-  const otherEntries = [...entries].filter((entry) => !isOwnEntry(snapshot, entry));
-  const others = [...new Set(otherEntries.map((entry) => toOneLine(nameManager(entry, names))))];
+  const otherEntries = [...entries].filter((entry) => !isEntryOfApplier(snapshot, entry));
+  const others = [...new Set(otherEntries.map((entry) => toSanitizedLine(getManagerDisplayName(entry, names))))];
   const isOwn = otherEntries.length < entries.size;
-  const owners = { others, isOwn, isRepeated: path.length < manifestPath.length || (isBlock && value === undefined) };
+  const owners = { others, isOwn, isRepeated: path.length < manifestPath.length || (isMultilineValue && value === undefined) };
   if (others.length === 0) return owners;
   const fieldPhrase = value === undefined && entries.size > 1 ? "part of this" : `this${isOwn ? " too" : ""}`;
   const ownerPhrase = `${truncate(formatList(others, 2), 38)} ${pluralize(others.length, "sets", "set")} ${fieldPhrase}`;
@@ -44,7 +44,7 @@ export function describeOwners(snapshot: Snapshot, manifestPath: FieldPath, isBl
 function appendLiveValue(ownerPhrase: string, value: Value | undefined): string {
   if (value === undefined || isMap(value) || isList(value)) return ownerPhrase;
   const prefix = `${ownerPhrase} · live `;
-  const [text, remainingLength] = [toOneLine(shortenValue(value, 200)), maxNoteLength - prefix.length];
+  const [text, remainingLength] = [toSanitizedLine(formatShortValue(value, 200)), maxNoteLength - prefix.length];
   if (text.length <= remainingLength) return prefix + text;
   return remainingLength < 10 || text.length >= 200
     ? ownerPhrase

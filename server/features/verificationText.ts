@@ -1,8 +1,13 @@
 /** Formats a dry-run verification for the editor and the CLI: a summary line, then one line per difference. */
-import { type DryRunDifference, describeDifference, isExpectedDifference, type Verification } from "../../shared/ownership/verification.ts";
+import {
+  type DryRunDifference,
+  type DryRunVerification,
+  describeDryRunDifference,
+  isExpectedDryRunDifference,
+} from "../../shared/ownership/verification.ts";
 import { capitalize, formatCount } from "../../shared/ownership/words.ts";
 
-export interface VerificationText {
+export interface DryRunVerificationText {
   /** The result of the dry run in one line, such as "As expected, the cluster would accept it". */
   readonly summary: string;
   /** One complete sentence per difference. */
@@ -12,21 +17,25 @@ export interface VerificationText {
 /** The maximum number of differences listed individually. */
 const maxDifferences = 20;
 
-export function describeVerification({ outcome, answer, differences }: Verification): VerificationText {
-  const differenceLines = differences.slice(0, maxDifferences).map(describeDifference);
+export function describeDryRunVerification({ outcome, answer, differences }: DryRunVerification): DryRunVerificationText {
+  const differenceLines = differences.slice(0, maxDifferences).map(describeDryRunDifference);
   const details =
     differences.length > maxDifferences ? [...differenceLines, `and ${differences.length - maxDifferences} more`] : differenceLines;
   return {
-    summary: summarizeVerification(outcome, describeAnswer(answer), differences),
+    summary: summarizeVerification(outcome, describeDryRunResponse(answer), differences),
     details: outcome === "decided" && answer.kind === "refused" ? [] : details,
   };
 }
 
-function describeAnswer(answer: Verification["answer"]): string {
+function describeDryRunResponse(answer: DryRunVerification["answer"]): string {
   return answer.kind === "refused" ? `the cluster would refuse it: ${answer.message}` : "the cluster would accept it";
 }
 
-function summarizeVerification(outcome: Verification["outcome"], answerText: string, differences: readonly DryRunDifference[]): string {
+function summarizeVerification(
+  outcome: DryRunVerification["outcome"],
+  answerText: string,
+  differences: readonly DryRunDifference[],
+): string {
   if (outcome === "decided") return capitalize(answerText);
   if (outcome === "agrees") {
     const serverFilledCount = differences.filter(
@@ -36,7 +45,7 @@ function summarizeVerification(outcome: Verification["outcome"], answerText: str
       ? `As expected, ${answerText}`
       : `As expected, ${answerText} and fill in ${formatCount(serverFilledCount, "field")}`;
   }
-  const unexpectedCount = differences.filter((difference) => !isExpectedDifference(difference)).length;
+  const unexpectedCount = differences.filter((difference) => !isExpectedDryRunDifference(difference)).length;
   return unexpectedCount > 0
     ? `Not as expected in ${formatCount(unexpectedCount, "place")}: ${answerText}`
     : `Not as expected: ${answerText}`;

@@ -1,15 +1,15 @@
 /** Finds the folders through which a file is applied: a folder with a kustomization, or a folder or chart that a deployer applies. */
 import path from "node:path";
-import type { Declaration, DeclaredSource } from "./declarations.ts";
+import type { ApplyDeclaration, DeclaredSource } from "./declarations.ts";
 import { listFolderAndAncestors } from "./findFiles.ts";
 import type { GitOpsObject } from "./gitOps.ts";
-import type { Kustomizations } from "./kustomization.ts";
+import type { KustomizationIndex } from "./kustomization.ts";
 import type { RepositoryIndex } from "./repositoryIndex.ts";
 
 export interface AppliedFolder {
   readonly folder: string;
   /** `declaration` and `deployer` are both absent if kubectl applies the folder. */
-  readonly declaration?: Declaration;
+  readonly declaration?: ApplyDeclaration;
   readonly deployer?: GitOpsObject;
 }
 
@@ -19,42 +19,45 @@ export interface AppliedFolder {
  */
 export function findAppliedFolders(
   file: string,
-  { listIncludingFolders, isOutermost, existsIn }: Pick<Kustomizations, "listIncludingFolders" | "isOutermost" | "existsIn">,
+  { listIncludingFolders, isOutermost, existsIn }: Pick<KustomizationIndex, "listIncludingFolders" | "isOutermost" | "existsIn">,
   index: Pick<RepositoryIndex, "findNaming">,
 ): readonly AppliedFolder[] {
-  const findByReadMode = (targets: readonly string[], ...readModes: readonly DeclaredSource["reads"][]): readonly AppliedFolder[] =>
+  const findFoldersByReadMode = (
+    targets: readonly string[],
+    ...readModes: readonly DeclaredSource["readMode"][]
+  ): readonly AppliedFolder[] =>
     targets.flatMap((target) =>
       index.findNaming(target).flatMap((declaration) => {
         const source = declaration.sources.find(
-          (candidate) => readModes.includes(candidate.reads) && (candidate.folder === target || candidate.inputs.includes(target)),
+          (candidate) => readModes.includes(candidate.readMode) && (candidate.folder === target || candidate.inputs.includes(target)),
         );
         return source === undefined
           ? []
           : { folder: source.folder ?? target, declaration, ...(declaration.deployer && { deployer: declaration.deployer }) };
       }),
     );
-  const findNestedModeAncestors = (target: string): readonly AppliedFolder[] => {
+  const findRecursivelyAppliedParents = (target: string): readonly AppliedFolder[] => {
     const ancestorFolders = listFolderAndAncestors(path.dirname(target));
     if (ancestorFolders.every((folder) => index.findNaming(folder).length === 0)) return [];
     const kustomizationIndex = ancestorFolders.findIndex(existsIn);
-    return findByReadMode(kustomizationIndex < 0 ? ancestorFolders : ancestorFolders.slice(0, kustomizationIndex), "nested");
+    return findFoldersByReadMode(kustomizationIndex < 0 ? ancestorFolders : ancestorFolders.slice(0, kustomizationIndex), "nested");
   };
   const findDeploymentsOfFolder = (folder: string): readonly AppliedFolder[] => [
-    ...findByReadMode([folder], "directory", "tree", "nested", "opaque"),
-    ...findNestedModeAncestors(folder),
+    ...findFoldersByReadMode([folder], "directory", "tree", "nested", "opaque"),
+    ...findRecursivelyAppliedParents(folder),
   ];
   const enclosingFolders = listFolderAndAncestors(path.dirname(file));
   const plainFolderDeployments = [
-    ...findByReadMode(
+    ...findFoldersByReadMode(
       enclosingFolders.slice(0, 1).filter((folder) => !existsIn(folder)),
       "directory",
       "opaque",
     ),
-    ...findByReadMode(enclosingFolders, "tree"),
+    ...findFoldersByReadMode(enclosingFolders, "tree"),
   ];
   const includingFolders = listIncludingFolders(file).map((folder) => ({ folder, deployed: findDeploymentsOfFolder(folder) }));
   const deployedFolders = [
-    ...(/\.ya?ml$/.test(file) ? findNestedModeAncestors(file) : []),
+    ...(/\.ya?ml$/.test(file) ? findRecursivelyAppliedParents(file) : []),
     ...includingFolders.flatMap((includingFolder) => includingFolder.deployed),
     ...(/\.(?:ya?ml|json)$/.test(file) ? plainFolderDeployments : []),
   ];
@@ -68,12 +71,15 @@ export function findAppliedFolders(
 }
 
 /** Finds the declarations that install the chart containing `file`, or that use `file` as a values file. */
-export function findChartDeclarations(file: string, index: Pick<RepositoryIndex, "findNaming" | "findDeclaredIn">): readonly Declaration[] {
-  const findChartsReferencing = (target: string): readonly Declaration[] =>
+export function findChartDeclarations(
+  file: string,
+  index: Pick<RepositoryIndex, "findNaming" | "findDeclaredIn">,
+): readonly ApplyDeclaration[] {
+  const findChartsReferencing = (target: string): readonly ApplyDeclaration[] =>
     index
       .findNaming(target)
       .filter(({ sources }) =>
-        sources.some((source) => source.reads === "chart" && (source.folder === target || source.inputs.includes(target))),
+        sources.some((source) => source.readMode === "chart" && (source.folder === target || source.inputs.includes(target))),
       );
   const declarationsUsingValues = findChartsReferencing(file);
   // A file such as values-prod.yaml is inside the chart, but belongs only to the releases that list it.

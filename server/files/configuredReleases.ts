@@ -1,7 +1,7 @@
 /** Reads the Helm releases that are configured in a `.field-ownership.yaml`. */
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { getGlobBase } from "../../shared/manifest/glob.ts";
+import { getGlobBaseFolder } from "../../shared/manifest/glob.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { PathRule } from "../../shared/manifest/pathRules.ts";
 import { isWithin } from "./findFiles.ts";
@@ -42,7 +42,7 @@ export function parseChartReference(reference: string, folder: string): (ChartRe
 export function listReleaseEntries(rules: readonly PathRule[], folder: string): readonly ReleaseEntry[] {
   return rules.flatMap(({ path: pattern, release, chart, values }, index): readonly ReleaseEntry[] => {
     const relativePattern = pattern.replace(/^\//, "");
-    const globBaseFolder = path.resolve(folder, getGlobBase(relativePattern));
+    const globBaseFolder = path.resolve(folder, getGlobBaseFolder(relativePattern));
     const valuesFiles = values?.map((file) => path.resolve(folder, file));
     if (chart === undefined)
       return release === undefined
@@ -68,7 +68,10 @@ export function listReleaseEntries(rules: readonly PathRule[], folder: string): 
  * Selects the releases that a file affects. A values file affects the releases that list it; any other file of a chart affects all releases
  * of that chart.
  */
-export function selectReleases<T extends Pick<ReleaseEntry, "chart" | "values">>(releases: readonly T[], file: string): readonly T[] {
+export function selectReleasesUsingFile<T extends Pick<ReleaseEntry, "chart" | "values">>(
+  releases: readonly T[],
+  file: string,
+): readonly T[] {
   return releases.filter(({ chart, values }) => {
     if (values.includes(file)) return true;
     if (chart === "" || !isWithin(file, chart)) return false;

@@ -11,20 +11,20 @@ import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { getDisplayName } from "./findFiles.ts";
-import { createParsedFiles } from "./parsedFiles.ts";
-import { type OnUnread, readRegularFile } from "./regularFile.ts";
+import { createParsedFileCache } from "./parsedFiles.ts";
+import { readRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
-export interface CustomKinds {
+export interface WorkspaceCrdIndex {
   /** Rescans all files, or only `changedFiles`. Returns true if a CRD may have changed. */
   refresh(roots: readonly string[], allowedRoots?: readonly string[], changedFiles?: readonly string[]): Promise<boolean>;
-  find(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
+  findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Whether any scanned file defines a Namespace with this name. */
   hasNamespace(name: string): boolean;
 }
 
 /** A CustomResourceDefinition. */
-export interface Crd {
+export interface CrdWithFile {
   readonly crd: Value;
   /** The CRD's file relative to its root; undefined if the CRD was passed explicitly. */
   readonly file: string | undefined;
@@ -34,26 +34,26 @@ export interface Crd {
 export function parseCrds(
   text: string,
   file: string | undefined,
-): { readonly definitions: readonly Crd[]; readonly problem: string | undefined } {
-  const parseResults = selectDocuments(text, crdPattern).map(readDocumentsAsKubectl);
+): { readonly definitions: readonly CrdWithFile[]; readonly problem: string | undefined } {
+  const parseResults = selectMatchingDocuments(text, crdPattern).map(readDocumentsAsKubectl);
   const definitions = parseResults.flatMap(({ documents }) => documents.filter(isCrd).map((crd) => ({ crd, file })));
   return { definitions, problem: parseResults.find(({ error }) => error !== undefined)?.error };
 }
 
 /** Merges the CRDs' schemas for one kind. */
-export function findKindInCrds(definitions: readonly Crd[], apiVersion: string, kind: string): CustomKind | undefined {
+export function findKindInCrds(definitions: readonly CrdWithFile[], apiVersion: string, kind: string): CustomKind | undefined {
   const matchingCrds = definitions.flatMap(({ crd, file }) => {
     const version = readCrdKindNames(crd).find((kindName) => kindName.apiVersion === apiVersion && kindName.kind === kind)?.version;
     return isMap(crd) && isMap(version) ? [{ crd, version, rank: rankCrdFile(file) }] : [];
   });
-  const bestRank = matchingCrds.reduce((min, { rank }) => Math.min(min, rank), lowestRank);
-  const [firstCrd, ...otherCrds] = matchingCrds.filter(({ rank }) => rank === bestRank).slice(0, maxDefinitions);
+  const bestRank = matchingCrds.reduce((min, { rank }) => Math.min(min, rank), exampleCrdRank);
+  const [firstCrd, ...otherCrds] = matchingCrds.filter(({ rank }) => rank === bestRank).slice(0, maxMergedCrds);
   if (firstCrd === undefined) return undefined;
   const mergedSchema = otherCrds.reduce(
     (schemaSoFar, { version }) => mergeSchemas(schemaSoFar, valueAt(version, "schema", schemaKey), 0),
     valueAt(firstCrd.version, "schema", schemaKey),
   );
-  const schema = bestRank === lowestRank ? relaxSchema(mergedSchema, 0) : mergedSchema;
+  const schema = bestRank === exampleCrdRank ? relaxSchema(mergedSchema, 0) : mergedSchema;
   const version = schema === undefined ? firstCrd.version : new Map(firstCrd.version).set("schema", new Map([[schemaKey, schema]]));
   const [customKind] = readCrdKinds(
     new Map(firstCrd.crd).set("spec", new Map(firstCrd.crd.get("spec") as ValueMap).set("versions", [version])),
@@ -63,14 +63,14 @@ export function findKindInCrds(definitions: readonly Crd[], apiVersion: string, 
 
 const schemaKey = "openAPIV3Schema";
 /** The maximum number of CRD copies merged for one kind. */
-const maxDefinitions = 16;
+const maxMergedCrds = 16;
 
-const lowestRank = 2;
+const exampleCrdRank = 2;
 
 /** Ranks a CRD by its location. Lower ranks take precedence. */
 function rankCrdFile(file: string | undefined): number {
   if (file === undefined) return 0;
-  return /(?:^|[\\/])(?:testdata|tests?|e2e|fixtures|examples?|samples?|demos?|vendor|third_party)[\\/]/i.test(file) ? lowestRank : 1;
+  return /(?:^|[\\/])(?:testdata|tests?|e2e|fixtures|examples?|samples?|demos?|vendor|third_party)[\\/]/i.test(file) ? exampleCrdRank : 1;
 }
 
 /** Returns the union of two schemas' fields. A field is required only if both require it. */
@@ -116,7 +116,7 @@ function relaxSchema(schema: Value | undefined, depth: number): Value | undefine
 const preserveUnknownFieldsKey = "x-kubernetes-preserve-unknown-fields";
 
 /** The scan result for one file. */
-interface FileScan {
+interface CrdFileScan {
   /** The kinds that the file's CRDs mention. */
   readonly mentionedKinds: ReadonlySet<string>;
   readonly namespaces: ReadonlySet<string>;
@@ -129,26 +129,28 @@ const maxFiles = 10_000;
 const crdKind = "CustomResourceDefinition";
 const crdPattern = new RegExp(crdKind);
 
-export function createCustomKinds(onUnread: OnUnread): CustomKinds {
-  const scannedFiles = createParsedFiles({ parse: scanFile, maxBytes, maxTotalBytes, onUnread });
+export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler): WorkspaceCrdIndex {
+  const scannedFiles = createParsedFileCache({ parse: scanFile, maxBytes, maxTotalBytes, onUnread });
   let roots: readonly string[] = [];
 
   return {
     refresh(nextRoots, allowedRoots, changedFiles) {
       roots = nextRoots;
-      return scannedFiles.search({ globs: ["**/*.{yaml,yml,json}"], roots, within: allowedRoots, max: maxFiles }, changedFiles);
+      return scannedFiles.refreshByGlobs({ globs: ["**/*.{yaml,yml,json}"], roots, within: allowedRoots, max: maxFiles }, changedFiles);
     },
-    async find(apiVersion, kind) {
-      const candidateFiles = [...scannedFiles.all()].flatMap(([file, { parsed }]) =>
-        parsed?.mentionedKinds.has(kind) === true ? [{ file, name: getDisplayName(file, roots) }] : [],
+    async findCustomKind(apiVersion, kind) {
+      const candidateFiles = [...scannedFiles.all()].flatMap(([file, { parsedContent }]) =>
+        parsedContent?.mentionedKinds.has(kind) === true ? [{ file, name: getDisplayName(file, roots) }] : [],
       );
       // Skip the lowest-ranked CRDs if better ones define the kind.
-      for (const rank of [1, lowestRank]) {
-        const definitions: Crd[] = [];
-        for (const { file, name } of candidateFiles.filter((candidate) => rankCrdFile(candidate.name) === rank).slice(0, maxDefinitions)) {
+      for (const rank of [1, exampleCrdRank]) {
+        const definitions: CrdWithFile[] = [];
+        for (const { file, name } of candidateFiles.filter((candidate) => rankCrdFile(candidate.name) === rank).slice(0, maxMergedCrds)) {
           // If the file was deleted meanwhile, the next scan will notice.
           const text = await readRegularFile(file, maxBytes).then(decodeText, () => "");
-          const documentTexts = selectDocuments(text, crdPattern).filter((documentText) => findMentionedKinds(documentText).has(kind));
+          const documentTexts = selectMatchingDocuments(text, crdPattern).filter((documentText) =>
+            findMentionedKinds(documentText).has(kind),
+          );
           definitions.push(...documentTexts.flatMap((documentText) => parseCrds(documentText, name).definitions));
         }
         const customKind = findKindInCrds(definitions, apiVersion, kind);
@@ -156,11 +158,11 @@ export function createCustomKinds(onUnread: OnUnread): CustomKinds {
       }
       return undefined;
     },
-    hasNamespace: (name) => [...scannedFiles.all()].some(([, { parsed }]) => parsed?.namespaces.has(name) === true),
+    hasNamespace: (name) => [...scannedFiles.all()].some(([, { parsedContent }]) => parsedContent?.namespaces.has(name) === true),
   };
 }
 
-function scanFile(text: string): FileScan | undefined {
+function scanFile(text: string): CrdFileScan | undefined {
   const mentions: ReadonlySet<string> = text.includes(crdKind) ? findMentionedKinds(text) : new Set();
   const namespaces = findNamespaceNames(text);
   return mentions.size + namespaces.size === 0 ? undefined : { mentionedKinds: mentions, namespaces };
@@ -172,7 +174,7 @@ function findMentionedKinds(text: string): ReadonlySet<string> {
 
 function findNamespaceNames(text: string): ReadonlySet<string> {
   if (!namespacePattern.test(text)) return new Set();
-  const objects = selectDocuments(text, namespacePattern).flatMap((documentText) => readDocumentsAsKubectl(documentText).documents);
+  const objects = selectMatchingDocuments(text, namespacePattern).flatMap((documentText) => readDocumentsAsKubectl(documentText).documents);
   const namespaceObjects = objects.filter((object) => stringAt(object, "kind") === "Namespace" && stringAt(object, "apiVersion") === "v1");
   return new Set(namespaceObjects.map((object) => stringAt(object, "metadata", "name") ?? ""));
 }
@@ -180,7 +182,7 @@ function findNamespaceNames(text: string): ReadonlySet<string> {
 const namespacePattern = /\bkind["']?\s*:\s*["']?Namespace\b/;
 
 /** Returns the text of the YAML documents that match `pattern`, so that the other documents need not be parsed. */
-function selectDocuments(text: string, pattern: RegExp): readonly string[] {
+function selectMatchingDocuments(text: string, pattern: RegExp): readonly string[] {
   const documentTexts = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
   return documentTexts.filter((documentText) => pattern.test(documentText));
 }

@@ -4,9 +4,9 @@ import type { Range } from "../../shared/manifest/model.ts";
 import type { GitOpsObject } from "./gitOps.ts";
 
 /** Reads one deployer's objects for the repository index. */
-export interface DeclarationReader {
+export interface ApplyDeclarationReader {
   /** A cheap pre-filter on the text of a file or YAML document: only text for which it returns true is parsed. */
-  mentions(text: string, file: string): boolean;
+  mayDeclareApplies(text: string, file: string): boolean;
   /**
    * Whether the text must be rendered to know what it declares: it patches the folder that a deployer's object points to, or uses a chart
    * that generates such objects.
@@ -15,7 +15,7 @@ export interface DeclarationReader {
   /** Extracts the deployer's own settings that affect rendering, if the text contains any. */
   readSettings?(text: string): readonly DeployerSetting[];
   /** Returns the applies that an object declares; empty for other tools' objects. Never runs a program or fetches anything. */
-  declare(object: Value, file: string, repository: Repository): Promise<readonly DeclaredApply[]>;
+  readDeclaredApplies(object: Value, file: string, repository: Repository): Promise<readonly DeclaredApply[]>;
 }
 
 export interface DeployerSetting {
@@ -37,11 +37,11 @@ export interface DeclaredApply {
   /** What the deployer changes in the manifests before it applies them. */
   readonly changes: "nothing" | "namespace" | "fields";
   /** The deployer may substitute `${…}` variables in the files that it applies. */
-  readonly substitutes?: boolean;
+  readonly substitutesVariables?: boolean;
   /** The declaration's folder comes from a default or a variable, so it is known only after the declaring object is rendered. */
   readonly isIncomplete?: boolean;
   /** Set if the apply cannot be rendered even after fetching remote sources. */
-  readonly unavailable?: { readonly reason: string; readonly nextStep: string };
+  readonly renderBlocker?: { readonly reason: string; readonly nextStep: string };
 }
 
 export interface DeclaredSource {
@@ -51,12 +51,12 @@ export interface DeclaredSource {
    * How the deployer reads the folder. Without a kustomization, `directory` takes the folder's own files and `tree` also those of its
    * subfolders. `nested` is like `tree`, but builds any kustomization it finds. With `opaque`, an external program decides.
    */
-  readonly reads: "chart" | "directory" | "tree" | "nested" | "opaque";
+  readonly readMode: "chart" | "directory" | "tree" | "nested" | "opaque";
   /** The values files and component folders in this repository that the source uses. */
   readonly inputs: readonly string[];
 }
 
-export interface Declaration extends DeclaredApply {
+export interface ApplyDeclaration extends DeclaredApply {
   readonly file: string;
   readonly range: Range;
   /** Identifies the declaring object within its file. */
@@ -76,9 +76,9 @@ export interface Repository {
   /** The folder that contains the given file. */
   readonly folder: string;
   /** The URLs of the repository's Git remotes; empty if they are unknown. */
-  readonly remotes: readonly string[];
+  readonly remoteUrls: readonly string[];
   /** Resolves a path relative to the repository root; undefined if it lies outside the workspace. */
-  resolve(relative: string): Promise<string | undefined>;
+  resolvePath(relative: string): Promise<string | undefined>;
   exists(file: string): Promise<boolean>;
   /** Lists the repository's YAML and JSON files, relative to its root. */
   listFiles(): Promise<readonly string[]>;

@@ -2,7 +2,7 @@
 import fs, { type Stats } from "node:fs";
 import { promisify } from "node:util";
 
-export interface FileCalls {
+export interface FileSyscalls {
   open(file: string, flags: number): number | Promise<number>;
   fstat(descriptor: number): Stats | Promise<Stats>;
   /** Fills `content` from `offset` on, reading the file at the same offset. Returns the number of bytes read. */
@@ -12,14 +12,14 @@ export interface FileCalls {
 
 const readAsync = promisify(fs.read);
 
-export const threadPoolCalls: FileCalls = {
+export const asyncFileSyscalls: FileSyscalls = {
   open: promisify(fs.open),
   fstat: promisify(fs.fstat),
   read: async (descriptor, content, offset) => (await readAsync(descriptor, content, offset, content.length - offset, offset)).bytesRead,
   close: promisify(fs.close),
 };
 
-export const blockingCalls: FileCalls = {
+export const syncFileSyscalls: FileSyscalls = {
   open: fs.openSync,
   fstat: (descriptor) => fs.fstatSync(descriptor),
   read: (descriptor, content, offset) => fs.readSync(descriptor, content, offset, content.length - offset, offset),

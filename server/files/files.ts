@@ -5,15 +5,15 @@ import path from "node:path";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
 import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./appliedFolders.ts";
-import { type Crd, createCustomKinds, findKindInCrds } from "./customKinds.ts";
-import type { Declaration, DeclarationReader } from "./declarations.ts";
+import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./customKinds.ts";
+import type { ApplyDeclaration, ApplyDeclarationReader } from "./declarations.ts";
 import { findGlobProblem, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
-import { createKustomizations, kustomizationNames } from "./kustomization.ts";
-import { createParsedFiles } from "./parsedFiles.ts";
-import { type ConfiguredRelease, createProjectConfigs, type FileRules, projectConfigName } from "./projectConfig.ts";
-import { limitExceededCode, type OnUnread, readRegularFile, withDiskTimeout } from "./regularFile.ts";
+import { createKustomizationIndex, kustomizationNames } from "./kustomization.ts";
+import { createParsedFileCache } from "./parsedFiles.ts";
+import { type ConfiguredRelease, createProjectConfigs, projectConfigName, type ResolvedProjectConfig } from "./projectConfig.ts";
+import { limitExceededCode, readRegularFile, type UnreadableFileHandler, withDiskTimeout } from "./regularFile.ts";
 import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.ts";
-import { createSavedObjects, type SavedObject, type SavedObjects, type SavedQuery } from "./savedObjects.ts";
+import { createSavedLiveObjectIndex, type SavedLiveObject, type SavedLiveObjectIndex, type SavedLiveObjectQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
 import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from "./unindexedPaths.ts";
 
@@ -22,7 +22,7 @@ export type FileRole =
   /** `listedBy`: the kustomization that lists the file without modifying it. */
   | { readonly kind: "manifest"; readonly listedBy?: string }
   /** `of`: the root-relative path of the kustomization, or of the Flux or Argo CD object, that consumes the file. */
-  | { readonly kind: "overlayInput"; readonly of: string }
+  | { readonly kind: "overlayInput"; readonly consumedBy: string }
   /** The file's `.field-ownership.yaml` is invalid, so its target cluster is unknown. */
   | { readonly kind: "misconfigured"; readonly problem: string }
   /** The surrounding files have not been scanned yet. */
@@ -30,54 +30,54 @@ export type FileRole =
   /** `rules`: a `.field-ownership.yaml`. `template`: a Helm chart template. `expectation`: a KUTTL or Chainsaw test assertion. */
   | { readonly kind: "kustomization" | "values" | "chart" | "template" | "expectation" | "savedLive" | "rules" };
 
-export interface FilesOptions {
+export interface WorkspaceFilesOptions {
   /** Folders that relative globs start from. */
   readonly roots: readonly string[];
   readonly liveGlobs: readonly string[];
   /** The upward search for `.field-ownership.yaml` stops at these folders. Defaults to `roots`. */
   readonly repositoryRoots?: readonly string[];
   /** Explicit CRDs. If set, the workspace is not searched for CRDs. */
-  readonly definitions?: readonly Crd[];
+  readonly definitions?: readonly CrdWithFile[];
   /** Set for a one-off run, in which files are assumed not to change on disk. */
-  readonly isDiskFixed?: boolean;
+  readonly assumesUnchangingDisk?: boolean;
   /** The deployers whose objects are indexed. */
-  readonly deployers?: readonly DeclarationReader[];
+  readonly deployers?: readonly ApplyDeclarationReader[];
   /** Default true. In an untrusted workspace nothing outside the roots is read. */
   readonly trusted?: boolean;
   /** Called once for each of the first hundred unreadable files. */
-  readonly onUnread?: OnUnread;
+  readonly onUnread?: UnreadableFileHandler;
   /** How long `isSaved` waits for the disk before a menu is shown, in ms. Defaults to 250. */
-  readonly menuWaitMs?: number;
+  readonly isSavedTimeoutMs?: number;
 }
 
-export interface Files {
-  configure(options: Partial<FilesOptions>): void;
+export interface WorkspaceFiles {
+  configure(options: Partial<WorkspaceFilesOptions>): void;
   /** Loads saved objects and these files' context, so that later lookups need no I/O. Returns true if a saved object changed. */
   refresh(manifestFiles?: readonly string[]): Promise<boolean>;
-  findSaved(query: SavedQuery): SavedObject | undefined;
-  readonly findSavedMentioning: SavedObjects["findMentioning"];
+  findSavedLiveObject(query: SavedLiveObjectQuery): SavedLiveObject | undefined;
+  readonly findSavedMentioning: SavedLiveObjectIndex["findObjectsContaining"];
   /** Scans the workspace (slow if it is large), or only `changedFiles`, for CRDs. Returns true if any changed. */
   refreshCustomKinds(changedFiles?: readonly string[]): Promise<boolean>;
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Looks up a kind in the explicitly passed CRDs. */
-  findGivenKind(apiVersion: string, kind: string): CustomKind | undefined;
-  /** Scans for Flux and Argo CD objects (slow in a large workspace). Returns true if they, or `findUnindexed`, may have changed. */
-  refreshGitOps(changedFiles?: readonly string[]): Promise<boolean>;
+  findKindInExplicitCrds(apiVersion: string, kind: string): CustomKind | undefined;
+  /** Scans for Flux and Argo CD objects (slow in a large workspace). Returns true if they, or `findFirstUnindexedPath`, may have changed. */
+  refreshRepositoryIndex(changedFiles?: readonly string[]): Promise<boolean>;
   /** Whether a deployer substitutes `${…}` variables in the file. Also true until the repository has been indexed. */
-  hasVariables(file: string): boolean;
+  mayHaveSubstitutedVariables(file: string): boolean;
   /** Whether the workspace scan found a Namespace with this name. */
   hasNamespace(name: string): boolean;
   getRole(file: string): FileRole;
   /** Returns the repository roots that are read, and whether the workspace is trusted. */
-  getScope(): { readonly repositoryRoots: readonly string[]; readonly trusted: boolean };
+  getWorkspaceScope(): { readonly repositoryRoots: readonly string[]; readonly trusted: boolean };
   readonly index: Omit<RepositoryIndex, "refresh" | "setBuilt">;
-  readonly setBuiltDeclarations: RepositoryIndex["setBuilt"];
+  readonly setRenderedDeclarations: RepositoryIndex["setBuilt"];
   /** Returns a cache key: an object whose identity changes whenever the index or the configuration may have changed. */
-  revision(): object;
+  getRevisionToken(): object;
   /** Whether a kustomization or a deployer changes the file's objects, or takes the file as an input. */
-  isChanged(file: string): boolean;
+  isTransformedBeforeApply(file: string): boolean;
   /** Returns the first path that indexing had to leave out, with the error code. */
-  findUnindexed(): UnindexedPath | undefined;
+  findFirstUnindexedPath(): UnindexedPath | undefined;
   /** Lists the applied folders that may include a file. */
   listAppliedFolders(file: string): readonly AppliedFolder[];
   /** Whether the file on disk has exactly this text. False if the disk is slow to respond. */
@@ -85,7 +85,7 @@ export interface Files {
   /** One message for each configured saved-object glob that is not searched, with the reason. */
   listGlobProblems(): readonly string[];
   /** Returns the `.field-ownership.yaml` settings for a file. */
-  getRules(file: string): FileRules | undefined;
+  getRules(file: string): ResolvedProjectConfig | undefined;
   /** Lists the releases in `.field-ownership.yaml` that use this chart file or values file. */
   listConfiguredReleases(file: string): readonly ConfiguredRelease[];
   /** Lists the releases of remote charts whose chart and version are set in this `.field-ownership.yaml`. */
@@ -93,22 +93,22 @@ export interface Files {
 }
 
 /** The maximum number of globs for saved live objects that are searched. */
-const maxGlobs = 100;
-const maxUnreadFiles = 100;
+const maxSavedObjectGlobs = 100;
+const maxReportedUnreadableFiles = 100;
 
-export function createFiles(initialOptions: FilesOptions): Files {
+export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): WorkspaceFiles {
   let options = initialOptions;
   const unreadableFiles = new Set<string>();
-  const onUnread: OnUnread = (file, code) => {
-    if (unreadableFiles.has(file) || unreadableFiles.size >= maxUnreadFiles) return;
+  const onUnread: UnreadableFileHandler = (file, code) => {
+    if (unreadableFiles.has(file) || unreadableFiles.size >= maxReportedUnreadableFiles) return;
     unreadableFiles.add(file);
     options.onUnread?.(file, code);
   };
-  const savedObjects = createSavedObjects(onUnread);
+  const savedObjects = createSavedLiveObjectIndex(onUnread);
   let revision = {};
   const [kustomizationGaps, indexGaps] = [createUnindexedPaths(), createUnindexedPaths()];
-  const recordIn =
-    (gaps: UnindexedPaths): OnUnread =>
+  const createUnreadableRecorder =
+    (gaps: UnindexedPaths): UnreadableFileHandler =>
     (file, code) => {
       if (mayHideDeclarations(file, code)) gaps.add(file, code);
       onUnread(file, code);
@@ -117,22 +117,22 @@ export function createFiles(initialOptions: FilesOptions): Files {
   const mayHideDeclarations = (file: string, code: string): boolean => {
     if (code === limitExceededCode) return true;
     if (isSavedLive(file) || !getRepositoryRoots().some((root) => isWithin(file, root))) return false;
-    return isIndexedName(file) || !["EACCES", "EPERM", "ENOTDIR"].includes(code);
+    return isIndexedFileName(file) || !["EACCES", "EPERM", "ENOTDIR"].includes(code);
   };
-  const isDiskFixed = initialOptions.isDiskFixed === true;
-  const kustomizations = createKustomizations(recordIn(kustomizationGaps), isDiskFixed);
-  const customKinds = createCustomKinds(onUnread);
+  const isDiskFixed = initialOptions.assumesUnchangingDisk === true;
+  const kustomizations = createKustomizationIndex(createUnreadableRecorder(kustomizationGaps), isDiskFixed);
+  const customKinds = createWorkspaceCrdIndex(onUnread);
   const explicitKindCache = new Map<string, CustomKind | undefined>();
   const isSavedLive = (file: string): boolean =>
-    matchesAnyGlob(file, options.liveGlobs.slice(0, maxGlobs), options.roots, getConfiningRoots());
+    matchesAnyGlob(file, options.liveGlobs.slice(0, maxSavedObjectGlobs), options.roots, getConfiningRoots());
   const index = createRepositoryIndex({
-    readers: () => options.deployers ?? [],
+    getDeclarationReaders: () => options.deployers ?? [],
     kustomizations,
-    isSavedLive,
-    onUnread: recordIn(indexGaps),
+    holdsSavedLiveObjects: isSavedLive,
+    onUnread: createUnreadableRecorder(indexGaps),
   });
   const projectConfigs = createProjectConfigs(onUnread);
-  const chartFiles = createParsedFiles({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });
+  const chartFiles = createParsedFileCache({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });
   /** The folders whose context has been loaded. */
   let loadedFolders: ReadonlySet<string> = new Set();
   const getRepositoryRoots = (): readonly string[] => options.repositoryRoots ?? options.roots;
@@ -142,15 +142,15 @@ export function createFiles(initialOptions: FilesOptions): Files {
     const realRoots = getConfiningRoots()?.map((root) => withDiskTimeout(() => realpath(root)).catch(() => root));
     return realRoots && [...options.roots, ...(await Promise.all(realRoots))];
   };
-  const getRules = (file: string): FileRules | undefined => projectConfigs.getRules(path.resolve(file), getRepositoryRoots());
+  const getRules = (file: string): ResolvedProjectConfig | undefined => projectConfigs.getRules(path.resolve(file), getRepositoryRoots());
   const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] => findAppliedFolders(file, kustomizations, index);
-  const listDeclarations = (file: string): readonly Declaration[] =>
+  const listDeclarations = (file: string): readonly ApplyDeclaration[] =>
     findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
   /**
    * Finds the kustomization or deployer file that modifies `file` before it is applied, or takes it as input. A deployer object that is
    * itself modified also counts, since it may then change anything.
    */
-  const findModifyingFile = (file: string, seenDeclarations = new Set<Declaration>()): string | undefined => {
+  const findModifyingFile = (file: string, seenDeclarations = new Set<ApplyDeclaration>()): string | undefined => {
     const usage = kustomizations.findUsage(file);
     if (usage?.changes === true) return usage.kustomization;
     for (const declaration of listDeclarations(file)) {
@@ -169,15 +169,15 @@ export function createFiles(initialOptions: FilesOptions): Files {
     async refresh(manifestFiles = []) {
       const files = new Set(manifestFiles.map((file) => path.resolve(file)));
       const allowedRoots = await resolveAllowedRoots();
-      const hasSavedChanged = await savedObjects.refresh(options.liveGlobs.slice(0, maxGlobs), options.roots, allowedRoots);
+      const hasSavedChanged = await savedObjects.refresh(options.liveGlobs.slice(0, maxSavedObjectGlobs), options.roots, allowedRoots);
       const collectFolders = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
-      const hasDeployers = index.listWritten().length > 0;
+      const hasDeployers = index.listUnrenderedDeclarations().length > 0;
       await kustomizationGaps.rescan(
         () => kustomizations.refresh(collectFolders(), getRepositoryRoots(), allowedRoots, hasDeployers),
         () => !isDiskFixed,
       );
       // Also load the configuration for the files of the deployer objects that apply these files, transitively.
-      for (const file of index.listIndirectFiles()) files.add(file);
+      for (const file of index.listFilesNeedingRendering()) files.add(file);
       for (const file of hasDeployers ? files : [])
         for (const declaration of [...listDeclarations(file), ...findChartDeclarations(file, index)]) files.add(declaration.file);
       const folders = collectFolders();
@@ -186,48 +186,48 @@ export function createFiles(initialOptions: FilesOptions): Files {
       [loadedFolders, revision] = [folders, {}];
       return hasSavedChanged;
     },
-    findSavedMentioning: savedObjects.findMentioning,
-    findSaved: (query) => savedObjects.find(query),
+    findSavedMentioning: savedObjects.findObjectsContaining,
+    findSavedLiveObject: (query) => savedObjects.find(query),
     refreshCustomKinds: async (changedFiles) =>
       options.definitions === undefined && customKinds.refresh(options.roots, await resolveAllowedRoots(), changedFiles),
-    findCustomKind: (apiVersion, kind) => customKinds.find(apiVersion, kind),
-    findGivenKind(apiVersion, kind) {
+    findCustomKind: (apiVersion, kind) => customKinds.findCustomKind(apiVersion, kind),
+    findKindInExplicitCrds(apiVersion, kind) {
       if (options.definitions === undefined) return undefined;
       const kindKey = `${apiVersion} ${kind}`;
       if (!explicitKindCache.has(kindKey)) explicitKindCache.set(kindKey, findKindInCrds(options.definitions, apiVersion, kind));
       return explicitKindCache.get(kindKey);
     },
-    async refreshGitOps(changedFiles) {
+    async refreshRepositoryIndex(changedFiles) {
       const [allowedRoots, earlierGap] = [await resolveAllowedRoots(), indexGaps.findFirst()];
       let declaringFiles: ReadonlySet<string> | undefined;
       const hasChanged = await indexGaps.rescan(
         () => index.refresh(getRepositoryRoots(), allowedRoots, changedFiles),
         (gap, hasCollected) => {
-          declaringFiles ??= new Set(index.listWrittenObjects().map(({ file }) => file));
+          declaringFiles ??= new Set(index.listUnrenderedObjects().map(({ file }) => file));
           // The limit on declarations is reported only when they are collected again.
           if (gap.code === limitExceededCode && declaringFiles.has(gap.path)) return hasCollected;
           if (changedFiles === undefined) return true;
-          return gap.code !== limitExceededCode && isIndexedName(gap.path) && changedFiles.includes(gap.path);
+          return gap.code !== limitExceededCode && isIndexedFileName(gap.path) && changedFiles.includes(gap.path);
         },
       );
       revision = {};
       return hasChanged || !isSameJson(earlierGap, indexGaps.findFirst());
     },
-    hasVariables: (file) =>
-      !index.isSearched() ||
+    mayHaveSubstitutedVariables: (file) =>
+      !index.hasCompletedFirstScan() ||
       listFolderAndAncestors(path.resolve(file))
         .flatMap(index.findNaming)
-        .some(({ substitutes }) => substitutes),
+        .some(({ substitutesVariables }) => substitutesVariables),
     hasNamespace: (name) => customKinds.hasNamespace(name),
     index,
-    setBuiltDeclarations(builtDeclarations, replaced) {
+    setRenderedDeclarations(builtDeclarations, replaced) {
       index.setBuilt(builtDeclarations, replaced);
       revision = {};
     },
-    revision: () => revision,
-    isChanged: (file) => findModifyingFile(file) !== undefined,
-    findUnindexed: () => indexGaps.findFirst() ?? kustomizationGaps.findFirst(),
-    getScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
+    getRevisionToken: () => revision,
+    isTransformedBeforeApply: (file) => findModifyingFile(file) !== undefined,
+    findFirstUnindexedPath: () => indexGaps.findFirst() ?? kustomizationGaps.findFirst(),
+    getWorkspaceScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
     listAppliedFolders: (file) => findAppliedFoldersOf(path.resolve(file)),
     getRole(file) {
       const absolutePath = path.resolve(file);
@@ -239,7 +239,7 @@ export function createFiles(initialOptions: FilesOptions): Files {
       const chartRole = findRoleInChart(absolutePath, (folder) => chartFiles.get(getChartFile(folder)) === true);
       if (chartRole !== undefined) return { kind: chartRole };
       const modifyingFile = findModifyingFile(absolutePath);
-      if (modifyingFile !== undefined) return { kind: "overlayInput", of: getDisplayName(modifyingFile, options.roots) };
+      if (modifyingFile !== undefined) return { kind: "overlayInput", consumedBy: getDisplayName(modifyingFile, options.roots) };
       const problem = getRules(absolutePath)?.error;
       if (problem !== undefined) return { kind: "misconfigured", problem };
       const usage = kustomizations.findUsage(absolutePath);
@@ -247,21 +247,21 @@ export function createFiles(initialOptions: FilesOptions): Files {
     },
     async isSaved(file, text) {
       const content = readRegularFile(path.resolve(file), 4 * text.length + 3).then(decodeText);
-      const timeout = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.menuWaitMs ?? 250));
+      const timeout = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.isSavedTimeoutMs ?? 250));
       return (await Promise.race([content.catch(() => undefined), timeout])) === text;
     },
     listGlobProblems: () =>
-      options.liveGlobs.slice(0, maxGlobs).flatMap((glob) => {
+      options.liveGlobs.slice(0, maxSavedObjectGlobs).flatMap((glob) => {
         const reason = findGlobProblem(glob, options.roots, getConfiningRoots());
         return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
       }),
     getRules,
-    listConfiguredReleases: (file) => projectConfigs.listReleasesOf(path.resolve(file), getRepositoryRoots()),
+    listConfiguredReleases: (file) => projectConfigs.listReleasesUsingFile(path.resolve(file), getRepositoryRoots()),
     listRemoteReleasesIn: (file) => projectConfigs.listRemoteReleasesIn(path.resolve(file), getRepositoryRoots()),
   };
 }
 
-function isIndexedName(file: string): boolean {
+function isIndexedFileName(file: string): boolean {
   return /\.(?:ya?ml|gotmpl)$/.test(file) || kustomizationNames.includes(path.basename(file));
 }
 

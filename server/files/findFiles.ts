@@ -1,8 +1,8 @@
 /** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
 import { realpath } from "node:fs/promises";
 import path from "node:path";
-import { checkGlob, getGlobBase, parseGlob } from "../../shared/manifest/glob.ts";
-import { getErrorCode, limitExceededCode, listFolder, type OnUnread, withDiskTimeout } from "./regularFile.ts";
+import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../shared/manifest/glob.ts";
+import { getErrorCode, limitExceededCode, listFolder, type UnreadableFileHandler, withDiskTimeout } from "./regularFile.ts";
 
 const skippedFolders: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const maxDirectoryEntries = 200_000;
@@ -12,11 +12,11 @@ export async function findMatchingFiles(
   globs: readonly string[],
   roots: readonly string[],
   allowedRoots: readonly string[] | undefined,
-  onUnread: OnUnread,
+  onUnread: UnreadableFileHandler,
 ): Promise<readonly string[]> {
   const matchingFiles = new Set<string>();
   for (const glob of globs.flatMap((pattern) => resolveAllowedGlobs(pattern, roots, allowedRoots))) {
-    if (getGlobBase(glob) === glob) matchingFiles.add(path.normalize(glob));
+    if (getGlobBaseFolder(glob) === glob) matchingFiles.add(path.normalize(glob));
     else for (const file of await walkGlob(glob, allowedRoots, onUnread)) matchingFiles.add(file);
   }
   return [...matchingFiles].sort();
@@ -51,11 +51,11 @@ export function isInSearchScope(
  * user's credentials to that host. `allowedRoots` are the folders to which an untrusted workspace is confined.
  */
 export function findGlobProblem(glob: string, roots: readonly string[], allowedRoots: readonly string[] | undefined): string | undefined {
-  const problem = checkGlob(glob);
+  const problem = findGlobLimitError(glob);
   if (problem !== undefined) return problem;
   if (toSlashes(glob).startsWith("//")) return "is a network path, which is never read";
   const isOutside = (absoluteGlob: string): boolean =>
-    allowedRoots?.some((folder) => isWithin(getGlobBase(absoluteGlob), folder)) === false;
+    allowedRoots?.some((folder) => isWithin(getGlobBaseFolder(absoluteGlob), folder)) === false;
   return resolveGlob(glob, roots).some(isOutside) ? "lies outside the workspace, which is not trusted" : undefined;
 }
 
@@ -72,15 +72,19 @@ function resolveGlob(glob: string, roots: readonly string[]): readonly string[] 
   );
 }
 
-async function walkGlob(glob: string, allowedRoots: readonly string[] | undefined, onUnread: OnUnread): Promise<readonly string[]> {
+async function walkGlob(
+  glob: string,
+  allowedRoots: readonly string[] | undefined,
+  onUnread: UnreadableFileHandler,
+): Promise<readonly string[]> {
   const pattern = parseGlob(glob);
   const files: string[] = [];
-  const pendingFolders = [getGlobBase(glob)];
+  const pendingFolders = [getGlobBaseFolder(glob)];
   let entryCount = 0;
-  if (allowedRoots !== undefined && !(await resolvesInside(getGlobBase(glob), allowedRoots).catch(() => false))) return [];
+  if (allowedRoots !== undefined && !(await resolvesInside(getGlobBaseFolder(glob), allowedRoots).catch(() => false))) return [];
   for (let folder = pendingFolders.pop(); folder !== undefined; folder = pendingFolders.pop()) {
     if (entryCount >= maxDirectoryEntries) {
-      onUnread(getGlobBase(glob), limitExceededCode);
+      onUnread(getGlobBaseFolder(glob), limitExceededCode);
       break;
     }
     const currentFolder = folder;
@@ -138,7 +142,7 @@ const ancestorsByFolder = new Map<string, readonly string[]>();
 const maxAncestorLists = 256;
 
 /** Counts the folder levels from `file` up to the first folder that contains `otherFile`, to rank files by proximity. */
-export function countLevelsBetween(file: string, otherFile: string): number {
+export function countLevelsToCommonFolder(file: string, otherFile: string): number {
   return listFolderAndAncestors(path.dirname(file)).findIndex((folder) => isWithin(otherFile, folder));
 }
 

@@ -4,20 +4,20 @@ import path from "node:path";
 import { isWithin } from "./findFiles.ts";
 
 /** The operating system, injected so that the Windows rules can be tested anywhere. */
-export interface Host {
+export interface HostPlatform {
   readonly platform: NodeJS.Platform;
   isExecutable(file: string): boolean;
 }
 
-const currentHost: Host = { platform: process.platform, isExecutable };
+const currentHost: HostPlatform = { platform: process.platform, isExecutable };
 
 export function findProgram(
   command: string,
   env: NodeJS.ProcessEnv,
-  host: Host = currentHost,
+  host: HostPlatform = currentHost,
 ): { readonly value: string } | { readonly problem: string } {
   const platformPath = host.platform === "win32" ? path.win32 : path.posix;
-  const candidateNames = host.platform === "win32" ? addExtensions(command, env) : [command];
+  const candidateNames = host.platform === "win32" ? addPathextExtensions(command, env) : [command];
   if (platformPath.isAbsolute(command)) {
     const value = candidateNames.find(host.isExecutable);
     if (value !== undefined) return { value };
@@ -33,13 +33,13 @@ export function findProgram(
 }
 
 /** Like `findProgram`, but never returns an executable inside the workspace `roots`. */
-export function findProgramOutside(command: string, roots: readonly string[], env: NodeJS.ProcessEnv): string | undefined {
-  const lookup = findProgram(command, { ...env, PATH: filterSearchPath(roots, env) });
+export function findProgramOutsideRoots(command: string, roots: readonly string[], env: NodeJS.ProcessEnv): string | undefined {
+  const lookup = findProgram(command, { ...env, PATH: removeWorkspaceFromPath(roots, env) });
   return "problem" in lookup || roots.some((root) => isWithin(lookup.value, root)) ? undefined : lookup.value;
 }
 
 /** Returns PATH without the folders inside the workspace, except `keptFolder`. */
-export function filterSearchPath(roots: readonly string[], env: NodeJS.ProcessEnv, keptFolder?: string): string {
+export function removeWorkspaceFromPath(roots: readonly string[], env: NodeJS.ProcessEnv, keptFolder?: string): string {
   const folders = listSearchPath(env, process.platform);
   return folders
     .filter((folder) => path.resolve(folder) === keptFolder || !roots.some((root) => isWithin(path.resolve(folder), root)))
@@ -58,7 +58,7 @@ function listSearchPath(env: NodeJS.ProcessEnv, platform: NodeJS.Platform): read
  * Lists the command with each PATHEXT extension. A name without an extension is left out, as it cannot run on Windows: `az` and `gcloud`
  * install such a shell script beside their `.cmd`.
  */
-function addExtensions(command: string, env: NodeJS.ProcessEnv): readonly string[] {
+function addPathextExtensions(command: string, env: NodeJS.ProcessEnv): readonly string[] {
   const extensions = (env.PATHEXT || ".com;.exe;.bat;.cmd").toLowerCase().split(";");
   const namesWithExtension = extensions.filter((extension) => extension !== "").map((extension) => command + extension);
   return path.win32.extname(command) === "" ? namesWithExtension : [command, ...namesWithExtension];

@@ -5,7 +5,7 @@
 import os from "node:os";
 import path from "node:path";
 import { createLruCache } from "../common/lruCache.ts";
-import { filterSearchPath, findProgramOutside } from "./findProgram.ts";
+import { findProgramOutsideRoots, removeWorkspaceFromPath } from "./findProgram.ts";
 import { resolveShim } from "./versionManagers.ts";
 
 export type ToolName = "kubectl" | "kustomize" | "helm";
@@ -17,7 +17,7 @@ export interface Tool {
   readonly env: NodeJS.ProcessEnv;
 }
 
-export interface ToolSearch {
+export interface ToolSearchOptions {
   /** The workspace folders. A program inside them runs only if the user configured its absolute path. */
   readonly roots: readonly string[];
   /** The repository root. Tool versions pinned there are respected. */
@@ -32,7 +32,7 @@ export interface MissingTool {
 }
 
 /** The environment variables that override each tool's path. The editor's settings are passed through the same variables. */
-export const toolVariables: Readonly<Record<ToolName, string>> = {
+export const toolPathEnvVariables: Readonly<Record<ToolName, string>> = {
   kubectl: "KUBECTL_OWNERSHIP_KUBECTL",
   kustomize: "KUBECTL_OWNERSHIP_KUSTOMIZE",
   helm: "KUBECTL_OWNERSHIP_HELM",
@@ -42,22 +42,22 @@ export const toolVariables: Readonly<Record<ToolName, string>> = {
 const toolCache = createLruCache<string, { readonly tool: Promise<Tool>; readonly expiresAt: number }>(16);
 const toolCacheTtlMs = 30_000;
 
-export async function findTool(name: ToolName, { roots, top, env = process.env }: ToolSearch): Promise<Tool | MissingTool> {
-  const configuredCommand = env[toolVariables[name]]?.replace(/^~(?=[\\/])/, () => env.HOME || os.homedir()) || undefined;
+export async function findTool(name: ToolName, { roots, top, env = process.env }: ToolSearchOptions): Promise<Tool | MissingTool> {
+  const configuredCommand = env[toolPathEnvVariables[name]]?.replace(/^~(?=[\\/])/, () => env.HOME || os.homedir()) || undefined;
   const command = configuredCommand ?? name;
-  const program = findProgramOutside(command, path.isAbsolute(command) ? [] : roots, env);
+  const program = findProgramOutsideRoots(command, path.isAbsolute(command) ? [] : roots, env);
   if (program === undefined) {
-    const setting = `${toolVariables[name]} or the setting fieldOwnership.tools.${name}`;
+    const setting = `${toolPathEnvVariables[name]} or the setting fieldOwnership.tools.${name}`;
     return configuredCommand === undefined
       ? { problem: `${name} was not found in PATH: install it, or name it in ${setting}`, isConfigured: false }
       : { problem: `${name} was not found at ${configuredCommand}: correct ${setting}`, isConfigured: true };
   }
   // Keep the program's own folder on PATH, even inside the workspace: a configured wrapper script may depend on it.
-  const userEnv = { ...env, PATH: filterSearchPath(roots, env, path.dirname(program)) };
+  const userEnv = { ...env, PATH: removeWorkspaceFromPath(roots, env, path.dirname(program)) };
   const cacheKey = JSON.stringify([name, program, top, roots, userEnv]);
   const cacheEntry = toolCache.get(cacheKey);
   if (cacheEntry !== undefined && cacheEntry.expiresAt > performance.now()) return cacheEntry.tool;
-  const shimTarget = resolveShim(program, { project: top ?? roots[0], roots, env: userEnv });
+  const shimTarget = resolveShim(program, { projectFolder: top ?? roots[0], roots, env: userEnv });
   const tool = shimTarget.then((binary) => ({ name, path: binary ?? program, env: userEnv }));
   toolCache.set(cacheKey, { tool, expiresAt: performance.now() + toolCacheTtlMs });
   return tool;

@@ -4,7 +4,7 @@ import type { Repository } from "./declarations.ts";
 import { isWithin, toSlashes } from "./findFiles.ts";
 
 /** `formerTexts` maps each changed YAML or JSON file to its previous text, or to undefined if the file was added. */
-export function createFormerRepository(repository: Repository, formerTexts: ReadonlyMap<string, string | undefined>): Repository {
+export function viewRepositoryBeforeChanges(repository: Repository, formerTexts: ReadonlyMap<string, string | undefined>): Repository {
   const { top } = repository;
   async function listFiles(): Promise<readonly string[]> {
     const relativePaths = new Set(await repository.listFiles());

@@ -1,8 +1,8 @@
 /** Lists the files that differ between a Git revision and the working tree, by running the user's git. */
 import path from "node:path";
-import { findProgramOutside } from "./findProgram.ts";
+import { findProgramOutsideRoots } from "./findProgram.ts";
 import { hasSucceeded, runProgram } from "./runProgram.ts";
-import { readLinks, type SymbolicLink } from "./symbolicLinks.ts";
+import { readSymbolicLinks, type SymbolicLink } from "./symbolicLinks.ts";
 import { decodeText } from "./textEncoding.ts";
 
 /** The changes in the working tree since a revision. All paths are absolute. */
@@ -34,7 +34,7 @@ export async function listChangedFiles(
   revision: string,
   env: NodeJS.ProcessEnv,
 ): Promise<{ readonly changes: GitChanges } | { readonly problem: string }> {
-  const program = findProgramOutside("git", [root], env);
+  const program = findProgramOutsideRoots("git", [root], env);
   if (program === undefined) return { problem: "git was not found in PATH" };
   const runGit: GitRunner = async (args, input) => {
     const runOptions = { cwd: root, env: { ...env, GIT_OPTIONAL_LOCKS: "0" }, maxMs: 120_000, maxBytes: 256 * 1024 * 1024 };
@@ -44,7 +44,7 @@ export async function listChangedFiles(
   const readGitOutput = async (...args: readonly string[]): Promise<string | undefined> => (await runGit(args))?.toString("utf8");
   const mergeBase = (await readGitOutput("merge-base", "--end-of-options", revision, "HEAD"))?.trim();
   if (mergeBase === undefined)
-    return { problem: explainMissingBase(revision, (await readGitOutput("rev-parse", "--is-shallow-repository"))?.trim()) };
+    return { problem: explainMissingMergeBase(revision, (await readGitOutput("rev-parse", "--is-shallow-repository"))?.trim()) };
   const [diffFields, untrackedPaths, indexEntries] = (
     await Promise.all([
       // Without `--ignore-submodules=none`, an `ignore` setting in .gitmodules would hide a changed submodule.
@@ -82,7 +82,7 @@ export async function listChangedFiles(
   const stagedLinks = indexEntries.flatMap((entry) =>
     entry.startsWith("120000 ") ? path.join(root, entry.slice(entry.indexOf("\t") + 1)) : [],
   );
-  const links = await readLinks(root, [...new Set([...stagedLinks, ...files.map(({ file }) => file)])]);
+  const links = await readSymbolicLinks(root, [...new Set([...stagedLinks, ...files.map(({ file }) => file)])]);
   return { changes: { root, files, links } };
 }
 
@@ -103,7 +103,7 @@ async function readBlobs(runGit: GitRunner, blobIds: ReadonlySet<string>): Promi
   return textsByBlobId;
 }
 
-function explainMissingBase(revision: string, isShallow: string | undefined): string {
+function explainMissingMergeBase(revision: string, isShallow: string | undefined): string {
   if (isShallow === undefined) return "the inputs are not in a Git repository that git can read";
   return isShallow === "true"
     ? `this shallow clone lacks ${revision} or its merge base. Fetch the history (fetch-depth: 0, GIT_DEPTH: 0 or git fetch --unshallow)`

@@ -18,5 +18,5 @@ export interface GitOpsObject extends DeployerObject {
   /** The first folder in this repository that the object refers to, whether or not it exists; empty if there is none. */
   readonly folder: string;
   /** The object that generates this one, if the file contains the generator instead of the object itself. */
-  readonly madeBy?: Value;
+  readonly generatedBy?: Value;
 }

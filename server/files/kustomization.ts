@@ -9,12 +9,12 @@ import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { findMatchingFiles, listFolderAndAncestors } from "./findFiles.ts";
 import { findInnerOverlay, type InnerOverlay, type KustomizationGraph, type KustomizationSummary } from "./innerOverlays.ts";
-import { createParsedFiles, type ParsedFile } from "./parsedFiles.ts";
-import { limitExceededCode, type OnUnread } from "./regularFile.ts";
+import { createParsedFileCache, type ParsedFile } from "./parsedFiles.ts";
+import { limitExceededCode, type UnreadableFileHandler } from "./regularFile.ts";
 
 export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
-export interface Kustomizations {
+export interface KustomizationIndex {
   /**
    * Reads the kustomizations in these folders and their ancestors. If one is found, or `searchesAllRoots` is set, also reads all
    * kustomizations below the repository roots.
@@ -59,13 +59,13 @@ interface ParsedKustomization extends KustomizationSummary {
   readonly references: readonly PathReference[];
 }
 
-const maxFoldersUp = 12;
+const maxAncestorFolders = 12;
 const maxFiles = 50_000;
 const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
 
-/** If `isDiskFixed`, files are assumed not to change, so the repository is searched only once. */
-export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): Kustomizations {
-  const kustomizations = createParsedFiles({ parse: parseKustomization, maxBytes, maxTotalBytes, onUnread });
+/** If `assumesUnchangingDisk`, files are assumed not to change, so the repository is searched only once. */
+export function createKustomizationIndex(onUnread: UnreadableFileHandler, assumesUnchangingDisk: boolean): KustomizationIndex {
+  const kustomizations = createParsedFileCache({ parse: parseKustomization, maxBytes, maxTotalBytes, onUnread });
   let usagesByPath: ReadonlyMap<string, readonly KustomizationUsage[]> = new Map();
   let kustomizationsByFolder: ReadonlyMap<string, ParsedKustomization | undefined> = new Map();
   let allKustomizationFiles: readonly string[] = [];
@@ -82,16 +82,16 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
     return folders;
   }
 
-  const listIncludingFolders: Kustomizations["listIncludingFolders"] = (file) => [
+  const listIncludingFolders: KustomizationIndex["listIncludingFolders"] = (file) => [
     ...withIncluders(kustomizationNames.includes(path.basename(file)) ? [path.dirname(file)] : listDirectIncluders(file)),
   ];
-  const isOutermost: Kustomizations["isOutermost"] = (folder) =>
+  const isOutermost: KustomizationIndex["isOutermost"] = (folder) =>
     !usagesByPath.has(folder) || getOrCompute(cycleFlagsByFolder, folder, () => withIncluders(listDirectIncluders(folder)).has(folder));
 
   return {
     async refresh(folders, repositoryRoots, allowedRoots, searchesAllRoots) {
-      if (isDiskFixed && allKustomizationFiles.length > 0) return;
-      const ancestorFolders = new Set([...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxFoldersUp)));
+      if (assumesUnchangingDisk && allKustomizationFiles.length > 0) return;
+      const ancestorFolders = new Set([...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxAncestorFolders)));
       const nearbyCandidates = [...ancestorFolders].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
       if (!searchesAllRoots && allKustomizationFiles.length === 0) await kustomizations.refresh(nearbyCandidates, allowedRoots);
       // An overlay anywhere in the workspace may modify a listed file.
@@ -106,7 +106,9 @@ export function createKustomizations(onUnread: OnUnread, isDiskFixed: boolean): 
         await kustomizations.refresh(new Set([...nearbyCandidates, ...allKustomizationFiles.slice(0, maxFiles)]), allowedRoots);
       }
       usagesByPath = indexUsages(kustomizations.all());
-      kustomizationsByFolder = new Map(Array.from(kustomizations.all(), ([file, { parsed }]) => [path.dirname(file), parsed]));
+      kustomizationsByFolder = new Map(
+        Array.from(kustomizations.all(), ([file, { parsedContent }]) => [path.dirname(file), parsedContent]),
+      );
       cycleFlagsByFolder.clear();
       innerOverlaysByFolder.clear();
     },
@@ -139,8 +141,8 @@ function indexUsages(
   parsedKustomizations: Iterable<readonly [file: string, ParsedFile<ParsedKustomization>]>,
 ): Map<string, KustomizationUsage[]> {
   const usagesByPath = new Map<string, KustomizationUsage[]>();
-  for (const [kustomization, { parsed }] of parsedKustomizations) {
-    for (const { path: referencedPath, ...usage } of parsed?.references ?? []) {
+  for (const [kustomization, { parsedContent }] of parsedKustomizations) {
+    for (const { path: referencedPath, ...usage } of parsedContent?.references ?? []) {
       const pathUsages = usagesByPath.get(referencedPath);
       if (pathUsages === undefined) usagesByPath.set(referencedPath, [{ kustomization, ...usage }]);
       else pathUsages.push({ kustomization, ...usage });
@@ -160,7 +162,7 @@ const nonModifyingFields: ReadonlySet<string> = new Set([
   "crds",
   "openapi",
 ]);
-const inputListFields: readonly string[] = [
+const nonResourcePathFields: readonly string[] = [
   "components",
   "configurations",
   "generators",
@@ -191,12 +193,12 @@ function listReferences(kustomization: Value, file: string, modifiesResources: b
   const toReferences = (listFields: readonly string[], changes: boolean): readonly PathReference[] =>
     listFields
       .flatMap((list) => listPathEntries(valueAt(kustomization, list)))
-      .map((name) => ({ path: path.resolve(path.dirname(file), name), changes, isResource: listFields !== inputListFields }));
+      .map((name) => ({ path: path.resolve(path.dirname(file), name), changes, isResource: listFields !== nonResourcePathFields }));
   const generators = ["configMapGenerator", "secretGenerator"].flatMap((name) => listAt(kustomization, name));
   const generatorSources = ["files", "envs"].flatMap((name) => generators.flatMap((entry) => listPathEntries(valueAt(entry, name))));
   return [
     ...toReferences(["resources", "bases"], modifiesResources),
-    ...toReferences(inputListFields, true),
+    ...toReferences(nonResourcePathFields, true),
     ...listChartInputs(kustomization).map((name) => ({ path: path.resolve(path.dirname(file), name), changes: true, isResource: false })),
     // A generator's source is either "key=path" or just the path.
     ...generatorSources.map((source) => ({

@@ -2,17 +2,17 @@
 
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { findMatchingFiles, isInSearchScope, resolvesInside } from "./findFiles.ts";
-import { getErrorCode, limitExceededCode, type OnUnread, readRegularFile, statRegularFile } from "./regularFile.ts";
+import { getErrorCode, limitExceededCode, readRegularFile, statRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
-export interface ParsedFiles<T> {
+export interface ParsedFileCache<T> {
   /**
    * Rereads the listed files that changed and evicts files not listed. Returns true if anything changed. A file that resolves outside
    * `allowedRoots` is treated as missing.
    */
   refresh(files: Iterable<string>, allowedRoots?: readonly string[]): Promise<boolean>;
   /** Like `refresh`, for all files matching the scope. If `changedFiles` is given, only those are checked. */
-  search(scope: SearchScope, changedFiles: readonly string[] | undefined): Promise<boolean>;
+  refreshByGlobs(scope: GlobSearchScope, changedFiles: readonly string[] | undefined): Promise<boolean>;
   /** Returns a file's parsed content; undefined if the file is missing. */
   get(file: string): T | undefined;
   isEmpty(): boolean;
@@ -20,7 +20,7 @@ export interface ParsedFiles<T> {
 }
 
 /** The globs and roots to search, and the maximum number of files to read. */
-export interface SearchScope {
+export interface GlobSearchScope {
   readonly globs: readonly string[];
   readonly roots: readonly string[];
   readonly within: readonly string[] | undefined;
@@ -32,20 +32,20 @@ export interface ParsedFile<T> {
   readonly fingerprint: string;
   readonly size: number;
   /** The file's modification time, in ms since the epoch. */
-  readonly writtenAt: number;
+  readonly modifiedAt: number;
   /** Undefined if the file has no relevant content; it is then treated as missing. */
-  readonly parsed: T | undefined;
+  readonly parsedContent: T | undefined;
 }
 
-export interface ParsedFilesOptions<T> {
+export interface ParsedFileCacheOptions<T> {
   readonly parse: (text: string, file: string) => T | undefined;
   /** Larger files are treated as missing. */
   readonly maxBytes: number;
   /** The total byte budget. Files beyond it are treated as missing. */
   readonly maxTotalBytes: number;
-  readonly onUnread: OnUnread;
+  readonly onUnread: UnreadableFileHandler;
   /** Provides the value for an unreadable file, which is otherwise treated as missing. */
-  readonly unreadable?: (code: string) => T;
+  readonly createUnreadableValue?: (code: string) => T;
 }
 
 /** Kept below the size of Node's thread pool, so that a hung disk leaves one thread for DNS lookups. */
@@ -54,7 +54,13 @@ const maxConcurrentReads = 3;
 /** Error codes that mean the file does not exist. */
 const missingFileCodes: ReadonlySet<string> = new Set(["ENOENT", "ENOTFILE", "ENOTDIR", "ELOOP", "ENAMETOOLONG"]);
 
-export function createParsedFiles<T>({ parse, maxBytes, maxTotalBytes, onUnread, unreadable }: ParsedFilesOptions<T>): ParsedFiles<T> {
+export function createParsedFileCache<T>({
+  parse,
+  maxBytes,
+  maxTotalBytes,
+  onUnread,
+  createUnreadableValue,
+}: ParsedFileCacheOptions<T>): ParsedFileCache<T> {
   let cache: ReadonlyMap<string, ParsedFile<T>> = new Map();
 
   async function readAndParse(
@@ -71,16 +77,16 @@ export function createParsedFiles<T>({ parse, maxBytes, maxTotalBytes, onUnread,
       const fingerprint = `${mtimeMs}/${size}`;
       if (cachedFile?.fingerprint === fingerprint) return cachedFile;
       const text = decodeText(await readRegularFile(file, byteLimit, stats));
-      return { fingerprint, size, writtenAt: mtimeMs, parsed: parse(text, file) };
+      return { fingerprint, size, modifiedAt: mtimeMs, parsedContent: parse(text, file) };
     } catch (error) {
       const code = getErrorCode(error);
       if (missingFileCodes.has(code)) return undefined;
       // With a used-up budget, the file's own size is not the cause.
       onUnread(file, code === "EFBIG" && byteLimit < maxBytes ? limitExceededCode : code);
-      if (unreadable === undefined) return undefined;
+      if (createUnreadableValue === undefined) return undefined;
       // If the disk hangs, the previous result is better than none.
       if (cachedFile !== undefined && (code === "ETIMEDOUT" || cachedFile.fingerprint === code)) return cachedFile;
-      return { fingerprint: code, size: 0, writtenAt: 0, parsed: unreadable(code) };
+      return { fingerprint: code, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue(code) };
     }
   }
 
@@ -106,12 +112,12 @@ export function createParsedFiles<T>({ parse, maxBytes, maxTotalBytes, onUnread,
     const previousCache = cache;
     cache = nextCache;
     const allPaths = new Set([...previousCache.keys(), ...nextCache.keys()]);
-    return [...allPaths].some((file) => previousCache.get(file)?.parsed !== nextCache.get(file)?.parsed);
+    return [...allPaths].some((file) => previousCache.get(file)?.parsedContent !== nextCache.get(file)?.parsedContent);
   }
 
   return {
     refresh: (files, allowedRoots) => rebuildCache(files, allowedRoots, new Map()),
-    async search({ globs, roots, within, max }, changedFiles) {
+    async refreshByGlobs({ globs, roots, within, max }, changedFiles) {
       if (changedFiles === undefined) {
         const matchingFiles = await findMatchingFiles(globs, roots, within, onUnread);
         const firstSkipped = matchingFiles[max];
@@ -129,7 +135,7 @@ export function createParsedFiles<T>({ parse, maxBytes, maxTotalBytes, onUnread,
       cache = new Map([...cache].sort(([a], [b]) => (a < b ? -1 : 1)));
       return hasChanged;
     },
-    get: (file) => cache.get(file)?.parsed,
+    get: (file) => cache.get(file)?.parsedContent,
     isEmpty: () => cache.size === 0,
     all: () => cache,
   };

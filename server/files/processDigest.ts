@@ -5,6 +5,6 @@ import { createHmac, randomBytes } from "node:crypto";
 
 const hmacKey = randomBytes(32);
 
-export function processDigest(bytes: Uint8Array): string {
+export function hashWithProcessKey(bytes: Uint8Array): string {
   return createHmac("sha256", hmacKey).update(bytes).digest("hex").slice(0, 22);
 }

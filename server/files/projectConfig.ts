@@ -6,16 +6,16 @@
 import path from "node:path";
 import { type Glob, parseGlob } from "../../shared/manifest/glob.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
-import { type PathRule, type PathRules, type RulesProblem, readPathRules } from "../../shared/manifest/pathRules.ts";
-import { listReleaseEntries, type ReleaseEntry, selectReleases } from "./configuredReleases.ts";
+import { type ParsedPathRules, type PathRule, type ProjectConfigProblem, parsePathRules } from "../../shared/manifest/pathRules.ts";
+import { listReleaseEntries, type ReleaseEntry, selectReleasesUsingFile } from "./configuredReleases.ts";
 import { getDisplayName, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
-import { createParsedFiles } from "./parsedFiles.ts";
-import type { OnUnread } from "./regularFile.ts";
+import { createParsedFileCache } from "./parsedFiles.ts";
+import type { UnreadableFileHandler } from "./regularFile.ts";
 
 export const projectConfigName = ".field-ownership.yaml";
 
 /** The project config resolved for one file. */
-export interface FileRules extends Omit<PathRule, "path"> {
+export interface ResolvedProjectConfig extends Omit<PathRule, "path"> {
   /** The path of the `.field-ownership.yaml`. */
   readonly file: string;
   /** The path pattern of the entry that sets the field manager. */
@@ -30,33 +30,33 @@ export interface ProjectConfigs {
   /** Loads the configs in these folders and their ancestors. */
   refresh(folders: Iterable<string>, repositoryRoots: readonly string[], allowedRoots: readonly string[] | undefined): Promise<unknown>;
   /** Resolves the config for a file. The search stops at `repositoryRoots`; a file outside them has no rules. */
-  getRules(file: string, repositoryRoots: readonly string[]): FileRules | undefined;
+  getRules(file: string, repositoryRoots: readonly string[]): ResolvedProjectConfig | undefined;
   /** Lists the releases that use this chart file or values file, in the order of their entries. */
-  listReleasesOf(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
+  listReleasesUsingFile(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
   /** Lists the releases of remote charts whose chart and version are set in this `.field-ownership.yaml`. Empty for any other file. */
   listRemoteReleasesIn(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
 }
 
 export interface ConfiguredRelease extends ReleaseEntry {
-  readonly rules: FileRules;
+  readonly rules: ResolvedProjectConfig;
   /** The text of the `.field-ownership.yaml`. */
   readonly text: string;
 }
 
-interface ProjectConfig extends PathRules {
-  readonly patterns: readonly Glob[];
+interface ProjectConfig extends ParsedPathRules {
+  readonly pathGlobs: readonly Glob[];
   readonly text: string;
 }
 
 const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
 
-export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
-  const configFiles = createParsedFiles({
+export function createProjectConfigs(onUnread: UnreadableFileHandler): ProjectConfigs {
+  const configFiles = createParsedFileCache({
     parse: parseProjectConfig,
     maxBytes,
     maxTotalBytes,
     onUnread,
-    unreadable: createUnreadableConfig,
+    createUnreadableValue: createUnreadableConfig,
   });
   const releasesByConfig = new WeakMap<ProjectConfig, readonly ConfiguredRelease[]>();
 
@@ -69,7 +69,7 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
     return [];
   }
 
-  function listNearestReleases(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
+  function listNearestConfigReleases(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
     const [configFile, config] = findNearestConfig(file, repositoryRoots);
     if (configFile === undefined || config === undefined) return [];
     const configReleases = releasesByConfig.get(config) ?? listReleases(config, configFile, repositoryRoots);
@@ -77,8 +77,8 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
     return configReleases;
   }
 
-  const listReleasesOf: ProjectConfigs["listReleasesOf"] = (file, repositoryRoots) =>
-    selectReleases(listNearestReleases(file, repositoryRoots), file);
+  const listReleasesOf: ProjectConfigs["listReleasesUsingFile"] = (file, repositoryRoots) =>
+    selectReleasesUsingFile(listNearestConfigReleases(file, repositoryRoots), file);
 
   return {
     refresh(folders, repositoryRoots, allowedRoots) {
@@ -91,17 +91,19 @@ export function createProjectConfigs(onUnread: OnUnread): ProjectConfigs {
       // A values file takes the rules of its release, including the cluster and namespace.
       const release = listReleasesOf(file, repositoryRoots).findLast(({ values }) => values.includes(file));
       const problems = listConfigProblems(config, getDisplayName(configFile, repositoryRoots));
-      return release?.rules ?? { file: configFile, ...problems, ...mergeRules(config, createEntryMatcher(config, configFile, file)) };
+      return (
+        release?.rules ?? { file: configFile, ...problems, ...mergeConfigEntries(config, createEntryMatcher(config, configFile, file)) }
+      );
     },
-    listReleasesOf,
+    listReleasesUsingFile: listReleasesOf,
     listRemoteReleasesIn: (file, repositoryRoots) =>
-      listNearestReleases(file, repositoryRoots).filter(({ remote, rules }) => remote !== undefined && rules.file === file),
+      listNearestConfigReleases(file, repositoryRoots).filter(({ remote, rules }) => remote !== undefined && rules.file === file),
   };
 }
 
-function createEntryMatcher({ patterns }: ProjectConfig, configFile: string, file: string): (index: number) => boolean {
+function createEntryMatcher({ pathGlobs }: ProjectConfig, configFile: string, file: string): (index: number) => boolean {
   const relativePath = toSlashes(path.relative(path.dirname(configFile), file));
-  return (index) => patterns[index]?.test(relativePath) === true;
+  return (index) => pathGlobs[index]?.test(relativePath) === true;
 }
 
 function listReleases(config: ProjectConfig, file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
@@ -114,7 +116,7 @@ function listReleases(config: ProjectConfig, file: string, repositoryRoots: read
     // Skip later entries that define other releases of the same chart: their paths match too, but they configure only their own release.
     const appliesToRelease = (index: number): boolean =>
       index === entry.index || (!(index > entry.index && releaseIndexes.has(index)) && matchesAnchor(index));
-    const rules = { file, ...problems, ...mergeRules(config, appliesToRelease) };
+    const rules = { file, ...problems, ...mergeConfigEntries(config, appliesToRelease) };
     // A later entry for the same release replaces the earlier one.
     const identity = JSON.stringify([entry.anchor, entry.name, rules.namespace, rules.context]);
     releasesByIdentity.delete(identity);
@@ -145,12 +147,12 @@ function normalizeCase(folder: string): string {
 }
 
 function parseProjectConfig(text: string): ProjectConfig {
-  const { rules, problems } = readPathRules(text);
+  const { rules, problems } = parsePathRules(text);
   return {
     text,
     rules,
     problems,
-    patterns: rules.map((rule) => parseGlob(rule.path.replace(/^\.?\//, "").replace(/\/$/, "/**"))),
+    pathGlobs: rules.map((rule) => parseGlob(rule.path.replace(/^\.?\//, "").replace(/\/$/, "/**"))),
   };
 }
 
@@ -159,12 +161,12 @@ function parseProjectConfig(text: string): ProjectConfig {
  */
 function createUnreadableConfig(code: string): ProjectConfig {
   const message = `it cannot be read (${code})`;
-  return { text: "", rules: [], patterns: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };
+  return { text: "", rules: [], pathGlobs: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };
 }
 
-function listConfigProblems({ text, problems }: ProjectConfig, displayName: string): Pick<FileRules, "error" | "warnings"> {
+function listConfigProblems({ text, problems }: ProjectConfig, displayName: string): Pick<ResolvedProjectConfig, "error" | "warnings"> {
   const lineIndex = createLineIndex(problems.length === 0 ? "" : text);
-  const formatProblems = (wantedSeverity: RulesProblem["severity"]): string[] =>
+  const formatProblems = (wantedSeverity: ProjectConfigProblem["severity"]): string[] =>
     problems
       .filter(({ severity }) => severity === wantedSeverity)
       .map(({ message, range }) => `${displayName}, line ${lineIndex.positionAt(range.start).line + 1}: ${message}`);
@@ -172,8 +174,8 @@ function listConfigProblems({ text, problems }: ProjectConfig, displayName: stri
   return { ...(error !== undefined && { error }), warnings: formatProblems("warning") };
 }
 
-function mergeRules({ rules }: ProjectConfig, isEntryApplicable: (index: number) => boolean): Partial<FileRules> {
-  let mergedRules: Partial<FileRules> = {};
+function mergeConfigEntries({ rules }: ProjectConfig, isEntryApplicable: (index: number) => boolean): Partial<ResolvedProjectConfig> {
+  let mergedRules: Partial<ResolvedProjectConfig> = {};
   for (const [index, { path: pattern, ...rule }] of rules.entries()) {
     if (!isEntryApplicable(index)) continue;
     const { applyWith: _with, force: _force, ...withoutApplyOptions } = mergedRules;

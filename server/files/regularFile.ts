@@ -6,18 +6,18 @@ import fs, { type Dirent, type Stats } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
-import { blockingCalls, type FileCalls, threadPoolCalls } from "./fileCalls.ts";
+import { asyncFileSyscalls, type FileSyscalls, syncFileSyscalls } from "./fileCalls.ts";
 
 const stat = promisify(fs.stat);
 
 /** The timeout for one disk operation, long enough that only a hung disk reaches it. */
 const diskTimeoutMs = 10_000;
 /** Node has four threads for file I/O and DNS. Each hung call blocks one, so fail fast before they run out. */
-const maxHungCalls = 2;
+const maxHungDiskCalls = 2;
 let hungCallCount = 0;
 /** The folders that were listed without a timeout. Undefined until `allowBlockingReads` is called. */
 let responsiveFolders: Set<string> | undefined;
-const maxBlockingBytes = 256 * 1024;
+const maxSyncReadBytes = 256 * 1024;
 
 /**
  * Enables synchronous reads of small files, once the disk has responded in time for the file or its folder. For the CLI, where blocking
@@ -28,9 +28,9 @@ export function allowBlockingReads(): void {
 }
 
 /** Called on every attempt to read an existing but unreadable file or folder. */
-export type OnUnread = (file: string, code: string) => void;
+export type UnreadableFileHandler = (file: string, code: string) => void;
 
-/** The error code passed to `OnUnread` when a search stops at a limit. */
+/** The error code passed to `UnreadableFileHandler` when a search stops at a limit. */
 export const limitExceededCode = "E2BIG";
 
 export async function listFolder(folder: string): Promise<readonly Dirent[]> {
@@ -63,11 +63,11 @@ export async function readRegularFile(file: string, maxBytes: number, knownStats
   // Check before opening: opening some devices has side effects, such as starting a watchdog.
   const stats = knownStats ?? (await statRegularFile(file));
   if (stats === undefined) throw createErrorWithCode("ENOENT");
-  if (responsiveFolders !== undefined && stats.size <= maxBlockingBytes) return openAndRead(blockingCalls, file, maxBytes);
-  return withDiskTimeout(() => openAndRead(threadPoolCalls, file, maxBytes));
+  if (responsiveFolders !== undefined && stats.size <= maxSyncReadBytes) return openAndRead(syncFileSyscalls, file, maxBytes);
+  return withDiskTimeout(() => openAndRead(asyncFileSyscalls, file, maxBytes));
 }
 
-async function openAndRead(calls: FileCalls, file: string, maxBytes: number): Promise<Buffer> {
+async function openAndRead(calls: FileSyscalls, file: string, maxBytes: number): Promise<Buffer> {
   // Without O_NONBLOCK, opening a FIFO waits for a writer. Windows has neither FIFOs nor the flag.
   const descriptor = await calls.open(file, fs.constants.O_RDONLY | (fs.constants.O_NONBLOCK ?? 0));
   try {
@@ -81,7 +81,7 @@ async function openAndRead(calls: FileCalls, file: string, maxBytes: number): Pr
 }
 
 /** Reads at most the size that the file had when it was opened. */
-async function readAll({ read }: FileCalls, descriptor: number, size: number): Promise<Buffer> {
+async function readAll({ read }: FileSyscalls, descriptor: number, size: number): Promise<Buffer> {
   const content = Buffer.allocUnsafe(size);
   let length = 0;
   while (length < size) {
@@ -94,7 +94,7 @@ async function readAll({ read }: FileCalls, descriptor: number, size: number): P
 
 /** Rejects if disk I/O times out. The operation keeps running, since Node can't cancel it. */
 export async function withDiskTimeout<T>(work: () => Promise<T>): Promise<T> {
-  if (hungCallCount >= maxHungCalls) throw createErrorWithCode("ETIMEDOUT");
+  if (hungCallCount >= maxHungDiskCalls) throw createErrorWithCode("ETIMEDOUT");
   const operation = work();
   let timer: ReturnType<typeof setTimeout> | undefined;
   const timeout = new Promise<never>((_, reject) => {

@@ -35,9 +35,9 @@ export function createRepositoryFinder(
     let files: Promise<readonly string[]> | undefined;
     return {
       top: repositoryRoot,
-      remotes: await readRemotes(repositoryRoot, allowedRoots),
+      remoteUrls: await readRemotes(repositoryRoot, allowedRoots),
       exists,
-      async resolve(relative) {
+      async resolvePath(relative) {
         const candidatePaths = baseFolders
           .map((baseFolder) => joinWithin(baseFolder, relative))
           .filter((candidate) => isWithin(candidate, repositoryRoot));
@@ -96,12 +96,12 @@ export async function readTextWithin(file: string, folder: string, limit: number
 }
 
 /** Compares two Git URLs by repository name only, because a fork or mirror has a different owner or host. */
-export function isSameRepository(url: string, otherUrl: string): boolean {
+export function hasSameRepositoryName(url: string, otherUrl: string): boolean {
   return getRepositoryName(url) === getRepositoryName(otherUrl);
 }
 
 /** Whether two Git URLs have the same host but different owners, like two unrelated repositories named helm-charts. */
-export function hasOtherOwner(url: string, otherUrl: string): boolean {
+export function hasSameHostButOtherOwner(url: string, otherUrl: string): boolean {
   const [segments, otherSegments] = [splitGitUrl(url), splitGitUrl(otherUrl)];
   return segments[0] === otherSegments[0] && segments.at(-2) !== otherSegments.at(-2);
 }

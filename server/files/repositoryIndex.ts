@@ -4,13 +4,13 @@
  */
 import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { createNameDeduplicator, getOrCompute, indexBy } from "../common/maps.ts";
-import type { Declaration, DeclarationReader, Repository } from "./declarations.ts";
-import { countLevelsBetween, findMatchingFiles, isWithin, listFolderAndAncestors } from "./findFiles.ts";
+import { createNameDeduplicator, getOrCompute, groupByEachKey } from "../common/maps.ts";
+import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "./declarations.ts";
+import { countLevelsToCommonFolder, findMatchingFiles, isWithin, listFolderAndAncestors } from "./findFiles.ts";
 import { type IndexedObject, indexFile } from "./indexedFile.ts";
-import { type Kustomizations, kustomizationNames } from "./kustomization.ts";
-import { createParsedFiles } from "./parsedFiles.ts";
-import { limitExceededCode, type OnUnread } from "./regularFile.ts";
+import { type KustomizationIndex, kustomizationNames } from "./kustomization.ts";
+import { createParsedFileCache } from "./parsedFiles.ts";
+import { limitExceededCode, type UnreadableFileHandler } from "./regularFile.ts";
 import { createRepositoryFinder } from "./repository.ts";
 
 export interface RepositoryIndex {
@@ -20,45 +20,45 @@ export interface RepositoryIndex {
     allowedRoots: readonly string[] | undefined,
     changedFiles?: readonly string[],
   ): Promise<boolean>;
-  isSearched(): boolean;
+  hasCompletedFirstScan(): boolean;
   /** Returns a counter that increases on every refresh, so that callers can tell when files may have changed. */
-  countSearches(): number;
+  getScanCount(): number;
   /** Lists all declarations as written in the workspace's files, including those in patches. */
-  listWritten(): readonly Declaration[];
+  listUnrenderedDeclarations(): readonly ApplyDeclaration[];
   /** Lists all deployer objects in the workspace's files, including those that declare no apply. */
-  listWrittenObjects(): readonly (IndexedObject & { readonly file: string })[];
-  findDeclaredIn(file: string): readonly Declaration[];
+  listUnrenderedObjects(): readonly (IndexedObject & { readonly file: string })[];
+  findDeclaredIn(file: string): readonly ApplyDeclaration[];
   /** Finds the declarations whose source folder, or one of whose inputs, is this path. */
-  findNaming(target: string): readonly Declaration[];
+  findNaming(target: string): readonly ApplyDeclaration[];
   /** The declarations that take values or a version from an object in this file. */
-  findReferringTo(file: string): readonly Declaration[];
+  findDeclarationsReferringTo(file: string): readonly ApplyDeclaration[];
   /** Finds the declarations added with `setBuilt` that were rendered from this file or are located in it. */
-  findBuiltFrom(file: string): readonly Declaration[];
+  findDeclarationsRenderedFrom(file: string): readonly ApplyDeclaration[];
   /** Returns the file itself, or the file that best represents a folder. */
-  findFirstFile(target: string): string | undefined;
+  findRepresentativeFile(target: string): string | undefined;
   /** Finds the files that may contain an object of this kind and name, including patches. */
-  findFilesWith(kind: string, name: string): readonly string[];
+  findFilesWithObject(kind: string, name: string): readonly string[];
   /** Whether kustomizations reference the file only as a patch or another input, never as a resource. */
   isFragment(file: string): boolean;
-  readonly listIncludingFolders: Kustomizations["listIncludingFolders"];
-  readonly listInnerOverlays: Kustomizations["listInnerOverlays"];
+  readonly listIncludingFolders: KustomizationIndex["listIncludingFolders"];
+  readonly listInnerOverlays: KustomizationIndex["listInnerOverlays"];
   /** Lists the files whose declarations are known only after rendering: templates, patches and incomplete objects. */
-  listIndirectFiles(): readonly string[];
+  listFilesNeedingRendering(): readonly string[];
   /**
    * Stores the declarations found by rendering or in the cluster, and the written declarations that they replace by correcting the folder.
    */
-  setBuilt(builtDeclarations: readonly Declaration[], replacedDeclarations: ReadonlySet<Declaration>): void;
+  setBuilt(builtDeclarations: readonly ApplyDeclaration[], replacedDeclarations: ReadonlySet<ApplyDeclaration>): void;
   getRepository(file: string): Promise<Repository>;
   /** Returns the declarations of an object that is written in `file` or rendered from it. */
-  declare(object: Omit<IndexedObject, "start">, file: string): Promise<readonly Declaration[]>;
+  readDeclarations(object: Omit<IndexedObject, "start">, file: string): Promise<readonly ApplyDeclaration[]>;
 }
 
-export interface IndexOptions {
-  readonly readers: () => readonly DeclarationReader[];
-  readonly kustomizations: Pick<Kustomizations, "isFragment" | "findUsage" | "listIncludingFolders" | "listInnerOverlays">;
+export interface RepositoryIndexOptions {
+  readonly getDeclarationReaders: () => readonly ApplyDeclarationReader[];
+  readonly kustomizations: Pick<KustomizationIndex, "isFragment" | "findUsage" | "listIncludingFolders" | "listInnerOverlays">;
   /** Whether a file holds saved live objects. Such files are not indexed, because they declare no applies. */
-  readonly isSavedLive: (file: string) => boolean;
-  readonly onUnread: OnUnread;
+  readonly holdsSavedLiveObjects: (file: string) => boolean;
+  readonly onUnread: UnreadableFileHandler;
 }
 
 /** The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps. */
@@ -66,15 +66,25 @@ const [maxBytes, maxTotalBytes] = [32 * 1024 * 1024, 512 * 1024 * 1024];
 const [maxFiles, maxDeclarations] = [50_000, 20_000];
 /** Limits the deployer objects that share a name, because they are compared pairwise to tell their clusters apart. */
 const maxSameNameObjects = 200;
-const noDeclarations: readonly Declaration[] = [];
+const noDeclarations: readonly ApplyDeclaration[] = [];
 
-export function createRepositoryIndex({ readers, kustomizations, isSavedLive, onUnread }: IndexOptions): RepositoryIndex {
-  const parsedFiles = createParsedFiles({ parse: (text, file) => indexFile(text, file, readers()), maxBytes, maxTotalBytes, onUnread });
+export function createRepositoryIndex({
+  getDeclarationReaders,
+  kustomizations,
+  holdsSavedLiveObjects,
+  onUnread,
+}: RepositoryIndexOptions): RepositoryIndex {
+  const parsedFiles = createParsedFileCache({
+    parse: (text, file) => indexFile(text, file, getDeclarationReaders()),
+    maxBytes,
+    maxTotalBytes,
+    onUnread,
+  });
   let findRepository = createRepositoryFinder([], undefined, async () => []);
-  let writtenDeclarations: readonly Declaration[] | undefined;
-  let [declarationsByFile, declarationsByPath, builtByPath] = [indexByPath([]), indexByPath([]), indexByPath([])];
-  let [declarationsByReference, builtByFile] = [indexByPath([]), indexByPath([])];
-  let replacedDeclarations: ReadonlySet<Declaration> = new Set();
+  let writtenDeclarations: readonly ApplyDeclaration[] | undefined;
+  let [declarationsByFile, declarationsByPath, renderedDeclarationsByPath] = [indexByPath([]), indexByPath([]), indexByPath([])];
+  let [declarationsByReference, renderedDeclarationsByFile] = [indexByPath([]), indexByPath([])];
+  let replacedDeclarations: ReadonlySet<ApplyDeclaration> = new Set();
   let filesByName: ReadonlyMap<string, readonly string[]> = new Map();
   let settingsByName: ReadonlyMap<string, readonly { readonly file: string; readonly value: string }[]> = new Map();
   let objectsByToolAndName = new Map<string, Set<Value>>();
@@ -91,14 +101,14 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
     listFolderAndAncestors(file).some(
       (ancestor) => path.basename(ancestor) === "templates" && parsedFiles.get(path.join(ancestor, "..", "Chart.yaml")) !== undefined,
     );
-  const needsBuild = ({ file, isIncomplete }: Declaration): boolean =>
+  const needsBuild = ({ file, isIncomplete }: ApplyDeclaration): boolean =>
     isIncomplete === true && kustomizations.findUsage(file)?.changes === true;
 
   async function getRepository(file: string): Promise<Repository> {
     const findObjects = (kind: string, name?: string): readonly Value[] =>
       (filesByName.get(name === undefined ? kind : `${kind} ${name}`) ?? [])
         .slice(0, maxSameNameObjects)
-        .map((other) => ({ other, distance: other === file ? -1 : countLevelsBetween(file, other) }))
+        .map((other) => ({ other, distance: other === file ? -1 : countLevelsToCommonFolder(file, other) }))
         .sort((a, b) => a.distance - b.distance)
         .flatMap(({ other }) => listObjectsIn(other).map(({ value }) => value))
         .filter((value) => stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name));
@@ -108,9 +118,11 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
     return { ...repository, folder: path.dirname(file), findObjects, findSetting };
   }
 
-  const declare: RepositoryIndex["declare"] = async ({ value, key, range }, file) => {
+  const declare: RepositoryIndex["readDeclarations"] = async ({ value, key, range }, file) => {
     const repository = await getRepository(file);
-    const declaredByReader = await Promise.all(readers().map((reader) => reader.declare(value, file, repository)));
+    const declaredByReader = await Promise.all(
+      getDeclarationReaders().map((reader) => reader.readDeclaredApplies(value, file, repository)),
+    );
     const makeUnique = createNameDeduplicator();
     return declaredByReader.flat().map(({ deployer, ...declaredApply }) => ({
       ...declaredApply,
@@ -129,8 +141,8 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
     }));
   };
 
-  async function collectDeclarations(declaringFiles: readonly string[]): Promise<readonly Declaration[]> {
-    const declarations: Declaration[] = [];
+  async function collectDeclarations(declaringFiles: readonly string[]): Promise<readonly ApplyDeclaration[]> {
+    const declarations: ApplyDeclaration[] = [];
     const sameNameGroups = new Map<string, Set<Value>>();
     for (const file of declaringFiles) {
       for (const object of listObjectsIn(file)) {
@@ -144,14 +156,14 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
 
   return {
     async refresh(roots, allowedRoots, changedFiles) {
-      const hasChanged = await parsedFiles.search(
+      const hasChanged = await parsedFiles.refreshByGlobs(
         { globs: ["**/*.{yaml,yml,gotmpl}"], roots, within: allowedRoots, max: maxFiles },
         changedFiles,
       );
       searchCount++;
-      for (const [file, { parsed }] of parsedFiles.all()) if (parsed?.isTooLarge) onUnread(file, "EFBIG");
-      const filesWithObjects = [...parsedFiles.all()].flatMap(([file, { parsed }]) =>
-        parsed?.names.length && !isSavedLive(file) && !isTemplate(file) ? file : [],
+      for (const [file, { parsedContent }] of parsedFiles.all()) if (parsedContent?.isTooLarge) onUnread(file, "EFBIG");
+      const filesWithObjects = [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
+        parsedContent?.objectKindsAndNames.length && !holdsSavedLiveObjects(file) && !isTemplate(file) ? file : [],
       );
       const filesKey = [...roots, ...filesWithObjects].join();
       if (!hasChanged && writtenDeclarations !== undefined && !hasListedFiles && indexedFilesKey === filesKey) return false;
@@ -160,77 +172,82 @@ export function createRepositoryIndex({ readers, kustomizations, isSavedLive, on
         hasListedFiles = true;
         return findMatchingFiles(["**/*.{yaml,yml,json}"], [folder], allowedRoots, onUnread);
       });
-      filesByName = indexBy(filesWithObjects, (file) =>
-        (parsedFiles.get(file)?.names ?? []).flatMap((name) => [name, ...name.split(" ", 1)]),
+      filesByName = groupByEachKey(filesWithObjects, (file) =>
+        (parsedFiles.get(file)?.objectKindsAndNames ?? []).flatMap((name) => [name, ...name.split(" ", 1)]),
       );
-      const deployerSettings = [...parsedFiles.all()].flatMap(([file, { parsed }]) =>
-        (parsed?.settings ?? []).map((setting) => ({ ...setting, file })),
+      const deployerSettings = [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
+        (parsedContent?.settings ?? []).map((setting) => ({ ...setting, file })),
       );
-      settingsByName = indexBy(deployerSettings, ({ name }) => [name]);
+      settingsByName = groupByEachKey(deployerSettings, ({ name }) => [name]);
       writtenDeclarations = await collectDeclarations(filesWithObjects);
-      [declarationsByFile, declarationsByPath] = [indexBy(writtenDeclarations, ({ file }) => [file]), indexByPath(writtenDeclarations)];
-      declarationsByReference = indexBy(writtenDeclarations, ({ references = [] }) => references);
+      [declarationsByFile, declarationsByPath] = [
+        groupByEachKey(writtenDeclarations, ({ file }) => [file]),
+        indexByPath(writtenDeclarations),
+      ];
+      declarationsByReference = groupByEachKey(writtenDeclarations, ({ references = [] }) => references);
       searchCount++;
       return true;
     },
-    countSearches: () => searchCount,
-    isSearched: () => writtenDeclarations !== undefined,
-    listWritten: () => writtenDeclarations ?? [],
-    listWrittenObjects: () =>
-      [...parsedFiles.all()].flatMap(([file]) => (isSavedLive(file) ? [] : listObjectsIn(file).map((object) => ({ ...object, file })))),
+    getScanCount: () => searchCount,
+    hasCompletedFirstScan: () => writtenDeclarations !== undefined,
+    listUnrenderedDeclarations: () => writtenDeclarations ?? [],
+    listUnrenderedObjects: () =>
+      [...parsedFiles.all()].flatMap(([file]) =>
+        holdsSavedLiveObjects(file) ? [] : listObjectsIn(file).map((object) => ({ ...object, file })),
+      ),
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (declarationsByFile.get(file) ?? [])),
     findNaming(target) {
       const writtenMatches = declarationsByPath.get(target);
-      const builtMatches = builtByPath.get(target) ?? noDeclarations;
+      const builtMatches = renderedDeclarationsByPath.get(target) ?? noDeclarations;
       const effectiveMatches = writtenMatches?.filter(
         (declaration) => !replacedDeclarations.has(declaration) && !kustomizations.isFragment(declaration.file) && !needsBuild(declaration),
       );
       return effectiveMatches === undefined ? builtMatches : [...effectiveMatches, ...builtMatches];
     },
-    findReferringTo: (file) =>
-      (parsedFiles.get(file)?.names ?? [])
+    findDeclarationsReferringTo: (file) =>
+      (parsedFiles.get(file)?.objectKindsAndNames ?? [])
         .flatMap((name) => declarationsByReference.get(name) ?? [])
         .filter((declaration) => !kustomizations.isFragment(declaration.file)),
-    findBuiltFrom: (file) => builtByFile.get(file) ?? [],
-    findFirstFile: (target) =>
+    findDeclarationsRenderedFrom: (file) => renderedDeclarationsByFile.get(file) ?? [],
+    findRepresentativeFile: (target) =>
       [...kustomizationNames, "Chart.yaml"].map((name) => path.join(target, name)).find((file) => parsedFiles.get(file) !== undefined) ??
       [...parsedFiles.all()].find(([file]) => file.startsWith(target) && isWithin(file, target))?.[0],
-    findFilesWith: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
+    findFilesWithObject: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
     isFragment: kustomizations.isFragment,
     listIncludingFolders: kustomizations.listIncludingFolders,
     listInnerOverlays: kustomizations.listInnerOverlays,
-    listIndirectFiles: () =>
-      [...parsedFiles.all()].flatMap(([file, { parsed }]) => {
-        if (parsed === undefined) return [];
+    listFilesNeedingRendering: () =>
+      [...parsedFiles.all()].flatMap(([file, { parsedContent }]) => {
+        if (parsedContent === undefined) return [];
         const declarations = declarationsByFile.get(file) ?? [];
         const isPatch = kustomizations.isFragment(file) && declarations.some((declaration) => listDeclaredPaths(declaration).length > 0);
-        const isDeployerTemplate = parsed.objects.length > 0 && isTemplate(file);
-        return parsed.needsBuild || isPatch || isDeployerTemplate || declarations.some((declaration) => declaration.isIncomplete)
+        const isDeployerTemplate = parsedContent.objects.length > 0 && isTemplate(file);
+        return parsedContent.needsBuild || isPatch || isDeployerTemplate || declarations.some((declaration) => declaration.isIncomplete)
           ? file
           : [];
       }),
     setBuilt(builtDeclarations, correctedDeclarations) {
-      [builtByPath, builtByFile, replacedDeclarations] = [
+      [renderedDeclarationsByPath, renderedDeclarationsByFile, replacedDeclarations] = [
         indexByPath(builtDeclarations),
-        indexBy(builtDeclarations, ({ file }) => [file]),
+        groupByEachKey(builtDeclarations, ({ file }) => [file]),
         correctedDeclarations,
       ];
     },
     getRepository,
-    declare,
+    readDeclarations: declare,
   };
 }
 
 /** Lists the repository folders and input files that a declaration's sources refer to. */
-export function listDeclaredPaths({ sources }: Declaration): readonly string[] {
+export function listDeclaredPaths({ sources }: ApplyDeclaration): readonly string[] {
   return sources.flatMap(({ folder, inputs }) => [folder ?? [], inputs].flat());
 }
 
-function indexByPath(declarations: readonly Declaration[]): ReadonlyMap<string, readonly Declaration[]> {
-  return indexBy(declarations, listDeclaredPaths);
+function indexByPath(declarations: readonly ApplyDeclaration[]): ReadonlyMap<string, readonly ApplyDeclaration[]> {
+  return groupByEachKey(declarations, listDeclaredPaths);
 }
 
-function addToSameNameGroup(declaration: Declaration, sameNameGroups: Map<string, Set<Value>>): Declaration {
+function addToSameNameGroup(declaration: ApplyDeclaration, sameNameGroups: Map<string, Set<Value>>): ApplyDeclaration {
   const { deployer, tool, name, value } = declaration;
   if (deployer === undefined || deployer.folder === "") return declaration;
   const sameName = getOrCompute(sameNameGroups, `${tool} ${name}`, () => new Set<Value>());

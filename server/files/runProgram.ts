@@ -20,7 +20,7 @@ export interface ProgramResult {
   readonly stderr: string;
   readonly exitCode: number | null;
   /** Why the program did not finish: `ETIMEDOUT`, `EFBIG`, `ABORT_ERR`, a signal's name, or the error code of a failed start. */
-  readonly failure: string | undefined;
+  readonly failureCode: string | undefined;
 }
 
 /** How long to wait for the pipes after the exit. A descendant, such as a browser for a sign-in, may keep them open. */
@@ -38,12 +38,12 @@ export async function runProgram(program: string, args: readonly string[], optio
   }
 }
 
-export function hasSucceeded({ exitCode, failure }: ProgramResult): boolean {
-  return exitCode === 0 && failure === undefined;
+export function hasSucceeded({ exitCode, failureCode }: ProgramResult): boolean {
+  return exitCode === 0 && failureCode === undefined;
 }
 
 export function createFailedStartResult(failure: string): ProgramResult {
-  return { output: Buffer.alloc(0), stderr: "", exitCode: null, failure };
+  return { output: Buffer.alloc(0), stderr: "", exitCode: null, failureCode: failure };
 }
 
 function superviseProcess(
@@ -57,7 +57,7 @@ function superviseProcess(
     let failure: string | undefined;
     const stop = (reason: string): void => {
       failure ??= reason;
-      killTree(child);
+      killProcessTree(child);
     };
     const abort = (): void => stop("ABORT_ERR");
     let timer = setTimeout(() => stop("ETIMEDOUT"), maxMs);
@@ -68,7 +68,12 @@ function superviseProcess(
       removeExitHandler();
       signal?.removeEventListener("abort", abort);
       for (const stream of child.stdio) stream?.destroy();
-      resolve({ output: Buffer.concat(stdoutChunks), stderr, exitCode: child.exitCode, failure: failure ?? child.signalCode ?? undefined });
+      resolve({
+        output: Buffer.concat(stdoutChunks),
+        stderr,
+        exitCode: child.exitCode,
+        failureCode: failure ?? child.signalCode ?? undefined,
+      });
     };
     child.on("error", (error) => {
       failure ??= getErrorCode(error);
@@ -94,7 +99,7 @@ function superviseProcess(
   });
 }
 
-function killTree({ pid }: ChildProcess): void {
+function killProcessTree({ pid }: ChildProcess): void {
   if (pid === undefined) return;
   try {
     if (process.platform === "win32")

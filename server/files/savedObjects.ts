@@ -6,11 +6,11 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { getDisplayName } from "./findFiles.ts";
-import { createParsedFiles, type ParsedFile } from "./parsedFiles.ts";
-import type { OnUnread } from "./regularFile.ts";
+import { createParsedFileCache, type ParsedFile } from "./parsedFiles.ts";
+import type { UnreadableFileHandler } from "./regularFile.ts";
 
 /** A saved live object, found by the setting `live.files`. */
-export interface SavedObject {
+export interface SavedLiveObject {
   readonly file: string;
   /** When the file was written, in ms since the epoch. */
   readonly readAt: number;
@@ -20,7 +20,7 @@ export interface SavedObject {
   readonly value: () => Value;
 }
 
-export interface SavedQuery {
+export interface SavedLiveObjectQuery {
   /** Group and kind must match; the version may differ. */
   readonly apiVersion: string;
   readonly kind: string;
@@ -29,57 +29,57 @@ export interface SavedQuery {
   readonly name: string;
 }
 
-export interface SavedObjects {
+export interface SavedLiveObjectIndex {
   /** Rereads changed files and returns true if there were any. Files outside `allowedRoots` are ignored. */
   refresh(globs: readonly string[], roots: readonly string[], allowedRoots: readonly string[] | undefined): Promise<boolean>;
-  find(query: SavedQuery): SavedObject | undefined;
+  find(query: SavedLiveObjectQuery): SavedLiveObject | undefined;
   /** Returns the objects of all documents that contain this text. Other documents are not parsed. */
-  findMentioning(text: string): readonly Value[];
+  findObjectsContaining(text: string): readonly Value[];
 }
 
 interface SavedDocument {
   readonly text: string;
-  readonly names: ReadonlySet<string>;
+  readonly mentionedObjectNames: ReadonlySet<string>;
   readonly objects: () => readonly Value[];
 }
 
 /** Size limits for saved files, whose text stays in memory. A dump of a large cluster is about 50 MB. */
 const [maxBytes, maxTotalBytes] = [100 * 1024 * 1024, 200 * 1024 * 1024];
 
-export function createSavedObjects(onUnread: OnUnread): SavedObjects {
-  const files = createParsedFiles({ parse: splitSavedDocuments, maxBytes, maxTotalBytes, onUnread });
+export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): SavedLiveObjectIndex {
+  const files = createParsedFileCache({ parse: splitSavedDocuments, maxBytes, maxTotalBytes, onUnread });
   let roots: readonly string[] = [];
   /** Indexed by object name, because thousands of objects are looked up in thousands of files. */
-  let mentionsByName: ReadonlyMap<string, readonly NameMention[]> = new Map();
+  let mentionsByName: ReadonlyMap<string, readonly ObjectNameMention[]> = new Map();
   return {
     async refresh(globs, nextRoots, allowedRoots) {
       roots = nextRoots;
-      const hasChanged = await files.search({ globs, roots, within: allowedRoots, max: Number.POSITIVE_INFINITY }, undefined);
-      if (hasChanged) mentionsByName = indexMentions(files.all());
+      const hasChanged = await files.refreshByGlobs({ globs, roots, within: allowedRoots, max: Number.POSITIVE_INFINITY }, undefined);
+      if (hasChanged) mentionsByName = indexByMentionedName(files.all());
       return hasChanged;
     },
-    findMentioning: (text) =>
-      [...files.all()].flatMap(([, { parsed }]) =>
-        (parsed ?? []).flatMap((savedDocument) => (savedDocument.text.includes(text) ? savedDocument.objects() : [])),
+    findObjectsContaining: (text) =>
+      [...files.all()].flatMap(([, { parsedContent }]) =>
+        (parsedContent ?? []).flatMap((savedDocument) => (savedDocument.text.includes(text) ? savedDocument.objects() : [])),
       ),
-    find: (query) => pickCandidate(listCandidates(mentionsByName.get(query.name) ?? [], roots, query), query),
+    find: (query) => pickBestSavedObject(listMatchingSavedObjects(mentionsByName.get(query.name) ?? [], roots, query), query),
   };
 }
 
-interface NameMention {
+interface ObjectNameMention {
   readonly file: string;
   readonly parsedFile: ParsedFile<readonly SavedDocument[]>;
   readonly savedDocument: SavedDocument;
 }
 
-function indexMentions(
+function indexByMentionedName(
   files: Iterable<readonly [string, ParsedFile<readonly SavedDocument[]>]>,
-): ReadonlyMap<string, readonly NameMention[]> {
-  const mentionsByName = new Map<string, NameMention[]>();
+): ReadonlyMap<string, readonly ObjectNameMention[]> {
+  const mentionsByName = new Map<string, ObjectNameMention[]>();
   for (const [file, parsedFile] of files) {
-    for (const savedDocument of parsedFile.parsed ?? []) {
+    for (const savedDocument of parsedFile.parsedContent ?? []) {
       const mention = { file, parsedFile, savedDocument };
-      for (const name of savedDocument.names) {
+      for (const name of savedDocument.mentionedObjectNames) {
         const nameMentions = mentionsByName.get(name);
         if (nameMentions === undefined) mentionsByName.set(name, [mention]);
         else nameMentions.push(mention);
@@ -104,14 +104,18 @@ function createSavedDocument(text: string): SavedDocument {
     parsedObjectsRef = new WeakRef(parsedObjects);
     return parsedObjects;
   };
-  return { text, names, objects };
+  return { text, mentionedObjectNames: names, objects };
 }
 
-interface Candidate extends SavedObject {
+interface SavedObjectCandidate extends SavedLiveObject {
   readonly apiVersion: string;
 }
 
-function* listCandidates(mentions: readonly NameMention[], roots: readonly string[], query: SavedQuery): Iterable<Candidate> {
+function* listMatchingSavedObjects(
+  mentions: readonly ObjectNameMention[],
+  roots: readonly string[],
+  query: SavedLiveObjectQuery,
+): Iterable<SavedObjectCandidate> {
   for (const { file, parsedFile, savedDocument } of mentions) {
     for (const [index, object] of savedDocument.objects().entries()) {
       const apiVersion = stringAt(object, "apiVersion") ?? "";
@@ -119,7 +123,7 @@ function* listCandidates(mentions: readonly NameMention[], roots: readonly strin
       if (getApiGroup(apiVersion) !== getApiGroup(query.apiVersion)) continue;
       const value = (): Value => savedDocument.objects()[index] ?? null;
       const namespace = stringAt(object, "metadata", "namespace");
-      const { writtenAt: readAt, fingerprint } = parsedFile;
+      const { modifiedAt: readAt, fingerprint } = parsedFile;
       yield { file: getDisplayName(file, roots), readAt, version: `${file} ${fingerprint}`, namespace, apiVersion, value };
     }
   }
@@ -129,7 +133,7 @@ function* listCandidates(mentions: readonly NameMention[], roots: readonly strin
  * Picks the candidate in the requested namespace. Without one, picks the only candidate or the one in `default`, as kubectl
  * would. Prefers the requested API version, then the newest file.
  */
-function pickCandidate(candidates: Iterable<Candidate>, query: SavedQuery): SavedObject | undefined {
+function pickBestSavedObject(candidates: Iterable<SavedObjectCandidate>, query: SavedLiveObjectQuery): SavedLiveObject | undefined {
   const newestFirst = [...candidates].sort((a, b) => b.readAt - a.readAt);
   const hasSingleNamespace = query.namespace === undefined && new Set(newestFirst.map(({ namespace }) => namespace)).size === 1;
   const wantedNamespace = query.namespace ?? "default";

@@ -1,7 +1,7 @@
 /** Reads a repository's symbolic links and finds the alternative paths (aliases) under which they expose its files. */
 import { readlink, realpath } from "node:fs/promises";
 import path from "node:path";
-import { indexBy } from "../common/maps.ts";
+import { groupByEachKey } from "../common/maps.ts";
 import { listFolderAndAncestors } from "./findFiles.ts";
 import { withDiskTimeout } from "./regularFile.ts";
 
@@ -11,13 +11,13 @@ export interface SymbolicLink {
 }
 
 /** Limits the number of aliases, which multiplies when linked folders contain further links. */
-const maxAliases = 50_000;
+const maxSymlinkAliases = 50_000;
 
 /**
  * Lists each symlink twice if needed: with its target as written, which may be deleted or another link, and with its resolved target. Files
  * that are not symlinks are skipped.
  */
-export async function readLinks(root: string, files: readonly string[]): Promise<readonly SymbolicLink[]> {
+export async function readSymbolicLinks(root: string, files: readonly string[]): Promise<readonly SymbolicLink[]> {
   const resolveRealPath = (file: string): Promise<string> => withDiskTimeout(() => realpath(file)).catch(() => file);
   const realRoot = await resolveRealPath(root);
   const links: SymbolicLink[] = [];
@@ -32,24 +32,24 @@ export async function readLinks(root: string, files: readonly string[]): Promise
 }
 
 /** Maps every alias (a path that reaches one of `files` through symlinks) to that file. Returns undefined if there are too many aliases. */
-export function findAliases(files: readonly string[], links: readonly SymbolicLink[]): ReadonlyMap<string, string> | undefined {
-  const linksByTarget = indexBy(links, ({ target }) => [target]);
-  const linksByTargetAncestor = indexBy(links, ({ target }) => listFolderAndAncestors(target).slice(1));
+export function findSymlinkAliases(files: readonly string[], links: readonly SymbolicLink[]): ReadonlyMap<string, string> | undefined {
+  const linksByTarget = groupByEachKey(links, ({ target }) => [target]);
+  const linksByTargetAncestor = groupByEachKey(links, ({ target }) => listFolderAndAncestors(target).slice(1));
   const filesByAlias = new Map<string, string>();
   const pendingPaths = links.length === 0 ? [] : files.map((file) => ({ file, at: file, followed: [] as readonly string[] }));
-  for (const { file, at, followed } of pendingPaths) {
-    const linksToAncestors = listFolderAndAncestors(at).flatMap((folder) => linksByTarget.get(folder) ?? []);
+  for (const { file, at: currentPath, followed: followedLinks } of pendingPaths) {
+    const linksToAncestors = listFolderAndAncestors(currentPath).flatMap((folder) => linksByTarget.get(folder) ?? []);
     const linkAliases = [
-      ...linksToAncestors.map((link) => ({ link, alias: path.join(link.file, path.relative(link.target, at)) })),
+      ...linksToAncestors.map((link) => ({ link, alias: path.join(link.file, path.relative(link.target, currentPath)) })),
       // The path may itself be a link to a folder, or a submodule, into which other links lead.
-      ...(linksByTargetAncestor.get(at) ?? []).map((link) => ({ link, alias: link.file })),
+      ...(linksByTargetAncestor.get(currentPath) ?? []).map((link) => ({ link, alias: link.file })),
     ];
     for (const { link, alias } of linkAliases) {
       // Follow each link only once per path: a link to one of its own ancestors would loop forever.
-      if (filesByAlias.has(alias) || followed.includes(link.file)) continue;
-      if (filesByAlias.size >= maxAliases) return undefined;
+      if (filesByAlias.has(alias) || followedLinks.includes(link.file)) continue;
+      if (filesByAlias.size >= maxSymlinkAliases) return undefined;
       filesByAlias.set(alias, file);
-      pendingPaths.push({ file, at: alias, followed: [...followed, link.file] });
+      pendingPaths.push({ file, at: alias, followed: [...followedLinks, link.file] });
     }
   }
   return filesByAlias;

@@ -4,16 +4,16 @@
  */
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { findProgramOutside } from "./findProgram.ts";
+import { findProgramOutsideRoots } from "./findProgram.ts";
 import { readRegularFile } from "./regularFile.ts";
 import { hasSucceeded, runProgram } from "./runProgram.ts";
 
-interface Installation {
+interface InstalledToolVersion {
   readonly version: string;
   readonly program: string;
 }
 
-const configFiles = [
+const versionPinFileNames = [
   "mise.local.toml",
   ".mise.local.toml",
   "mise.toml",
@@ -26,7 +26,7 @@ const configFiles = [
 
 export interface ShimContext {
   /** The folder where the upward search for a pinned version starts. */
-  readonly project: string | undefined;
+  readonly projectFolder: string | undefined;
   readonly roots: readonly string[];
   readonly env: NodeJS.ProcessEnv;
 }
@@ -40,10 +40,10 @@ export async function resolveShim(shim: string, context: ShimContext): Promise<s
   if (path.basename(dir) !== "shims") return undefined;
   const dataFolder = path.dirname(dir);
   const installations = await listInstallations(path.join(dataFolder, "installs"), name, context);
-  const { env, project } = context;
+  const { env, projectFolder } = context;
   const versionVariable = `${name.toUpperCase()}_VERSION`;
   const pinnedVersion =
-    env[`MISE_${versionVariable}`] || env[`ASDF_${versionVariable}`] || (project && (await findPinnedVersion(project, name)));
+    env[`MISE_${versionVariable}`] || env[`ASDF_${versionVariable}`] || (projectFolder && (await findPinnedVersion(projectFolder, name)));
   const pinnedInstallation = installations.find(
     ({ version }) => pinnedVersion === "latest" || `${version}.`.startsWith(`${pinnedVersion}.`),
   );
@@ -51,12 +51,16 @@ export async function resolveShim(shim: string, context: ShimContext): Promise<s
 }
 
 /** Lists a tool's installed versions, newest first. mise may prefix the tool's folder with its backend, as in `aqua-helm-helm`. */
-async function listInstallations(installsFolder: string, name: string, { roots, env }: ShimContext): Promise<readonly Installation[]> {
-  const installations: Installation[] = [];
+async function listInstallations(
+  installsFolder: string,
+  name: string,
+  { roots, env }: ShimContext,
+): Promise<readonly InstalledToolVersion[]> {
+  const installations: InstalledToolVersion[] = [];
   const toolFolders = (await listFolders(installsFolder)).filter((folder) => path.basename(folder).split("-").at(-1) === name);
   for (const folder of (await Promise.all(toolFolders.map(listFolders))).flat()) {
     const PATH = [folder, ...(await listFolders(folder))].join(path.delimiter);
-    const program = findProgramOutside(name, roots, { ...env, PATH });
+    const program = findProgramOutsideRoots(name, roots, { ...env, PATH });
     if (program !== undefined) installations.push({ version: path.basename(folder).replace(/^v/, ""), program });
   }
   return installations.sort((a, b) => b.version.localeCompare(a.version, "en", { numeric: true }));
@@ -72,7 +76,7 @@ async function listFolders(parent: string): Promise<readonly string[]> {
  * version = "3" }`.
  */
 async function findPinnedVersion(folder: string, name: string): Promise<string | undefined> {
-  for (const file of configFiles) {
+  for (const file of versionPinFileNames) {
     const text = await readRegularFile(path.join(folder, file), 256 * 1024).then(String, () => "");
     for (const line of text.split("\n")) {
       const [tool, version = ""] = line.split(/[\s"'=,{}[\]]/).filter((word) => word !== "" && word !== "version");
@@ -83,7 +87,7 @@ async function findPinnedVersion(folder: string, name: string): Promise<string |
 }
 
 async function findDefaultProgram(dataFolder: string, name: string, { roots, env }: ShimContext): Promise<string | undefined> {
-  const versionManager = findProgramOutside(
+  const versionManager = findProgramOutsideRoots(
     path.basename(dataFolder).includes("asdf") || dataFolder === env.ASDF_DATA_DIR ? "asdf" : "mise",
     roots,
     env,
@@ -92,5 +96,5 @@ async function findDefaultProgram(dataFolder: string, name: string, { roots, env
   const options = { cwd: dataFolder, env: { ...env, PWD: dataFolder, MISE_OFFLINE: "1" }, maxMs: 10_000, maxBytes: 64 * 1024 };
   const result = await runProgram(versionManager, ["which", name], options);
   const program = result.output.toString().trim();
-  return hasSucceeded(result) && path.isAbsolute(program) ? findProgramOutside(program, roots, env) : undefined;
+  return hasSucceeded(result) && path.isAbsolute(program) ? findProgramOutsideRoots(program, roots, env) : undefined;
 }

@@ -1,14 +1,14 @@
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { isJsonText } from "../../shared/manifest/printYaml.ts";
-import { findConditionalRemovals } from "../../shared/ownership/conditionalRemovals.ts";
+import { findRemovalsIfManifestComplete } from "../../shared/ownership/conditionalRemovals.ts";
 import type { Fix } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /** Declares the document's applier in a comment at its top. Offers the most likely managers, and kubectl. */
-export const applyAs: Fix = {
+export const declareFieldManager: Fix = {
   id: "apply-as",
-  codes: ["who-applies"],
-  offer({ snapshot }) {
+  findingCodes: ["who-applies"],
+  propose({ snapshot }) {
     const { applier, document } = snapshot;
     const offset = findCommentOffset(document.text);
     if (applier.decided || offset === undefined) return [];
@@ -26,13 +26,13 @@ export const applyAs: Fix = {
  * Adds an `apply-partial` comment at the top of the document. It settles a `removes-field` finding that depends on whether the file is the
  * complete object.
  */
-export const recordPartial: Fix = {
+export const declarePartialOrComplete: Fix = {
   id: "record-partial",
-  codes: ["removes-field"],
-  offer({ snapshot }) {
+  findingCodes: ["removes-field"],
+  propose({ snapshot }) {
     const { text } = snapshot.document;
     const offset = findCommentOffset(text);
-    if (offset === undefined || snapshot.rendered !== undefined || findConditionalRemovals(snapshot).length === 0) return [];
+    if (offset === undefined || snapshot.rendered !== undefined || findRemovalsIfManifestComplete(snapshot).length === 0) return [];
     return [
       {
         title: "Mark the file as partial (adds a comment)",

@@ -4,10 +4,10 @@ import { formatCount } from "../../shared/ownership/words.ts";
 import type { Fix } from "./fix.ts";
 
 /** Removes all server-set fields that an export from a cluster left in the manifest. */
-export const cleanExport: Fix = {
+export const removeServerSetFields: Fix = {
   id: "clean-export",
-  codes: ["server-set-field", "stale-resource-version"],
-  offer({ snapshot, code, path }) {
+  findingCodes: ["server-set-field", "stale-resource-version"],
+  propose({ snapshot, code, path }) {
     const { object, kind } = snapshot;
     const serverSetPaths = findServerSetFields(snapshot);
     const unremovablePaths = new Set(dropFields(object, serverSetPaths, kind.type).refused.map((removal) => removal.path));
@@ -21,7 +21,7 @@ export const cleanExport: Fix = {
       title: `Remove from the file what only the server sets (${formatCount(removablePaths.length, "field")})`,
       link: `Remove ${formatCount(removablePaths.length, "field")} from file`,
       preferred: unremovablePaths.size === 0,
-      removes: removablePaths.map((serverSetPath) => ({ path: serverSetPath })),
+      fieldRemovals: removablePaths.map((serverSetPath) => ({ path: serverSetPath })),
       resolves,
     };
   },

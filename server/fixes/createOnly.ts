@@ -1,19 +1,19 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { writeValues } from "../../shared/manifest/writeValues.ts";
+import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
 import type { Fix } from "./fix.ts";
 
 /**
  * Makes Flux create the object and never update it. Offered when Flux's merge policy cannot help because the list or map is atomic. Never
  * preferred, because later changes to the file no longer reach the cluster.
  */
-export const createOnly: Fix = {
+export const annotateAsCreateOnly: Fix = {
   id: "create-only",
-  codes: ["replaces-list"],
-  offer({ snapshot: { policy, object, kind }, preferredOnly }) {
-    const createOnlyAnnotation = policy?.advice?.createOnly;
-    if (preferredOnly || createOnlyAnnotation === undefined) return [];
+  findingCodes: ["replaces-list"],
+  propose({ snapshot: { policy, object, kind }, wantsPreferredOnly }) {
+    const createOnlyAnnotation = policy?.advice?.createOnlyAnnotation;
+    if (wantsPreferredOnly || createOnlyAnnotation === undefined) return [];
     const path = fieldPath("metadata", "annotations", createOnlyAnnotation.key);
-    const edits = writeValues(object, [{ path, value: createOnlyAnnotation.value }], kind.type);
+    const edits = buildValueWriteEdits(object, [{ path, value: createOnlyAnnotation.value }], kind.type);
     if (edits === undefined) return [];
     return {
       title: `Change the file to ${createOnlyAnnotation.label} (${policy?.tool} only creates it)`,

@@ -1,13 +1,13 @@
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
 import { findDefaultOfLiveField } from "../../shared/ownership/defaults.ts";
-import { survivesIfOmitted } from "../../shared/ownership/droppedFields.ts";
-import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
+import { keepsLiveValueIfOmitted } from "../../shared/ownership/droppedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { type ContestedField, type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { findRemainingOwners, isRequired } from "../../shared/ownership/withoutField.ts";
-import { shortenValue } from "../../shared/ownership/words.ts";
+import { findRemainingOwners, isRequiredField } from "../../shared/ownership/withoutField.ts";
+import { formatShortValue } from "../../shared/ownership/words.ts";
 import type { Fix } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
@@ -18,15 +18,15 @@ import { fitFieldIntoTitle } from "./titles.ts";
  */
 export const dropField: Fix = {
   id: "drop-field",
-  codes: ["apply-conflict", "takes-over", "replaces-list"],
-  offer({ snapshot, path }) {
+  findingCodes: ["apply-conflict", "takes-over", "replaces-list"],
+  propose({ snapshot, path }) {
     const contestedField = findContestedField(snapshot, path);
-    if (contestedField === undefined || !canLeaveToOwner(snapshot, contestedField.conflict)) return [];
-    const isSetOnEveryCluster = isFilledAnyway(snapshot, path, contestedField.conflict.managers);
+    if (contestedField === undefined || !canLeaveFieldToOtherManager(snapshot, contestedField.conflict)) return [];
+    const isSetOnEveryCluster = isFilledByClusterIfOmitted(snapshot, path, contestedField.conflict.managers);
     const initialReplicas = isSetOnEveryCluster ? undefined : getInitialReplicas(snapshot, contestedField.conflict);
     const isResetByHelm3 = initialReplicas !== undefined && snapshot.applier.decided && snapshot.applier.with === "helm3";
     const remarks = [
-      ...describeResult(snapshot, contestedField),
+      ...describeRemovalResult(snapshot, contestedField),
       ...(initialReplicas === undefined ? [] : [isResetByHelm3 ? `${initialReplicas} at first` : `${initialReplicas} in a new cluster`]),
     ];
     const composeTitle = (name: string): string => `Remove ${name} from the file`;
@@ -38,8 +38,8 @@ export const dropField: Fix = {
       remarks,
       link: "Remove from file",
       preferred,
-      isExplicitOnly: initialReplicas !== undefined,
-      removes: [{ path }],
+      isSkippedOnSave: initialReplicas !== undefined,
+      fieldRemovals: [{ path }],
     };
   },
 };
@@ -49,30 +49,32 @@ export const dropField: Fix = {
  * it sent before, even if another manager now owns it. Helm 3 always does so, which is acceptable only for replicas, because the autoscaler
  * restores them.
  */
-export function canLeaveToOwner(snapshot: Snapshot, conflict: FieldConflict): boolean {
+export function canLeaveFieldToOtherManager(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { applier } = snapshot;
   const isPatch = applier.decided && applier.with !== "server-side";
   if (
     isPatch &&
-    !survivesIfOmitted(snapshot, conflict) &&
+    !keepsLiveValueIfOmitted(snapshot, conflict) &&
     !(applier.with === "helm3" && getInitialReplicas(snapshot, conflict) !== undefined)
   )
     return false;
-  const { keepingEntries } = findRemainingOwners(snapshot, conflict);
-  return keepingEntries.some((owner) => findKnownManager(owner)?.kind !== "nobody") && !isRequired(snapshot.object, conflict.path);
+  const { entriesKeepingField } = findRemainingOwners(snapshot, conflict);
+  return (
+    entriesKeepingField.some((owner) => findKnownManager(owner)?.kind !== "nobody") && !isRequiredField(snapshot.object, conflict.path)
+  );
 }
 
 /** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
 function getInitialReplicas(snapshot: Snapshot, { path, managers }: FieldConflict): string | undefined {
   if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
   const initialReplicas = findDefaultOfLiveField(snapshot, path);
-  return typeof initialReplicas === "string" ? undefined : shortenValue(initialReplicas.value);
+  return typeof initialReplicas === "string" ? undefined : formatShortValue(initialReplicas.value);
 }
 
 /** A remark for the title, such as "5 stays". If every apply forces the field, the live value may not be the other manager's. */
-function describeResult(snapshot: Snapshot, { conflict, taken }: ContestedField): readonly string[] {
+function describeRemovalResult(snapshot: Snapshot, { conflict, taken }: ContestedField): readonly string[] {
   const { live } = conflict;
   if (taken) return ["others decide"];
-  if (live === undefined || !survivesIfOmitted(snapshot, conflict)) return [];
-  return isList(live) || isMap(live) || String(live).length > 12 ? ["stays in this cluster"] : [`${shortenValue(live)} stays`];
+  if (live === undefined || !keepsLiveValueIfOmitted(snapshot, conflict)) return [];
+  return isList(live) || isMap(live) || String(live).length > 12 ? ["stays in this cluster"] : [`${formatShortValue(live)} stays`];
 }

@@ -5,22 +5,22 @@ import type { TextEdit } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 
 /** The input of a fix: a finding, identified by its data rather than its position, and the current snapshot. */
-export interface FixTarget {
+export interface FindingToFix {
   readonly code: string;
   readonly path: FieldPath;
   /** The index of the path's occurrence, if the path appears more than once in the text. */
   readonly ordinal: number;
   readonly snapshot: Snapshot;
   /** Lists the objects in the same apply that have conflicts, since a force flag affects all of them. */
-  readonly conflicting?: () => readonly Snapshot[];
+  readonly listConflictingSnapshots?: () => readonly Snapshot[];
   /** The saved file, if a command can refer to it. Commands apply the saved content. */
   readonly file?: () => SavedFile | undefined;
   /** Replaces `simulateEdits`, so that the caller can cache its results. */
   readonly simulate?: (snapshot: Snapshot, edits: readonly TextEdit[]) => Snapshot | undefined;
   /** Only a preferred offer is needed, so the fix can skip computing others. */
-  readonly preferredOnly?: true;
+  readonly wantsPreferredOnly?: true;
   /** Only proposals with a `link` are wanted, so a fix that has none need not compute any. */
-  readonly linkedOnly?: true;
+  readonly wantsHoverLinksOnly?: true;
 }
 
 /** A saved file or kustomization folder that is applied as a unit, with all its objects. */
@@ -31,7 +31,7 @@ export interface SavedFile {
 }
 
 /** One way to resolve a finding: by editing the document, by removing fields from it, or by a command for the user to copy. */
-export interface Proposal {
+export interface FixProposal {
   /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
   readonly title: string;
   /** The consequences of the fix, shown in parentheses in the title as far as they fit. */
@@ -43,9 +43,9 @@ export interface Proposal {
   /** Marks the recommended fix. At most one per finding is preferred. */
   readonly preferred?: boolean;
   /** Preferred on explicit request, but never applied automatically on save. */
-  readonly isExplicitOnly?: boolean;
+  readonly isSkippedOnSave?: boolean;
   /** The fix permanently drops list items that other managers added, so it is listed last. */
-  readonly dropsOthersItems?: boolean;
+  readonly dropsOtherManagersItems?: boolean;
   /** The fix keeps a value that the user has just typed, so it is listed before fixes that would undo the edit. */
   readonly keepsUserEdit?: boolean;
   /** Simulates the copied command by returning the snapshot after it has run. Not needed for edits, which are simulated from the text. */
@@ -54,15 +54,15 @@ export interface Proposal {
   readonly isDeclarationOnly?: true;
   readonly edits?: readonly TextEdit[];
   /** The fields to remove. The fix is not offered if the text cannot be edited that way. */
-  readonly removes?: readonly FieldRemoval[];
+  readonly fieldRemovals?: readonly FieldRemoval[];
   /** A command that is copied to the clipboard for the user to run. It never contains a secret. */
   readonly copies?: string;
   /** All findings that the fix resolves, if there are more than the requested one. */
-  readonly resolves?: Offer["resolves"];
+  readonly resolves?: OfferedFix["resolves"];
 }
 
 /** A proposal with defaults filled in for its optional properties. */
-export interface Offer extends Proposal {
+export interface OfferedFix extends FixProposal {
   /** The id of the fix that made the offer. */
   readonly id: string;
   readonly preferred: boolean;
@@ -74,6 +74,6 @@ export interface Offer extends Proposal {
 export interface Fix {
   readonly id: string;
   /** The codes of the findings that this fix can resolve. */
-  readonly codes: readonly string[];
-  offer(target: FixTarget): Proposal | readonly Proposal[];
+  readonly findingCodes: readonly string[];
+  propose(target: FindingToFix): FixProposal | readonly FixProposal[];
 }

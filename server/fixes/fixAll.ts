@@ -3,24 +3,26 @@ import { sortEdits } from "../../shared/manifest/applyEdits.ts";
 import { computeRemovalEdits, type FieldRemoval } from "../../shared/manifest/dropFields.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { FixTarget, Offer } from "./fix.ts";
+import type { FindingToFix, OfferedFix } from "./fix.ts";
 import { proposeFixes } from "./fixes.ts";
 import { causesNewError, simulateEdits } from "./simulate.ts";
 
-type CombinedFix = Pick<Offer, "edits" | "resolves">;
+type CombinedFix = Pick<OfferedFix, "edits" | "resolves">;
 
 interface ChosenFix {
   readonly snapshot: Snapshot;
-  readonly offer: Offer;
+  readonly offer: OfferedFix;
 }
 
 /** Limits how many fixes are simulated one by one, because each simulation parses and checks the whole document. */
 const maxSimulations = 50;
 
-/** Combines the preferred fixes that cause no new error; undefined if there are none. `isExplicit` is false for a fix on save. */
-export function fixAll(targets: readonly FixTarget[], isExplicit: boolean): CombinedFix | undefined {
+/** Combines the preferred fixes that cause no new error; undefined if there are none. `isUserRequested` is false for a fix on save. */
+export function fixAll(targets: readonly FindingToFix[], isUserRequested: boolean): CombinedFix | undefined {
   const chosenFixes = targets.flatMap((target): readonly ChosenFix[] => {
-    const offer = proposeFixes({ ...target, preferredOnly: true }).find(({ isExplicitOnly }) => isExplicit || isExplicitOnly !== true);
+    const offer = proposeFixes({ ...target, wantsPreferredOnly: true }).find(
+      ({ isSkippedOnSave }) => isUserRequested || isSkippedOnSave !== true,
+    );
     return offer === undefined || offer.copies !== undefined ? [] : [{ snapshot: target.snapshot, offer }];
   });
   const combinedFix = combineIfSafe(chosenFixes);
@@ -46,11 +48,11 @@ function combineIfSafe(chosenFixes: readonly ChosenFix[]): CombinedFix | undefin
  */
 function combineFixes(chosenFixes: readonly ChosenFix[]): CombinedFix {
   const removalsBySnapshot = new Map<Snapshot, FieldRemoval[]>();
-  const resolves: Offer["resolves"][number][] = [];
+  const resolves: OfferedFix["resolves"][number][] = [];
   for (const { snapshot, offer } of chosenFixes) {
-    if (offer.removes === undefined) continue;
+    if (offer.fieldRemovals === undefined) continue;
     const objectRemovals = removalsBySnapshot.get(snapshot) ?? [];
-    objectRemovals.push(...offer.removes);
+    objectRemovals.push(...offer.fieldRemovals);
     removalsBySnapshot.set(snapshot, objectRemovals);
     resolves.push(...offer.resolves);
   }
@@ -58,13 +60,14 @@ function combineFixes(chosenFixes: readonly ChosenFix[]): CombinedFix {
     ([{ object, kind }, objectRemovals]) => computeRemovalEdits(object, objectRemovals, kind.type).edits,
   );
   for (const { offer } of chosenFixes) {
-    if (offer.removes !== undefined || offer.edits.some(({ range }) => edits.some((edit) => rangesTouch(edit.range, range)))) continue;
+    if (offer.fieldRemovals !== undefined || offer.edits.some(({ range }) => edits.some((edit) => rangesOverlapOrTouch(edit.range, range))))
+      continue;
     edits.push(...offer.edits);
     resolves.push(...offer.resolves);
   }
   return { edits: sortEdits(edits), resolves };
 }
 
-function rangesTouch(a: Range, b: Range): boolean {
+function rangesOverlapOrTouch(a: Range, b: Range): boolean {
   return a.start <= b.end && b.start <= a.end;
 }

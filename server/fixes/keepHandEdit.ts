@@ -1,30 +1,32 @@
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
-import { writeValues } from "../../shared/manifest/writeValues.ts";
-import { groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
+import { groupByExistingAncestor } from "../../shared/ownership/groupByAncestor.ts";
 import { findManualEdits } from "../../shared/ownership/manualEdits.ts";
 import type { Fix } from "./fix.ts";
-import { composeAdditionTitle } from "./keepField.ts";
+import { composeAddFieldsTitle } from "./keepField.ts";
 import { composeLiveValueLink, composeLiveValueTitle } from "./useLiveValue.ts";
 
 /** Copies a manual edit from the live object into the manifest, so that the next apply keeps it. Never offered for Secrets. */
 export const keepHandEdit: Fix = {
   id: "keep-hand-edit",
-  codes: ["edited-by-hand"],
-  offer({ snapshot, path, preferredOnly }) {
+  findingCodes: ["edited-by-hand"],
+  propose({ snapshot, path, wantsPreferredOnly }) {
     const { object, kind } = snapshot;
-    const manualEdits = preferredOnly ? [] : findManualEdits(snapshot);
+    const manualEdits = wantsPreferredOnly ? [] : findManualEdits(snapshot);
     const manualEdit = manualEdits.find((candidate) => equalPaths(candidate.path, path));
     // A Secret's live values are masked.
     if (manualEdit === undefined || object.kind === "Secret") return [];
-    const similarAdditions = manualEdits.filter(({ sent, isDeleted }) => sent === undefined && isDeleted === manualEdit.isDeleted);
+    const similarAdditions = manualEdits.filter(
+      ({ sent, isDeletedByNextApply }) => sent === undefined && isDeletedByNextApply === manualEdit.isDeletedByNextApply,
+    );
     const editGroup =
       manualEdit.sent === undefined
-        ? (groupByAncestor(snapshot, similarAdditions).find((members) => members.includes(manualEdit)) ?? [manualEdit])
+        ? (groupByExistingAncestor(snapshot, similarAdditions).find((members) => members.includes(manualEdit)) ?? [manualEdit])
         : [manualEdit];
     const writes = editGroup.map((member) => ({ path: member.path, value: member.live }));
-    const textEdits = writeValues(object, writes, kind.type);
+    const textEdits = buildValueWriteEdits(object, writes, kind.type);
     if (textEdits === undefined) return [];
-    if (manualEdit.sent === undefined) return { title: composeAdditionTitle(editGroup, path), link: "Add to file", edits: textEdits };
+    if (manualEdit.sent === undefined) return { title: composeAddFieldsTitle(editGroup, path), link: "Add to file", edits: textEdits };
     return {
       title: composeLiveValueTitle(path, manualEdit.live, manualEdit.sent),
       link: composeLiveValueLink(manualEdit.live, manualEdit.sent),

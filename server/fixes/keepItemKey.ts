@@ -1,27 +1,29 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, type PathElement } from "../../shared/fieldpath/pathElement.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
-import { type ValueWrite, writeValues } from "../../shared/manifest/writeValues.ts";
+import { buildValueWriteEdits, type FieldValueWrite } from "../../shared/manifest/writeValues.ts";
 import { findRekeyedItems } from "../../shared/ownership/droppedFields.ts";
-import { findPartialKeys } from "../../shared/ownership/partialKeys.ts";
-import { formatList, shortenValue } from "../../shared/ownership/words.ts";
+import { findIncompleteMergeKeys } from "../../shared/ownership/partialKeys.ts";
+import { formatList, formatShortValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import type { Fix, FixTarget } from "./fix.ts";
+import type { FindingToFix, Fix } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /** Restores a changed or omitted merge key, so that the manifest's item matches the live item. */
-export const keepItemKey: Fix = {
+export const restoreMergeKey: Fix = {
   id: "keep-item-key",
-  codes: ["moved-item", "partial-key"],
-  offer(target) {
-    const { snapshot, code, preferredOnly } = target;
-    const liveItemPath = preferredOnly ? undefined : findLiveItemPath(target);
+  findingCodes: ["moved-item", "partial-key"],
+  propose(target) {
+    const { snapshot, code, wantsPreferredOnly } = target;
+    const liveItemPath = wantsPreferredOnly ? undefined : findLiveItemPath(target);
     // Do not create a duplicate item.
     if (liveItemPath === undefined || valueAtPath(snapshot.object.value, liveItemPath, snapshot.kind.type) !== undefined) return [];
-    const writes = listKeyWrites(target, liveItemPath);
-    const edits = writes.length === 0 ? undefined : writeValues(snapshot.object, writes, snapshot.kind.type);
+    const writes = listMergeKeyWrites(target, liveItemPath);
+    const edits = writes.length === 0 ? undefined : buildValueWriteEdits(snapshot.object, writes, snapshot.kind.type);
     if (edits === undefined) return [];
-    const keysText = formatList(writes.map(({ path: keyPath, value }) => `${getFieldName(keyPath.at(-1))}: ${shortenValue(value, 30)}`));
+    const keysText = formatList(
+      writes.map(({ path: keyPath, value }) => `${getFieldName(keyPath.at(-1))}: ${formatShortValue(value, 30)}`),
+    );
     return code === "moved-item"
       ? {
           title: fitTextIntoTitle(keysText, (text) => `Use the live ${text}`),
@@ -36,14 +38,14 @@ export const keepItemKey: Fix = {
   },
 };
 
-function findLiveItemPath({ snapshot, code, path }: FixTarget): FieldPath | undefined {
+function findLiveItemPath({ snapshot, code, path }: FindingToFix): FieldPath | undefined {
   if (code === "moved-item") return findRekeyedItems(snapshot).find(({ to }) => equalPaths(to, path))?.from;
-  const partialKey = findPartialKeys(snapshot).find((candidate) => candidate.live && equalPaths(candidate.path, path));
+  const partialKey = findIncompleteMergeKeys(snapshot).find((candidate) => candidate.live && equalPaths(candidate.path, path));
   return partialKey && [...path.slice(0, -1), partialKey.other];
 }
 
 /** Lists the writes for the merge keys that differ. Empty if the file's item has a key that the live item lacks. */
-function listKeyWrites({ snapshot, path }: FixTarget, liveItemPath: FieldPath): readonly ValueWrite[] {
+function listMergeKeyWrites({ snapshot, path }: FindingToFix, liveItemPath: FieldPath): readonly FieldValueWrite[] {
   const [fileElement, liveElement] = [path.at(-1), liveItemPath.at(-1)];
   if (
     fileElement?.kind !== "key" ||

@@ -5,14 +5,14 @@ import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { has, union } from "../../shared/fieldpath/set.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { findDroppedExceptRekeyed } from "../../shared/ownership/droppedFields.ts";
-import { composePatchCommand, createPatchOperation, toLiveTarget } from "../../shared/ownership/kubectlCommands.ts";
-import { findLeftovers } from "../../shared/ownership/leftovers.ts";
+import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../shared/ownership/kubectlCommands.ts";
+import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/leftovers.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
-import { isApplyEntryOf, isOwnButNotApply } from "../../shared/ownership/owners.ts";
+import { isAppliersSecondaryEntry, isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount, formatList } from "../../shared/ownership/words.ts";
-import type { Fix, FixTarget } from "./fix.ts";
+import type { FindingToFix, Fix } from "./fix.ts";
 import { replaceLiveObject } from "./simulate.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
@@ -21,16 +21,19 @@ import { fitTextIntoTitle } from "./titles.ts";
  * manager rename or a migration from client-side apply. An orphaned entry from a restore or first apply is deleted instead, once the
  * applier has its own. No values change, but the next apply removes the fields that the manifest lacks; the title counts them.
  */
-export const mergeEntry: Fix = {
+export const mergeManagedFieldsEntry: Fix = {
   id: "hand-over",
-  codes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field"],
-  offer(target) {
-    const { snapshot, preferredOnly } = target;
-    const liveTarget = preferredOnly ? undefined : toLiveTarget(snapshot);
+  findingCodes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field"],
+  propose(target) {
+    const { snapshot, wantsPreferredOnly } = target;
+    const liveTarget = wantsPreferredOnly ? undefined : toKubectlObjectTarget(snapshot);
     if (liveTarget === undefined || !snapshot.applier.decided) return [];
     const { managedFields: entriesBefore } = liveTarget.live;
-    const formerEntries = listFormerEntries(target);
-    const entriesAfter = formerEntries.reduce((entries, entry) => mergeEntries(snapshot, entries, entry) ?? entries, entriesBefore);
+    const formerEntries = listMergeableEntries(target);
+    const entriesAfter = formerEntries.reduce(
+      (entries, entry) => mergeIntoApplierEntry(snapshot, entries, entry) ?? entries,
+      entriesBefore,
+    );
     const resourceVersion = stringAt(liveTarget.live.object, "metadata", "resourceVersion");
     if (entriesAfter === entriesBefore || resourceVersion === undefined) return [];
     const copies = composePatchCommand(liveTarget, [
@@ -59,9 +62,9 @@ function composeTitle(formerEntries: readonly ManagedFieldsEntry[], removedCount
  * Lists the managedFields entries behind the finding that can be merged: the applier's former entries, client-side apply entries and
  * orphaned entries.
  */
-function listFormerEntries({ snapshot, code, path }: FixTarget): readonly ManagedFieldsEntry[] {
+function listMergeableEntries({ snapshot, code, path }: FindingToFix): readonly ManagedFieldsEntry[] {
   if (code === "left-behind") {
-    const leftover = findLeftovers(snapshot).find((candidate) => equalPaths(candidate.path, path));
+    const leftover = findFieldsLeftByEarlierApplies(snapshot).find((candidate) => equalPaths(candidate.path, path));
     return leftover === undefined ? [] : [leftover.owner];
   }
   if (code === "keeps-field") {
@@ -71,7 +74,9 @@ function listFormerEntries({ snapshot, code, path }: FixTarget): readonly Manage
   const managers = findContestedField(snapshot, path)?.conflict.managers ?? [];
   return managers.filter(
     (entry) =>
-      isOrphanedEntry(entry) || isOwnButNotApply(snapshot, entry) || (entry.operation === "Update" && has(entry.fields, lastAppliedPath)),
+      isOrphanedEntry(entry) ||
+      isAppliersSecondaryEntry(snapshot, entry) ||
+      (entry.operation === "Update" && has(entry.fields, lastAppliedPath)),
   );
 }
 
@@ -80,7 +85,7 @@ function isOrphanedEntry(entry: ManagedFieldsEntry): boolean {
 }
 
 /** Returns the managedFields after merging `formerEntry` into the applier's entry; undefined if they cannot be merged. */
-function mergeEntries(
+function mergeIntoApplierEntry(
   { applier, object }: Snapshot,
   managedFields: readonly ManagedFieldsEntry[],
   formerEntry: ManagedFieldsEntry,

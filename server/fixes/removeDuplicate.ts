@@ -13,8 +13,8 @@ import { fitFieldIntoTitle } from "./titles.ts";
  */
 export const removeDuplicate: Fix = {
   id: "remove-duplicate",
-  codes: ["duplicate-item", "yaml-duplicate-key"],
-  offer({ snapshot, code, path, ordinal }) {
+  findingCodes: ["duplicate-item", "yaml-duplicate-key"],
+  propose({ snapshot, code, path, ordinal }) {
     const locations = findFieldLocations(snapshot.object, path, snapshot.kind.type);
     const [previousLocation, currentLocation] = [locations[ordinal - 1], locations[ordinal]];
     const element = path.at(-1);
@@ -29,22 +29,22 @@ export const removeDuplicate: Fix = {
         title: fitFieldIntoTitle(path, (field) => `Remove ${field} from the file`, ["this one is not sent"]),
         link: "Remove from file",
         preferred: true,
-        removes,
+        fieldRemovals: removes,
       };
     }
     if (previousLocation === undefined) return [];
     const composeTitle = (qualifier: string): string => fitFieldIntoTitle([element], (item) => `Remove ${qualifier} ${item} from the file`);
     const getText = ({ value }: FieldLocation): string => snapshot.object.source.text.slice(value.start, value.end);
     if (locations.every((location) => getText(location) === getText(currentLocation)))
-      return { title: composeTitle("this second"), link: "Remove from file", preferred: true, removes };
+      return { title: composeTitle("this second"), link: "Remove from file", preferred: true, fieldRemovals: removes };
     return [
       {
         title: composeTitle("the earlier"),
         link: "Remove the earlier one",
-        preferred: isShadowedVariable(snapshot, path),
-        removes: earlierRemoval,
+        preferred: isShadowedEnvVariable(snapshot, path),
+        fieldRemovals: earlierRemoval,
       },
-      { title: composeTitle("this"), link: "Remove this one", removes },
+      { title: composeTitle("this"), link: "Remove this one", fieldRemovals: removes },
     ];
   },
 };
@@ -53,7 +53,7 @@ export const removeDuplicate: Fix = {
  * Whether the path is a container environment variable whose earlier duplicate has no effect, because no variable references it with
  * `$(NAME)`.
  */
-function isShadowedVariable({ object, kind }: Snapshot, path: FieldPath): boolean {
+function isShadowedEnvVariable({ object, kind }: Snapshot, path: FieldPath): boolean {
   const [containers, , env, item] = path.slice(-4);
   if (containers?.kind !== "field" || !/^(?:initC|c)ontainers$/.test(containers.name)) return false;
   if (env?.kind !== "field" || env.name !== "env" || item?.kind !== "key") return false;

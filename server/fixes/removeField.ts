@@ -1,5 +1,5 @@
-import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
-import { findOwners } from "../../shared/ownership/owners.ts";
+import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
+import { findFieldOwners } from "../../shared/ownership/owners.ts";
 import type { Fix } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
@@ -9,16 +9,16 @@ import { fitFieldIntoTitle } from "./titles.ts";
  */
 export const removeField: Fix = {
   id: "remove-field",
-  codes: ["unknown-field", "status-ignored", "injected-placeholder", "null-value", "over-claimed"],
-  offer({ snapshot, code, path }) {
+  findingCodes: ["unknown-field", "status-ignored", "injected-placeholder", "null-value", "over-claimed"],
+  propose({ snapshot, code, path }) {
     const { live, kind } = snapshot;
-    const owners = live.state === "live" ? findOwners(live.live, path, kind.type).owners.map(({ entry }) => entry) : [];
-    const preferred = code === "status-ignored" || (code === "injected-placeholder" && isFilledAnyway(snapshot, path, owners));
+    const owners = live.state === "live" ? findFieldOwners(live.live, path, kind.type).owners.map(({ entry }) => entry) : [];
+    const preferred = code === "status-ignored" || (code === "injected-placeholder" && isFilledByClusterIfOmitted(snapshot, path, owners));
     return {
       title: fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`),
       link: "Remove from file",
       preferred,
-      removes: [{ path }],
+      fieldRemovals: [{ path }],
     };
   },
 };

@@ -1,30 +1,30 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { comparePathElements, equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { groupByAncestor } from "../../shared/ownership/groupByAncestor.ts";
-import { composePatchCommand, createPatchOperation, toLiveTarget } from "../../shared/ownership/kubectlCommands.ts";
-import { findLeftovers } from "../../shared/ownership/leftovers.ts";
+import { groupByExistingAncestor } from "../../shared/ownership/groupByAncestor.ts";
+import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../shared/ownership/kubectlCommands.ts";
+import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/leftovers.ts";
 import { findManualEdits } from "../../shared/ownership/manualEdits.ts";
 import { withoutFields } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
-import { resolve } from "../../shared/schema/resolve.ts";
+import { resolveSchemaType } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
-import { getItemElements, isElementProblem } from "../../shared/typed/listItem.ts";
-import type { Fix, FixTarget } from "./fix.ts";
+import { identifyListItems, isUnidentifiableItem } from "../../shared/typed/listItem.ts";
+import type { FindingToFix, Fix } from "./fix.ts";
 import { replaceLiveObject } from "./simulate.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Offers a command that removes live fields that applying the file would never remove: manual additions and leftovers of earlier applies.
  */
-export const removeLive: Fix = {
+export const removeFromLiveObject: Fix = {
   id: "remove-live",
-  codes: ["edited-by-hand", "left-behind"],
-  offer(target) {
-    const { snapshot, path, preferredOnly } = target;
-    const liveTarget = preferredOnly ? undefined : toLiveTarget(snapshot);
-    const paths = liveTarget === undefined ? [] : listRemainingFields(target);
+  findingCodes: ["edited-by-hand", "left-behind"],
+  propose(target) {
+    const { snapshot, path, wantsPreferredOnly } = target;
+    const liveTarget = wantsPreferredOnly ? undefined : toKubectlObjectTarget(snapshot);
+    const paths = liveTarget === undefined ? [] : listFieldsApplyCannotRemove(target);
     const patch = liveTarget && buildRemovalPatch(snapshot, liveTarget.live, paths);
     const copies = liveTarget && patch && composePatchCommand(liveTarget, patch);
     if (liveTarget === undefined || copies === undefined) return [];
@@ -40,16 +40,16 @@ export const removeLive: Fix = {
 };
 
 /** Lists the finding's fields that no apply of the file would remove from the live object. */
-function listRemainingFields({ snapshot, code, path }: FixTarget): readonly FieldPath[] {
+function listFieldsApplyCannotRemove({ snapshot, code, path }: FindingToFix): readonly FieldPath[] {
   const remainingFields =
     code === "left-behind"
-      ? findLeftovers(snapshot).filter(({ isFromClientSide }) => !isFromClientSide)
-      : findManualEdits(snapshot).filter(({ sent, isDeleted }) => sent === undefined && !isDeleted);
+      ? findFieldsLeftByEarlierApplies(snapshot).filter(({ isFromClientSide }) => !isFromClientSide)
+      : findManualEdits(snapshot).filter(({ sent, isDeletedByNextApply }) => sent === undefined && !isDeletedByNextApply);
   const reportedField = remainingFields.find((field) => equalPaths(field.path, path));
   return (
     (
       reportedField &&
-      groupByAncestor<{ readonly path: FieldPath }>(snapshot, remainingFields).find((group) => group.includes(reportedField))
+      groupByExistingAncestor<{ readonly path: FieldPath }>(snapshot, remainingFields).find((group) => group.includes(reportedField))
     )?.map((field) => field.path) ?? []
   );
 }
@@ -66,23 +66,26 @@ function buildRemovalPatch({ object, kind }: Snapshot, live: LiveObject, paths: 
   const testOperations =
     object.kind === "Secret"
       ? [createPatchOperation("test", ["metadata", "resourceVersion"], resourceVersion)]
-      : liveFields.flatMap(({ tests: keyTests, steps, value }) => [...keyTests, createPatchOperation("test", steps, value)]);
+      : liveFields.flatMap(({ listItemTestOps: keyTests, pointerSegments, value }) => [
+          ...keyTests,
+          createPatchOperation("test", pointerSegments, value),
+        ]);
   // Remove list items back to front, so that the remaining indexes stay valid.
   const removeOperations = [...liveFields]
-    .sort((a, b) => compareSteps(b.steps, a.steps))
-    .map(({ steps }) => createPatchOperation("remove", steps));
+    .sort((a, b) => comparePointerSegments(b.pointerSegments, a.pointerSegments))
+    .map(({ pointerSegments }) => createPatchOperation("remove", pointerSegments));
   return [...testOperations, ...removeOperations];
 }
 
 /** A field in the live object, with its JSON pointer steps for a JSON patch. */
-interface LiveField {
-  readonly steps: readonly (string | number)[];
+interface JsonPatchTarget {
+  readonly pointerSegments: readonly (string | number)[];
   readonly value: Value;
   /** JSON patch tests that verify the identity of each list item on the path. */
-  readonly tests: readonly Value[];
+  readonly listItemTestOps: readonly Value[];
 }
 
-function locateLiveField(root: Value, path: FieldPath, type: Snapshot["kind"]["type"]): LiveField | undefined {
+function locateLiveField(root: Value, path: FieldPath, type: Snapshot["kind"]["type"]): JsonPatchTarget | undefined {
   const steps: (string | number)[] = [];
   const tests: Value[] = [];
   for (const [depth, element] of path.entries()) {
@@ -102,21 +105,21 @@ function locateLiveField(root: Value, path: FieldPath, type: Snapshot["kind"]["t
     }
   }
   const value = valueAtPath(root, path, type);
-  return value === undefined ? undefined : { steps, value, tests };
+  return value === undefined ? undefined : { pointerSegments: steps, value, listItemTestOps: tests };
 }
 
 function findItemIndex(list: readonly Value[], element: FieldPath[number], type: Snapshot["kind"]["type"] | undefined): number {
   if (element.kind === "index") return element.index < list.length ? Number(element.index) : -1;
   if (element.kind === "value") return list.findIndex((item) => equalValues(item, element.value));
-  const listType = type && resolve(type)?.list;
+  const listType = type && resolveSchemaType(type)?.list;
   if (type === undefined || listType === undefined) return -1;
-  return getItemElements(list, listType, type.schema).findIndex(
-    (itemResult) => !isElementProblem(itemResult) && comparePathElements(itemResult.element, element) === 0,
+  return identifyListItems(list, listType, type.schema).findIndex(
+    (itemResult) => !isUnidentifiableItem(itemResult) && comparePathElements(itemResult.element, element) === 0,
   );
 }
 
 /** Orders JSON pointer paths, comparing list indexes numerically. */
-function compareSteps(a: LiveField["steps"], b: LiveField["steps"]): number {
+function comparePointerSegments(a: JsonPatchTarget["pointerSegments"], b: JsonPatchTarget["pointerSegments"]): number {
   for (let index = 0; index < Math.min(a.length, b.length); index++) {
     const [left, right] = [a[index], b[index]];
     if (typeof left === "number" && typeof right === "number" && left !== right) return left - right;

@@ -3,7 +3,7 @@ import { findAliasUsesAt, findFieldLocations } from "../../shared/manifest/locat
 import { suggestFieldName } from "../../shared/ownership/schemaProblems.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { validate } from "../../shared/typed/validate.ts";
-import type { Fix, FixTarget } from "./fix.ts";
+import type { FindingToFix, Fix } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /**
@@ -13,8 +13,8 @@ import { fitTextIntoTitle } from "./titles.ts";
  */
 export const renameField: Fix = {
   id: "rename-field",
-  codes: ["unknown-field"],
-  offer(target) {
+  findingCodes: ["unknown-field"],
+  propose(target) {
     const { snapshot, path, ordinal } = target;
     const { object, kind } = snapshot;
     const suggestion = suggestFieldName(snapshot, path);
@@ -23,18 +23,18 @@ export const renameField: Fix = {
     const [quote = ""] = /^["']?/.exec(object.source.text.slice(keyRange.start, keyRange.end)) ?? [];
     const edits = [{ range: keyRange, newText: `${quote}${suggestion}${quote}` }];
     const isUsedElsewhere = findAliasUsesAt(object, keyRange.start, path, kind.type).length > 0;
-    const preferred = kind.schemaSource === "server" && !isUsedElsewhere && isValidAs(target, suggestion);
+    const preferred = kind.schemaSource === "server" && !isUsedElsewhere && isValueValidForField(target, suggestion);
     return {
       title: fitTextIntoTitle(suggestion, (name) => `Rename it to ${name} in the file`),
       link: `Rename to ${suggestion}`,
       preferred,
-      isExplicitOnly: true,
+      isSkippedOnSave: true,
       edits,
     };
   },
 };
 
-function isValidAs({ snapshot: { object, kind }, path }: FixTarget, suggestion: string): boolean {
+function isValueValidForField({ snapshot: { object, kind }, path }: FindingToFix, suggestion: string): boolean {
   const type = typeAtPath(kind.type, [...path.slice(0, -1), field(suggestion)]);
   const value = valueAtPath(object.value, path, kind.type);
   return type !== undefined && value !== undefined && validate(value, type, { allowDuplicates: false }).length === 0;

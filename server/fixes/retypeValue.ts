@@ -1,21 +1,21 @@
 import { scalarAt } from "../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
-import { resolve } from "../../shared/schema/resolve.ts";
+import { resolveSchemaType } from "../../shared/schema/resolve.ts";
 import { typeAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /** Adds or removes quotes so that kubectl sends the scalar type that the schema expects. */
-export const retypeValue: Fix = {
+export const addOrRemoveQuotes: Fix = {
   id: "retype-value",
-  codes: ["wrong-type", "yaml-problem", "yaml-1.1-value"],
-  offer({ snapshot, code, path }) {
+  findingCodes: ["wrong-type", "yaml-problem", "yaml-1.1-value"],
+  propose({ snapshot, code, path }) {
     const { object, kind } = snapshot;
     const type = typeAtPath(kind.type, path);
-    const schemaScalarType = type === undefined ? undefined : resolve(type)?.scalar;
+    const schemaScalarType = type === undefined ? undefined : resolveSchemaType(type)?.scalar;
     const expectedType = schemaScalarType === "untyped" ? "string" : schemaScalarType;
     const writtenScalar = scalarAt(object, path, kind.type);
-    if (expectedType === undefined || writtenScalar === undefined || writtenScalar.shared) return [];
+    if (expectedType === undefined || writtenScalar === undefined || writtenScalar.isSharedByAnchor) return [];
     const { start, end, style, text } = writtenScalar.node;
     const sourceText = object.source.text.slice(start, end);
     const isQuoted = style === "single" || style === "double";
@@ -23,10 +23,10 @@ export const retypeValue: Fix = {
     if (
       addsQuotes
         ? isQuoted || sourceText !== text
-        : !isQuoted || sourceText.slice(1, -1) !== text || !scalarPatterns[expectedType].test(text)
+        : !isQuoted || sourceText.slice(1, -1) !== text || !plainScalarPatternsByType[expectedType].test(text)
     )
       return [];
-    const displayValue = object.kind === "Secret" || object.hidesValues ? undefined : addsQuotes ? `"${text}"` : text;
+    const displayValue = object.kind === "Secret" || object.hasMaskedValues ? undefined : addsQuotes ? `"${text}"` : text;
     const title =
       displayValue === undefined
         ? `${addsQuotes ? "Add" : "Remove"} the quotes in the file`
@@ -45,4 +45,4 @@ export const retypeValue: Fix = {
 };
 
 /** Patterns of unquoted scalars that parse as each type. */
-const scalarPatterns = { numeric: /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/, boolean: /^(?:true|false)$/ } as const;
+const plainScalarPatternsByType = { numeric: /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/, boolean: /^(?:true|false)$/ } as const;

@@ -8,7 +8,7 @@ import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
 import type { Applier, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { processDigest } from "../files/processDigest.ts";
+import { hashWithProcessKey } from "../files/processDigest.ts";
 import { checkSnapshot } from "../rules/check.ts";
 
 /** The snapshots of one document after edits of its text; undefined if the text no longer parses or loses an object. */
@@ -20,7 +20,9 @@ export function simulateEdits(snapshots: readonly Snapshot[], edits: readonly Te
   const editedObjectsByOffset = new Map(originalDocument.objects.map(({ range }, index) => [range.start, document.objects[index]]));
   return snapshots.map((snapshot) => {
     const object = { ...snapshot.object, ...editedObjectsByOffset.get(snapshot.object.range.start) };
-    const value = object.hidesValues ? maskSecret(object.value, processDigest, mentionsSecretKind(object.source.root)) : object.value;
+    const value = object.hasMaskedValues
+      ? maskSecret(object.value, hashWithProcessKey, mentionsSecretKind(object.source.root))
+      : object.value;
     return { ...snapshot, document, object: { ...object, value } };
   });
 }
@@ -55,7 +57,7 @@ export function causesNewError(before: Snapshot, after: Snapshot): boolean {
  * Whether the fix removed a field that is required to create the object on an empty cluster. Validating against the live object would miss
  * this, since the live object keeps the field.
  */
-export function breaksCreation(before: Snapshot, after: Snapshot): boolean {
+export function breaksObjectCreation(before: Snapshot, after: Snapshot): boolean {
   return hasNewProblem(validateAsNewObject, before, after);
 }
 

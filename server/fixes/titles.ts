@@ -2,8 +2,8 @@
 
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { shortenPair } from "../../shared/ownership/differingText.ts";
-import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
+import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
+import { formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
 
 export const maxTitleLength = 60;
 
@@ -28,7 +28,7 @@ export function fitFieldIntoTitle(path: FieldPath, composeTitle: (name: string) 
 
 /** Formats a field's name for a title. A leading list item is named by its bare key: `LOG_LEVEL`, not `[LOG_LEVEL]`. */
 function formatFieldName(path: FieldPath): string {
-  return shortenPath(path).replace(/^\[(.*?)\]/, "$1");
+  return formatShortFieldPath(path).replace(/^\[(.*?)\]/, "$1");
 }
 
 /** Builds a title with the longest prefix of the text that fits. */
@@ -42,7 +42,9 @@ export function fitValueIntoTitle(value: Value, otherValue: Value | undefined, c
   // Reserve two characters for the quotes or ellipses.
   return composeTitle(
     truncate(
-      otherValue === undefined ? shortenValue(value, availableLength) : shortenPair(value, otherValue, availableLength - 2)[0],
+      otherValue === undefined
+        ? formatShortValue(value, availableLength)
+        : shortenDifferingValues(value, otherValue, availableLength - 2)[0],
       availableLength,
     ),
   );

@@ -1,34 +1,34 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { printElement } from "../../shared/fieldpath/printPath.ts";
+import { printPathElement } from "../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { writeValues } from "../../shared/manifest/writeValues.ts";
+import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { listValueChildren, typeAtPath, type ValueChild, valueAtPath } from "../../shared/typed/atPath.ts";
+import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /** Reorders a list's items to match the live object, keeping each item's text and comments. */
 export const useLiveOrder: Fix = {
   id: "use-live-order",
-  codes: ["reorders-list"],
-  offer({ snapshot, path, preferredOnly }) {
+  findingCodes: ["reorders-list"],
+  propose({ snapshot, path, wantsPreferredOnly }) {
     const { object, kind, live } = snapshot;
-    if (preferredOnly || live.state !== "live") return [];
-    const fileItems = listIdentifiedItems(snapshot, object.value, path);
+    if (wantsPreferredOnly || live.state !== "live") return [];
+    const fileItems = listItemsWithIdentity(snapshot, object.value, path);
     const liveIndexByElement = new Map(
-      listIdentifiedItems(snapshot, live.live.object, path).map(({ element }, liveIndex) => [printElement(element), liveIndex]),
+      listItemsWithIdentity(snapshot, live.live.object, path).map(({ element }, liveIndex) => [printPathElement(element), liveIndex]),
     );
     const sortedItems = fileItems
-      .map((item) => ({ ...item, liveIndex: liveIndexByElement.get(printElement(item.element)) ?? -1 }))
+      .map((item) => ({ ...item, liveIndex: liveIndexByElement.get(printPathElement(item.element)) ?? -1 }))
       .sort((a, b) => a.liveIndex - b.liveIndex);
     if (sortedItems.some(({ liveIndex }) => liveIndex < 0)) return [];
-    const edits = writeValues(object, [{ path, value: sortedItems.map(({ value }) => value) }], kind.type);
+    const edits = buildValueWriteEdits(object, [{ path, value: sortedItems.map(({ value }) => value) }], kind.type);
     if (edits === undefined || edits.length === 0) return [];
     return { title: fitFieldIntoTitle(path, (name) => `Use the live order of ${name}`), link: "Change the order", edits };
   },
 };
 
-function listIdentifiedItems({ kind }: Snapshot, object: Value, path: FieldPath): readonly ValueChild[] {
+function listItemsWithIdentity({ kind }: Snapshot, object: Value, path: FieldPath): readonly MapFieldOrListItem[] {
   const items = listValueChildren(valueAtPath(object, path, kind.type), typeAtPath(kind.type, path));
   return items.filter(({ element }) => element.kind !== "index");
 }

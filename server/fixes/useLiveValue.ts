@@ -5,15 +5,15 @@ import { isList, isMap, type Value, type ValueList } from "../../shared/fieldpat
 import { dropFields } from "../../shared/manifest/dropFields.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
-import { buildUnverifiedEdits, parsesToValues } from "../../shared/manifest/writeValues.ts";
+import { buildUnverifiedWriteEdits, editsYieldIntendedValues } from "../../shared/manifest/writeValues.ts";
 import { getItemIdentity } from "../../shared/ownership/changeText.ts";
-import { explainNotation } from "../../shared/ownership/compareValues.ts";
-import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
-import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
+import { findNotationDifferences } from "../../shared/ownership/compareValues.ts";
+import { findImmutableFieldChanges } from "../../shared/ownership/immutable.ts";
+import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import type { Fix, Proposal } from "./fix.ts";
+import type { Fix, FixProposal } from "./fix.ts";
 import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
 /**
@@ -23,42 +23,47 @@ import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle } from "./titles
  */
 export const useLiveValue: Fix = {
   id: "use-live-value",
-  codes: ["apply-conflict", "self-conflict", "replaces-list", "immutable-field", "spelling"],
-  offer({ snapshot, code, path, preferredOnly }) {
-    const change = findChange(snapshot, code, path);
+  findingCodes: ["apply-conflict", "self-conflict", "replaces-list", "immutable-field", "spelling"],
+  propose({ snapshot, code, path, wantsPreferredOnly }) {
+    const change = findLiveAndSentValues(snapshot, code, path);
     if (change?.live === undefined || change.live === null || change.sent === undefined || snapshot.object.kind === "Secret") return [];
     const { live, sent } = change;
-    if (isInstanceSpecific(snapshot, code, path, live)) return [];
-    const notationCauses = explainNotation(snapshot, path, live, sent);
+    if (isSpecificToLiveObject(snapshot, code, path, live)) return [];
+    const notationCauses = findNotationDifferences(snapshot, path, live, sent);
     const isEquivalent = notationCauses !== undefined;
     // 80 and "80" are not always equivalent: in a port field, one is a number and the other a name.
     const preferred = isEquivalent && !notationCauses.includes("numberOrText");
-    if (preferredOnly && !preferred) return [];
-    return listAlternatives(path, live, sent, isEquivalent).flatMap(({ value, ...labels }) => {
+    if (wantsPreferredOnly && !preferred) return [];
+    return listReplacementOptions(path, live, sent, isEquivalent).flatMap(({ value, ...labels }) => {
       const edits = buildRewriteEdits(snapshot, path, sent, value);
       const isVerified =
-        edits !== undefined && edits.length > 0 && parsesToValues(snapshot.object, [{ path, value }], edits, snapshot.kind.type);
+        edits !== undefined && edits.length > 0 && editsYieldIntendedValues(snapshot.object, [{ path, value }], edits, snapshot.kind.type);
       return isVerified ? [{ ...labels, preferred, edits }] : [];
     });
   },
 };
 
 /** Whether the live value is specific to this instance of the object, such as an injected value or a generated name. */
-function isInstanceSpecific(snapshot: Snapshot, code: string, path: FieldPath, liveValue: Value): boolean {
+function isSpecificToLiveObject(snapshot: Snapshot, code: string, path: FieldPath, liveValue: Value): boolean {
   const managers = findContestedField(snapshot, path)?.conflict.managers ?? [];
-  if (isFilledAnyway(snapshot, path, managers)) return true;
+  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
   // Map entries that a controller adds, as to a selector, are instance-specific too. So are a ServiceAccount's secrets.
   return code === "replaces-list"
     ? isMap(liveValue)
     : snapshot.object.kind === "ServiceAccount" && /^\.(imagePullS|s)ecrets$/.test(printPath(path));
 }
 
-interface ValueEdit extends Pick<Proposal, "title" | "link"> {
+interface ReplacementValueOption extends Pick<FixProposal, "title" | "link"> {
   readonly value: Value;
 }
 
 /** The alternatives to offer: the whole live value, or only the list items that the file lacks. */
-function listAlternatives(path: FieldPath, liveValue: Value, sentValue: Value, isEquivalent: boolean): readonly ValueEdit[] {
+function listReplacementOptions(
+  path: FieldPath,
+  liveValue: Value,
+  sentValue: Value,
+  isEquivalent: boolean,
+): readonly ReplacementValueOption[] {
   const replacement = {
     value: liveValue,
     title: composeLiveValueTitle(path, liveValue, sentValue, isEquivalent),
@@ -104,9 +109,9 @@ function composeMissingItemsTitle(path: FieldPath, count: number): string {
   );
 }
 
-function findChange(snapshot: Snapshot, code: string, path: FieldPath) {
+function findLiveAndSentValues(snapshot: Snapshot, code: string, path: FieldPath) {
   const { object, kind, live } = snapshot;
-  if (code === "immutable-field") return findImmutableChanges(snapshot).find((candidate) => equalPaths(candidate.path, path));
+  if (code === "immutable-field") return findImmutableFieldChanges(snapshot).find((candidate) => equalPaths(candidate.path, path));
   if (code !== "spelling") return findContestedField(snapshot, path)?.conflict;
   if (live.state !== "live") return undefined;
   return { live: valueAtPath(live.live.object, path, kind.type), sent: valueAtPath(object.value, path, kind.type) };
@@ -116,8 +121,8 @@ function findChange(snapshot: Snapshot, code: string, path: FieldPath) {
 function buildRewriteEdits(snapshot: Snapshot, path: FieldPath, sent: Value, live: Value): readonly TextEdit[] | undefined {
   const { object, kind } = snapshot;
   if (isList(sent) && isList(live))
-    return editItemsInPlace(snapshot, path, sent, live) ?? buildUnverifiedEdits(object, [{ path, value: live }], kind.type);
-  if (!isMap(sent) || !isMap(live)) return isMap(live) ? undefined : buildUnverifiedEdits(object, [{ path, value: live }], kind.type);
+    return editItemsInPlace(snapshot, path, sent, live) ?? buildUnverifiedWriteEdits(object, [{ path, value: live }], kind.type);
+  if (!isMap(sent) || !isMap(live)) return isMap(live) ? undefined : buildUnverifiedWriteEdits(object, [{ path, value: live }], kind.type);
   const getChildPath = (key: string): FieldPath => [...path, field(key)];
   const removedKeys = [...sent.keys()].filter((key) => !live.has(key));
   const addedEntries = [...live].filter(([key]) => !sent.has(key));
@@ -125,7 +130,7 @@ function buildRewriteEdits(snapshot: Snapshot, path: FieldPath, sent: Value, liv
   const lastKey = [...sent.keys()].at(-1) ?? "";
   if (removedKeys.length === sent.size || (addedEntries.length > 0 && !live.has(lastKey))) return undefined;
   const removalResult = dropFields(object, removedKeys.map(getChildPath), kind.type);
-  const additionEdits = buildUnverifiedEdits(
+  const additionEdits = buildUnverifiedWriteEdits(
     object,
     addedEntries.map(([key, value]) => ({ path: getChildPath(key), value })),
     kind.type,
@@ -136,7 +141,7 @@ function buildRewriteEdits(snapshot: Snapshot, path: FieldPath, sent: Value, liv
   });
   // A value from a YAML alias or merge key is shared with other fields.
   const location = findFieldLocations(object, path, kind.type).find(({ effective }) => effective);
-  const isUnshared = location !== undefined && location.through === undefined && location.anchor === undefined;
+  const isUnshared = location !== undefined && location.indirection === undefined && location.anchor === undefined;
   const edits = [additionEdits, ...changeEdits].filter((fieldEdits) => fieldEdits !== undefined);
   const isComplete = isUnshared && removalResult.refused.length === 0 && edits.length === changeEdits.length + 1;
   return isComplete ? [...removalResult.edits, ...edits.flat()] : undefined;
@@ -156,7 +161,7 @@ function editItemsInPlace(
     const itemPath: FieldPath = [...path, { kind: "index", index }];
     const sharesField =
       isMap(sentItem) && isMap(liveItem) && [...sentItem].some(([key, value]) => equalValues(value, liveItem.get(key) ?? null));
-    return sharesField || explainNotation(snapshot, itemPath, liveItem, sentItem) !== undefined
+    return sharesField || findNotationDifferences(snapshot, itemPath, liveItem, sentItem) !== undefined
       ? buildRewriteEdits(snapshot, itemPath, sentItem, liveItem)
       : undefined;
   });

@@ -4,28 +4,28 @@
  */
 import { isList, stringAt, stringsAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations, releaseNameAnnotation } from "../../shared/manifest/helmMetadata.ts";
-import type { ChartTargets } from "../catalog/renderings.ts";
-import { getEntryPath } from "../catalog/units.ts";
-import type { Capabilities, ClusterTarget, HelmRelease, ReleaseAnswer } from "../cluster/ports.ts";
+import type { ChartClusterLookup } from "../catalog/renderings.ts";
+import { getUnitEntryFile } from "../catalog/units.ts";
+import type { ClusterTarget, HelmCapabilities, HelmRelease, StoredReleaseResult } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { TargetResolver } from "../documents/targets.ts";
-import type { Files } from "../files/files.ts";
-import type { Clusters } from "./clusters.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import type { ClusterAccess } from "./clusters.ts";
 import { belongsToRelease } from "./inventories.ts";
 import { describeRelease } from "./releases.ts";
 
 interface ChartTargetsOptions {
-  readonly files: Pick<Files, "getRules" | "findSavedMentioning">;
+  readonly files: Pick<WorkspaceFiles, "getRules" | "findSavedMentioning">;
   readonly targets: Pick<TargetResolver, "resolve">;
-  readonly clusters: Pick<Clusters, "loadAllowed">;
+  readonly clusters: Pick<ClusterAccess, "loadAllowed">;
   /** The values of `--kube-version` and `--api-versions`. As in Helm, `--api-versions` adds to the detected versions. */
-  readonly given?: Capabilities | undefined;
+  readonly given?: HelmCapabilities | undefined;
 }
 
 export interface ReleaseReadResult {
   /** The release's display name, as formatted by `describeRelease`. */
   readonly name: string;
-  readonly answer: ReleaseAnswer;
+  readonly answer: StoredReleaseResult;
 }
 
 export interface LastReleaseReader {
@@ -39,16 +39,16 @@ export interface ReleasePrefetcher {
 }
 
 /** The timeout for the reads that a rendering waits for, so that an unresponsive cluster does not delay rendering for long. */
-const maxWaitMs = 10_000;
+const capabilitiesTimeoutMs = 10_000;
 
 export function createChartTargets({
   files,
   targets,
   clusters,
   given,
-}: ChartTargetsOptions): ChartTargets & LastReleaseReader & ReleasePrefetcher {
-  function resolveTarget(unit: ApplyUnit): { readonly target: ClusterTarget; loadCluster: Clusters["loadAllowed"] } {
-    const entryPath = getEntryPath(unit);
+}: ChartTargetsOptions): ChartClusterLookup & LastReleaseReader & ReleasePrefetcher {
+  function resolveTarget(unit: ApplyUnit): { readonly target: ClusterTarget; loadCluster: ClusterAccess["loadAllowed"] } {
+    const entryPath = getUnitEntryFile(unit);
     const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.getRules(entryPath);
     // Do not contact a cluster if `.field-ownership.yaml` is invalid, since it may have named a different cluster.
     return {
@@ -62,7 +62,7 @@ export function createChartTargets({
       const { target, loadCluster } = resolveTarget(unit);
       const savedCapabilities = target.insteadOf === undefined ? readSavedCapabilities(files) : {};
       const cluster = Object.keys(savedCapabilities).length > 0 ? undefined : await loadCluster();
-      const capabilities = (await cluster?.getCapabilities(target, AbortSignal.timeout(maxWaitMs))) ?? savedCapabilities;
+      const capabilities = (await cluster?.getCapabilities(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? savedCapabilities;
       return {
         ...capabilities,
         ...given,
@@ -85,7 +85,7 @@ export function createChartTargets({
       const { target, loadCluster } = resolveTarget(unit);
       const savedObjects = target.insteadOf === undefined ? files.findSavedMentioning(releaseNameAnnotation) : [];
       if (savedObjects.some((object) => belongsToRelease({ name, namespace }, object))) return true;
-      return (await loadCluster())?.hasRelease(target, { name, namespace }, AbortSignal.timeout(maxWaitMs));
+      return (await loadCluster())?.hasRelease(target, { name, namespace }, AbortSignal.timeout(capabilitiesTimeoutMs));
     },
     async prefetchRelease(unit, name, signal) {
       const { target, loadCluster } = resolveTarget(unit);
@@ -111,7 +111,7 @@ export function createChartTargets({
  * Reads capabilities from a saved `{kind: Capabilities, kubeVersion, apiVersions}` document, or from saved output of `kubectl version -o
  * yaml`.
  */
-function readSavedCapabilities(files: ChartTargetsOptions["files"]): Capabilities {
+function readSavedCapabilities(files: ChartTargetsOptions["files"]): HelmCapabilities {
   const document = files.findSavedMentioning("Capabilities").find((object) => stringAt(object, "kind") === "Capabilities") ?? null;
   const [serverVersion] = files
     .findSavedMentioning("serverVersion")

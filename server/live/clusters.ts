@@ -1,6 +1,6 @@
 /** Provides access to clusters. The cluster client is loaded lazily, and requires the user's consent and a trusted workspace. */
 import type { TargetClusterResponse } from "../../shared/messages.ts";
-import { toOneLine } from "../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { Cluster, ClusterTarget, TargetDescription } from "../cluster/ports.ts";
 import { getTargetId } from "../documents/targets.ts";
@@ -10,49 +10,49 @@ import { connectOffMessage, createConsent, untrustedMessage } from "./consent.ts
 /** The interval at which kubeconfigs are polled for changes. */
 const kubeconfigPollMs = 2_000;
 
-export interface Clusters {
+export interface ClusterAccess {
   /** Loads the cluster client; undefined in offline mode. */
-  readonly load: (() => Promise<Cluster>) | undefined;
+  readonly loadClient: (() => Promise<Cluster>) | undefined;
   /** Returns undefined if the workspace is untrusted or cluster access is off. */
   loadAllowed(): Promise<Cluster> | undefined;
   /** Returns the cluster client only if it was already loaded. */
-  loaded(): Promise<Cluster> | undefined;
+  getClientIfLoaded(): Promise<Cluster> | undefined;
   /** Resolves a target and reports whether access to it is allowed. */
   resolveTarget(target: ClusterTarget): Promise<TargetClusterResponse>;
   /** Lists the contexts that a file could be compared with. They come from the user's own kubeconfig, never from the workspace's. */
   listContexts(target: ClusterTarget): Promise<readonly string[]>;
   /** Calls `onChange` when a target resolves differently than when it was queried. Returns an unsubscribe function. */
-  watch(targets: () => readonly ClusterTarget[], onChange: () => void): () => void;
+  watchKubeconfigChanges(targets: () => readonly ClusterTarget[], onChange: () => void): () => void;
   connect(identities: readonly string[]): void;
   configure(settings: Settings, folders: readonly FolderSettings[]): void;
-  trust(): void;
+  markWorkspaceTrusted(): void;
 }
 
-export function createClusters({ cluster, connected, settings, folders = [], ...options }: SessionOptions): Clusters {
-  const targetChanges = createTargetChanges();
+export function createClusterAccess({ cluster, connected, settings, folders = [], ...options }: SessionOptions): ClusterAccess {
+  const targetChanges = createKubeconfigChangeDetector();
   const consent = createConsent({
     connected,
     mode: settings["cluster.connect"],
     folders: listFolderPaths(folders),
-    onQuery: targetChanges.record,
+    onTargetQueried: targetChanges.recordResolvedTarget,
   });
   let { trusted } = options;
   let mode = settings["cluster.connect"];
   let clusterPromise: Promise<Cluster> | undefined;
 
-  const loadCluster = cluster && ((): Promise<Cluster> => (clusterPromise ??= cluster().then(consent.guard)));
+  const loadCluster = cluster && ((): Promise<Cluster> => (clusterPromise ??= cluster().then(consent.wrapWithConsentChecks)));
 
   return {
-    load: loadCluster,
+    loadClient: loadCluster,
     loadAllowed: () => (trusted && mode !== "off" ? loadCluster?.() : undefined),
-    loaded: () => clusterPromise,
+    getClientIfLoaded: () => clusterPromise,
     async resolveTarget(target) {
       if (!trusted) return { problem: untrustedMessage };
       const client = mode === "off" ? undefined : await loadCluster?.();
       if (client === undefined) return { problem: connectOffMessage };
       const description = client.describe(target);
       if ("problem" in description) return description;
-      const { context, server, identity, allowed } = consent.describe(target, description);
+      const { context, server, identity, allowed } = consent.describeConnection(target, description);
       const { chosenBy } = target;
       const detailLines = [
         ...(chosenBy === undefined ? [] : [describeWorkspaceChoice(chosenBy)]),
@@ -63,15 +63,15 @@ export function createClusters({ cluster, connected, settings, folders = [], ...
         server,
         identity,
         connected: allowed,
-        question: toOneLine(`Connect to ${context}?`),
-        detail: detailLines.map(toOneLine).join("\n"),
+        question: toSanitizedLine(`Connect to ${context}?`),
+        detail: detailLines.map(toSanitizedLine).join("\n"),
       };
     },
     async listContexts({ kubeconfig, chosenBy }) {
       if (!trusted || mode === "off") return [];
       return (await loadCluster?.())?.listContexts(chosenBy?.of === "kubeconfig" ? undefined : kubeconfig) ?? [];
     },
-    watch(targets, onChange) {
+    watchKubeconfigChanges(targets, onChange) {
       const poll = async (): Promise<void> => {
         const cluster = await clusterPromise;
         if (cluster === undefined) return;
@@ -86,7 +86,7 @@ export function createClusters({ cluster, connected, settings, folders = [], ...
       mode = nextSettings["cluster.connect"];
       consent.configure(mode, listFolderPaths(nextFolders));
     },
-    trust() {
+    markWorkspaceTrusted() {
       trusted = true;
     },
   };
@@ -130,18 +130,18 @@ function truncate(text: string): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength)}… (and ${text.length - maxLength} more characters)`;
 }
 
-interface TargetChanges {
+interface KubeconfigChangeDetector {
   /** Records how a target resolved when it was queried. */
-  record(target: ClusterTarget, description: TargetDescription): void;
+  recordResolvedTarget(target: ClusterTarget, description: TargetDescription): void;
   /** Whether a target now resolves differently. A change must be seen twice, since the kubeconfig may be half written. */
   hasChanged(target: ClusterTarget, description: TargetDescription): boolean;
 }
 
-export function createTargetChanges(): TargetChanges {
+export function createKubeconfigChangeDetector(): KubeconfigChangeDetector {
   const queriedByTarget = new Map<string, string>();
   const lastPolledByTarget = new Map<string, string>();
   return {
-    record(target, description) {
+    recordResolvedTarget(target, description) {
       // Keep the first description, because objects that were read with it may still be displayed.
       if (!queriedByTarget.has(getTargetId(target))) queriedByTarget.set(getTargetId(target), JSON.stringify(description));
     },

@@ -2,23 +2,23 @@
  * Gates cluster access on consent. For a context that the user has not connected to, only the kubeconfig is read: no request is
  * sent and no program runs. The session has no other route to a cluster.
  */
-import type { ConnectableContext, LiveAnswer } from "../../shared/ownership/snapshot.ts";
-import type { Cluster, ClusterAnswer, ClusterTarget, TargetDescription } from "../cluster/ports.ts";
+import type { ConnectableContext, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
+import type { Cluster, ClusterTarget, ObjectReadResult, TargetDescription } from "../cluster/ports.ts";
 import { isWithin } from "../files/findFiles.ts";
 
 /** Messages that explain why cluster access is disabled. */
 export const connectOffMessage = "fieldOwnership.cluster.connect is off";
 export const untrustedMessage = "The workspace isn't trusted: no kubeconfig is read and no cluster is asked";
 
-export interface Consent {
+export interface ClusterConsent {
   /** Describes the connection that a target needs, and whether the user allowed it. */
-  describe(target: ClusterTarget, description: ResolvedTarget): ConnectableContext & { readonly allowed: boolean };
+  describeConnection(target: ClusterTarget, description: ResolvedTarget): ConnectableContext & { readonly allowed: boolean };
   /** Replaces the set of approved connections. */
   connect(identities: readonly string[]): void;
   /** Updates the connect mode and the workspace folders. Mode `auto` allows all of the user's own contexts. */
   configure(mode: ConnectMode, folders: readonly string[]): void;
   /** Wraps a cluster client so that every call checks consent. */
-  guard(cluster: Cluster): Cluster;
+  wrapWithConsentChecks(cluster: Cluster): Cluster;
 }
 
 /** A target that was successfully resolved from a kubeconfig. */
@@ -32,10 +32,10 @@ export interface ConsentOptions {
   readonly mode: ConnectMode;
   readonly folders: readonly string[];
   /** Called with the resolved description whenever a target is queried. */
-  readonly onQuery: (target: ClusterTarget, description: TargetDescription) => void;
+  readonly onTargetQueried: (target: ClusterTarget, description: TargetDescription) => void;
 }
 
-export function createConsent({ connected: initialIdentities, onQuery, ...options }: ConsentOptions): Consent {
+export function createConsent({ connected: initialIdentities, onTargetQueried, ...options }: ConsentOptions): ClusterConsent {
   const canConnect = initialIdentities !== undefined;
   let approvedIdentities = new Set(initialIdentities);
   let { mode, folders } = options;
@@ -46,7 +46,7 @@ export function createConsent({ connected: initialIdentities, onQuery, ...option
     return chosenBy?.of === "kubeconfig" || files.some((file) => folders.some((folder) => isWithin(file, folder)));
   }
 
-  const describe: Consent["describe"] = (target, description) => {
+  const describe: ClusterConsent["describeConnection"] = (target, description) => {
     const { context, server, reach } = description;
     // Consent to a context that the user chose does not extend to the same context chosen by workspace files.
     const identity = JSON.stringify([context, description.identity, target.chosenBy?.origin ?? ""]);
@@ -59,7 +59,7 @@ export function createConsent({ connected: initialIdentities, onQuery, ...option
   function checkConsent(cluster: Cluster, target: ClusterTarget): ConsentResult {
     if (mode === "off") return { refusal: { state: "off", message: connectOffMessage } };
     const description = cluster.describe(target);
-    onQuery(target, description);
+    onTargetQueried(target, description);
     if ("problem" in description) return { refusal: { state: "off", message: description.problem } };
     const { allowed, ...connect } = describe(target, description);
     if (allowed) return { target: { ...target, identity: description.identity } };
@@ -69,7 +69,7 @@ export function createConsent({ connected: initialIdentities, onQuery, ...option
   }
 
   return {
-    describe,
+    describeConnection: describe,
     connect(identities) {
       approvedIdentities = new Set(identities);
     },
@@ -77,12 +77,12 @@ export function createConsent({ connected: initialIdentities, onQuery, ...option
       mode = nextMode;
       folders = nextFolders;
     },
-    guard: (cluster) => ({
+    wrapWithConsentChecks: (cluster) => ({
       describe: (target) => cluster.describe(target),
       listContexts: (kubeconfig) => cluster.listContexts(kubeconfig),
       async get(requestedTarget, key, signal) {
         const { target, refusal } = checkConsent(cluster, requestedTarget);
-        return refusal ?? addSourceOrigins(await cluster.get(target, key, signal), target, cluster.describe(target));
+        return refusal ?? addKubeconfigProvenance(await cluster.get(target, key, signal), target, cluster.describe(target));
       },
       prioritize(requestedTarget, key) {
         const { target } = checkConsent(cluster, requestedTarget);
@@ -91,8 +91,8 @@ export function createConsent({ connected: initialIdentities, onQuery, ...option
       watch(requestedTarget, key, listener) {
         const { target } = checkConsent(cluster, requestedTarget);
         if (target !== undefined) {
-          const answer = (clusterAnswer: ClusterAnswer): void =>
-            listener.onAnswer(addSourceOrigins(clusterAnswer, target, cluster.describe(target)));
+          const answer = (clusterAnswer: ObjectReadResult): void =>
+            listener.onAnswer(addKubeconfigProvenance(clusterAnswer, target, cluster.describe(target)));
           return cluster.watch(target, key, { ...listener, onAnswer: answer });
         }
         queueMicrotask(() => listener.onEnded());
@@ -142,10 +142,10 @@ export function createConsent({ connected: initialIdentities, onQuery, ...option
 
 type ConsentResult =
   | { readonly target: ClusterTarget; readonly refusal?: undefined }
-  | { readonly target?: undefined; readonly refusal: Extract<LiveAnswer, { readonly state: "off" }> };
+  | { readonly target?: undefined; readonly refusal: Extract<LiveLookupResult, { readonly state: "off" }> };
 
 /** Adds to an answer's source whether its kubeconfig, context and namespace were configured or are defaults. */
-function addSourceOrigins(answer: ClusterAnswer, target: ClusterTarget, description: TargetDescription): ClusterAnswer {
+function addKubeconfigProvenance(answer: ObjectReadResult, target: ClusterTarget, description: TargetDescription): ObjectReadResult {
   if (answer.state === "off" || answer.source.from === "file" || "problem" in description) return answer;
   const { contexts } = description;
   const namespaceFrom = target.namespaceFrom ?? description.namespaceFrom;

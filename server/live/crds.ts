@@ -3,38 +3,38 @@
  * finish. The scan for CRDs starts only when a kind is otherwise unknown or a namespace is missing.
  */
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
-import type { Graph } from "../common/graph.ts";
+import type { IncrementalGraph } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
-import type { Files } from "../files/files.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
 
 export interface CrdLookup {
   /** Returns the kind from a workspace CRD; undefined if there is none or the scan is pending. */
-  kind(apiVersion: string, kind: string): CustomKind | undefined;
+  findCustomKind(apiVersion: string, kind: string): CustomKind | undefined;
   /** Whether the workspace has a CRD for a kind; undefined until scanned. */
-  hasKind(apiVersion: string, kind: string): boolean | undefined;
+  hasCrdForKind(apiVersion: string, kind: string): boolean | undefined;
   /** Whether the workspace declares this Namespace; undefined until scanned. */
   hasNamespace(name: string): boolean | undefined;
   /** Scans once for Flux and Argo CD objects. Resolves when done or after `maxMs`. */
-  scanGitOps(maxMs: number): Promise<void>;
+  scanDeployerObjects(maxMs: number): Promise<void>;
   /** Whether Flux substitutes variables in a file. True until scanned, to avoid false findings on placeholders. */
-  hasVariables(path: string): boolean;
+  mayHaveSubstitutedVariables(path: string): boolean;
   /** Scans the workspace once and resolves when done. */
   scanWorkspace(): Promise<void>;
   /** Call when files change on disk. Without `changedFiles`, any file may have changed. */
-  filesChanged(changedFiles?: readonly string[]): void;
+  onFilesChanged(changedFiles?: readonly string[]): void;
   /** Resolves when no scan is running. */
-  settled(): Promise<void>;
+  whenScansFinish(): Promise<void>;
 }
 
 /** The maximum number of cached kind lookups, since each keystroke can name a new kind. A full cache is cleared when files change. */
-const maxKinds = 5_000;
+const maxCachedKinds = 5_000;
 
 /** `onGitOpsChange` is called when the Flux and Argo CD objects change while no caller is waiting for them. */
-export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () => void): CrdLookup {
+export function createCrdLookup(graph: IncrementalGraph, files: WorkspaceFiles, onGitOpsChange: () => void): CrdLookup {
   /** Lookup results by apiVersion and kind, including misses. */
-  const resultsByKindId = graph.table<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
+  const resultsByKindId = graph.createInputTable<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
   const lookupsByKindId = new Map<string, Promise<void>>();
-  const [namespacesDependency, variablesDependency] = [graph.external(), graph.external()];
+  const [namespacesDependency, variablesDependency] = [graph.createExternalInput(), graph.createExternalInput()];
   const isScanned = graph.input(false);
   const crdScanner = createDiskScanner(async (changedFiles) => {
     if (!(await files.refreshCustomKinds(changedFiles))) return;
@@ -42,7 +42,7 @@ export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () =
     await Promise.all([...lookupsByKindId.keys()].map(loadCustomKind));
   });
   const gitOpsScanner = createDiskScanner(async (changedFiles) => {
-    if (!(await files.refreshGitOps(changedFiles))) return;
+    if (!(await files.refreshRepositoryIndex(changedFiles))) return;
     variablesDependency.markChanged();
     if (!isGitOpsScanAwaited) onGitOpsChange();
   });
@@ -64,7 +64,7 @@ export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () =
 
   function lookUpCustomKind(apiVersion: string, kind: string): { readonly kind: CustomKind | undefined } | undefined {
     const kindId = `${apiVersion} ${kind}`;
-    if (!lookupsByKindId.has(kindId) && lookupsByKindId.size < maxKinds)
+    if (!lookupsByKindId.has(kindId) && lookupsByKindId.size < maxCachedKinds)
       lookupsByKindId.set(
         kindId,
         scanWorkspace().then(() => loadCustomKind(kindId)),
@@ -74,9 +74,9 @@ export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () =
 
   return {
     scanWorkspace,
-    kind: (apiVersion, kind) => files.findGivenKind(apiVersion, kind) ?? lookUpCustomKind(apiVersion, kind)?.kind,
-    hasKind(apiVersion, kind) {
-      if (files.findGivenKind(apiVersion, kind) !== undefined) return true;
+    findCustomKind: (apiVersion, kind) => files.findKindInExplicitCrds(apiVersion, kind) ?? lookUpCustomKind(apiVersion, kind)?.kind,
+    hasCrdForKind(apiVersion, kind) {
+      if (files.findKindInExplicitCrds(apiVersion, kind) !== undefined) return true;
       const result = lookUpCustomKind(apiVersion, kind);
       return result && result.kind !== undefined;
     },
@@ -84,26 +84,26 @@ export function createCrdLookup(graph: Graph, files: Files, onGitOpsChange: () =
       namespacesDependency.trackRead();
       return isScanned.get() ? files.hasNamespace(name) : undefined;
     },
-    async scanGitOps(maxMs) {
+    async scanDeployerObjects(maxMs) {
       if (!hasScannedGitOps) gitOpsScanner.scan();
       hasScannedGitOps = true;
       isGitOpsScanAwaited = true;
       await gitOpsScanner.whenIdleOrTimeout(maxMs);
       isGitOpsScanAwaited = false;
     },
-    hasVariables(path) {
+    mayHaveSubstitutedVariables(path) {
       variablesDependency.trackRead();
-      return files.hasVariables(path);
+      return files.mayHaveSubstitutedVariables(path);
     },
-    filesChanged(changedFiles) {
-      if (lookupsByKindId.size >= maxKinds) {
+    onFilesChanged(changedFiles) {
+      if (lookupsByKindId.size >= maxCachedKinds) {
         lookupsByKindId.clear();
         resultsByKindId.clear();
       }
       if (firstScan !== undefined) crdScanner.scan(changedFiles);
       if (hasScannedGitOps) gitOpsScanner.scan(changedFiles);
     },
-    async settled() {
+    async whenScansFinish() {
       await firstScan;
       await crdScanner.whenIdle();
       await gitOpsScanner.whenIdle();

@@ -3,11 +3,11 @@
  * manifest.
  */
 import type { ObjectSummary, OpenFile } from "../documents/openFile.ts";
-import type { LiveStore } from "./liveStore.ts";
+import type { LiveObjectStore } from "./liveStore.ts";
 
 /** Whether hovers read the object's own managedFields: it is a saved live object, or a dump without a live counterpart. */
-export function showsOwnManagedFields(
-  liveStore: LiveStore,
+export function usesEmbeddedManagedFields(
+  liveStore: LiveObjectStore,
   { role, target }: OpenFile,
   { hasUid, isLiveDump, key }: ObjectSummary,
 ): boolean {
@@ -19,7 +19,7 @@ export function showsOwnManagedFields(
  * Whether an object that shows its own managedFields also gets no findings, because no cluster was queried for it. A failed read is still
  * reported, as for any manifest.
  */
-export function isReadOnlyView(liveStore: LiveStore, file: OpenFile, object: ObjectSummary): boolean {
-  if (!showsOwnManagedFields(liveStore, file, object)) return false;
+export function isLiveDumpWithoutFindings(liveStore: LiveObjectStore, file: OpenFile, object: ObjectSummary): boolean {
+  if (!usesEmbeddedManagedFields(liveStore, file, object)) return false;
   return file.role.kind !== "manifest" || ["off", "untrusted", "pending"].includes(liveStore.answer(file.target, object.key).state);
 }

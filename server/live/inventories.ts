@@ -3,44 +3,44 @@
  * Helm release. Otherwise they are the live objects that carry the unit's tracking labels or annotations.
  */
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { findReleaseMembership } from "../../shared/manifest/helmMetadata.ts";
+import { findOwningHelmRelease } from "../../shared/manifest/helmMetadata.ts";
 import { formatList } from "../../shared/ownership/words.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ReleaseObjects } from "../cluster/ports.ts";
-import { type Graph, isSameJson } from "../common/graph.ts";
+import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { getControllerKey, isTrackedBy, readLiveController } from "../deployers/deployedBy.ts";
-import { type Deployer, describeController, isSameTracker, type LastRelease, type Tracker } from "../deployers/deployer.ts";
+import { type Deployer, describeController, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
 import { getTargetId } from "../documents/targets.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import type { LiveStore } from "./liveStore.ts";
-import type { Releases } from "./releases.ts";
+import type { LiveObjectStore } from "./liveStore.ts";
+import type { HelmReleaseStore } from "./releases.ts";
 
 export interface Inventory {
-  readonly keys: readonly ObjectKey[];
+  readonly appliedObjectKeys: readonly ObjectKey[];
   /** Whether the deployer deletes these objects even if another unit has since taken them over. */
   readonly ignoresTracking?: boolean;
   /** Why the keys may be incomplete. */
   readonly gap?: NotCheckedReason;
 }
 
-export interface Inventories {
+export interface InventoryLookup {
   getForController(target: ClusterTarget, deployer: Deployer, controller: DeployerObject): Inventory;
   /**
    * Returns a Helm release's inventory. `renderedKeys` are the chart's objects, used to check that a manifest supplied by the user belongs
    * to this release.
    */
-  getForRelease(target: ClusterTarget, release: Tracker, renderedKeys: readonly ObjectKey[]): Inventory;
+  getForRelease(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): Inventory;
   /** Searches the cluster for a release's objects, unless its last manifest is already known. */
-  search(target: ClusterTarget, release: Tracker, renderedKeys: readonly ObjectKey[]): Promise<void>;
+  searchReleaseObjects(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): Promise<void>;
   /** Marks all searches as expired, so that the next one queries the cluster again. */
-  expire(): void;
+  expireSearches(): void;
   /** Stops the searches and drops their results. */
   clear(): void;
 }
 
 interface InventoriesOptions {
-  readonly live: LiveStore;
-  readonly releases: Pick<Releases, "findLast">;
+  readonly live: LiveObjectStore;
+  readonly releases: Pick<HelmReleaseStore, "findLast">;
   readonly cluster: () => Promise<Cluster> | undefined;
   readonly now: () => number;
 }
@@ -49,21 +49,22 @@ interface InventoriesOptions {
 const searchMaxAgeMs = 300_000;
 const provideReleaseHint = "Give the last release with --read-release or --released FILE";
 
-export function createInventories(graph: Graph, { live, releases, cluster, now }: InventoriesOptions): Inventories {
-  const objectsByRelease = graph.table<ReleaseObjects>(isSameJson);
+export function createInventoryLookup(graph: IncrementalGraph, { live, releases, cluster, now }: InventoriesOptions): InventoryLookup {
+  const objectsByRelease = graph.createInputTable<ReleaseObjects>(isSameJson);
   const searchesByRelease = new Map<string, { readonly startedAt: number; readonly done: Promise<void> }>();
   let abortController = new AbortController();
-  const getReleaseId = (target: ClusterTarget, { name, namespace }: Tracker): string => [getTargetId(target), namespace, name].join("\n");
+  const getReleaseId = (target: ClusterTarget, { name, namespace }: TrackingOwner): string =>
+    [getTargetId(target), namespace, name].join("\n");
 
-  function findLastRelease(target: ClusterTarget, release: Tracker, renderedKeys: readonly ObjectKey[]): LastRelease | undefined {
+  function findLastRelease(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): LastHelmRelease | undefined {
     const lastRelease = releases.findLast(target, release);
     return lastRelease !== undefined &&
-      (lastRelease.method !== undefined || renderedKeys.some((key) => lastRelease.find(key) !== undefined))
+      (lastRelease.method !== undefined || renderedKeys.some((key) => lastRelease.findManifest(key) !== undefined))
       ? lastRelease
       : undefined;
   }
 
-  async function runSearch(target: ClusterTarget, release: Tracker, renderedKeys: readonly ObjectKey[]): Promise<void> {
+  async function runSearch(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): Promise<void> {
     const { signal } = abortController;
     const client = await cluster();
     const targetDescription = client?.describe(target);
@@ -77,42 +78,47 @@ export function createInventories(graph: Graph, { live, releases, cluster, now }
   return {
     getForController(target, deployer, controller) {
       const liveController = readLiveController(live, target, controller);
-      if (liveController !== undefined) return { keys: deployer.inventory?.(liveController) ?? [] };
+      if (liveController !== undefined) return { appliedObjectKeys: deployer.inventory?.(liveController) ?? [] };
       const key = getControllerKey(controller);
       const answer = key && live.answer(target, key);
       const appliesOtherFolder = answer !== undefined && "live" in answer;
       const keys = appliesOtherFolder
         ? []
-        : live.findSaved(target, deployer.manager, (object) => isTrackedBy(controller, object) && isWrittenBy(deployer, object));
-      const isPruningEnabled = deployer.prunePolicy({ controller }, null).keptBecause === undefined;
-      if (keys.length > 0 || !isPruningEnabled || answer?.state === "absent") return { keys };
+        : live.findSavedObjectKeys(target, deployer.manager, (object) => isTrackedBy(controller, object) && isWrittenBy(deployer, object));
+      const isPruningEnabled = deployer.getPrunePolicy({ controller }, null).notPrunedReason === undefined;
+      if (keys.length > 0 || !isPruningEnabled || answer?.state === "absent") return { appliedObjectKeys: keys };
       // Saved objects substitute for the cluster. Objects that the deployer wrote without tracking metadata are never pruned, so there is
       // no gap.
       const isUntracked = (object: Value): boolean =>
-        isWrittenBy(deployer, object) && deployer.findTracker(object, { controller }) === undefined;
-      if (!appliesOtherFolder && live.findSaved(target, deployer.manager, isUntracked).length > 0) return { keys };
+        isWrittenBy(deployer, object) && deployer.findTrackingOwner(object, { controller }) === undefined;
+      if (!appliesOtherFolder && live.findSavedObjectKeys(target, deployer.manager, isUntracked).length > 0)
+        return { appliedObjectKeys: keys };
       const reason = `${describeController(controller)} ${appliesOtherFolder ? "applies another folder in this cluster" : "was not read from the cluster"}`;
-      return { keys, gap: { reason, nextStep: "Compare with the cluster that runs it, or save it with the live objects" } };
+      return {
+        appliedObjectKeys: keys,
+        gap: { reason, nextStep: "Compare with the cluster that runs it, or save it with the live objects" },
+      };
     },
     getForRelease(target, release, renderedKeys) {
       const lastRelease = findLastRelease(target, release, renderedKeys);
-      if (lastRelease !== undefined) return { keys: lastRelease.keys, ignoresTracking: lastRelease.method !== undefined };
-      const savedKeys = live.findSaved(target, release.name, (object) => belongsToRelease(release, object));
+      if (lastRelease !== undefined)
+        return { appliedObjectKeys: lastRelease.objectKeys, ignoresTracking: lastRelease.method !== undefined };
+      const savedKeys = live.findSavedObjectKeys(target, release.name, (object) => belongsToRelease(release, object));
       const searchResult = objectsByRelease.get(getReleaseId(target, release)) ?? {
         problem: `neither release ${release.name} nor its live objects were read`,
       };
       if ("problem" in searchResult)
         return savedKeys.length > 0
-          ? { keys: savedKeys }
-          : { keys: [], gap: { reason: searchResult.problem, nextStep: provideReleaseHint } };
+          ? { appliedObjectKeys: savedKeys }
+          : { appliedObjectKeys: [], gap: { reason: searchResult.problem, nextStep: provideReleaseHint } };
       const keys = [...new Map([...savedKeys, ...searchResult.objects].map((key) => [JSON.stringify(key), key])).values()];
-      if (searchResult.unlistedKinds.length === 0) return { keys };
+      if (searchResult.unlistedKinds.length === 0) return { appliedObjectKeys: keys };
       return {
-        keys,
+        appliedObjectKeys: keys,
         gap: { reason: `objects of the kinds ${formatList(searchResult.unlistedKinds)} could not be listed`, nextStep: provideReleaseHint },
       };
     },
-    async search(target, release, renderedKeys) {
+    async searchReleaseObjects(target, release, renderedKeys) {
       if (findLastRelease(target, release, renderedKeys) !== undefined) return;
       const id = getReleaseId(target, release);
       const previousSearch = searchesByRelease.get(id);
@@ -123,7 +129,7 @@ export function createInventories(graph: Graph, { live, releases, cluster, now }
       searchesByRelease.set(id, search);
       await search.done;
     },
-    expire: () => searchesByRelease.clear(),
+    expireSearches: () => searchesByRelease.clear(),
     clear() {
       abortController.abort();
       abortController = new AbortController();
@@ -133,9 +139,9 @@ export function createInventories(graph: Graph, { live, releases, cluster, now }
   };
 }
 
-export function belongsToRelease(release: Tracker, object: Value): boolean {
-  const membership = findReleaseMembership(object);
-  return membership !== undefined && isSameTracker(membership, release);
+export function belongsToRelease(release: TrackingOwner, object: Value): boolean {
+  const membership = findOwningHelmRelease(object);
+  return membership !== undefined && isSameTrackingOwner(membership, release);
 }
 
 /**

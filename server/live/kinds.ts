@@ -10,12 +10,12 @@ import { deducedType } from "../../shared/schema/deduced.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { Cluster, ClusterKind, ClusterTarget, Log } from "../cluster/ports.ts";
-import type { Derived, Graph } from "../common/graph.ts";
+import type { Derived, IncrementalGraph } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 
-export interface Kinds {
-  info(target: ClusterTarget, apiVersion: string, kind: string): KindInfo;
+export interface KindSchemaResolver {
+  getKindInfo(target: ClusterTarget, apiVersion: string, kind: string): KindInfo;
   /** The cluster's description of a custom kind; undefined if it was not requested or not received. */
   getClusterKind(target: ClusterTarget, apiVersion: string, kind: string): ClusterKind | undefined;
   /**
@@ -25,18 +25,18 @@ export interface Kinds {
    */
   request(cluster: Cluster, target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<void>;
   /** Requests the schemas again for the kinds that are still in use. */
-  revalidate(isUsed: (target: ClusterTarget, kind: string) => boolean): void;
+  refetchSchemasInUse(isUsed: (target: ClusterTarget, kind: string) => boolean): void;
   /** Resolves when all schema requests have completed. */
-  settled(): Promise<void>;
+  whenRequestsFinish(): Promise<void>;
   /** Drops cached schemas after the clusters or their schemas may have changed. */
   clear(): void;
 }
 
-export interface KindsOptions {
+export interface KindSchemaResolverOptions {
   /** Looks up a kind in the workspace's CRDs. */
-  readonly custom: (apiVersion: string, kind: string) => CustomKind | undefined;
+  readonly findWorkspaceCrdKind: (apiVersion: string, kind: string) => CustomKind | undefined;
   /** Called when a cluster's schema for a kind arrives or changes. */
-  readonly onChange: () => void;
+  readonly onSchemaChange: () => void;
   readonly log: Log;
   /**
    * In a batch run, schemas are requested immediately, in parallel with the objects, because no editor is waiting for its first findings.
@@ -44,7 +44,7 @@ export interface KindsOptions {
   readonly isBatch?: boolean;
 }
 
-interface KindRequest {
+interface KindSchemaRequest {
   readonly cluster: Cluster;
   readonly target: ClusterTarget;
   readonly apiVersion: string;
@@ -54,23 +54,26 @@ interface KindRequest {
 /** How long a live object waits for the schema of its kind, which may be large. */
 const schemaWaitMs = 1_500;
 /** Schema requests are delayed because parsing a schema takes as long as computing an object's findings. */
-const requestDelayMs = 300;
+const schemaRequestDelayMs = 300;
 /** The maximum number of cached kinds, since each keystroke can name a new one. */
-const maxKinds = 500;
+const maxCachedKinds = 500;
 
-export function createKinds(graph: Graph, { custom, onChange, log, isBatch = false }: KindsOptions): Kinds {
-  const requestsByKey = createLruCache<string, KindRequest>(maxKinds);
-  const clusterKinds = graph.table<ClusterKind>(isSameKind);
-  const kindInfoCache = createLruCache<string, Derived<KindInfo>>(maxKinds);
+export function createKindSchemaResolver(
+  graph: IncrementalGraph,
+  { findWorkspaceCrdKind, onSchemaChange, log, isBatch = false }: KindSchemaResolverOptions,
+): KindSchemaResolver {
+  const requestsByKey = createLruCache<string, KindSchemaRequest>(maxCachedKinds);
+  const clusterKinds = graph.createInputTable<ClusterKind>(isSameKind);
+  const kindInfoCache = createLruCache<string, Derived<KindInfo>>(maxCachedKinds);
   const fetchesInFlight = new Map<string, Promise<void>>();
-  const delayedRequests = new Map<string, KindRequest>();
+  const delayedRequests = new Map<string, KindSchemaRequest>();
   let delayTimer: ReturnType<typeof setTimeout> | undefined;
   let abortController = new AbortController();
 
   function buildKindInfo(target: ClusterTarget, apiVersion: string, kind: string): KindInfo {
     const { type, source } = resolveSchema(target, apiVersion, kind);
     const description =
-      clusterKinds.get(getKindKey(target, apiVersion, kind)) ?? findBundledKind(apiVersion, kind) ?? custom(apiVersion, kind);
+      clusterKinds.get(getKindKey(target, apiVersion, kind)) ?? findBundledKind(apiVersion, kind) ?? findWorkspaceCrdKind(apiVersion, kind);
     const subresources = description?.subresources ?? [];
     const served = clusterKinds.get(getKindKey(target, apiVersion, kind))?.served;
     return {
@@ -92,19 +95,19 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
     const bundledType = findBundledKind(apiVersion, kind)?.type;
     if (serverType !== undefined) return { type: serverType, source: "server" };
     if (bundledType !== undefined) return { type: bundledType, source: "bundled" };
-    const type = custom(apiVersion, kind)?.type;
+    const type = findWorkspaceCrdKind(apiVersion, kind)?.type;
     return type === undefined || type === deducedType ? { type: deducedType, source: "deduced" } : { type, source: "workspace" };
   }
 
-  async function fetchKind(key: string, kindRequest: KindRequest, signal: AbortSignal): Promise<void> {
+  async function fetchKind(key: string, kindRequest: KindSchemaRequest, signal: AbortSignal): Promise<void> {
     const clusterKind = await kindRequest.cluster.kind(kindRequest.target, kindRequest.apiVersion, kindRequest.kind, signal);
     const cachedKind = clusterKinds.get(key);
     if (signal.aborted || clusterKind === undefined || (cachedKind !== undefined && isSameKind(cachedKind, clusterKind))) return;
     clusterKinds.set(key, clusterKind);
-    onChange();
+    onSchemaChange();
   }
 
-  function fetchOnce(key: string, kindRequest: KindRequest): Promise<void> {
+  function fetchKindDeduplicated(key: string, kindRequest: KindSchemaRequest): Promise<void> {
     const runningFetch = fetchesInFlight.get(key);
     if (runningFetch !== undefined) return runningFetch;
     const newFetch = fetchKind(key, kindRequest, abortController.signal)
@@ -116,20 +119,20 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
     return newFetch;
   }
 
-  function fetchLater(key: string, kindRequest: KindRequest): void {
+  function scheduleKindFetch(key: string, kindRequest: KindSchemaRequest): void {
     delayedRequests.set(key, kindRequest);
-    delayTimer ??= setTimeout(flushDelayedRequests, requestDelayMs);
+    delayTimer ??= setTimeout(flushDelayedRequests, schemaRequestDelayMs);
   }
 
   function flushDelayedRequests(): void {
     clearTimeout(delayTimer);
     delayTimer = undefined;
-    for (const [key, kindRequest] of delayedRequests) void fetchOnce(key, kindRequest);
+    for (const [key, kindRequest] of delayedRequests) void fetchKindDeduplicated(key, kindRequest);
     delayedRequests.clear();
   }
 
   return {
-    info(target, apiVersion, kind) {
+    getKindInfo(target, apiVersion, kind) {
       const key = getKindKey(target, apiVersion, kind);
       const derivedKindInfo = kindInfoCache.get(key) ?? graph.derived(() => buildKindInfo(target, apiVersion, kind));
       kindInfoCache.set(key, derivedKindInfo);
@@ -143,17 +146,17 @@ export function createKinds(graph: Graph, { custom, onChange, log, isBatch = fal
       const kindRequest = { cluster, target, apiVersion, kind };
       requestsByKey.set(key, kindRequest);
       const hasSchema = findBundledKind(apiVersion, kind) !== undefined || clusterKinds.get(key) !== undefined;
-      if (hasSchema && isBatch) void fetchOnce(key, kindRequest);
-      else if (hasSchema) fetchLater(key, kindRequest);
-      else await waitAtMost(schemaWaitMs, fetchOnce(key, kindRequest), signal);
+      if (hasSchema && isBatch) void fetchKindDeduplicated(key, kindRequest);
+      else if (hasSchema) scheduleKindFetch(key, kindRequest);
+      else await waitAtMost(schemaWaitMs, fetchKindDeduplicated(key, kindRequest), signal);
     },
-    revalidate(isUsed) {
+    refetchSchemasInUse(isUsed) {
       for (const kindRequest of requestsByKey.values()) {
         if (isUsed(kindRequest.target, kindRequest.kind))
-          void fetchOnce(getKindKey(kindRequest.target, kindRequest.apiVersion, kindRequest.kind), kindRequest);
+          void fetchKindDeduplicated(getKindKey(kindRequest.target, kindRequest.apiVersion, kindRequest.kind), kindRequest);
       }
     },
-    async settled() {
+    async whenRequestsFinish() {
       flushDelayedRequests();
       while (fetchesInFlight.size > 0) await Promise.all(fetchesInFlight.values());
     },

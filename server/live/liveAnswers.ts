@@ -2,21 +2,26 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { updateOwnershipHistory } from "../../shared/ownership/ownershipChanges.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
-import { decodeLiveObject, type LiveAnswer, type LiveObject } from "../../shared/ownership/snapshot.ts";
+import { decodeLiveObject, type LiveLookupResult, type LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../shared/settings.ts";
-import type { ClusterAnswer, ClusterKind, ObjectKey } from "../cluster/ports.ts";
+import type { ClusterKind, ObjectKey, ObjectReadResult } from "../cluster/ports.ts";
 import { isSameJson } from "../common/graph.ts";
-import { processDigest } from "../files/processDigest.ts";
-import type { SavedObject } from "../files/savedObjects.ts";
+import { hashWithProcessKey } from "../files/processDigest.ts";
+import type { SavedLiveObject } from "../files/savedObjects.ts";
 
 /** Decodes a cluster response and masks Secret values. */
-export function decodeClusterAnswer(answer: ClusterAnswer): LiveAnswer {
+export function decodeClusterAnswer(answer: ObjectReadResult): LiveLookupResult {
   if (answer.state !== "live") return answer;
-  return { state: "live", live: decodeLiveObject(maskSecret(answer.object, processDigest)), source: answer.source, readAt: answer.readAt };
+  return {
+    state: "live",
+    live: decodeLiveObject(maskSecret(answer.object, hashWithProcessKey)),
+    source: answer.source,
+    readAt: answer.readAt,
+  };
 }
 
 /** Flags ownership as unknown if the API server does not track managedFields for the object. `kind`: the cluster's description, if any. */
-export function flagUntrackedOwners(answer: LiveAnswer, key: ObjectKey, kind: ClusterKind | undefined): LiveAnswer {
+export function markIfOwnersNotTracked(answer: LiveLookupResult, key: ObjectKey, kind: ClusterKind | undefined): LiveLookupResult {
   if (answer.state !== "live" || kind === undefined) return answer;
   const { kind: kindName, apiVersion } = key;
   if (!kind.verbs.includes("patch")) {
@@ -42,37 +47,37 @@ export function flagUntrackedOwners(answer: LiveAnswer, key: ObjectKey, kind: Cl
 const maxOtherApiVersions = 8;
 
 /** Lists the other API versions in managedFields. Interpreting those entries requires the object at each version. */
-export function listOtherVersions(answer: LiveAnswer, { apiVersion }: ObjectKey): readonly string[] {
+export function listOtherApiVersions(answer: LiveLookupResult, { apiVersion }: ObjectKey): readonly string[] {
   if (answer.state !== "live") return [];
   const versions = new Set(answer.live.managedFields.map((entry) => entry.apiVersion));
   return [...versions].filter((version) => version !== apiVersion).slice(0, maxOtherApiVersions);
 }
 
 /** Attaches the object as read at other API versions. Ignores reads that failed or returned a different resourceVersion. */
-export function attachOtherVersions(
-  answer: LiveAnswer,
-  otherVersionAnswers: readonly (readonly [apiVersion: string, answer: LiveAnswer])[],
-): LiveAnswer {
+export function attachOtherApiVersions(
+  answer: LiveLookupResult,
+  otherVersionAnswers: readonly (readonly [apiVersion: string, answer: LiveLookupResult])[],
+): LiveLookupResult {
   if (answer.state !== "live" || otherVersionAnswers.length === 0) return answer;
   const atVersions = new Map<string, Value>();
   for (const [apiVersion, otherAnswer] of otherVersionAnswers) {
     if (otherAnswer.state === "live" && isSameAnswer(answer, otherAnswer)) atVersions.set(apiVersion, otherAnswer.live.object);
   }
-  return { ...answer, live: { ...answer.live, atVersions } };
+  return { ...answer, live: { ...answer.live, objectsByApiVersion: atVersions } };
 }
 
 /** An answer that contains a live object. */
-export type AnswerWithObject = Extract<LiveAnswer, { readonly live: LiveObject }>;
+export type LiveAnswerWithObject = Extract<LiveLookupResult, { readonly live: LiveObject }>;
 
-export function decodeSavedObject({ file, readAt, value }: SavedObject): AnswerWithObject {
-  return toSavedAnswer(maskSecret(value(), processDigest), file, readAt);
+export function decodeSavedObject({ file, readAt, value }: SavedLiveObject): LiveAnswerWithObject {
+  return toSavedAnswer(maskSecret(value(), hashWithProcessKey), file, readAt);
 }
 
 /**
  * Wraps a saved object whose Secret values are already masked. Missing managedFields mean that it was saved without
  * `--show-managed-fields`, unless it has no ownable fields.
  */
-export function toSavedAnswer(object: Value, file: string, readAt: number): AnswerWithObject {
+export function toSavedAnswer(object: Value, file: string, readAt: number): LiveAnswerWithObject {
   const hasManagedFields = valueAt(object, "metadata", "managedFields") !== undefined || hasNoOwnableFields(object);
   return { state: hasManagedFields ? "live" : "ownersUnknown", live: decodeLiveObject(object), source: { from: "file", file }, readAt };
 }
@@ -83,25 +88,25 @@ function hasNoOwnableFields(object: Value): boolean {
   const omitKeys = (value: Value | undefined, keys: readonly string[]): Value =>
     isMap(value) ? new Map([...value].filter(([key]) => !keys.includes(key))) : (value ?? null);
   const ownableContent = omitKeys(object, ["apiVersion", "kind", "metadata", "status", ...(isNamespace ? ["spec"] : [])]);
-  const metadata = omitKeys(valueAt(object, "metadata"), [...identityFields, ...(isNamespace ? ["labels"] : [])]);
+  const metadata = omitKeys(valueAt(object, "metadata"), [...unownableMetadataKeys, ...(isNamespace ? ["labels"] : [])]);
   return isEmpty(ownableContent) && isEmpty(metadata);
 }
 
-const identityFields = ["creationTimestamp", "generation", "name", "namespace", "resourceVersion", "selfLink", "uid"];
+const unownableMetadataKeys = ["creationTimestamp", "generation", "name", "namespace", "resourceVersion", "selfLink", "uid"];
 
 function isEmpty(value: Value): boolean {
   return value === null || (isMap(value) && [...value.values()].every(isEmpty)) || (isList(value) && value.length === 0);
 }
 
 /** Whether two answers have the same object version or failure reason. Stale answers never match, since their displayed age changes. */
-export function isSameAnswer(before: LiveAnswer, after: LiveAnswer): boolean {
+export function isSameAnswer(before: LiveLookupResult, after: LiveLookupResult): boolean {
   if (before.state !== after.state || isStale(before) || isStale(after)) return false;
   if (!("live" in before) || !("live" in after)) return isSameJson(before, after);
   return getUid(before.live) === getUid(after.live) && getResourceVersion(before.live) === getResourceVersion(after.live);
 }
 
 /** Whether an answer is an older version of the same object. Watches lag behind reads, and reads can complete out of order. */
-export function isOlder(answer: LiveAnswer, cachedAnswer: LiveAnswer): boolean {
+export function hasOlderResourceVersion(answer: LiveLookupResult, cachedAnswer: LiveLookupResult): boolean {
   if (answer.state !== "live" || cachedAnswer.state !== "live" || getUid(answer.live) !== getUid(cachedAnswer.live)) return false;
   const [version = "", cachedVersion = ""] = [getResourceVersion(answer.live), getResourceVersion(cachedAnswer.live)];
   return /^\d{1,20}$/.test(version) && /^\d{1,20}$/.test(cachedVersion) && BigInt(version) < BigInt(cachedVersion);
@@ -111,7 +116,7 @@ export function isOlder(answer: LiveAnswer, cachedAnswer: LiveAnswer): boolean {
  * Merges a new answer into the cached one. A newer version records ownership changes; a failed read keeps the last object,
  * flagged as stale.
  */
-export function mergeAnswer(cachedAnswer: LiveAnswer, answer: LiveAnswer): LiveAnswer {
+export function mergeIntoCachedAnswer(cachedAnswer: LiveLookupResult, answer: LiveLookupResult): LiveLookupResult {
   if (cachedAnswer.state !== "live") return answer;
   if (answer.state === "live" && getUid(cachedAnswer.live) === getUid(answer.live)) {
     const ownershipChanges = updateOwnershipHistory(cachedAnswer.ownershipChanges ?? [], cachedAnswer.live, answer.live);
@@ -123,18 +128,18 @@ export function mergeAnswer(cachedAnswer: LiveAnswer, answer: LiveAnswer): LiveA
 }
 
 /** Flags an answer as current at `readAt`. */
-export function markCurrent(answer: LiveAnswer, readAt: number): LiveAnswer {
+export function markAnswerUpToDate(answer: LiveLookupResult, readAt: number): LiveLookupResult {
   if (answer.state !== "live") return answer;
   const { stale, ...freshAnswer } = answer;
   return { ...freshAnswer, readAt };
 }
 
-export function isStale(answer: LiveAnswer): boolean {
+export function isStale(answer: LiveLookupResult): boolean {
   return answer.state === "live" && answer.stale !== undefined;
 }
 
 /** Whether the last read got no response, even if an older object is cached. */
-export function isUnreachable(answer: LiveAnswer): boolean {
+export function isUnreachable(answer: LiveLookupResult): boolean {
   const state = answer.state === "live" ? answer.stale?.state : answer.state;
   return state === "unreachable" || state === "slow";
 }
@@ -148,7 +153,7 @@ function getResourceVersion({ object }: LiveObject): string | undefined {
 }
 
 /** If saved live objects are configured, extends the "cluster access is off" message to say that no saved object was found either. */
-export function addNotSavedNote(answer: LiveAnswer, settings: Settings): LiveAnswer {
+export function addNoSavedObjectNote(answer: LiveLookupResult, settings: Settings): LiveLookupResult {
   if (answer.state !== "off" || answer.connect !== undefined || settings["live.files"].length === 0) return answer;
   const remedy = "Save it with kubectl get -o yaml --show-managed-fields, or connect to a cluster";
   return { ...answer, message: `no saved live object of it was found. ${remedy} (${answer.message})` };

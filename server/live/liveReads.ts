@@ -3,78 +3,78 @@
  * Invariants: one read per object at a time; late or abandoned responses are ignored; an object that can't be refreshed is kept
  * and flagged as stale.
  */
-import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
-import type { Cluster, ClusterAnswer, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
+import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
+import type { Cluster, ClusterTarget, Log, ObjectKey, ObjectReadResult } from "../cluster/ports.ts";
 import { computeBackoffMs } from "../common/backoff.ts";
-import type { Graph } from "../common/graph.ts";
+import type { IncrementalGraph } from "../common/graph.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
-import type { Kinds } from "./kinds.ts";
+import type { KindSchemaResolver } from "./kinds.ts";
 import {
-  attachOtherVersions,
+  attachOtherApiVersions,
   decodeClusterAnswer,
-  flagUntrackedOwners,
-  isOlder,
+  hasOlderResourceVersion,
   isSameAnswer,
   isStale,
   isUnreachable,
-  listOtherVersions,
-  markCurrent,
-  mergeAnswer,
+  listOtherApiVersions,
+  markAnswerUpToDate,
+  markIfOwnersNotTracked,
+  mergeIntoCachedAnswer,
 } from "./liveAnswers.ts";
 
 /** Identifies an object in a cluster. */
-export interface ObjectAddress {
+export interface LiveObjectAddress {
   /** The object's cache key. */
   readonly id: string;
   readonly target: ClusterTarget;
   readonly key: ObjectKey;
 }
 
-export interface LiveReads {
+export interface LiveObjectCache {
   /** Returns the cached answer; undefined until the object is requested. */
-  answer(id: string): LiveAnswer | undefined;
+  answer(id: string): LiveLookupResult | undefined;
   /** Returns when the answer was last known to be current. For a watched object this is the present time. */
   readAt(id: string): number | undefined;
   /** Whether the object needs a new read, given a maximum age. With `maxAgeMs` 0 it always does, unless a read is in flight. */
-  isDue(id: string, maxAgeMs: number): boolean;
+  needsRead(id: string, maxAgeMs: number): boolean;
   /** Reads the object from the cluster. `isUrgent` means that the user is waiting for it. */
-  request(address: ObjectAddress, isUrgent: boolean): Promise<void>;
+  request(address: LiveObjectAddress, isUrgent: boolean): Promise<void>;
   /** The read in flight, if any. */
-  inFlight(id: string): Promise<void> | undefined;
+  getPendingRead(id: string): Promise<void> | undefined;
   /** Watches those of the given objects that have been read, and stops all other watches. */
-  watchOnly(addresses: readonly ObjectAddress[]): void;
+  watchOnly(addresses: readonly LiveObjectAddress[]): void;
   /** Evicts all objects except those in `ids`, and cancels their reads. */
-  keepOnly(ids: ReadonlySet<string>): void;
+  evictAllExcept(ids: ReadonlySet<string>): void;
 }
 
-export interface LiveReadsOptions {
+export interface LiveObjectCacheOptions {
   readonly cluster: () => Promise<Cluster> | undefined;
-  readonly kinds: Pick<Kinds, "request" | "getClusterKind">;
+  readonly kinds: Pick<KindSchemaResolver, "request" | "getClusterKind">;
   readonly now: () => number;
   /** The approximate time, tracked as a graph input. */
   readonly clock: () => number;
   readonly log: Log;
 }
 
-interface ReadState {
-  readonly address: ObjectAddress;
-  readonly abort: AbortController;
-  answer: LiveAnswer;
+interface CachedObjectState {
+  readonly address: LiveObjectAddress;
+  readonly abortController: AbortController;
+  answer: LiveLookupResult;
   /** The time of the last answer, from `now()`. */
   answeredAt: number;
   /** The number of consecutive failed reads, and the resulting backoff in ms. */
   failureCount: number;
   backoffMs: number;
-  inFlight: Promise<void> | undefined;
+  pendingRead: Promise<void> | undefined;
   watch: Watch | undefined;
   /** Counts watch events, to detect reads that started before the latest event. */
-  eventCount: number;
+  watchEventCount: number;
 }
 
 interface Watch {
   readonly stop: () => void;
   /** True while the watch is healthy, so that silence means that the object is unchanged. */
-  isFresh: boolean;
+  isHealthy: boolean;
 }
 
 const firstBackoffMs = 5_000;
@@ -82,18 +82,21 @@ const firstBackoffMs = 5_000;
  * The maximum backoff for each failure state. "denied" is retried too: permissions seldom change, but a starting API server briefly refuses
  * everything.
  */
-const maxBackoffMsByState: ReadonlyMap<LiveAnswer["state"], number> = new Map([
+const maxBackoffMsByState: ReadonlyMap<LiveLookupResult["state"], number> = new Map([
   ["unreachable", 120_000],
   ["slow", 120_000],
   ["signedOut", 600_000],
   ["denied", 600_000],
 ]);
 
-export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log }: LiveReadsOptions): LiveReads {
-  const readsById = new Map<string, ReadState>();
-  const answersById = graph.table<LiveAnswer>(isSameAnswer);
+export function createLiveObjectCache(
+  graph: IncrementalGraph,
+  { cluster, kinds, now, clock, log }: LiveObjectCacheOptions,
+): LiveObjectCache {
+  const readsById = new Map<string, CachedObjectState>();
+  const answersById = graph.createInputTable<LiveLookupResult>(isSameAnswer);
   /** When each object was last known to be current. */
-  const readTimesById = graph.table<number | "watched">();
+  const readTimesById = graph.createInputTable<number | "watched">();
   let loadedCluster: Cluster | undefined;
 
   async function loadCluster(): Promise<Cluster | undefined> {
@@ -101,35 +104,35 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
     return loadedCluster;
   }
 
-  function recordAnswer(read: ReadState, answer: LiveAnswer): void {
+  function recordAnswer(read: CachedObjectState, answer: LiveLookupResult): void {
     const backoffLimitMs = maxBackoffMsByState.get(answer.state);
     read.failureCount = backoffLimitMs === undefined ? 0 : read.failureCount + 1;
     read.backoffMs = backoffLimitMs === undefined ? 0 : computeBackoffMs(read.failureCount - 1, firstBackoffMs, backoffLimitMs);
-    markCurrentUntilNow(read);
+    recordWatchUpToDate(read);
     read.answeredAt = now();
-    const mergedAnswer = mergeAnswer(read.answer, answer);
+    const mergedAnswer = mergeIntoCachedAnswer(read.answer, answer);
     // A half-open connection keeps a watch open without delivering events.
-    if (read.watch !== undefined && isUnreachable(mergedAnswer)) read.watch.isFresh = false;
+    if (read.watch !== undefined && isUnreachable(mergedAnswer)) read.watch.isHealthy = false;
     storeAnswer(read, mergedAnswer);
   }
 
-  function storeAnswer(read: ReadState, answer: LiveAnswer): void {
+  function storeAnswer(read: CachedObjectState, answer: LiveLookupResult): void {
     read.answer = answer;
     if (!isCached(read)) return;
     answersById.set(read.address.id, answer);
-    if (answer.state === "live") readTimesById.set(read.address.id, read.watch?.isFresh === true ? "watched" : answer.readAt);
+    if (answer.state === "live") readTimesById.set(read.address.id, read.watch?.isHealthy === true ? "watched" : answer.readAt);
   }
 
   /** Call before a watch ends or fails, to record that its last event was current until now. */
-  function markCurrentUntilNow(read: ReadState): void {
-    if (read.watch?.isFresh !== true) return;
+  function recordWatchUpToDate(read: CachedObjectState): void {
+    if (read.watch?.isHealthy !== true) return;
     read.answeredAt = now();
-    read.answer = markCurrent(read.answer, read.answeredAt);
+    read.answer = markAnswerUpToDate(read.answer, read.answeredAt);
   }
 
-  const isCached = (read: ReadState): boolean => readsById.get(read.address.id) === read;
+  const isCached = (read: CachedObjectState): boolean => readsById.get(read.address.id) === read;
 
-  async function readFromCluster({ address, abort: { signal } }: ReadState): Promise<LiveAnswer> {
+  async function readFromCluster({ address, abortController: { signal } }: CachedObjectState): Promise<LiveLookupResult> {
     const client = await loadCluster();
     if (client === undefined) return { state: "off", message: "No cluster" };
     const { target, key } = address;
@@ -137,37 +140,37 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
       client.get(target, key, signal),
       kinds.request(client, target, key.apiVersion, key.kind, signal),
     ]);
-    return readOtherVersions({ cluster: client, kinds }, address, clusterAnswer, signal);
+    return readAtOtherApiVersions({ cluster: client, kinds }, address, clusterAnswer, signal);
   }
 
-  async function onWatchEvent(read: ReadState, client: Cluster, clusterAnswer: ClusterAnswer): Promise<void> {
-    const eventNumber = ++read.eventCount;
-    const answer = await readOtherVersions({ cluster: client, kinds }, read.address, clusterAnswer, read.abort.signal);
-    if (isCached(read) && read.eventCount === eventNumber && !isOlder(answer, read.answer)) recordAnswer(read, answer);
+  async function onWatchEvent(read: CachedObjectState, client: Cluster, clusterAnswer: ObjectReadResult): Promise<void> {
+    const eventNumber = ++read.watchEventCount;
+    const answer = await readAtOtherApiVersions({ cluster: client, kinds }, read.address, clusterAnswer, read.abortController.signal);
+    if (isCached(read) && read.watchEventCount === eventNumber && !hasOlderResourceVersion(answer, read.answer)) recordAnswer(read, answer);
   }
 
-  function startWatch(read: ReadState, client: Cluster): void {
+  function startWatch(read: CachedObjectState, client: Cluster): void {
     const onEnded = (): void => (read.watch === thisWatch ? stopWatch(read) : stop());
     const stop = client.watch(read.address.target, read.address.key, {
       onAnswer: (clusterAnswer) =>
         void onWatchEvent(read, client, clusterAnswer).catch((error: unknown) => {
-          log("error", `${formatAddress(read.address)} is not watched any more. ${formatStackWithoutMessage(error)}`);
+          log("error", `${formatKindAndName(read.address)} is not watched any more. ${formatStackWithoutMessage(error)}`);
           onEnded();
         }),
       onFreshnessChange(isFresh) {
-        markCurrentUntilNow(read);
-        thisWatch.isFresh = isFresh;
+        recordWatchUpToDate(read);
+        thisWatch.isHealthy = isFresh;
         if (isFresh) read.answeredAt = now();
-        storeAnswer(read, isFresh ? markCurrent(read.answer, read.answeredAt) : read.answer);
+        storeAnswer(read, isFresh ? markAnswerUpToDate(read.answer, read.answeredAt) : read.answer);
       },
       onEnded,
     });
-    const thisWatch: Watch = { stop, isFresh: false };
+    const thisWatch: Watch = { stop, isHealthy: false };
     read.watch = thisWatch;
   }
 
-  function stopWatch(read: ReadState): void {
-    markCurrentUntilNow(read);
+  function stopWatch(read: CachedObjectState): void {
+    recordWatchUpToDate(read);
     const { watch: activeWatch } = read;
     read.watch = undefined;
     storeAnswer(read, read.answer);
@@ -180,40 +183,40 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
       const time = readTimesById.get(id);
       return time === "watched" ? clock() : time;
     },
-    isDue(id, maxAgeMs) {
+    needsRead(id, maxAgeMs) {
       const read = readsById.get(id);
       if (read === undefined) return true;
-      if (read.inFlight !== undefined) return false;
+      if (read.pendingRead !== undefined) return false;
       // Retry an unreachable object as soon as its backoff ends, regardless of `maxAgeMs`.
       const dueAfterMs = isUnreachable(read.answer) ? read.backoffMs : Math.max(maxAgeMs, read.backoffMs);
-      return maxAgeMs === 0 || (read.watch?.isFresh !== true && now() - read.answeredAt >= dueAfterMs);
+      return maxAgeMs === 0 || (read.watch?.isHealthy !== true && now() - read.answeredAt >= dueAfterMs);
     },
     request(address, isUrgent) {
       const existingRead = readsById.get(address.id);
-      if (existingRead?.inFlight !== undefined) {
+      if (existingRead?.pendingRead !== undefined) {
         if (isUrgent)
           void cluster()
             ?.then((client) => client.prioritize(address.target, address.key))
             .catch(() => undefined);
-        return existingRead.inFlight;
+        return existingRead.pendingRead;
       }
-      const read: ReadState = existingRead ?? { ...initialReadState, address, abort: new AbortController() };
+      const read: CachedObjectState = existingRead ?? { ...initialObjectState, address, abortController: new AbortController() };
       readsById.set(address.id, read);
       storeAnswer(read, read.answer);
-      const { eventCount } = read;
-      read.inFlight = readFromCluster(read)
-        .catch((error: unknown): LiveAnswer => {
-          log("error", `${formatAddress(address)} could not be read. ${formatStackWithoutMessage(error)}`);
+      const { watchEventCount } = read;
+      read.pendingRead = readFromCluster(read)
+        .catch((error: unknown): LiveLookupResult => {
+          log("error", `${formatKindAndName(address)} could not be read. ${formatStackWithoutMessage(error)}`);
           return { state: "off", message: "The cluster could not be asked: the log says why" };
         })
         .then((answer) => {
           if (!isCached(read)) return;
-          read.inFlight = undefined;
-          if (read.eventCount === eventCount) recordAnswer(read, answer);
+          read.pendingRead = undefined;
+          if (read.watchEventCount === watchEventCount) recordAnswer(read, answer);
         });
-      return read.inFlight;
+      return read.pendingRead;
     },
-    inFlight: (id) => readsById.get(id)?.inFlight,
+    getPendingRead: (id) => readsById.get(id)?.pendingRead,
     watchOnly(addresses) {
       const wantedIds = new Set(addresses.map(({ id }) => id));
       for (const [id, read] of readsById) {
@@ -222,11 +225,11 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
           startWatch(read, loadedCluster);
       }
     },
-    keepOnly(ids) {
+    evictAllExcept(ids) {
       for (const [id, read] of readsById) {
         if (ids.has(id)) continue;
         read.watch?.stop();
-        read.abort.abort();
+        read.abortController.abort();
         readsById.delete(id);
         answersById.delete(id);
         readTimesById.delete(id);
@@ -235,36 +238,36 @@ export function createLiveReads(graph: Graph, { cluster, kinds, now, clock, log 
   };
 }
 
-function formatAddress({ key: { kind, namespace, name } }: ObjectAddress): string {
+function formatKindAndName({ key: { kind, namespace, name } }: LiveObjectAddress): string {
   return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 }
 
-const initialReadState = {
+const initialObjectState = {
   answer: { state: "pending" },
   answeredAt: 0,
   failureCount: 0,
   backoffMs: 0,
-  inFlight: undefined,
+  pendingRead: undefined,
   watch: undefined,
-  eventCount: 0,
-} as const satisfies Partial<ReadState>;
+  watchEventCount: 0,
+} as const satisfies Partial<CachedObjectState>;
 
 /** Only objects whose last read succeeded can be watched. */
-function isWatchable(answer: LiveAnswer): boolean {
+function isWatchable(answer: LiveLookupResult): boolean {
   return answer.state === "absent" || (answer.state === "live" && !isStale(answer));
 }
 
 /** Reads the object and its schema at the other API versions that its managedFields name. */
-async function readOtherVersions(
-  { cluster, kinds }: { readonly cluster: Cluster; readonly kinds: Pick<Kinds, "request" | "getClusterKind"> },
-  { target, key }: ObjectAddress,
-  clusterAnswer: ClusterAnswer,
+async function readAtOtherApiVersions(
+  { cluster, kinds }: { readonly cluster: Cluster; readonly kinds: Pick<KindSchemaResolver, "request" | "getClusterKind"> },
+  { target, key }: LiveObjectAddress,
+  clusterAnswer: ObjectReadResult,
   signal: AbortSignal,
-): Promise<LiveAnswer> {
-  const answer = flagUntrackedOwners(decodeClusterAnswer(clusterAnswer), key, kinds.getClusterKind(target, key.apiVersion, key.kind));
-  const otherVersionReads = listOtherVersions(answer, key).map(async (apiVersion) => {
+): Promise<LiveLookupResult> {
+  const answer = markIfOwnersNotTracked(decodeClusterAnswer(clusterAnswer), key, kinds.getClusterKind(target, key.apiVersion, key.kind));
+  const otherVersionReads = listOtherApiVersions(answer, key).map(async (apiVersion) => {
     await kinds.request(cluster, target, apiVersion, key.kind, signal);
     return [apiVersion, decodeClusterAnswer(await cluster.get(target, { ...key, apiVersion }, signal))] as const;
   });
-  return attachOtherVersions(answer, await Promise.all(otherVersionReads));
+  return attachOtherApiVersions(answer, await Promise.all(otherVersionReads));
 }

@@ -3,31 +3,31 @@
  * requests.
  */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
-import { type Derived, type Graph, isSameJson } from "../common/graph.ts";
+import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { getTargetedObjectId, type SessionConfig, type TargetedKey } from "../documents/targets.ts";
-import type { Files } from "../files/files.ts";
-import type { SavedObject } from "../files/savedObjects.ts";
+import { type ClusterObjectKey, getClusterObjectId, type SessionConfig } from "../documents/targets.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import type { SavedLiveObject } from "../files/savedObjects.ts";
 import { connectOffMessage, untrustedMessage } from "./consent.ts";
-import type { Kinds } from "./kinds.ts";
-import { addNotSavedNote, decodeSavedObject } from "./liveAnswers.ts";
-import { createLiveReads } from "./liveReads.ts";
+import type { KindSchemaResolver } from "./kinds.ts";
+import { addNoSavedObjectNote, decodeSavedObject } from "./liveAnswers.ts";
+import { createLiveObjectCache } from "./liveReads.ts";
 
-export interface LiveStore {
-  answer(target: ClusterTarget, key: ObjectKey): LiveAnswer;
+export interface LiveObjectStore {
+  answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult;
   /** The namespace in which the object was not found; undefined if it exists, its state is unknown, or it is cluster-scoped. */
-  findAbsentNamespace(target: ClusterTarget, key: ObjectKey): string | undefined;
+  findNamespaceOfAbsentObject(target: ClusterTarget, key: ObjectKey): string | undefined;
   /**
    * Returns the saved object (not decoded) or the cluster's answer. The result keeps its identity while the answer is unchanged, so it is
    * cheap to compare.
    */
-  stored(target: ClusterTarget, key: ObjectKey): StoredAnswer;
+  stored(target: ClusterTarget, key: ObjectKey): SavedObjectOrLiveAnswer;
   /**
    * Finds the saved objects that contain `text` and satisfy `predicate`. Only keys are returned, because Secret values are not masked yet.
    */
-  findSaved(target: ClusterTarget, text: string, predicate: (object: Value) => boolean): readonly ObjectKey[];
+  findSavedObjectKeys(target: ClusterTarget, text: string, predicate: (object: Value) => boolean): readonly ObjectKey[];
   /** When the live object was last known to be current. */
   readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
   /** Whether a cluster read could return newer information. */
@@ -35,68 +35,77 @@ export interface LiveStore {
   /** Reads the object from the cluster, unless it is saved in a file. `isUrgent` means that the user is waiting for it. */
   fetch(target: ClusterTarget, key: ObjectKey, isUrgent?: boolean): Promise<void>;
   /** The read in flight, if any. */
-  inFlight(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
+  getPendingRead(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
   /** Watches exactly these objects, where the cluster permits it. */
-  watchOnly(objects: readonly TargetedKey[]): void;
+  watchOnly(objects: readonly ClusterObjectKey[]): void;
   /** Call after saved objects were reread from disk. */
-  filesChanged(): void;
-  /** Evicts all objects except those in `ids` (see `getTargetedObjectId`), and cancels their reads. */
-  keepOnly(ids: ReadonlySet<string>): void;
+  onSavedObjectsChanged(): void;
+  /** Evicts all objects except those in `ids` (see `getClusterObjectId`), and cancels their reads. */
+  evictAllExcept(ids: ReadonlySet<string>): void;
   dispose(): void;
 }
 
-export interface LiveStoreOptions {
-  readonly files: Files;
-  readonly kinds: Kinds;
+export interface LiveObjectStoreOptions {
+  readonly files: WorkspaceFiles;
+  readonly kinds: KindSchemaResolver;
   readonly loadCluster: (() => Promise<Cluster>) | undefined;
-  readonly configured: () => SessionConfig;
+  readonly getSessionConfig: () => SessionConfig;
   readonly now: () => number;
   readonly clock: () => number;
   readonly log: Log;
 }
 
-export type StoredAnswer = SavedObject | LiveAnswer;
+export type SavedObjectOrLiveAnswer = SavedLiveObject | LiveLookupResult;
 
 /** The number of decoded saved objects to cache. */
 const maxDecodedObjects = 64;
 
-export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, clock, log, configured }: LiveStoreOptions): LiveStore {
+export function createLiveObjectStore(
+  graph: IncrementalGraph,
+  { files, kinds, loadCluster, now, clock, log, getSessionConfig }: LiveObjectStoreOptions,
+): LiveObjectStore {
   let clusterPromise: Promise<Cluster> | undefined;
-  const liveReads = createLiveReads(graph, { cluster: () => (clusterPromise ??= loadCluster?.()), kinds, now, clock, log });
-  const diskDependency = graph.external();
-  const entriesById = new Map<string, { readonly saved: Derived<SavedObject | undefined>; readonly stored: Derived<StoredAnswer> }>();
-  const decodedAnswers = createLruCache<SavedObject, LiveAnswer>(maxDecodedObjects);
+  const liveReads = createLiveObjectCache(graph, { cluster: () => (clusterPromise ??= loadCluster?.()), kinds, now, clock, log });
+  const diskDependency = graph.createExternalInput();
+  const entriesById = new Map<
+    string,
+    { readonly saved: Derived<SavedLiveObject | undefined>; readonly stored: Derived<SavedObjectOrLiveAnswer> }
+  >();
+  const decodedAnswers = createLruCache<SavedLiveObject, LiveLookupResult>(maxDecodedObjects);
 
   function getEntry(target: ClusterTarget, key: ObjectKey) {
-    const id = getTargetedObjectId(target, key);
+    const id = getClusterObjectId(target, key);
     const existingEntry = entriesById.get(id);
     if (existingEntry !== undefined) return existingEntry;
-    const saved = graph.derived<SavedObject | undefined>(
+    const saved = graph.derived<SavedLiveObject | undefined>(
       () => {
         diskDependency.trackRead();
         // A cluster chosen explicitly in the editor overrides saved objects.
         if (target.insteadOf !== undefined) return undefined;
-        return files.findSaved({ ...key, namespace: key.namespace ?? target.namespace });
+        return files.findSavedLiveObject({ ...key, namespace: key.namespace ?? target.namespace });
       },
       (before, after) => before?.version === after?.version,
     );
-    const stored = graph.derived<StoredAnswer>(
-      () => saved.get() ?? annotateUnsavedAnswer(target, liveReads.answer(id)),
+    const stored = graph.derived<SavedObjectOrLiveAnswer>(
+      () => saved.get() ?? noteMissingSavedObject(target, liveReads.answer(id)),
       isSameStoredAnswer,
     );
     entriesById.set(id, { saved, stored });
     return { saved, stored };
   }
 
-  const findSavedObject = (target: ClusterTarget, key: ObjectKey): SavedObject | undefined => getEntry(target, key).saved.get();
+  const findSavedObject = (target: ClusterTarget, key: ObjectKey): SavedLiveObject | undefined => getEntry(target, key).saved.get();
 
-  function annotateUnsavedAnswer({ insteadOf }: ClusterTarget, answer: LiveAnswer = findRefusal() ?? { state: "pending" }): LiveAnswer {
-    return insteadOf === undefined ? addNotSavedNote(answer, configured().settings) : answer;
+  function noteMissingSavedObject(
+    { insteadOf }: ClusterTarget,
+    answer: LiveLookupResult = findClusterAccessRefusal() ?? { state: "pending" },
+  ): LiveLookupResult {
+    return insteadOf === undefined ? addNoSavedObjectNote(answer, getSessionConfig().settings) : answer;
   }
 
   /** Returns why cluster access is not allowed, if it isn't. */
-  function findRefusal(): Extract<LiveAnswer, { readonly state: "untrusted" | "off" }> | undefined {
-    const { settings, trusted } = configured();
+  function findClusterAccessRefusal(): Extract<LiveLookupResult, { readonly state: "untrusted" | "off" }> | undefined {
+    const { settings, trusted } = getSessionConfig();
     if (settings["cluster.connect"] === "off") return { state: "off", message: connectOffMessage };
     if (loadCluster === undefined) return { state: "off", message: "no cluster is asked here" };
     if (!trusted) return { state: "untrusted", message: untrustedMessage };
@@ -105,7 +114,7 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
 
   /** Whether the object may be read from the cluster: access is allowed, and there is no saved copy, which would take precedence. */
   function mayFetch(target: ClusterTarget, key: ObjectKey): boolean {
-    return findSavedObject(target, key) === undefined && findRefusal() === undefined;
+    return findSavedObject(target, key) === undefined && findClusterAccessRefusal() === undefined;
   }
 
   return {
@@ -117,32 +126,32 @@ export function createLiveStore(graph: Graph, { files, kinds, loadCluster, now, 
       return answer;
     },
     stored: (target, key) => getEntry(target, key).stored.get(),
-    findSaved(target, text, predicate) {
+    findSavedObjectKeys(target, text, predicate) {
       diskDependency.trackRead();
       return target.insteadOf === undefined ? files.findSavedMentioning(text).filter(predicate).map(readObjectKey) : [];
     },
-    readAt: (target, key) => findSavedObject(target, key)?.readAt ?? liveReads.readAt(getTargetedObjectId(target, key)),
-    findAbsentNamespace(target, key) {
+    readAt: (target, key) => findSavedObject(target, key)?.readAt ?? liveReads.readAt(getClusterObjectId(target, key)),
+    findNamespaceOfAbsentObject(target, key) {
       if (findSavedObject(target, key) !== undefined) return undefined;
-      const answer = liveReads.answer(getTargetedObjectId(target, key));
+      const answer = liveReads.answer(getClusterObjectId(target, key));
       return answer?.state === "absent" && answer.source.from === "cluster" ? answer.source.namespace : undefined;
     },
-    needsRead: (target, key, maxAgeMs) => mayFetch(target, key) && liveReads.isDue(getTargetedObjectId(target, key), maxAgeMs),
+    needsRead: (target, key, maxAgeMs) => mayFetch(target, key) && liveReads.needsRead(getClusterObjectId(target, key), maxAgeMs),
     async fetch(target, key, isUrgent = false) {
-      if (mayFetch(target, key)) await liveReads.request({ id: getTargetedObjectId(target, key), target, key }, isUrgent);
+      if (mayFetch(target, key)) await liveReads.request({ id: getClusterObjectId(target, key), target, key }, isUrgent);
     },
-    inFlight: (target, key) => liveReads.inFlight(getTargetedObjectId(target, key)),
+    getPendingRead: (target, key) => liveReads.getPendingRead(getClusterObjectId(target, key)),
     watchOnly(objects) {
       const fetchableObjects = objects.filter(({ target, key }) => mayFetch(target, key));
-      liveReads.watchOnly(fetchableObjects.map(({ target, key }) => ({ id: getTargetedObjectId(target, key), target, key })));
+      liveReads.watchOnly(fetchableObjects.map(({ target, key }) => ({ id: getClusterObjectId(target, key), target, key })));
     },
-    filesChanged: diskDependency.markChanged,
-    keepOnly(ids) {
-      liveReads.keepOnly(ids);
+    onSavedObjectsChanged: diskDependency.markChanged,
+    evictAllExcept(ids) {
+      liveReads.evictAllExcept(ids);
       for (const id of entriesById.keys()) if (!ids.has(id)) entriesById.delete(id);
     },
     dispose() {
-      liveReads.keepOnly(new Set());
+      liveReads.evictAllExcept(new Set());
       void clusterPromise?.then((client) => client.dispose()).catch(() => undefined);
     },
   };
@@ -153,7 +162,7 @@ export function readObjectKey(object: Value): ObjectKey {
   return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "", namespace, name };
 }
 
-function isSameStoredAnswer(before: StoredAnswer, after: StoredAnswer): boolean {
+function isSameStoredAnswer(before: SavedObjectOrLiveAnswer, after: SavedObjectOrLiveAnswer): boolean {
   if (before === after) return true;
   if (!("state" in before) || !("state" in after)) return !("state" in before || "state" in after) && before.version === after.version;
   return !("live" in before) && !("live" in after) && isSameJson(before, after);

@@ -4,26 +4,26 @@
  * Invariants: one read per namespace and context, refreshed like live objects; a forbidden or failed read produces no finding.
  */
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
-import type { Graph } from "../common/graph.ts";
-import { getTargetedObjectId, type TargetedKey } from "../documents/targets.ts";
-import { createLiveReads, type ObjectAddress } from "./liveReads.ts";
-import type { LiveStore } from "./liveStore.ts";
+import type { IncrementalGraph } from "../common/graph.ts";
+import { type ClusterObjectKey, getClusterObjectId } from "../documents/targets.ts";
+import { createLiveObjectCache, type LiveObjectAddress } from "./liveReads.ts";
+import type { LiveObjectStore } from "./liveStore.ts";
 
-export interface Namespaces {
+export interface NamespaceChecker {
   /** Returns the namespace problem of an absent object. `isCreatedByApply` tells whether the same apply set creates the namespace. */
-  findProblem(object: TargetedKey, isCreatedByApply: (namespace: string) => boolean): Snapshot["namespaceProblem"];
+  findProblem(object: ClusterObjectKey, isCreatedByApply: (namespace: string) => boolean): Snapshot["namespaceProblem"];
   /** Reads the objects' namespaces whose cached state is older than `maxAgeMs`. */
-  fetch(objects: readonly TargetedKey[], maxAgeMs: number): Promise<void>;
+  fetch(objects: readonly ClusterObjectKey[], maxAgeMs: number): Promise<void>;
   /** Watches exactly these objects' namespaces, where the cluster permits it. */
-  watchOnly(objects: readonly TargetedKey[]): void;
+  watchOnly(objects: readonly ClusterObjectKey[]): void;
   /** Evicts all cached namespaces except those of these objects. */
-  keepOnly(objects: readonly TargetedKey[]): void;
+  evictAllExcept(objects: readonly ClusterObjectKey[]): void;
 }
 
-export interface NamespacesOptions {
-  readonly live: LiveStore;
+export interface NamespaceCheckerOptions {
+  readonly live: LiveObjectStore;
   readonly cluster: () => Promise<Cluster> | undefined;
   readonly now: () => number;
   readonly clock: () => number;
@@ -35,21 +35,24 @@ export interface NamespacesOptions {
 /** Namespaces that the API server refuses to delete. */
 const undeletableNamespaces: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
 /** A stub for schema lookups, since reading a Namespace needs no schema. */
-const noopKinds = { request: async () => undefined, getClusterKind: () => undefined };
+const noopSchemaResolver = { request: async () => undefined, getClusterKind: () => undefined };
 
-export function createNamespaces(graph: Graph, { live, scanWorkspace, ...options }: NamespacesOptions): Namespaces {
-  const namespaceReads = createLiveReads(graph, { ...options, kinds: noopKinds });
+export function createNamespaceChecker(
+  graph: IncrementalGraph,
+  { live, scanWorkspace, ...options }: NamespaceCheckerOptions,
+): NamespaceChecker {
+  const namespaceReads = createLiveObjectCache(graph, { ...options, kinds: noopSchemaResolver });
 
   /** The namespace in which the object would be created; undefined if it needs no check. */
-  function findNamespaceAddress({ target, key }: TargetedKey): ObjectAddress | undefined {
-    const name = live.findAbsentNamespace(target, key);
+  function findNamespaceAddress({ target, key }: ClusterObjectKey): LiveObjectAddress | undefined {
+    const name = live.findNamespaceOfAbsentObject(target, key);
     if (name === undefined || undeletableNamespaces.has(name)) return undefined;
     const clusterTarget: ClusterTarget = { kubeconfig: target.kubeconfig, context: target.context, namespace: undefined };
     const namespaceKey: ObjectKey = { apiVersion: "v1", kind: "Namespace", namespace: undefined, name };
-    return { id: getTargetedObjectId(clusterTarget, namespaceKey), target: clusterTarget, key: namespaceKey };
+    return { id: getClusterObjectId(clusterTarget, namespaceKey), target: clusterTarget, key: namespaceKey };
   }
 
-  const listNamespaceAddresses = (objects: readonly TargetedKey[]): readonly ObjectAddress[] => [
+  const listNamespaceAddresses = (objects: readonly ClusterObjectKey[]): readonly LiveObjectAddress[] => [
     ...new Map(objects.flatMap((object) => findNamespaceAddress(object) ?? []).map((address) => [address.id, address])).values(),
   ];
 
@@ -63,17 +66,19 @@ export function createNamespaces(graph: Graph, { live, scanWorkspace, ...options
       const addresses = listNamespaceAddresses(objects);
       await Promise.all(
         addresses.map((address) =>
-          namespaceReads.isDue(address.id, maxAgeMs) ? namespaceReads.request(address, false) : namespaceReads.inFlight(address.id),
+          namespaceReads.needsRead(address.id, maxAgeMs)
+            ? namespaceReads.request(address, false)
+            : namespaceReads.getPendingRead(address.id),
         ),
       );
       if (addresses.some(({ id }) => findNamespaceProblem(namespaceReads.answer(id)) === "missing")) await scanWorkspace();
     },
     watchOnly: (objects) => namespaceReads.watchOnly(listNamespaceAddresses(objects)),
-    keepOnly: (objects) => namespaceReads.keepOnly(new Set(listNamespaceAddresses(objects).map(({ id }) => id))),
+    evictAllExcept: (objects) => namespaceReads.evictAllExcept(new Set(listNamespaceAddresses(objects).map(({ id }) => id))),
   };
 }
 
-function findNamespaceProblem(answer: LiveAnswer | undefined): Snapshot["namespaceProblem"] {
+function findNamespaceProblem(answer: LiveLookupResult | undefined): Snapshot["namespaceProblem"] {
   if (answer?.state === "absent") return "missing";
   if (answer?.state !== "live" || answer.stale !== undefined) return undefined;
   return stringAt(answer.live.object, "status", "phase") === "Terminating" ? "terminating" : undefined;

@@ -3,25 +3,25 @@
  */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { ClusterTarget, ListedResource, ObjectList } from "../cluster/ports.ts";
+import type { ClusterTarget, ListableCustomResource, ObjectList } from "../cluster/ports.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import type { Clusters } from "./clusters.ts";
+import type { ClusterAccess } from "./clusters.ts";
 
-export interface ObjectLists {
+export interface LiveObjectListCache {
   /** Lists the objects in `namespace`, or else in all namespaces, waiting for the response. */
-  read(target: ClusterTarget, resource: ListedResource, namespace: string | undefined): Promise<ObjectList>;
+  listObjects(target: ClusterTarget, resource: ListableCustomResource, namespace: string | undefined): Promise<ObjectList>;
   /** Returns the objects that the user may list: those of all namespaces, or else of the usual one. None after a failure. */
-  search(target: ClusterTarget, resource: ListedResource): Promise<readonly Value[]>;
+  listAccessibleObjects(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]>;
   /** Returns the cached result of `search`, and refreshes it in the background if it is too old. */
-  peek(target: ClusterTarget, resource: ListedResource): Promise<readonly Value[]>;
+  getCachedAndRefresh(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]>;
 }
 
-const [maxAgeMs, timeoutMs, maxLists] = [5 * 60_000, 30_000, 8];
+const [maxAgeMs, timeoutMs, maxCachedLists] = [5 * 60_000, 30_000, 8];
 
-export function createObjectLists(clusters: Clusters, now: () => number, onChange: () => void): ObjectLists {
-  const listCache = createLruCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>(maxLists);
+export function createLiveObjectListCache(clusters: ClusterAccess, now: () => number, onChange: () => void): LiveObjectListCache {
+  const listCache = createLruCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>(maxCachedLists);
 
-  async function read(target: ClusterTarget, resource: ListedResource, namespace: string | undefined): Promise<ObjectList> {
+  async function read(target: ClusterTarget, resource: ListableCustomResource, namespace: string | undefined): Promise<ObjectList> {
     const cluster = await clusters.loadAllowed();
     if (cluster === undefined) return { problem: "no cluster is connected" };
     return cluster
@@ -29,16 +29,16 @@ export function createObjectLists(clusters: Clusters, now: () => number, onChang
       .catch(() => ({ problem: "the request failed" }));
   }
 
-  async function search(target: ClusterTarget, resource: ListedResource): Promise<readonly Value[]> {
+  async function search(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]> {
     const clusterList = await read(target, resource, undefined);
     const list = "problem" in clusterList && clusterList.isDenied ? await read(target, resource, resource.usualNamespace) : clusterList;
     return "problem" in list ? [] : list.objects;
   }
 
   return {
-    read,
-    search,
-    async peek(target, resource) {
+    listObjects: read,
+    listAccessibleObjects: search,
+    async getCachedAndRefresh(target, resource) {
       const resolvedTarget = await clusters.resolveTarget(target);
       if ("problem" in resolvedTarget || !resolvedTarget.connected) return [];
       const cacheKey = `${resolvedTarget.identity} ${resource.apiVersion} ${resource.plural}`;

@@ -8,63 +8,66 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { mayApply } from "../../shared/ownership/managers.ts";
+import { mayApplyManifests } from "../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { Cluster, ClusterTarget, DiscoveredRelease, HelmRelease, ObjectKey, ReleaseAnswer } from "../cluster/ports.ts";
-import type { Derived, Graph } from "../common/graph.ts";
-import { type DeployerConfig, isSameTracker, type LastRelease, type Tracker } from "../deployers/deployer.ts";
-import { helmCommand } from "../deployers/helm/command.ts";
-import { findStorageNamespace } from "../deployers/registry.ts";
-import { hideSecrets } from "../documents/documentCache.ts";
-import { getTargetedObjectId, type TargetedKey } from "../documents/targets.ts";
-import type { DecidingRelease, ReadableRelease } from "../model/plan.ts";
+import type { Cluster, ClusterTarget, DiscoveredRelease, HelmRelease, ObjectKey, StoredReleaseResult } from "../cluster/ports.ts";
+import type { Derived, IncrementalGraph } from "../common/graph.ts";
+import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
+import { helmCliDeployer } from "../deployers/helm/command.ts";
+import { findHelmStorageNamespace } from "../deployers/registry.ts";
+import { maskDocumentSecrets } from "../documents/documentCache.ts";
+import { type ClusterObjectKey, getClusterObjectId } from "../documents/targets.ts";
+import type { HelmReleaseStatus, ReadableHelmRelease } from "../model/plan.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import { connectOffMessage } from "./consent.ts";
-import { type LiveStore, readObjectKey } from "./liveStore.ts";
+import { type LiveObjectStore, readObjectKey } from "./liveStore.ts";
 
-export interface Releases {
+export interface HelmReleaseStore {
   /**
    * Returns a release's last manifest. Undefined if it was neither supplied by the user nor read from the cluster, or if Helm has upgraded
    * the release since.
    */
-  findLast(target: ClusterTarget, release: Tracker | undefined): LastRelease | undefined;
+  findLast(target: ClusterTarget, release: TrackingOwner | undefined): LastHelmRelease | undefined;
   /** Returns the deployer configuration with the upgrade flags and the last release of the object added. */
-  complete(config: DeployerConfig, object: TargetedKey): DeployerConfig;
+  complete(config: DeployerConfig, object: ClusterObjectKey): DeployerConfig;
   /** Reads a release's Secret, unless the caller passes `knownAnswer`. Returns an error message if it cannot be read. */
-  read(target: ClusterTarget, release: ReadableRelease, knownAnswer?: ReleaseAnswer): Promise<string | undefined>;
+  readReleaseSecret(target: ClusterTarget, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
   /** Lists the Helm releases in the target's cluster; empty unless the user has connected to it. */
-  all(target: ClusterTarget): Promise<readonly DiscoveredRelease[]>;
-  /** Evicts the releases that contain none of the objects in `ids` (see `getTargetedObjectId`). */
-  keepOnly(ids: ReadonlySet<string>): void;
+  listClusterReleases(target: ClusterTarget): Promise<readonly DiscoveredRelease[]>;
+  /** Evicts the releases that contain none of the objects in `ids` (see `getClusterObjectId`). */
+  evictAllExcept(ids: ReadonlySet<string>): void;
 }
 
-export interface ReleasesOptions {
+export interface HelmReleaseStoreOptions {
   /** The output of `helm get manifest`. */
   readonly given: string;
   readonly upgradeFlags: UpgradeFlags | undefined;
-  readonly live: Pick<LiveStore, "answer">;
+  readonly live: Pick<LiveObjectStore, "answer">;
   readonly cluster: () => Promise<Cluster> | undefined;
   /** The objects of all open files. */
-  readonly objects: () => readonly TargetedKey[];
+  readonly listOpenObjects: () => readonly ClusterObjectKey[];
 }
 
 interface LoadedRelease extends HelmRelease {
   readonly target: ClusterTarget;
-  readonly members: readonly TargetedKey[];
+  readonly releaseObjectKeys: readonly ClusterObjectKey[];
   /** The parsed release. Becomes undefined once Helm writes to one of its `members` again. */
-  readonly lastRelease: Derived<LastRelease | undefined>;
+  readonly lastRelease: Derived<LastHelmRelease | undefined>;
 }
 
-export function createReleases(graph: Graph, { given, upgradeFlags, live, cluster, objects }: ReleasesOptions): Releases {
+export function createHelmReleaseStore(
+  graph: IncrementalGraph,
+  { given, upgradeFlags, live, cluster, listOpenObjects }: HelmReleaseStoreOptions,
+): HelmReleaseStore {
   const givenRelease = given === "" ? undefined : parseRelease(given, undefined);
   const loadedReleases = graph.input<readonly LoadedRelease[]>([]);
 
-  function findLiveObject({ target, key }: TargetedKey): LiveObject | undefined {
+  function findLiveObject({ target, key }: ClusterObjectKey): LiveObject | undefined {
     const answer = live.answer(target, key);
     return "live" in answer ? answer.live : undefined;
   }
 
-  const findLast: Releases["findLast"] = (target, release) =>
+  const findLast: HelmReleaseStore["findLast"] = (target, release) =>
     loadedReleases
       .get()
       .find((loadedRelease) => isSameReleaseInCluster(loadedRelease, target, release))
@@ -82,14 +85,14 @@ export function createReleases(graph: Graph, { given, upgradeFlags, live, cluste
         lastRelease: findLast(object.target, config.release ?? readReleaseAnnotations(findLiveObject(object)?.object)),
       };
     },
-    async read(target, { name, namespace, storageNamespace }, knownAnswer) {
+    async readReleaseSecret(target, { name, namespace, storageNamespace }, knownAnswer) {
       const query = { name, namespace: storageNamespace };
       const answer = knownAnswer ?? (await (await cluster())?.readStoredRelease(target, query, new AbortController().signal));
       if (answer === undefined) return connectOffMessage;
       if ("problem" in answer) return answer.problem;
       const releaseIdentity = { name, namespace, target };
       const parsedRelease = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
-      const members = objects().filter((object) =>
+      const members = listOpenObjects().filter((object) =>
         isSameReleaseInCluster(releaseIdentity, object.target, readReleaseAnnotations(findLiveObject(object)?.object)),
       );
       const lastWriteTimes = members.map((member) => findLastWriteTime(findLiveObject(member)));
@@ -98,16 +101,16 @@ export function createReleases(graph: Graph, { given, upgradeFlags, live, cluste
       const current = graph.derived(() => (isUpgraded() ? undefined : parsedRelease));
       loadedReleases.set([
         ...loadedReleases.get().filter((loadedRelease) => !isSameReleaseInCluster(loadedRelease, target, releaseIdentity)),
-        { ...releaseIdentity, members, lastRelease: current },
+        { ...releaseIdentity, releaseObjectKeys: members, lastRelease: current },
       ]);
       return undefined;
     },
     // The timeout is short because a menu is waiting for the list.
-    all: async (target) => (await (await cluster())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],
-    keepOnly(ids) {
+    listClusterReleases: async (target) => (await (await cluster())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],
+    evictAllExcept(ids) {
       const keptReleases = loadedReleases
         .get()
-        .filter(({ members }) => members.some(({ target, key }) => ids.has(getTargetedObjectId(target, key))));
+        .filter(({ releaseObjectKeys }) => releaseObjectKeys.some(({ target, key }) => ids.has(getClusterObjectId(target, key))));
       if (keptReleases.length < loadedReleases.get().length) loadedReleases.set(keptReleases);
     },
   };
@@ -118,21 +121,21 @@ export function describeRelease(name: string, context: string, namespace: string
 }
 
 /** Finds the Helm release whose last manifest determines what a client-side (Helm 3) upgrade does to the object. */
-export function findDecidingRelease({ applier, live, released }: Snapshot): DecidingRelease | undefined {
+export function findHelm3ReleaseOfObject({ applier, live, released }: Snapshot): HelmReleaseStatus | undefined {
   if (!applier.decided || applier.with !== "helm3" || live.state !== "live") return undefined;
   const release = readReleaseAnnotations(live.live.object);
   return release && { ...release, isKnown: released !== undefined };
 }
 
 /** Finds the Helm release that applies the object, client-side or server-side, and the namespace of its release Secret. */
-export function findReadableRelease({ applier, live, policy, released }: Snapshot): ReadableRelease | undefined {
-  if (!applier.decided || !helmCommand.isApplier(applier) || live.state !== "live") return undefined;
+export function findHelmReleaseOfObject({ applier, live, policy, released }: Snapshot): ReadableHelmRelease | undefined {
+  if (!applier.decided || !helmCliDeployer.matchesApplier(applier) || live.state !== "live") return undefined;
   const { object } = live.live;
   const release = readReleaseAnnotations(object);
-  if (release === undefined || !isSameTracker(release, policy?.release ?? release)) return undefined;
+  if (release === undefined || !isSameTrackingOwner(release, policy?.release ?? release)) return undefined;
   return {
     ...release,
-    storageNamespace: policy?.release?.storageNamespace ?? findStorageNamespace(object) ?? release.namespace,
+    storageNamespace: policy?.release?.storageNamespace ?? findHelmStorageNamespace(object) ?? release.namespace,
     isKnown: released !== undefined,
   };
 }
@@ -140,20 +143,22 @@ export function findReadableRelease({ applier, live, policy, released }: Snapsho
 function isSameReleaseInCluster(
   loadedRelease: HelmRelease & { readonly target: ClusterTarget },
   target: ClusterTarget,
-  release: Tracker | undefined,
+  release: TrackingOwner | undefined,
 ): boolean {
   const isSameCluster = loadedRelease.target.kubeconfig === target.kubeconfig && loadedRelease.target.context === target.context;
-  return isSameCluster && release !== undefined && isSameTracker(loadedRelease, release);
+  return isSameCluster && release !== undefined && isSameTrackingOwner(loadedRelease, release);
 }
 
 /** Returns the time of the newest managedFields entry that may be Helm's. Programs that embed Helm can use any field manager name. */
 function findLastWriteTime(live: LiveObject | undefined): string {
-  const entries = (live?.managedFields ?? []).filter(({ manager, subresource }) => subresource === "" && mayApply(manager));
+  const entries = (live?.managedFields ?? []).filter(({ manager, subresource }) => subresource === "" && mayApplyManifests(manager));
   return entries.reduce((newest, { time = "" }) => (time > newest ? time : newest), "");
 }
 
-function parseRelease(manifest: string, method: LastRelease["method"]): LastRelease {
-  const releaseObjects = splitDocuments(manifest).flatMap(({ text }) => hideSecrets(parseDocument(text)).objects.map(({ value }) => value));
+function parseRelease(manifest: string, method: LastHelmRelease["method"]): LastHelmRelease {
+  const releaseObjects = splitDocuments(manifest).flatMap(({ text }) =>
+    maskDocumentSecrets(parseDocument(text)).objects.map(({ value }) => value),
+  );
   // Identify objects by API group without the version, which may have changed since the release.
   const getVersionlessId = ({ apiVersion, kind, name }: ObjectKey): string =>
     [apiVersion.slice(0, apiVersion.indexOf("/") + 1), kind, name].join("\n");
@@ -167,8 +172,8 @@ function parseRelease(manifest: string, method: LastRelease["method"]): LastRele
   }
   return {
     method,
-    keys: releaseObjects.map(readObjectKey).filter(({ name }) => name !== ""),
-    find(key) {
+    objectKeys: releaseObjects.map(readObjectKey).filter(({ name }) => name !== ""),
+    findManifest(key) {
       const objectsByNamespace = objectsById.get(getVersionlessId(key));
       // Either the release's manifest or the requested key may omit the release's own namespace.
       return (

@@ -10,14 +10,14 @@ export interface ClientAbilities {
   readonly supportsConfiguration: boolean;
   readonly watchesFiles: boolean;
   /** The client supports code lens refresh. */
-  readonly refreshesLenses: boolean;
-  readonly refreshesInlayHints: boolean;
+  readonly supportsCodeLensRefresh: boolean;
+  readonly supportsInlayHintRefresh: boolean;
   /** The workspace was trusted from the start. */
   readonly trusted: boolean;
   /** The URIs of documents on which a previous server process hung. They are skipped until edited. */
   readonly skippedUris: readonly string[];
   /** The client implements our copy-to-clipboard command. */
-  readonly supportsCopy: boolean;
+  readonly supportsCopyCommand: boolean;
   /** Returns a rule's documentation URL; undefined if the client can't show it. */
   readonly getRuleDocsUrl: (code: string) => string | undefined;
 }
@@ -26,7 +26,7 @@ export interface ClientAbilities {
  * Whether the client is this project's VS Code extension, recognized by the `connected` initialization option. Other clients implement none
  * of its commands.
  */
-export function isOurClient(initializationOptions: unknown): boolean {
+export function isOwnVsCodeExtension(initializationOptions: unknown): boolean {
   return (initializationOptions as Partial<InitializationOptions> | undefined)?.connected !== undefined;
 }
 
@@ -45,9 +45,9 @@ export function readClientAbilities({
     watchesFiles: workspace?.didChangeWatchedFiles?.dynamicRegistration === true,
     trusted: trusted === true,
     skippedUris: leftAlone,
-    supportsCopy: isOurClient(initializationOptions),
-    refreshesLenses: workspace?.codeLens?.refreshSupport === true,
-    refreshesInlayHints: !isOurClient(initializationOptions) && workspace?.inlayHint?.refreshSupport === true,
+    supportsCopyCommand: isOwnVsCodeExtension(initializationOptions),
+    supportsCodeLensRefresh: workspace?.codeLens?.refreshSupport === true,
+    supportsInlayHintRefresh: !isOwnVsCodeExtension(initializationOptions) && workspace?.inlayHint?.refreshSupport === true,
     getRuleDocsUrl: (code) => (supportsDocLinks && ruleDocs !== undefined ? `${ruleDocs}/${code}.md` : undefined),
   };
 }

@@ -7,27 +7,31 @@ import {
   DocumentDiagnosticReportKind,
 } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { type StatusParams, statusNotification } from "../../shared/messages.ts";
-import { foldFindings } from "../features/foldFindings.ts";
+import { type StatusBarParams, statusNotification } from "../../shared/messages.ts";
+import { limitInformationFindings } from "../features/foldFindings.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
-import { toCodeLens, toDiagnostic, toProblemDiagnostic } from "./protocol.ts";
+import { toCodeLens, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
 
-export interface Display {
+export interface EditorResultPublisher {
   show(session: Session, uri: string): Promise<void>;
   /** Answers a pull diagnostics request. */
-  report(session: Session, uri: string, previousResultId: string | undefined): Promise<DocumentDiagnosticReport>;
+  getDiagnosticReport(session: Session, uri: string, previousResultId: string | undefined): Promise<DocumentDiagnosticReport>;
   /** Answers a code lens request. */
-  lenses(session: Session, uri: string): Promise<CodeLens[]>;
+  getCodeLenses(session: Session, uri: string): Promise<CodeLens[]>;
   /** Whether the editor's diagnostics are outdated. Most writes to a live object change no diagnostic, so they need no refresh. */
-  isOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
+  areDiagnosticsOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
   /** Whether the editor's code lenses are outdated. */
   areLensesOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
   /** Clears the state of a closed file. */
   clear(uri: string): Promise<void>;
 }
 
-export function createDisplay(connection: Connection, client: ClientAbilities, documents: ReadonlyMap<string, TextDocument>): Display {
+export function createEditorResultPublisher(
+  connection: Connection,
+  client: ClientAbilities,
+  documents: ReadonlyMap<string, TextDocument>,
+): EditorResultPublisher {
   const statusJsonByUri = new Map<string, string>();
   const lastReportsByUri = new Map<string, { readonly resultId: string; readonly text: string }>();
   const lensJsonByUri = new Map<string, string>();
@@ -39,7 +43,7 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
     if (document === undefined) return [];
     return [
       ...foldFindingsPerObject(findings).map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
-      ...problems.map((problem) => toProblemDiagnostic(document, problem)),
+      ...problems.map((problem) => toRulesFileDiagnostic(document, problem)),
     ];
   }
 
@@ -58,7 +62,7 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
   async function sendStatus(session: Session, uri: string): Promise<void> {
     const status = await session.getStatus(uri);
     if (!documents.has(uri)) return;
-    const params: StatusParams = status === undefined ? { uri } : { uri, status };
+    const params: StatusBarParams = status === undefined ? { uri } : { uri, status };
     const statusJson = JSON.stringify(params);
     if ((statusJsonByUri.get(uri) ?? JSON.stringify({ uri })) === statusJson) return;
     statusJsonByUri.set(uri, statusJson);
@@ -70,7 +74,7 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
       if (!client.pullsDiagnostics) await pushDiagnostics(session, uri);
       await sendStatus(session, uri);
     },
-    async report(session, uri, previousResultId) {
+    async getDiagnosticReport(session, uri, previousResultId) {
       const items = await computeDiagnostics(session, uri);
       const text = JSON.stringify(items);
       const lastReport = lastReportsByUri.get(uri);
@@ -81,13 +85,13 @@ export function createDisplay(connection: Connection, client: ClientAbilities, d
       lastReportsByUri.set(uri, { resultId, text });
       return { kind: DocumentDiagnosticReportKind.Full, resultId, items };
     },
-    async isOutdated(session, uris) {
+    async areDiagnosticsOutdated(session, uris) {
       for (const uri of uris) {
         if (documents.has(uri) && JSON.stringify(await computeDiagnostics(session, uri)) !== lastReportsByUri.get(uri)?.text) return true;
       }
       return false;
     },
-    async lenses(session, uri) {
+    async getCodeLenses(session, uri) {
       const lenses = await computeLenses(session, uri);
       lensJsonByUri.set(uri, JSON.stringify(lenses));
       return lenses;
@@ -116,5 +120,5 @@ function foldFindingsPerObject(findings: readonly LocatedFinding[]): readonly Lo
     if (objectFindings === undefined) findingsByObject.set(objectId, [finding]);
     else objectFindings.push(finding);
   }
-  return [...findingsByObject.values()].flatMap((objectFindings) => foldFindings(objectFindings));
+  return [...findingsByObject.values()].flatMap((objectFindings) => limitInformationFindings(objectFindings));
 }

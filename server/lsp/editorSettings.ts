@@ -10,7 +10,7 @@ import type { Log } from "../cluster/ports.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { FolderSettings } from "../model/session.ts";
 
-export interface AllSettings {
+export interface WindowAndFolderSettings {
   /** The window-level settings. */
   readonly settings: Settings;
   readonly folders: readonly FolderSettings[];
@@ -21,7 +21,7 @@ export async function requestSettings(
   connection: Connection,
   folders: readonly WorkspaceFolder[],
   log: Log,
-): Promise<AllSettings | undefined> {
+): Promise<WindowAndFolderSettings | undefined> {
   const foldersOnDisk = folders.flatMap(({ uri }) => {
     const root = toFilePath(uri);
     return root === undefined ? [] : [{ uri, root }];
@@ -42,7 +42,7 @@ export async function requestSettings(
 }
 
 /** Uses the same settings for all folders, for editors without per-folder settings. */
-export function shareSettingsAcrossFolders(settings: Settings, roots: readonly string[]): AllSettings {
+export function shareSettingsAcrossFolders(settings: Settings, roots: readonly string[]): WindowAndFolderSettings {
   return { settings, folders: roots.map((root) => ({ path: root, settings })) };
 }
 

@@ -1,12 +1,12 @@
 /** Answers the requests that need no open manifest: Explain Apply Error, and Open Live Object by name. */
 import type { CancellationToken } from "vscode-languageserver";
-import { type LiveObjectResponse, type LiveObjectsParams, liveObjectsNotification } from "../../shared/messages.ts";
-import { toOneLine } from "../../shared/ownership/words.ts";
-import type { ExplainedError, NamedObjectParams } from "../../shared/protocol/explain.ts";
-import { createExplainer, noErrorRecognizedMessage } from "../explain/explainErrors.ts";
+import { type LiveObjectResponse, type LiveObjectsStaleParams, liveObjectsStaleNotification } from "../../shared/messages.ts";
+import { toSanitizedLine } from "../../shared/ownership/words.ts";
+import type { ExplainedError, LiveObjectByNameParams } from "../../shared/protocol/explain.ts";
+import { createErrorExplainer, noErrorRecognizedMessage } from "../explain/explainErrors.ts";
 import type { Session } from "../model/session.ts";
 import { toFilePath } from "./editorSettings.ts";
-import type { FeatureContext } from "./feature.ts";
+import type { LspHandlerContext } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";
 
 export interface ExplainHandlers {
@@ -15,49 +15,51 @@ export interface ExplainHandlers {
     uris: readonly string[],
     token: CancellationToken,
   ): Promise<{ readonly errors: readonly ExplainedError[] } | { readonly problem: string }>;
-  openNamedObject(params: NamedObjectParams): Promise<LiveObjectResponse>;
+  openLiveObjectByName(params: LiveObjectByNameParams): Promise<LiveObjectResponse>;
 }
 
-const maxNamedObjects = 32;
+const maxObjectsOpenedByName = 32;
 
-export function createExplainHandlers(session: Session, store: PlanStore, { connection, answer }: FeatureContext): ExplainHandlers {
+export function createExplainHandlers(session: Session, store: PlanStore, { connection, answer }: LspHandlerContext): ExplainHandlers {
   /**
    * Each object opened by name is backed by a stub manifest with only its identity, so that consent and watches work as for any open file.
    */
   const stubUris = new Set<string>();
   session.onRefresh((changedUris) => {
-    const params: LiveObjectsParams = { uris: changedUris.filter((uri) => stubUris.has(uri)) };
-    if (params.uris.length > 0) void answer(undefined, undefined, () => connection.sendNotification(liveObjectsNotification, params));
+    const params: LiveObjectsStaleParams = { uris: changedUris.filter((uri) => stubUris.has(uri)) };
+    if (params.uris.length > 0) void answer(undefined, undefined, () => connection.sendNotification(liveObjectsStaleNotification, params));
   });
 
-  function openStub(uri: string, text: string): void {
-    for (const staleUri of [uri, ...[...stubUris].slice(0, -maxNamedObjects)]) if (stubUris.delete(staleUri)) session.close(staleUri);
+  function openStubManifest(uri: string, text: string): void {
+    for (const staleUri of [uri, ...[...stubUris].slice(0, -maxObjectsOpenedByName)])
+      if (stubUris.delete(staleUri)) session.close(staleUri);
     stubUris.add(uri);
     session.open({ uri, path: undefined, text, version: 1 });
   }
 
   return {
     async explainError(text, uris, token) {
-      const explainer = createExplainer(text);
+      const explainer = createErrorExplainer(text);
       if (explainer === undefined) return { problem: noErrorRecognizedMessage };
       const abortController = new AbortController();
       token.onCancellationRequested(() => abortController.abort());
       const files = uris.flatMap((uri) => toFilePath(uri) ?? []);
-      for await (const plan of store.scan(files, { ...explainer.planOptions, signal: abortController.signal })) explainer.addPlan(plan);
+      for await (const plan of store.planFiles(files, { ...explainer.planOptions, signal: abortController.signal }))
+        explainer.addPlan(plan);
       return { errors: explainer.explain() };
     },
-    async openNamedObject({ uri, type, name, namespace }) {
-      openStub(uri, "");
+    async openLiveObjectByName({ uri, type, name, namespace }) {
+      openStubManifest(uri, "");
       const kind = await session.findKind(uri, type);
       if (kind !== undefined) {
-        openStub(uri, JSON.stringify({ ...kind, metadata: { name, namespace } }));
+        openStubManifest(uri, JSON.stringify({ ...kind, metadata: { name, namespace } }));
         return session.getLiveObject(uri, 0);
       }
       const target = await session.getTarget(uri);
-      if ("problem" in target) return { problem: toOneLine(`The kind "${type}" cannot be looked up: ${target.problem}`) };
+      if ("problem" in target) return { problem: toSanitizedLine(`The kind "${type}" cannot be looked up: ${target.problem}`) };
       return target.connected
-        ? { problem: toOneLine(`No kind "${type}" was found in ${target.context}`) }
-        : { problem: toOneLine(`Connect to ${target.context} to look up "${type}"`), next: "connect" };
+        ? { problem: toSanitizedLine(`No kind "${type}" was found in ${target.context}`) }
+        : { problem: toSanitizedLine(`Connect to ${target.context} to look up "${type}"`), next: "connect" };
     },
   };
 }

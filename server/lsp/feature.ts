@@ -5,19 +5,19 @@ import type { RequestType } from "../../shared/protocol/request.ts";
 import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
-export interface FeatureContext {
+export interface LspHandlerContext {
   readonly connection: Connection;
-  readonly client: ClientAbilities;
+  readonly clientAbilities: ClientAbilities;
   /** The open documents by URI. */
   readonly documents: ReadonlyMap<string, TextDocument>;
   /** Runs `work` once the session has started. Returns `fallback` if the request is cancelled or fails; failures are logged. */
   answer<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T>;
   /** Subscribes the client to notifications for this document, sent when its live data changes without an edit. */
-  follow(uri: string): void;
+  subscribeToLiveChanges(uri: string): void;
 }
 
 export function handleRequest<Params, Result>(
-  { connection, answer }: FeatureContext,
+  { connection, answer }: LspHandlerContext,
   { method }: RequestType<Params, Result>,
   fallback: NoInfer<Result>,
   handler: (session: Session, params: Params, token: CancellationToken) => Promise<NoInfer<Result>>,

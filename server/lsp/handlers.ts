@@ -34,22 +34,22 @@ import {
   helmReleasesRequest,
   type LiveObjectParams,
   type LiveObjectResponse,
-  type LiveObjectsParams,
+  type LiveObjectsStaleParams,
   livenessRequest,
   liveObjectRequest,
-  liveObjectsNotification,
+  liveObjectsStaleNotification,
   type MigrateFilesParams,
   type MigrateFilesResponse,
-  menuRequest,
   migrateFilesRequest,
   migrationRequest,
-  type RuleEditsParams,
-  type RuleEditsResponse,
+  type ProjectConfigEditsParams,
+  type ProjectConfigEditsResponse,
+  projectConfigEditsRequest,
   readReleaseRequest,
   refreshNotification,
-  ruleEditsRequest,
+  type StatusBarParams,
   type StatusMenu,
-  type StatusParams,
+  statusMenuRequest,
   statusNotification,
   type TargetClusterParams,
   type TargetClusterResponse,
@@ -62,14 +62,22 @@ import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
-import { createDisplay } from "./display.ts";
+import { createEditorResultPublisher } from "./display.ts";
 import { listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
-import type { FeatureContext } from "./feature.ts";
+import type { LspHandlerContext } from "./feature.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
-import { handleOwners } from "./owners.ts";
-import { toCodeAction, toComparedStates, toMenu, toProtocolRange, toRuleEdits, toVerifyAnswer, toVerifyPlanAnswer } from "./protocol.ts";
-import { handleViews } from "./views.ts";
+import { registerFieldOwnerHandlers } from "./owners.ts";
+import {
+  toBeforeAfterPreview,
+  toCodeAction,
+  toDryRunPlanResponse,
+  toDryRunResponse,
+  toProtocolRange,
+  toRulesFileEdits,
+  toStatusMenu,
+} from "./protocol.ts";
+import { registerViewHandlers } from "./views.ts";
 
 /** The message for a cancelled or failed request. */
 const requestFailedMessage = "The request was cancelled or failed";
@@ -83,11 +91,11 @@ export function registerHandlers(
   let folders = initialFolders;
   let { trusted } = client;
   const documents = new Map<string, TextDocument>();
-  const display = createDisplay(connection, client, documents);
+  const display = createEditorResultPublisher(connection, client, documents);
   const log = createConnectionLog(connection);
 
   /** Runs a request, returning `fallback` if it is cancelled or fails. */
-  async function answer<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T> {
+  async function runWithFallback<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T> {
     try {
       const session = await sessionPromise;
       return token?.isCancellationRequested ? fallback : await work(session);
@@ -99,13 +107,13 @@ export function registerHandlers(
 
   /** Queues work on the session, so that notifications are processed in the order in which they arrived. */
   const enqueue = (work: (session: Session) => void | Promise<void>): void =>
-    void answer(undefined, undefined, async (session) => work(session));
+    void runWithFallback(undefined, undefined, async (session) => work(session));
   const publishResults = (uris: readonly string[]): void => {
     for (const uri of uris) enqueue((session) => display.show(session, uri));
   };
 
   /** Documents for which the client shows live data: a live object, owners or a preview. */
-  const followedUris = new Set<string>();
+  const liveViewUris = new Set<string>();
   /** Logs that the editor rejected a refresh request, and so will not fetch the new results. */
   const logRefreshFailure = (error: unknown): void =>
     log("warn", `The editor may show what is out of date. ${formatStackWithoutMessage(error)}`);
@@ -113,29 +121,35 @@ export function registerHandlers(
     session.onRefresh((uris) => {
       if (client.pullsDiagnostics) {
         enqueue(async () => {
-          if (await display.isOutdated(session, uris)) connection.languages.diagnostics.refresh().catch(logRefreshFailure);
+          if (await display.areDiagnosticsOutdated(session, uris)) connection.languages.diagnostics.refresh().catch(logRefreshFailure);
         });
       }
-      if (client.refreshesLenses) {
+      if (client.supportsCodeLensRefresh) {
         enqueue(async () => {
           if (await display.areLensesOutdated(session, uris)) connection.sendRequest(CodeLensRefreshRequest.type).catch(logRefreshFailure);
         });
       }
-      const changedFollowedUris = uris.filter((uri) => followedUris.has(uri));
-      if (changedFollowedUris.length > 0) {
+      const changedLiveViewUris = uris.filter((uri) => liveViewUris.has(uri));
+      if (changedLiveViewUris.length > 0) {
         void connection
-          .sendNotification(liveObjectsNotification, { uris: changedFollowedUris } satisfies LiveObjectsParams)
+          .sendNotification(liveObjectsStaleNotification, { uris: changedLiveViewUris } satisfies LiveObjectsStaleParams)
           .catch(logRefreshFailure);
       }
       publishResults(uris);
     });
   });
 
-  const follow = (uri: string): void => void (documents.has(uri) && followedUris.add(uri));
-  const featureContext: FeatureContext = { connection, client, documents, answer, follow };
+  const follow = (uri: string): void => void (documents.has(uri) && liveViewUris.add(uri));
+  const featureContext: LspHandlerContext = {
+    connection,
+    clientAbilities: client,
+    documents,
+    answer: runWithFallback,
+    subscribeToLiveChanges: follow,
+  };
   handleCodeActions(featureContext);
-  handleOwners(featureContext);
-  const views = handleViews(featureContext);
+  registerFieldOwnerHandlers(featureContext);
+  const views = registerViewHandlers(featureContext);
 
   // Document synchronization.
   const skippedUris = new Set(client.skippedUris);
@@ -143,7 +157,7 @@ export function registerHandlers(
     const document = TextDocument.create(uri, languageId, version, text);
     documents.set(uri, document);
     if (skippedUris.has(uri)) {
-      const params: StatusParams = {
+      const params: StatusBarParams = {
         uri,
         status: {
           icon: "information",
@@ -168,7 +182,7 @@ export function registerHandlers(
   connection.onDidSaveTextDocument(({ textDocument: { uri } }) => enqueue((session) => session.save(uri)));
   connection.onDidCloseTextDocument(({ textDocument: { uri } }) => {
     documents.delete(uri);
-    followedUris.delete(uri);
+    liveViewUris.delete(uri);
     enqueue((session) => {
       session.close(uri);
       return display.clear(uri);
@@ -177,13 +191,13 @@ export function registerHandlers(
 
   // Standard LSP requests.
   connection.onHover(({ textDocument: { uri }, position }, token) =>
-    answer<Hover | null>(token, null, async (session) => {
+    runWithFallback<Hover | null>(token, null, async (session) => {
       const documentAtRequest = documents.get(uri);
       const hover = documentAtRequest && (await session.hoverAt(uri, documentAtRequest.offsetAt(position)));
       const document = documents.get(uri);
       if (hover === undefined || document === undefined) return null;
       const links = trusted
-        ? formatHoverLinks(hover, { uri, position: document.positionAt(hover.linksAt) }, client.supportsCopy)
+        ? formatHoverLinks(hover, { uri, position: document.positionAt(hover.fixLinksOffset) }, client.supportsCopyCommand)
         : undefined;
       const value = [hover.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
       if (value === "") return null;
@@ -192,74 +206,80 @@ export function registerHandlers(
     }),
   );
   connection.languages.diagnostics.on(({ textDocument: { uri }, previousResultId }, token) =>
-    answer<DocumentDiagnosticReport>(token, { kind: DocumentDiagnosticReportKind.Full, items: [] }, (session) =>
-      display.report(session, uri, previousResultId),
+    runWithFallback<DocumentDiagnosticReport>(token, { kind: DocumentDiagnosticReportKind.Full, items: [] }, (session) =>
+      display.getDiagnosticReport(session, uri, previousResultId),
     ),
   );
-  connection.onCodeLens(({ textDocument: { uri } }, token) => answer<CodeLens[]>(token, [], (session) => display.lenses(session, uri)));
+  connection.onCodeLens(({ textDocument: { uri } }, token) =>
+    runWithFallback<CodeLens[]>(token, [], (session) => display.getCodeLenses(session, uri)),
+  );
 
   // Custom requests and notifications from our extension.
   connection.onRequest(livenessRequest, () => inspectorUrl() !== undefined);
   const getOffset = ({ uri, position }: DocumentPositionParams): number => documents.get(uri)?.offsetAt(position) ?? 0;
   connection.onRequest<DryRunPlanResponse, void>(dryRunPlanRequest, (params: DocumentPositionParams, token: CancellationToken) =>
-    answer<DryRunPlanResponse>(token, { problem: requestFailedMessage }, async (session) => {
+    runWithFallback<DryRunPlanResponse>(token, { problem: requestFailedMessage }, async (session) => {
       const offset = getOffset(params);
       const plan = await session.verifyPlanAt(params.uri, offset);
       const object = (await session.getObjects(params.uri)).findLast(({ range }) => range.start <= offset);
-      return toVerifyPlanAnswer(plan, documents.get(params.uri)?.positionAt(object?.range.start ?? offset) ?? params.position);
+      return toDryRunPlanResponse(plan, documents.get(params.uri)?.positionAt(object?.range.start ?? offset) ?? params.position);
     }),
   );
   connection.onRequest<DryRunResponse, void>(dryRunRequest, (params: DryRunParams, token: CancellationToken) =>
-    answer<DryRunResponse>(token, { summary: requestFailedMessage, details: [], severity: "warning" }, async (session) =>
-      toVerifyAnswer(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
+    runWithFallback<DryRunResponse>(token, { summary: requestFailedMessage, details: [], severity: "warning" }, async (session) =>
+      toDryRunResponse(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
     ),
   );
   connection.onRequest<LiveObjectResponse, void>(liveObjectRequest, (params: LiveObjectParams, token: CancellationToken) =>
-    answer<LiveObjectResponse>(token, { problem: requestFailedMessage }, (session) => {
+    runWithFallback<LiveObjectResponse>(token, { problem: requestFailedMessage }, (session) => {
       follow(params.uri);
       return session.getLiveObject(params.uri, "id" in params ? params.id : getOffset(params), params.manager);
     }),
   );
   connection.onRequest<BeforeAfterPreview, void>(migrationRequest, (params: DocumentPositionParams, token: CancellationToken) =>
-    answer<BeforeAfterPreview>(token, { problem: requestFailedMessage }, (session) => session.migrationAt(params.uri, getOffset(params))),
+    runWithFallback<BeforeAfterPreview>(token, { problem: requestFailedMessage }, (session) =>
+      session.migrationAt(params.uri, getOffset(params)),
+    ),
   );
   connection.onRequest<MigrateFilesResponse, void>(migrateFilesRequest, (params: MigrateFilesParams, token: CancellationToken) =>
-    answer<MigrateFilesResponse>(token, { problem: requestFailedMessage }, async (session) =>
+    runWithFallback<MigrateFilesResponse>(token, { problem: requestFailedMessage }, async (session) =>
       (await import("./migration.ts")).migrateFiles(session, params, { token, log }),
     ),
   );
   connection.onRequest<readonly ClusterHelmRelease[], void>(
     helmReleasesRequest,
     ({ uri }: { readonly uri: string }, token: CancellationToken) =>
-      answer<readonly ClusterHelmRelease[]>(token, [], async (session) =>
+      runWithFallback<readonly ClusterHelmRelease[]>(token, [], async (session) =>
         (await session.listHelmReleases(uri)).map(({ chart, ...release }) => ({ ...release, ...(chart !== undefined && { chart }) })),
       ),
   );
   connection.onRequest<string | null, void>(readReleaseRequest, (params: DocumentPositionParams, token: CancellationToken) =>
-    answer<string | null>(
+    runWithFallback<string | null>(
       token,
       requestFailedMessage,
       async (session) => (await session.readReleaseAt(params.uri, getOffset(params))) ?? null,
     ),
   );
   connection.onRequest<BeforeAfterPreview, void>(explainWriteRequest, (params: ExplainWriteParams, token: CancellationToken) =>
-    answer<BeforeAfterPreview>(token, { problem: requestFailedMessage }, async (session) =>
-      toComparedStates(await session.explainWriteAt(params.uri, getOffset(params), params)),
+    runWithFallback<BeforeAfterPreview>(token, { problem: requestFailedMessage }, async (session) =>
+      toBeforeAfterPreview(await session.explainWriteAt(params.uri, getOffset(params), params)),
     ),
   );
-  connection.onRequest<StatusMenu | null, void>(menuRequest, (params: DocumentPositionParams, token: CancellationToken) =>
-    answer<StatusMenu | null>(token, null, async (session) => {
+  connection.onRequest<StatusMenu | null, void>(statusMenuRequest, (params: DocumentPositionParams, token: CancellationToken) =>
+    runWithFallback<StatusMenu | null>(token, null, async (session) => {
       const menu = await session.menuAt(params.uri, getOffset(params));
       const document = documents.get(params.uri);
-      return menu === undefined || document === undefined ? null : toMenu(document, menu);
+      return menu === undefined || document === undefined ? null : toStatusMenu(document, menu);
     }),
   );
-  connection.onRequest<RuleEditsResponse, void>(ruleEditsRequest, (params: RuleEditsParams) => toRuleEdits(params));
+  connection.onRequest<ProjectConfigEditsResponse, void>(projectConfigEditsRequest, (params: ProjectConfigEditsParams) =>
+    toRulesFileEdits(params),
+  );
   connection.onRequest<TargetClusterResponse, void>(targetClusterRequest, ({ uri }: TargetClusterParams, token: CancellationToken) =>
-    answer<TargetClusterResponse>(token, { problem: requestFailedMessage }, (session) => session.getTarget(uri)),
+    runWithFallback<TargetClusterResponse>(token, { problem: requestFailedMessage }, (session) => session.getTarget(uri)),
   );
   connection.onRequest<string | null, void>(applyFixRequest, ({ uri, position, title }: ApplyFixParams, token: CancellationToken) =>
-    answer<string | null>(token, requestFailedMessage, async (session) => {
+    runWithFallback<string | null>(token, requestFailedMessage, async (session) => {
       const fixOutdatedMessage = "The text or the live object has changed, so this fix is no longer offered";
       const offset = getOffset({ uri, position });
       const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find((offeredFix) => offeredFix.title === title);
@@ -274,12 +294,12 @@ export function registerHandlers(
     enqueue((session) => session.connect(identities)),
   );
   connection.onNotification(chosenContextsNotification, ({ contexts }: ChosenContextsParams) =>
-    enqueue((session) => session.chooseContexts(contexts)),
+    enqueue((session) => session.setContextOverrides(contexts)),
   );
   connection.onNotification(refreshNotification, () => enqueue((session) => session.refresh()));
   connection.onNotification(workspaceTrustedNotification, () => {
     trusted = true;
-    enqueue((session) => session.trust());
+    enqueue((session) => session.markWorkspaceTrusted());
   });
   connection.onNotification(visibleDocumentsNotification, ({ uris }: VisibleDocumentsParams) =>
     enqueue((session) => session.setVisible(uris)),

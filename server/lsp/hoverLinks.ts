@@ -40,9 +40,9 @@ export function formatHoverLinks(
     const params: ApplyFixParams = { uri, position, title };
     return supportsCommands ? formatCommandLink(label, applyFixCommand, title, params) : escapeMarkdown(label);
   });
-  const verifyParams: DocumentPositionParams = { uri, position };
+  const positionParams: DocumentPositionParams = { uri, position };
   const actionLinkTexts = supportsCommands
-    ? actions.map((action) => formatCommandLink(linksByAction[action].label, linksByAction[action].command, undefined, verifyParams))
+    ? actions.map((action) => formatCommandLink(linksByAction[action].label, linksByAction[action].command, undefined, positionParams))
     : [];
   return fixLinks.length + actionLinkTexts.length === 0 ? undefined : [...fixLinks, ...actionLinkTexts].join(" · ");
 }

@@ -1,12 +1,12 @@
 /** Writes to the log shown by "Field Ownership: Show Log". Its level is set with VS Code's "Set Log Level". */
 import type { Connection } from "vscode-languageserver";
-import { sanitizeText } from "../../shared/ownership/words.ts";
+import { replaceUnsafeCharacters } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
 
 export function createConnectionLog({ console }: Pick<Connection, "console">): Log {
   return (level, text) => {
     // Indent continuation lines, so that untrusted text can't forge a log entry.
-    const indentedText = text.split(/\r?\n/).map(sanitizeText).join("\n    ");
+    const indentedText = text.split(/\r?\n/).map(replaceUnsafeCharacters).join("\n    ");
     try {
       console[level](indentedText);
     } catch {

@@ -5,7 +5,7 @@ import { createConnection } from "vscode-languageserver/node";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import { createConnectionLog } from "./log.ts";
-import { serve } from "./serve.ts";
+import { runLanguageServer } from "./serve.ts";
 
 // Parsing a long file allocates heavily, and V8 would permanently grow its young generation to 130 MB. Keep it at its initial
 // size; see `serverNodeFlags`.
@@ -20,7 +20,7 @@ const logUnexpectedError = (error: unknown): void => createConnectionLog(connect
 process.on("uncaughtException", logUnexpectedError);
 process.on("unhandledRejection", logUnexpectedError);
 
-serve(connection, { loadCluster: async (log) => (await import("../cluster/main.ts")).createCluster(log), now: Date.now });
+runLanguageServer(connection, { loadCluster: async (log) => (await import("../cluster/main.ts")).createCluster(log), now: Date.now });
 connection.listen();
 // Over Node IPC, `disconnect` is the only sign that the editor is gone. On stdio the connection exits the process itself.
 process.on("disconnect", () => process.exit());

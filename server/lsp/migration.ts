@@ -2,25 +2,25 @@
 
 import path from "node:path";
 import type { CancellationToken } from "vscode-languageserver";
-import type { MigrateFilesParams, MigrateFilesResponse, NoLiveObject } from "../../shared/messages.ts";
+import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } from "../../shared/messages.ts";
 import { predictMigration } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { sanitizeText } from "../../shared/ownership/words.ts";
+import { replaceUnsafeCharacters } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
-import { buildMigrationDocuments } from "../features/migration.ts";
+import { buildMigrationDiff } from "../features/migration.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import { writeUndoScript } from "../migrate/commands.ts";
 import {
   describeMigrationVerdict,
-  describeOmissions,
+  describeUncheckedInputs,
   describeUndo,
   formatMigrationPlan,
   type MigrationPlan,
   mergeMigrationPlans,
   planMigration,
 } from "../migrate/plan.ts";
-import type { NamedText } from "../model/plan.ts";
+import type { InputFileText } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import { explainNoLiveObject } from "../queries/liveDocuments.ts";
@@ -42,7 +42,7 @@ export async function migrateFiles(
   const service = session.createService();
   const abortController = new AbortController();
   const cancelSubscription = token.onCancellationRequested(() => abortController.abort());
-  const states: MigrationDiff[] = [];
+  const diffs: MigrationDiff[] = [];
   try {
     const { inputs, gaps: unreadFileGaps } = await readManifests(
       uris.flatMap((uri) => toFilePath(uri) ?? []),
@@ -52,12 +52,12 @@ export async function migrateFiles(
     const units = await service.findUnits(inputs, { whole: true });
     const getFileName = (file: string): string => path.relative(folder, file);
     const plans: MigrationPlan[] = [];
-    let firstLiveProblem: NoLiveObject | undefined;
+    let firstLiveProblem: LiveObjectUnavailable | undefined;
     for await (const unitPlan of service.analyze(units, { snapshots: true, signal: abortController.signal })) {
       plans.push(planMigration(unitPlan, { folder, isForced: false, getFileName }));
       for (const { file, snapshot } of listSentObjects([unitPlan])) {
         if (snapshot === undefined) continue;
-        if (states.length < maxDiffs) states.push(...toMigrationDiffs(getFileName(file), snapshot));
+        if (diffs.length < maxDiffs) diffs.push(...toMigrationDiffs(getFileName(file), snapshot));
         const { live, object } = snapshot;
         if (!("live" in live) && live.state !== "absent") firstLiveProblem ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
       }
@@ -67,11 +67,13 @@ export async function migrateFiles(
     const plan = { ...mergedPlan, gaps: [...unreadFileGaps, ...mergedPlan.gaps] };
     if (plan.objects.length === 0) return firstLiveProblem ?? { problem: formatMigrationPlan(plan) };
     const hasCommands = plan.commands.length > 0;
-    const summary = sanitizeText([describeMigrationVerdict(plan.objects), ...describeOmissions(plan)].join("; "));
-    if (!writesCommands || !hasCommands) return { summary, states, hasCommands };
+    const summary = replaceUnsafeCharacters([describeMigrationVerdict(plan.objects), ...describeUncheckedInputs(plan)].join("; "));
+    if (!writesCommands || !hasCommands) return { summary, states: diffs, hasCommands };
     const undoFile = await writeUndoScript(plan, { cwd: folder, name: undefined });
     // No commands are shown unless the undo file was written.
-    return "problem" in undoFile ? undoFile : { summary, states, hasCommands, script: printMigrationScript(plan, folder, undoFile.name) };
+    return "problem" in undoFile
+      ? undoFile
+      : { summary, states: diffs, hasCommands, script: printMigrationScript(plan, folder, undoFile.name) };
   } finally {
     cancelSubscription.dispose();
     service.dispose();
@@ -83,8 +85,8 @@ async function readManifests(
   paths: readonly string[],
   folder: string,
   log: Log,
-): Promise<{ readonly inputs: readonly NamedText[]; readonly gaps: readonly string[] }> {
-  const inputs: NamedText[] = [];
+): Promise<{ readonly inputs: readonly InputFileText[]; readonly gaps: readonly string[] }> {
+  const inputs: InputFileText[] = [];
   const gaps: string[] = [];
   for (const file of paths) {
     const text = await readRegularFile(file, maxManifestMebibytes * 1024 * 1024).then(decodeText, (error: unknown) => {
@@ -108,13 +110,13 @@ function toMigrationDiffs(file: string, snapshot: Snapshot): readonly MigrationD
     migration.removedFields.length + migration.changedPaths.length + migration.conflicts.length === 0
   )
     return [];
-  const documents = buildMigrationDocuments(snapshot);
+  const documents = buildMigrationDiff(snapshot);
   return "problem" in documents ? [] : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];
 }
 
 /** Formats the plan as a shell script, with the explanations as comments. */
 function printMigrationScript(plan: MigrationPlan, folder: string, undoFileName: string): string {
-  const toCommentLines = (text: string): string[] => text.split("\n").map((line) => `# ${sanitizeText(line)}`.trimEnd());
+  const toCommentLines = (text: string): string[] => text.split("\n").map((line) => `# ${replaceUnsafeCharacters(line)}`.trimEnd());
   return [
     ...toCommentLines(formatMigrationPlan(plan)),
     "",

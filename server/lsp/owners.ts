@@ -3,16 +3,16 @@
  */
 import type { InlayHint } from "vscode-languageserver";
 import { endOfLine } from "../../shared/manifest/lineIndex.ts";
-import { toOneLine } from "../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import { type LineOwners, type LineOwnersParams, lineOwnersRequest } from "../../shared/protocol/owners.ts";
 import type { Session } from "../model/session.ts";
-import { type FeatureContext, handleRequest } from "./feature.ts";
+import { handleRequest, type LspHandlerContext } from "./feature.ts";
 
 /** Limits the lines per request, because some editors request the hints of a whole file after each keystroke. */
 const maxLinesPerRequest = 2_000;
 
-export function handleOwners(context: FeatureContext): void {
-  const { connection, client, documents, answer, follow } = context;
+export function registerFieldOwnerHandlers(context: LspHandlerContext): void {
+  const { connection, clientAbilities, documents, answer, subscribeToLiveChanges } = context;
 
   async function findLineOwners(session: Session, { uri, firstLine, lastLine }: LineOwnersParams): Promise<readonly LineOwners[]> {
     const document = documents.get(uri);
@@ -22,13 +22,13 @@ export function handleOwners(context: FeatureContext): void {
     const locatedOwners = await session.ownersIn(uri, { start, end });
     return locatedOwners.map(({ offset, note, ...owners }) => ({
       ...owners,
-      ...(note !== undefined && { note: toOneLine(note) }),
+      ...(note !== undefined && { note: toSanitizedLine(note) }),
       line: document.positionAt(offset).line,
     }));
   }
 
   handleRequest(context, lineOwnersRequest, [], (session, params) => {
-    follow(params.uri);
+    subscribeToLiveChanges(params.uri);
     return findLineOwners(session, params);
   });
 
@@ -45,7 +45,7 @@ export function handleOwners(context: FeatureContext): void {
     }),
   );
 
-  if (!client.refreshesInlayHints) return;
+  if (!clientAbilities.supportsInlayHintRefresh) return;
   const refreshHints = (): void => void answer(undefined, undefined, () => connection.languages.inlayHint.refresh());
   void answer(undefined, undefined, async (session) => void session.onRefresh(refreshHints));
 }

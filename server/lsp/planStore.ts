@@ -5,44 +5,44 @@ import type { PreviewTarget } from "../../shared/protocol/preview.ts";
 import { type ApplyUnit, createFilesUnit } from "../deployers/applyUnit.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
-import type { NamedText, Plan, PlanOptions } from "../model/plan.ts";
+import type { InputFileText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { getViewObjectId } from "../views/identity.ts";
-import { coversFile, mergeResults, type SourcedPlan, type UnitResult } from "../views/unitResults.ts";
+import { mergeWorkspaceAndOpenFilePlans, type PlanWithOrigin, planIncludesManifestFile, type UnitWithPlans } from "../views/unitResults.ts";
 import { toFilePath } from "./editorSettings.ts";
-import type { FeatureContext } from "./feature.ts";
+import type { LspHandlerContext } from "./feature.ts";
 
 export interface PlanStore {
   /**
    * Plans the units of these files, replacing the results of the last workspace check. Each plan is available as soon as it is computed.
    */
-  check(files: readonly string[], options: PlanOptions): Promise<readonly Plan[]>;
+  planAndStoreFiles(files: readonly string[], options: PlanOptions): Promise<readonly Plan[]>;
   /** Plans the units of these files without keeping the results. */
-  scan(files: readonly string[], options: PlanOptions): AsyncIterable<Plan>;
+  planFiles(files: readonly string[], options: PlanOptions): AsyncIterable<Plan>;
   /** Lists the results for the units of the last workspace check and for the units of these open files. */
-  listResults(uris: readonly string[]): Promise<readonly UnitResult[]>;
+  listUnitResults(uris: readonly string[]): Promise<readonly UnitWithPlans[]>;
   /**
    * Computes fresh plans for a target. `chooseOptions` receives plans without details and returns the options for the details that are
    * needed.
    */
-  plan(target: PreviewTarget, chooseOptions: (outline: readonly Plan[]) => PlanOptions): Promise<readonly Plan[]>;
+  planTarget(target: PreviewTarget, chooseOptions: (plansWithoutDetails: readonly Plan[]) => PlanOptions): Promise<readonly Plan[]>;
   /** Like `plan`, for one object, without rendering a closed unit again each time the tree is refreshed. */
-  planCached(target: PreviewTarget, options: PlanOptions): Promise<readonly Plan[]>;
+  planTargetCached(target: PreviewTarget, options: PlanOptions): Promise<readonly Plan[]>;
   /**
    * Marks the checked units that read these files as outdated, so that they are planned again before they are next listed. Returns whether
    * any unit is outdated.
    */
   invalidate(files: readonly string[]): boolean;
-  findOpen(file: string): TextDocument | undefined;
+  findOpenDocument(file: string): TextDocument | undefined;
   /** Reads a file's text from the editor if it is open, otherwise from disk. */
   readText(file: string): Promise<string>;
 }
 
 const maxFileBytes = 64 * 1024 * 1024;
 
-export function createPlanStore(session: Session, { documents, follow }: FeatureContext): PlanStore {
-  let checkedPlansByUnit = new Map<string, Plan>();
+export function createPlanStore(session: Session, { documents, subscribeToLiveChanges }: LspHandlerContext): PlanStore {
+  let workspacePlansByUnit = new Map<string, Plan>();
   const outdatedUnitIds = new Set<string>();
   const detailedPlanCache = new WeakMap<Plan, Map<string | undefined, readonly Plan[]>>();
   let pendingRefresh: Promise<unknown> = Promise.resolve();
@@ -54,7 +54,7 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
 
   /** Plans the units of these files. An existing file that cannot be read yields a plan that reports it as not checked. */
   async function* analyzeFiles(files: readonly string[], onlyUnit: ApplyUnit | undefined, options: PlanOptions): AsyncIterable<Plan> {
-    const [openDocuments, inputs] = [mapOpenDocumentsByPath(), [] as NamedText[]];
+    const [openDocuments, inputs] = [mapOpenDocumentsByPath(), [] as InputFileText[]];
     for (const file of files) {
       if (options.signal?.aborted) return;
       try {
@@ -73,7 +73,7 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
     }
   }
 
-  async function* scan(files: readonly string[], options: PlanOptions): AsyncIterable<Plan> {
+  async function* planFiles(files: readonly string[], options: PlanOptions): AsyncIterable<Plan> {
     for await (const plan of files.length === 0 ? [] : analyzeFiles(files, undefined, options)) {
       yield plan;
       // Yield to the event loop, so that cancellation and the editor's other requests are handled.
@@ -90,7 +90,7 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
   }
 
   async function replanOutdatedUnits(): Promise<void> {
-    const plansByUnit = checkedPlansByUnit;
+    const plansByUnit = workspacePlansByUnit;
     for (const unitId of outdatedUnitIds) {
       outdatedUnitIds.delete(unitId);
       const oldPlan = plansByUnit.get(unitId);
@@ -99,59 +99,59 @@ export function createPlanStore(session: Session, { documents, follow }: Feature
   }
 
   async function planOpenFile({ uri, unit, object }: PreviewTarget, options: PlanOptions): Promise<readonly Plan[]> {
-    follow(uri);
-    const checkedPlan = object === undefined ? undefined : checkedPlansByUnit.get(unit ?? "");
+    subscribeToLiveChanges(uri);
+    const checkedPlan = object === undefined ? undefined : workspacePlansByUnit.get(unit ?? "");
     const plans = await session.getPlans(uri, options);
     return plans.filter(
-      (plan) => unit === undefined || plan.unit.id === unit || (checkedPlan !== undefined && coversFile(checkedPlan, plan)),
+      (plan) => unit === undefined || plan.unit.id === unit || (checkedPlan !== undefined && planIncludesManifestFile(checkedPlan, plan)),
     );
   }
 
   return {
-    scan,
+    planFiles,
     readText,
-    findOpen: (file) => mapOpenDocumentsByPath().get(file),
-    async check(files, options) {
+    findOpenDocument: (file) => mapOpenDocumentsByPath().get(file),
+    async planAndStoreFiles(files, options) {
       const plansByUnit = new Map<string, Plan>();
-      checkedPlansByUnit = plansByUnit;
-      for await (const plan of scan(files, options)) plansByUnit.set(plan.unit.id, plan);
+      workspacePlansByUnit = plansByUnit;
+      for await (const plan of planFiles(files, options)) plansByUnit.set(plan.unit.id, plan);
       return [...plansByUnit.values()];
     },
-    async listResults(uris) {
+    async listUnitResults(uris) {
       pendingRefresh = pendingRefresh.then(replanOutdatedUnits, replanOutdatedUnits);
       await pendingRefresh;
-      const plans: SourcedPlan[] = [];
+      const plans: PlanWithOrigin[] = [];
       for (const uri of new Set(uris)) plans.push(...(await planOpenFile({ uri }, {})).map((plan) => ({ plan, uri })));
       const openDocuments = [...mapOpenDocumentsByPath()];
       const isCurrent = ({ texts }: Plan): boolean =>
         openDocuments.every(([file, document]) => !texts.files.includes(file) || texts.isCurrent(file, document.getText()));
-      return mergeResults([...checkedPlansByUnit.values()], plans, isCurrent);
+      return mergeWorkspaceAndOpenFilePlans([...workspacePlansByUnit.values()], plans, isCurrent);
     },
-    async plan(target, chooseOptions) {
-      const outlinePlans = await planOpenFile(target, {});
-      const checkedPlan = checkedPlansByUnit.get(target.unit ?? "");
-      if (checkedPlan === undefined || coversTarget(outlinePlans, target, checkedPlan))
-        return planOpenFile(target, chooseOptions(outlinePlans));
+    async planTarget(target, chooseOptions) {
+      const plansWithoutDetails = await planOpenFile(target, {});
+      const checkedPlan = workspacePlansByUnit.get(target.unit ?? "");
+      if (checkedPlan === undefined || containsTargetObjects(plansWithoutDetails, target, checkedPlan))
+        return planOpenFile(target, chooseOptions(plansWithoutDetails));
       return replan(checkedPlan, chooseOptions(target.object === undefined ? await replan(checkedPlan, {}) : [checkedPlan]));
     },
-    async planCached(target, options) {
+    async planTargetCached(target, options) {
       const openFilePlans = await planOpenFile(target, options);
-      const checkedPlan = checkedPlansByUnit.get(target.unit ?? "");
-      if (checkedPlan === undefined || coversTarget(openFilePlans, target, checkedPlan)) return openFilePlans;
+      const checkedPlan = workspacePlansByUnit.get(target.unit ?? "");
+      if (checkedPlan === undefined || containsTargetObjects(openFilePlans, target, checkedPlan)) return openFilePlans;
       const plans = detailedPlanCache.get(checkedPlan)?.get(target.object) ?? (await replan(checkedPlan, options));
       detailedPlanCache.set(checkedPlan, (detailedPlanCache.get(checkedPlan) ?? new Map()).set(target.object, plans));
       return plans;
     },
     invalidate(files) {
       const changedFiles = new Set(files);
-      for (const [id, { texts }] of checkedPlansByUnit) if (texts.files.some((file) => changedFiles.has(file))) outdatedUnitIds.add(id);
+      for (const [id, { texts }] of workspacePlansByUnit) if (texts.files.some((file) => changedFiles.has(file))) outdatedUnitIds.add(id);
       return outdatedUnitIds.size > 0;
     },
   };
 }
 
 /** Whether an open file's plans contain every object that the target asks for, with no live read pending. */
-function coversTarget(plans: readonly Plan[], { object }: PreviewTarget, { unit: { source } }: Plan): boolean {
+function containsTargetObjects(plans: readonly Plan[], { object }: PreviewTarget, { unit: { source } }: Plan): boolean {
   const isPartOfUnit = plans.some(({ isPartial }) => isPartial) || (source.kind === "files" && source.files.length > 1);
   if (object === undefined && isPartOfUnit) return false;
   const targetObjects = plans

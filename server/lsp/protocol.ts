@@ -15,26 +15,34 @@ import {
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { serializePath } from "../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { addRule, type RulesProblem } from "../../shared/manifest/pathRules.ts";
+import { computeEditsToAddPathRule, type ProjectConfigProblem } from "../../shared/manifest/pathRules.ts";
 import {
   type BeforeAfterPreview,
-  type CopyParams,
-  copyCommand,
+  type CopyToClipboardParams,
+  copyToClipboardCommand,
   type DryRunPlanResponse,
   type DryRunResponse,
   dryRunCommand,
-  menuCommand,
   type PreviewFixesParams,
+  type ProjectConfigEditsParams,
+  type ProjectConfigEditsResponse,
   previewFixesCommand,
-  type RuleEditsParams,
-  type RuleEditsResponse,
   type StatusMenu,
+  showStatusMenuCommand,
 } from "../../shared/messages.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import { toOneLine } from "../../shared/ownership/words.ts";
+import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { buildWriteDiff } from "../features/explainWrite.ts";
-import type { ExplainedWrite, LocatedFinding, LocatedFix, LocatedLens, LocatedMenu, VerifyPlan, VerifyReport } from "../model/session.ts";
+import type {
+  DryRunProposal,
+  DryRunReport,
+  ExplainedWrite,
+  LocatedFinding,
+  LocatedFix,
+  LocatedLens,
+  LocatedStatusMenu,
+} from "../model/session.ts";
 import { getViewObjectId } from "../views/identity.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
@@ -70,20 +78,24 @@ export function toDiagnostic(
     code: finding.code,
     ...(ruleDocsUrl !== undefined && { codeDescription: { href: ruleDocsUrl } }),
     source: diagnosticSource,
-    message: toOneLine(finding.message),
-    relatedInformation: finding.related.flatMap(({ message, range, uri, closedText }) => {
+    message: toSanitizedLine(finding.message),
+    relatedInformation: finding.related.flatMap(({ message, range, uri, closedFileText }) => {
       const relatedDocument =
-        uri === undefined ? document : closedText === undefined ? openDocuments.get(uri) : TextDocument.create(uri, "yaml", 0, closedText);
+        uri === undefined
+          ? document
+          : closedFileText === undefined
+            ? openDocuments.get(uri)
+            : TextDocument.create(uri, "yaml", 0, closedFileText);
       return relatedDocument === undefined
         ? []
-        : [{ message: toOneLine(message), location: { uri: relatedDocument.uri, range: toProtocolRange(relatedDocument, range) } }];
+        : [{ message: toSanitizedLine(message), location: { uri: relatedDocument.uri, range: toProtocolRange(relatedDocument, range) } }];
     }),
     data: { object: finding.object, path: serializePath(finding.path), ordinal: finding.ordinal },
   };
 }
 
 /** Converts a `.field-ownership.yaml` problem to a diagnostic. */
-export function toProblemDiagnostic(document: TextDocument, { range, severity, message }: RulesProblem): Diagnostic {
+export function toRulesFileDiagnostic(document: TextDocument, { range, severity, message }: ProjectConfigProblem): Diagnostic {
   return {
     range: toProtocolRange(document, range),
     severity: lspSeverities[severity],
@@ -94,11 +106,11 @@ export function toProblemDiagnostic(document: TextDocument, { range, severity, m
 }
 
 /** The code action kind that applies all safe fixes. Editors may run it on save. */
-const fixAllKind = "source.fixAll.fieldOwnership";
+const fixAllActionKind = "source.fixAll.fieldOwnership";
 
-export const removeUnownedKind = "source.removeUnowned.fieldOwnership";
+export const removeUnownedActionKind = "source.removeUnowned.fieldOwnership";
 
-export const codeActionKinds: readonly string[] = [CodeActionKind.QuickFix, fixAllKind, removeUnownedKind];
+export const codeActionKinds: readonly string[] = [CodeActionKind.QuickFix, fixAllActionKind, removeUnownedActionKind];
 
 /** Whether the user invoked the action. A request without a trigger kind may be an automatic one on save. */
 export function isExplicitlyInvoked({ triggerKind }: CodeActionContext): boolean {
@@ -106,15 +118,15 @@ export function isExplicitlyInvoked({ triggerKind }: CodeActionContext): boolean
 }
 
 /** Determines the requested code action kinds; a kind includes its sub-kinds. Without a filter, source actions are excluded. */
-export function readRequestedKinds(
+export function readRequestedActionKinds(
   only: readonly string[] | undefined,
 ): Readonly<Record<"quickFix" | "fixAll" | "removeUnowned", boolean>> {
   const isRequested = (kind: string): boolean =>
     only?.some((requestedKind) => requestedKind === "" || kind === requestedKind || kind.startsWith(`${requestedKind}.`)) === true;
   return {
     quickFix: only === undefined || isRequested(CodeActionKind.QuickFix),
-    fixAll: isRequested(fixAllKind),
-    removeUnowned: isRequested(removeUnownedKind),
+    fixAll: isRequested(fixAllActionKind),
+    removeUnowned: isRequested(removeUnownedActionKind),
   };
 }
 
@@ -127,11 +139,11 @@ export function toCodeAction(
 ): CodeAction {
   const resolvedDiagnosticKeys = new Set(fix.findings.map((finding) => getDiagnosticKey(toDiagnostic(document, finding))));
   return {
-    title: toOneLine(fix.title),
+    title: toSanitizedLine(fix.title),
     kind: CodeActionKind.QuickFix,
     diagnostics: diagnostics.filter((diagnostic) => resolvedDiagnosticKeys.has(getDiagnosticKey(diagnostic))),
     isPreferred: fix.preferred,
-    ...(fix.copies === undefined ? toEdit(document, fix, supportsVersionedEdits) : toCopyCommand(fix.title, fix.copies)),
+    ...(fix.copies === undefined ? toCodeActionEdit(document, fix, supportsVersionedEdits) : toCopyCommand(fix.title, fix.copies)),
   };
 }
 
@@ -147,9 +159,10 @@ export function toFixAllAction(
   { supportsVersionedEdits, showsPreview }: FixAllOptions,
 ): CodeAction {
   const { title, version } = fix;
-  if (!showsPreview || fix.findings.length < 2) return { title, kind: fixAllKind, ...toEdit(document, fix, supportsVersionedEdits) };
+  if (!showsPreview || fix.findings.length < 2)
+    return { title, kind: fixAllActionKind, ...toCodeActionEdit(document, fix, supportsVersionedEdits) };
   const params: PreviewFixesParams = { uri: document.uri, version, title, edits: toProtocolEdits(document, fix) };
-  return { title, kind: fixAllKind, command: { title, command: previewFixesCommand, arguments: [params] } };
+  return { title, kind: fixAllActionKind, command: { title, command: previewFixesCommand, arguments: [params] } };
 }
 
 interface FixAllOptions {
@@ -161,7 +174,7 @@ export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedF
   return edits.map(({ range, newText }) => ({ range: toProtocolRange(document, range), newText }));
 }
 
-export function toEdit(
+export function toCodeActionEdit(
   document: TextDocument,
   fix: Pick<LocatedFix, "edits" | "version" | "otherFile">,
   supportsVersionedEdits: boolean,
@@ -177,8 +190,8 @@ export function toEdit(
 
 /** Builds a copy-to-clipboard command, which our extension implements. */
 function toCopyCommand(title: string, text: string): Pick<CodeAction, "command"> {
-  const params: CopyParams = { text };
-  return { command: { title, command: copyCommand, arguments: [params] } };
+  const params: CopyToClipboardParams = { text };
+  return { command: { title, command: copyToClipboardCommand, arguments: [params] } };
 }
 
 /** Places a lens on the object's first line, with a command that our extension implements. */
@@ -189,15 +202,15 @@ export function toCodeLens(document: TextDocument, { range, title, opens, unit, 
   const lensCommand =
     opens === "preview" || opens === "answer"
       ? { command: previewApplyCommand, tooltip: "Preview the apply", arguments: [target] }
-      : { command: opens === "menu" ? menuCommand : dryRunCommand, arguments: [{ uri, position }] };
+      : { command: opens === "menu" ? showStatusMenuCommand : dryRunCommand, arguments: [{ uri, position }] };
   // VS Code renders `$(name)` in a title as an icon, so break the sequence with a hair space.
   return {
     range: { start: position, end: position },
-    command: { title: toOneLine(title).replaceAll("$(", () => "$\u200a("), ...lensCommand },
+    command: { title: toSanitizedLine(title).replaceAll("$(", () => "$\u200a("), ...lensCommand },
   };
 }
 
-export function toMenu(document: TextDocument, { appliedBy, ...menu }: LocatedMenu): StatusMenu {
+export function toStatusMenu(document: TextDocument, { appliedBy, ...menu }: LocatedStatusMenu): StatusMenu {
   const commentOffset = appliedBy?.comment;
   return {
     ...menu,
@@ -208,21 +221,21 @@ export function toMenu(document: TextDocument, { appliedBy, ...menu }: LocatedMe
 }
 
 /** Computes edits to the `.field-ownership.yaml` text that the client sent. */
-export function toRuleEdits({ text, path, chosen }: RuleEditsParams): RuleEditsResponse {
+export function toRulesFileEdits({ text, path, chosen }: ProjectConfigEditsParams): ProjectConfigEditsResponse {
   const document = TextDocument.create("", "yaml", 0, text);
-  const edits = addRule(text, { path, ...chosen });
+  const edits = computeEditsToAddPathRule(text, { path, ...chosen });
   return edits?.map(({ range, newText }) => ({ ...toProtocolRange(document, range), newText })) ?? null;
 }
 
-export function toVerifyPlanAnswer(plan: VerifyPlan, position: Position): DryRunPlanResponse {
+export function toDryRunPlanResponse(plan: DryRunProposal, position: Position): DryRunPlanResponse {
   if ("problem" in plan) return plan;
   return {
-    question: toOneLine(`Send a dry run to ${plan.context}?`),
+    question: toSanitizedLine(`Send a dry run to ${plan.context}?`),
     detail: [
       `${plan.object} is sent to ${plan.server} as a dry run by ${plan.as}. The cluster answers what an apply would do, and changes nothing.`,
       "You are asked once per cluster, until you restart VS Code.",
     ]
-      .map(toOneLine)
+      .map(toSanitizedLine)
       .join("\n"),
     plan,
     position,
@@ -230,21 +243,21 @@ export function toVerifyPlanAnswer(plan: VerifyPlan, position: Position): DryRun
 }
 
 /** Converts a write explanation to a diff, or to the reason why nothing would be written. */
-export function toComparedStates(explainedWrite: ExplainedWrite): BeforeAfterPreview {
+export function toBeforeAfterPreview(explainedWrite: ExplainedWrite): BeforeAfterPreview {
   if ("problem" in explainedWrite) return explainedWrite;
   const { snapshot, explanation } = explainedWrite;
   const { summary, refusal, next } = explanation;
-  if (refusal !== undefined) return { problem: toOneLine([`${summary}: ${refusal.message}`, ...next].join(". ")) };
+  if (refusal !== undefined) return { problem: toSanitizedLine([`${summary}: ${refusal.message}`, ...next].join(". ")) };
   const documents = buildWriteDiff(snapshot, explanation);
   return documents === undefined
-    ? { problem: toOneLine(summary) }
+    ? { problem: toSanitizedLine(summary) }
     : { title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents };
 }
 
-export function toVerifyAnswer({ outcome, summary, details }: VerifyReport): DryRunResponse {
+export function toDryRunResponse({ outcome, summary, details }: DryRunReport): DryRunResponse {
   return {
-    summary: toOneLine(summary),
-    details: details.map(toOneLine),
+    summary: toSanitizedLine(summary),
+    details: details.map(toSanitizedLine),
     severity: outcome === "differs" || outcome === "failed" ? "warning" : "information",
   };
 }

@@ -11,17 +11,23 @@ import {
   TextDocumentSyncKind,
 } from "vscode-languageserver";
 import type { InitializationOptions } from "../../shared/messages.ts";
-import { type HostNeededParams, hostNeededNotification } from "../../shared/protocol/fetch.ts";
+import { type FetchHostNotAllowedParams, fetchHostNotAllowedNotification } from "../../shared/protocol/fetch.ts";
 import type { Cluster, Log } from "../cluster/ports.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
-import { isOurClient, readClientAbilities } from "./abilities.ts";
-import { type AllSettings, listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders } from "./editorSettings.ts";
+import { isOwnVsCodeExtension, readClientAbilities } from "./abilities.ts";
+import {
+  listWorkspaceRoots,
+  readSettings,
+  requestSettings,
+  shareSettingsAcrossFolders,
+  type WindowAndFolderSettings,
+} from "./editorSettings.ts";
 import { registerHandlers } from "./handlers.ts";
 import { createConnectionLog } from "./log.ts";
 import { codeActionKinds } from "./protocol.ts";
 
-export interface ServerPorts {
+export interface ServerDependencies {
   readonly loadCluster: (log: Log) => Promise<Cluster>;
   readonly now: () => number;
   /** Overridden only in tests. */
@@ -30,7 +36,7 @@ export interface ServerPorts {
 
 const settingsTimeoutMs = 2_000;
 
-export function serve(connection: Connection, ports: ServerPorts): void {
+export function runLanguageServer(connection: Connection, ports: ServerDependencies): void {
   const log = createConnectionLog(connection);
   connection.onInitialize((params): InitializeResult => {
     const client = readClientAbilities(params);
@@ -43,13 +49,13 @@ export function serve(connection: Connection, ports: ServerPorts): void {
     const settingsPromise = whenInitialized.then(() =>
       client.supportsConfiguration ? requestInitialSettings(connection, params, log) : undefined,
     );
-    const onHostNeeded = (host: string): void => {
-      if (!isOurClient(params.initializationOptions)) return;
+    const onHostApprovalNeeded = (host: string): void => {
+      if (!isOwnVsCodeExtension(params.initializationOptions)) return;
       connection
-        .sendNotification(hostNeededNotification, { host } satisfies HostNeededParams)
+        .sendNotification(fetchHostNotAllowedNotification, { host } satisfies FetchHostNotAllowedParams)
         .catch((error: unknown) => log("warn", formatStackWithoutMessage(error)));
     };
-    const sessionPromise = startSession(params, ports, settingsPromise, log, onHostNeeded);
+    const sessionPromise = startSession(params, ports, settingsPromise, log, onHostApprovalNeeded);
     registerHandlers(connection, client, sessionPromise, params.workspaceFolders ?? []);
     connection.onShutdown(async () => (await sessionPromise).dispose());
     return {
@@ -58,7 +64,7 @@ export function serve(connection: Connection, ports: ServerPorts): void {
         textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: { includeText: false } },
         hoverProvider: true,
         // Code lenses need the VS Code extension's commands. The extension draws owner notes itself, so only other editors get inlay hints.
-        ...(isOurClient(params.initializationOptions) ? { codeLensProvider: {} } : { inlayHintProvider: true }),
+        ...(isOwnVsCodeExtension(params.initializationOptions) ? { codeLensProvider: {} } : { inlayHintProvider: true }),
         codeActionProvider: { codeActionKinds: [...codeActionKinds] },
         workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
         ...(client.pullsDiagnostics ? { diagnosticProvider: { interFileDependencies: false, workspaceDiagnostics: false } } : {}),
@@ -70,10 +76,10 @@ export function serve(connection: Connection, ports: ServerPorts): void {
 /** Loads the session after the response to `initialize` has been dispatched. */
 async function startSession(
   params: InitializeParams,
-  ports: ServerPorts,
-  settingsPromise: Promise<AllSettings | undefined>,
+  ports: ServerDependencies,
+  settingsPromise: Promise<WindowAndFolderSettings | undefined>,
   log: Log,
-  onHostNeeded: (host: string) => void,
+  onHostApprovalNeeded: (host: string) => void,
 ): Promise<Session> {
   await new Promise((resolve) => setImmediate(resolve));
   const { openSession } = await import("../service/factory.ts");
@@ -105,7 +111,7 @@ async function startSession(
     log,
     now: ports.now,
     keepsFresh: true,
-    onHostNeeded,
+    onHostNeeded: onHostApprovalNeeded,
     ...ports.timing,
   });
 }
@@ -115,7 +121,7 @@ function requestInitialSettings(
   connection: Connection,
   { workspaceFolders }: InitializeParams,
   log: Log,
-): Promise<AllSettings | undefined> {
+): Promise<WindowAndFolderSettings | undefined> {
   const settingsPromise = requestSettings(connection, workspaceFolders ?? [], log);
   const timeout = new Promise<undefined>((resolve) => {
     const onTimeout = (): void => {

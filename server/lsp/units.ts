@@ -2,52 +2,60 @@
 import type { CancellationToken } from "vscode-languageserver";
 import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import type { LiveObjectResponse } from "../../shared/messages.ts";
-import { formatCount, toOneLine } from "../../shared/ownership/words.ts";
+import { formatCount, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../shared/protocol/preview.ts";
 import {
-  type CheckProgress,
+  type ApplyUnitDiagnostic,
   checkProgressNotification,
   type OpenFilesParams,
-  type PlannedLiveObjectParams,
-  type TreeNode,
-  type UnitProblem,
+  type OwnershipTreeNode,
+  type TreeNodeLiveObjectParams,
+  type WorkspaceCheckProgress,
 } from "../../shared/protocol/units.ts";
-import { printStates } from "../features/stateDiff.ts";
+import { printBeforeAndAfter } from "../features/stateDiff.ts";
 import type { PlannedFinding } from "../model/plan.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
-import { countActions, describeActions } from "../plan/summary.ts";
-import { listShownFindings } from "../views/findings.ts";
+import { countActions, formatActionCounts } from "../plan/summary.ts";
+import { listFindingsForEditor } from "../views/findings.ts";
 import { getViewFindingId, getViewObjectId, toFileLocation } from "../views/identity.ts";
-import { presentLiveObject } from "../views/liveObject.ts";
+import { buildLiveObjectResponse } from "../views/liveObject.ts";
 import { buildManagerTree } from "../views/managerTree.ts";
-import { createDetailOptions, type PreviewedObject, selectPreviewObjects } from "../views/preview.ts";
+import { createDetailedPlanOptions, type PreviewedObject, selectPreviewObjects } from "../views/preview.ts";
 import { buildUnitTree } from "../views/unitTree.ts";
 import { toFilePath } from "./editorSettings.ts";
-import type { FeatureContext } from "./feature.ts";
+import type { LspHandlerContext } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";
 
-export interface UnitHandlers {
-  listUnits(params: OpenFilesParams): Promise<readonly TreeNode[]>;
-  listManagers(target: PreviewTarget): Promise<readonly TreeNode[]>;
-  listProblems(params: OpenFilesParams): Promise<readonly UnitProblem[]>;
-  printLiveObject(params: PlannedLiveObjectParams): Promise<LiveObjectResponse>;
+export interface UnitTreeHandlers {
+  listUnits(params: OpenFilesParams): Promise<readonly OwnershipTreeNode[]>;
+  listManagers(target: PreviewTarget): Promise<readonly OwnershipTreeNode[]>;
+  listProblems(params: OpenFilesParams): Promise<readonly ApplyUnitDiagnostic[]>;
+  printLiveObject(params: TreeNodeLiveObjectParams): Promise<LiveObjectResponse>;
   checkWorkspace(uris: readonly string[], token: CancellationToken): Promise<string>;
 }
 
-export function createUnitHandlers(session: Session, store: PlanStore, { connection, client }: FeatureContext): UnitHandlers {
+export function createUnitTreeHandlers(
+  session: Session,
+  store: PlanStore,
+  { connection, clientAbilities }: LspHandlerContext,
+): UnitTreeHandlers {
   async function planObject(target: PreviewTarget): Promise<PreviewedObject | undefined> {
-    const plans = await store.planCached(target, { ...createDetailOptions([target.object ?? ""]), fixes: false, locations: true });
+    const plans = await store.planTargetCached(target, {
+      ...createDetailedPlanOptions([target.object ?? ""]),
+      fixes: false,
+      locations: true,
+    });
     return selectPreviewObjects(plans, target)[0];
   }
 
   return {
-    listUnits: async ({ tabs, previewed }) => buildUnitTree(await store.listResults([...tabs, ...previewed])),
+    listUnits: async ({ tabs, previewed }) => buildUnitTree(await store.listUnitResults([...tabs, ...previewed])),
     async listManagers(target) {
       const previewedObject = await planObject(target);
       return previewedObject === undefined ? [] : buildManagerTree(previewedObject.plan, previewedObject.planned, target);
     },
     async listProblems({ tabs, previewed }) {
-      const results = await store.listResults([...tabs, ...previewed]);
+      const results = await store.listUnitResults([...tabs, ...previewed]);
       const openFileFindingKeys = new Set<string>();
       for (const uri of tabs) {
         for (const finding of await session.getDiagnostics(uri))
@@ -56,16 +64,16 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
       return results
         .flatMap(({ sourcedPlans }) => sourcedPlans)
         .flatMap(({ plan }) =>
-          listShownFindings(plan)
+          listFindingsForEditor(plan)
             .filter((finding) => ![finding.unitName, finding.file].some((scope) => openFileFindingKeys.has(getFindingKey(finding, scope))))
-            .map((finding): UnitProblem => {
+            .map((finding): ApplyUnitDiagnostic => {
               const { code, severity, message } = finding;
-              const ruleDocsUrl = client.getRuleDocsUrl(code);
+              const ruleDocsUrl = clientAbilities.getRuleDocsUrl(code);
               return {
                 ...toFileLocation(plan, finding),
                 code,
                 severity,
-                message: toOneLine(message),
+                message: toSanitizedLine(message),
                 ...(ruleDocsUrl !== undefined && { page: ruleDocsUrl }),
               };
             }),
@@ -75,12 +83,12 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
       const planned = (await planObject(target))?.planned;
       if (planned?.states?.before === undefined) return { problem: "The live object is not available" };
       const { snapshot, states, object } = planned;
-      const [path, title] = [deserializePath(pathData) ?? [], toOneLine(`${object.kind} ${object.name}`)];
+      const [path, title] = [deserializePath(pathData) ?? [], toSanitizedLine(`${object.kind} ${object.name}`)];
       if (snapshot !== undefined && "live" in snapshot.live)
-        return presentLiveObject({ ...snapshot, live: snapshot.live }, getViewObjectId(object), path, manager);
+        return buildLiveObjectResponse({ ...snapshot, live: snapshot.live }, getViewObjectId(object), path, manager);
       // An object that the unit deletes has no manifest and so no snapshot: print its live state without owner comments.
-      const printedLive = printStates(states)?.before;
-      const liveDocument = printedLive && { text: printedLive.text, line: printedLive.lineOf(path), folded: [] };
+      const printedLive = printBeforeAndAfter(states)?.before;
+      const liveDocument = printedLive && { text: printedLive.text, line: printedLive.findLineOfField(path), folded: [] };
       return liveDocument === undefined
         ? { problem: `${title} is too large to show` }
         : { id: getViewObjectId(object), title, ...liveDocument };
@@ -90,12 +98,12 @@ export function createUnitHandlers(session: Session, store: PlanStore, { connect
       token.onCancellationRequested(() => abortController.abort());
       const onProgress = (done: number, total: number): void =>
         void connection
-          .sendNotification(checkProgressNotification, { done, total } satisfies CheckProgress)
+          .sendNotification(checkProgressNotification, { done, total } satisfies WorkspaceCheckProgress)
           .catch(() => abortController.abort());
       const files = uris.flatMap((uri) => toFilePath(uri) ?? []);
-      const plans = await store.check(files, { signal: abortController.signal, onProgress });
+      const plans = await store.planAndStoreFiles(files, { signal: abortController.signal, onProgress });
       if (token.isCancellationRequested) return `cancelled after ${formatCount(plans.length, "unit")}, so the results are incomplete`;
-      return describeActions(countActions(plans)) || "no Kubernetes objects found";
+      return formatActionCounts(countActions(plans)) || "no Kubernetes objects found";
     },
   };
 }

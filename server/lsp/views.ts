@@ -1,29 +1,29 @@
 /** Routes the requests of the views that display plans. Their code is loaded on the first request, so that the server starts quickly. */
 
 import type { CancellationToken } from "vscode-languageserver";
-import { type LiveObjectsParams, liveObjectsNotification } from "../../shared/messages.ts";
-import { explainErrorRequest, namedObjectRequest } from "../../shared/protocol/explain.ts";
-import { chooseResolutionRequest, previewRequest } from "../../shared/protocol/preview.ts";
+import { type LiveObjectsStaleParams, liveObjectsStaleNotification } from "../../shared/messages.ts";
+import { explainErrorRequest, liveObjectByNameRequest } from "../../shared/protocol/explain.ts";
+import { chooseResolutionRequest, previewApplyRequest } from "../../shared/protocol/preview.ts";
 import type { RequestType } from "../../shared/protocol/request.ts";
 import {
+  applyUnitTreeRequest,
   checkWorkspaceRequest,
-  managerTreeRequest,
-  plannedLiveObjectRequest,
+  fieldManagerTreeRequest,
+  treeNodeLiveObjectRequest,
   unitProblemsRequest,
-  unitTreeRequest,
 } from "../../shared/protocol/units.ts";
 import type { Session } from "../model/session.ts";
 import type { ExplainHandlers } from "./explain.ts";
-import { type FeatureContext, handleRequest } from "./feature.ts";
+import { handleRequest, type LspHandlerContext } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";
 import type { PreviewHandlers } from "./preview.ts";
-import type { UnitHandlers } from "./units.ts";
+import type { UnitTreeHandlers } from "./units.ts";
 
-type ViewHandlers = ExplainHandlers & PreviewHandlers & UnitHandlers & Pick<PlanStore, "invalidate">;
+type ViewHandlers = ExplainHandlers & PreviewHandlers & UnitTreeHandlers & Pick<PlanStore, "invalidate">;
 
 const requestFailedResult = { problem: 'The request failed. Run "Field Ownership: Show Log" for details' };
 
-export function handleViews(context: FeatureContext): { filesChanged(files: readonly string[]): Promise<void> } {
+export function registerViewHandlers(context: LspHandlerContext): { filesChanged(files: readonly string[]): Promise<void> } {
   let viewsPromise: Promise<ViewHandlers> | undefined;
 
   function routeRequest<Params, Result>(
@@ -37,14 +37,14 @@ export function handleViews(context: FeatureContext): { filesChanged(files: read
     });
   }
 
-  routeRequest(previewRequest, requestFailedResult, (views, params) => views.preview(params));
-  routeRequest(chooseResolutionRequest, requestFailedResult, (views, params) => views.choose(params));
+  routeRequest(previewApplyRequest, requestFailedResult, (views, params) => views.previewApply(params));
+  routeRequest(chooseResolutionRequest, requestFailedResult, (views, params) => views.applyChosenResolution(params));
   routeRequest(explainErrorRequest, requestFailedResult, (views, { text, uris }, token) => views.explainError(text, uris, token));
-  routeRequest(namedObjectRequest, requestFailedResult, (views, params) => views.openNamedObject(params));
-  routeRequest(unitTreeRequest, [], (views, params) => views.listUnits(params));
-  routeRequest(managerTreeRequest, [], (views, params) => views.listManagers(params));
+  routeRequest(liveObjectByNameRequest, requestFailedResult, (views, params) => views.openLiveObjectByName(params));
+  routeRequest(applyUnitTreeRequest, [], (views, params) => views.listUnits(params));
+  routeRequest(fieldManagerTreeRequest, [], (views, params) => views.listManagers(params));
   routeRequest(unitProblemsRequest, [], (views, params) => views.listProblems(params));
-  routeRequest(plannedLiveObjectRequest, requestFailedResult, (views, params) => views.printLiveObject(params));
+  routeRequest(treeNodeLiveObjectRequest, requestFailedResult, (views, params) => views.printLiveObject(params));
   routeRequest(checkWorkspaceRequest, "stopped early, so the results are incomplete", (views, { uris }, token) =>
     views.checkWorkspace(uris, token),
   );
@@ -52,13 +52,13 @@ export function handleViews(context: FeatureContext): { filesChanged(files: read
   return {
     async filesChanged(files) {
       if ((await viewsPromise)?.invalidate(files))
-        await context.connection.sendNotification(liveObjectsNotification, { uris: [] } satisfies LiveObjectsParams);
+        await context.connection.sendNotification(liveObjectsStaleNotification, { uris: [] } satisfies LiveObjectsStaleParams);
     },
   };
 }
 
-async function loadViews(session: Session, context: FeatureContext): Promise<ViewHandlers> {
-  const [{ createPlanStore }, { createPreviewHandlers }, { createUnitHandlers }, { createExplainHandlers }] = await Promise.all([
+async function loadViews(session: Session, context: LspHandlerContext): Promise<ViewHandlers> {
+  const [{ createPlanStore }, { createPreviewHandlers }, { createUnitTreeHandlers }, { createExplainHandlers }] = await Promise.all([
     import("./planStore.ts"),
     import("./preview.ts"),
     import("./units.ts"),
@@ -67,7 +67,7 @@ async function loadViews(session: Session, context: FeatureContext): Promise<Vie
   const store = createPlanStore(session, context);
   return {
     ...createPreviewHandlers(session, store, context),
-    ...createUnitHandlers(session, store, context),
+    ...createUnitTreeHandlers(session, store, context),
     ...createExplainHandlers(session, store, context),
     invalidate: store.invalidate,
   };

@@ -12,17 +12,17 @@ import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import {
   composeApplyCommand,
   composeCommandLine,
-  composeKubectl,
+  composeKubectlCommand,
   createPatchOperation,
+  findCommonKubectlTarget,
   formatResourceArgument,
-  toFileTarget,
-  toLiveTarget,
+  toKubectlObjectTarget,
 } from "../../shared/ownership/kubectlCommands.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { escapeInvisible } from "../common/invisible.ts";
+import { escapeInvisibleCharacters } from "../common/invisible.ts";
 import { findMigrationAdvice } from "../deployers/registry.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
-import type { AppliedRelease } from "../model/session.ts";
+import type { RenderedHelmRelease } from "../model/session.ts";
 
 /** What to apply: kubectl arguments, or a chart with its Helm arguments. */
 export type MigrationSource = readonly ["-f" | "-k", string] | ChartSource;
@@ -33,7 +33,7 @@ interface ChartSource {
   readonly omitsArguments: boolean;
 }
 
-export function toChartSource({ chart, values, flags }: AppliedRelease, folder: string): ChartSource {
+export function toChartSource({ chart, values, flags }: RenderedHelmRelease, folder: string): ChartSource {
   const valuesFiles = values
     .filter((source) => typeof source === "string")
     .filter((file) => path.isAbsolute(file) && !file.startsWith("/dev/"));
@@ -53,11 +53,11 @@ export function composeMigrationCommands(
   snapshots: readonly Snapshot[],
   { manager, force }: { readonly manager: string; readonly force: boolean },
 ): readonly string[] {
-  const automaticMigration = findMigrationAdvice(manager)?.automatic;
+  const automaticMigration = findMigrationAdvice(manager)?.automaticMigrationNote;
   if (automaticMigration !== undefined) return [`# ${automaticMigration}`];
   const chart = "chart" in source ? source : undefined;
   if (manager === "helm") return [...new Set(snapshots.flatMap((snapshot) => composeHelmUpgrade(snapshot, force, chart)))];
-  const target = toFileTarget(snapshots);
+  const target = findCommonKubectlTarget(snapshots);
   const command = target && composeApplyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
   if (command === undefined) return [];
   return [...(chart === undefined ? [] : ['# Pipe the output of your usual "helm template" command into this']), command.trimEnd()];
@@ -82,7 +82,7 @@ export function describeRollbackSteps(objects: readonly { readonly as?: string }
   const advice = [...managers].flatMap((manager) => {
     if (manager === undefined || manager === kubectlManager) return [];
     return [
-      findMigrationAdvice(manager)?.rollback ??
+      findMigrationAdvice(manager)?.rollbackStep ??
         'Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.',
     ];
   });
@@ -91,11 +91,11 @@ export function describeRollbackSteps(objects: readonly { readonly as?: string }
 
 /** Returns the command that restores an object's current managedFields; undefined if its cluster is unknown. */
 export function composeUndoCommand(snapshot: Snapshot): string | undefined {
-  const target = toLiveTarget(snapshot);
+  const target = toKubectlObjectTarget(snapshot);
   if (target?.source.from !== "cluster") return undefined;
   const managedFields = valueAt(target.live.object, "metadata", "managedFields") ?? [new Map()];
-  const command = composeKubectl(target, ["patch", formatResourceArgument(target), "--type=json", "--patch-file=/dev/stdin"]);
-  const patch = escapeInvisible(printJson([createPatchOperation("replace", ["metadata", "managedFields"], managedFields)]));
+  const command = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "--patch-file=/dev/stdin"]);
+  const patch = escapeInvisibleCharacters(printJson([createPatchOperation("replace", ["metadata", "managedFields"], managedFields)]));
   // Use a here-document, since managedFields can exceed the argument size limit.
   return command && `${command.trimEnd()} <<'END'\n${patch}\nEND\n`;
 }
@@ -119,13 +119,13 @@ export async function writeUndoScript(
     } catch (error) {
       if (getErrorCode(error) !== "EEXIST")
         return { problem: `cannot write ${candidate}: ${error instanceof Error ? error.message : String(error)}` };
-      if (await hasContent(file, text)) return { name: candidate };
+      if (await fileContentEquals(file, text)) return { name: candidate };
     }
   }
   return { problem: `${names.at(-1)} is there already and is not written over: name another file with --undo` };
 }
 
-async function hasContent(file: string, text: string): Promise<boolean> {
+async function fileContentEquals(file: string, text: string): Promise<boolean> {
   return readRegularFile(file, maxUndoFileLength).then(
     (content) => content.toString() === text,
     () => false,

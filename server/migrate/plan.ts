@@ -6,10 +6,15 @@
 import path from "node:path";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { composeCommandLine } from "../../shared/ownership/kubectlCommands.ts";
-import { conflictsWithItselfOnly, type Migration, type MigrationProblem, predictMigration } from "../../shared/ownership/migration.ts";
-import { getOutcome } from "../../shared/ownership/outcome.ts";
+import {
+  conflictsOnlyWithMigratedEntries,
+  type MigrationProblem,
+  predictMigration,
+  type ServerSideMigration,
+} from "../../shared/ownership/migration.ts";
+import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatCount, formatObjectKey, pluralize, toOneLine } from "../../shared/ownership/words.ts";
+import { formatCount, formatObjectKey, pluralize, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { describeMigrationEffects } from "../features/migration.ts";
@@ -79,21 +84,21 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
     const source: MigrationSource = release ? toChartSource(release, folder) : ["-k", name];
     // A chart renders as a whole or not at all, so its gaps hide no object.
     const hasUnknownObjects = release === undefined && gaps.length > 0;
-    applyMigrations.push(planApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects }));
+    applyMigrations.push(planSingleApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects }));
   } else {
     for (const [name, fileObjects] of groupBy(objects, ({ file }) => getFileName(file))) {
       const source: MigrationSource = ["-f", name === "<stdin>" ? "-" : name];
       const hasUnknownObjects = gaps.some(({ file }) => getFileName(file) === name);
-      applyMigrations.push(planApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects }));
+      applyMigrations.push(planSingleApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects }));
     }
   }
   return {
     ...mergeMigrationPlans(applyMigrations),
-    gaps: gaps.map(({ file, reason }) => `${getFileName(file)} was not fully checked: ${toOneLine(reason)}`),
+    gaps: gaps.map(({ file, reason }) => `${getFileName(file)} was not fully checked: ${toSanitizedLine(reason)}`),
   };
 }
 
-function planApplyMigration(
+function planSingleApplyMigration(
   name: string,
   source: MigrationSource,
   snapshots: readonly Snapshot[],
@@ -119,7 +124,7 @@ function planApplyMigration(
       : managers.flatMap((manager) => {
           const managerMigrations = migrations.filter(({ applier }) => applier.manager === manager);
           const force =
-            managerMigrations.some(({ applier }) => applier.force) || (areOthersConflictFree && isForceHarmless(managerMigrations));
+            managerMigrations.some(({ applier }) => applier.force) || (areOthersConflictFree && hasOnlySelfConflicts(managerMigrations));
           return composeMigrationCommands(source, snapshots, { manager, force });
         });
   return {
@@ -137,13 +142,13 @@ function planApplyMigration(
  * Whether there are conflicts, and all are with the managedFields entries being migrated, so that forcing takes nothing from other field
  * managers.
  */
-function isForceHarmless(migrations: readonly Migration[]): boolean {
+function hasOnlySelfConflicts(migrations: readonly ServerSideMigration[]): boolean {
   const conflictingMigrations = migrations.filter(({ conflicts }) => conflicts.length > 0);
-  return conflictingMigrations.length > 0 && conflictingMigrations.every(conflictsWithItselfOnly);
+  return conflictingMigrations.length > 0 && conflictingMigrations.every(conflictsOnlyWithMigratedEntries);
 }
 
 function isWithoutConflict(snapshot: Snapshot): boolean {
-  return ["creates", "changes", "unchanged"].includes(getOutcome(snapshot).verdict ?? "");
+  return ["creates", "changes", "unchanged"].includes(getFinalApplyOutcome(snapshot).verdict ?? "");
 }
 
 export function mergeMigrationPlans(plans: readonly MigrationPlan[]): MigrationPlan {
@@ -159,15 +164,15 @@ export function mergeMigrationPlans(plans: readonly MigrationPlan[]): MigrationP
   };
 }
 
-function forceMigration(migration: Migration): Migration {
+function forceMigration(migration: ServerSideMigration): ServerSideMigration {
   return { ...migration, applier: { ...migration.applier, force: true } };
 }
 
-function toMigratedObject(file: string, snapshot: Snapshot, migration: Migration | MigrationProblem): MigratedObject {
+function toMigratedObject(file: string, snapshot: Snapshot, migration: ServerSideMigration | MigrationProblem): MigratedObject {
   const { apiVersion, kind, namespace, name = "" } = snapshot.object;
   const object = { apiVersion, kind, namespace, name };
   if ("problem" in migration) {
-    const reason = toOneLine(migration.problem);
+    const reason = toSanitizedLine(migration.problem);
     const outcome = migration.isRefused
       ? { summary: [reason], refused: reason }
       : { summary: [`not checked: ${reason}`], notPredicted: reason };
@@ -179,7 +184,7 @@ function toMigratedObject(file: string, snapshot: Snapshot, migration: Migration
     object,
     as: applier.manager,
     summary: describeMigrationEffects(snapshot, migration),
-    conflicts: applier.force === true || conflictsWithItselfOnly(migration) ? [] : conflicts.map(({ path }) => printPath(path)),
+    conflicts: applier.force === true || conflictsOnlyWithMigratedEntries(migration) ? [] : conflicts.map(({ path }) => printPath(path)),
     takenOver: migratedEntries.map(({ manager }) => manager),
     removed: removedFields.map(({ path }) => printPath(path)),
     changed: changedPaths.map(printPath),
@@ -194,7 +199,7 @@ export function hasMigrationProblem({ conflicts, removed, refused }: MigratedObj
 /** Formats the plan: the verdict first, then the affected objects. */
 export function formatMigrationPlan(plan: MigrationPlan): string {
   const { objects, absent, live } = plan;
-  const omissions = describeOmissions(plan);
+  const omissions = describeUncheckedInputs(plan);
   if (absent > 0 && live + omissions.length === 0)
     return "Nothing to migrate: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
   if (objects.length === 0)
@@ -216,7 +221,7 @@ export function formatMigrationPlan(plan: MigrationPlan): string {
 }
 
 /** Describes what the plan does not cover, in at most two sentences. */
-export function describeOmissions({ unread, gaps: [firstGap, ...otherGaps] }: MigrationPlan): readonly string[] {
+export function describeUncheckedInputs({ unread, gaps: [firstGap, ...otherGaps] }: MigrationPlan): readonly string[] {
   return [
     ...(unread > 0 ? [`${formatCount(unread, "object")} could not be read`] : []),
     ...(firstGap === undefined ? [] : [otherGaps.length > 0 ? `${firstGap} (and ${otherGaps.length} more)` : firstGap]),
@@ -227,16 +232,16 @@ export function describeOmissions({ unread, gaps: [firstGap, ...otherGaps] }: Mi
 export function describeMigrationVerdict(objects: readonly MigratedObject[]): string {
   const countObjects = (matches: (object: MigratedObject) => boolean): number => objects.filter(matches).length;
   const totalText = formatCount(objects.length, "object");
-  const formatShare = (preposition: string, affectedCount: number): string =>
+  const formatAffectedCount = (preposition: string, affectedCount: number): string =>
     objects.length === 1 ? "" : ` ${preposition} ${affectedCount} of ${totalText}`;
   const losingFieldsCount = countObjects(({ removed }) => removed.length > 0);
   const conflictingCount = countObjects(({ conflicts }) => conflicts.length > 0);
   const refusedCount = countObjects((object) => object.refused !== undefined);
   const notPredictedCount = countObjects(({ notPredicted }) => notPredicted !== undefined);
   const verdicts = [
-    ...(losingFieldsCount > 0 ? [`remove fields${formatShare("from", losingFieldsCount)}`] : []),
-    ...(conflictingCount > 0 ? [`fail${formatShare("for", conflictingCount)} unless forced`] : []),
-    ...(refusedCount > 0 ? [`fail${formatShare("for", refusedCount)} whatever you do`] : []),
+    ...(losingFieldsCount > 0 ? [`remove fields${formatAffectedCount("from", losingFieldsCount)}`] : []),
+    ...(conflictingCount > 0 ? [`fail${formatAffectedCount("for", conflictingCount)} unless forced`] : []),
+    ...(refusedCount > 0 ? [`fail${formatAffectedCount("for", refusedCount)} whatever you do`] : []),
   ];
   const notCheckedSuffix = notPredictedCount === 0 ? "" : ` (${notPredictedCount} not checked)`;
   return `The migration to server-side apply will ${verdicts.join(", and ") || `remove no field${objects.length === 1 ? "" : ` from ${totalText}`}`}${notCheckedSuffix}`;

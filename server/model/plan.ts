@@ -10,15 +10,15 @@ import type { LineIndex, Position } from "../../shared/manifest/lineIndex.ts";
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
-import type { Outcome } from "../../shared/ownership/outcome.ts";
-import type { Applier, KindInfo, LiveAnswer, LiveSource, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { Verification } from "../../shared/ownership/verification.ts";
+import type { FinalApplyOutcome } from "../../shared/ownership/outcome.ts";
+import type { Applier, KindInfo, LiveLookupResult, LiveSource, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { DryRunVerification } from "../../shared/ownership/verification.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { GitChanges } from "../files/gitChanges.ts";
-import type { DisablingValue } from "../render/helm/disablingValue.ts";
+import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
 import type { LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
@@ -26,7 +26,7 @@ export interface Plan {
   /** The unit's objects in apply order, followed by the objects that the apply deletes. */
   readonly objects: readonly PlannedObject[];
   /** Effects of the apply that were not checked and are missing from `objects`, such as the whole unit, a remote base or the deletions. */
-  readonly gaps: readonly Gap[];
+  readonly gaps: readonly UncheckedGap[];
   /** Input YAML documents that the apply does not send. `broken` is true if the document's text is invalid. */
   readonly leftOut: readonly (SourceLocation & { readonly reason: string; readonly broken: boolean })[];
   /** Settings and entries of `.field-ownership.yaml` that have no effect. */
@@ -42,7 +42,7 @@ export interface Plan {
   readonly release?: NonNullable<RenderedUnit["release"]>;
 }
 
-interface Gap extends NotCheckedReason, SourceLocation {
+interface UncheckedGap extends NotCheckedReason, SourceLocation {
   /** Stands for `reason` in the summary line, if that quotes a tool's error: "helm fails". */
   readonly shortReason?: string;
   /** Set if the gap exists only because the plan is limited to one open file. Check Workspace covers the rest of the unit. */
@@ -76,14 +76,14 @@ export interface ObjectOutcome {
   readonly live: LiveStatus;
   readonly schemaSource: KindInfo["schemaSource"];
   /** The predicted result of the apply; undefined if there is no live state to compare the manifest with. */
-  readonly verdict: Outcome["verdict"] | undefined;
+  readonly verdict: FinalApplyOutcome["verdict"] | undefined;
   /** The exact error message with which the API server would reject the apply, if it can be predicted. */
   readonly serverMessage: string | undefined;
   /** Every reason why the result of the apply could not be predicted. */
   readonly notJudged: readonly string[];
   /** The Helm release whose last manifest decides what the apply removes. */
-  readonly release?: DecidingRelease;
-  readonly readableRelease?: ReadableRelease | undefined;
+  readonly release?: HelmReleaseStatus;
+  readonly readableRelease?: ReadableHelmRelease | undefined;
   /**
    * For an object of a Helm release, set if other field managers wrote to it. `displaced`: they own a field that Helm sends and that Helm's
    * last apply does not own.
@@ -97,10 +97,10 @@ export interface ObjectOutcome {
 
 /** A `LiveAnswer` without the object. */
 export type LiveStatus =
-  | Exclude<LiveAnswer, { readonly live: unknown }>
+  | Exclude<LiveLookupResult, { readonly live: unknown }>
   | { readonly state: "live" | "ownersUnknown"; readonly source: LiveSource };
 
-export interface DecidingRelease extends HelmRelease {
+export interface HelmReleaseStatus extends HelmRelease {
   /** Whether the manifest of the release's last revision was read. */
   readonly isKnown: boolean;
   /**
@@ -110,14 +110,14 @@ export interface DecidingRelease extends HelmRelease {
 }
 
 /** A Helm release whose storage Secret can be read. Flux keeps that Secret in a different namespace from the release's objects. */
-export interface ReadableRelease extends DecidingRelease {
+export interface ReadableHelmRelease extends HelmReleaseStatus {
   readonly storageNamespace: string;
 }
 
 /** The result of a server-side dry run. */
-export interface VerifyReport {
+export interface DryRunReport {
   /** How the dry run compares with the prediction; `failed` if the server gave no response to compare. */
-  readonly outcome: Verification["outcome"] | "failed";
+  readonly outcome: DryRunVerification["outcome"] | "failed";
   /** Whether the server would accept the apply; undefined if no dry run was sent. */
   readonly accepted: boolean | undefined;
   /** Set if the dry run failed because the cluster did not respond, rather than because it is impossible or not permitted. */
@@ -133,16 +133,16 @@ export interface VerifyReport {
 export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly object: ObjectKey;
   readonly action: PlanAction;
-  readonly verified?: VerifyReport;
+  readonly verified?: DryRunReport;
   /** The input for further predictions, such as a migration. Must never be printed. Present only if `PlanOptions.snapshots` is set. */
   readonly snapshot?: Snapshot;
   readonly findings: readonly PlannedFinding[];
   /** The object before and after the apply. Present only if `PlanOptions.states` is set. */
-  readonly states?: ObjectStates;
+  readonly states?: BeforeAfterStates;
 }
 
 /** An object before and after the apply. `maskSecret` has replaced Secret values with tokens. */
-export interface ObjectStates {
+export interface BeforeAfterStates {
   /** The live object; undefined if it does not exist or was not read. */
   readonly before: ObjectState | undefined;
   /**
@@ -167,7 +167,7 @@ export interface PlannedFinding extends Finding, SourceLocation {
   readonly object: ObjectKey;
   readonly related: readonly { readonly message: string; readonly file: string; readonly range: Range }[];
   /** Set for a deletion that is located at the chart value that causes it. Code frames show only an empty value. */
-  readonly causeValue?: DisablingValue["causeValue"] | undefined;
+  readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
   /** The finding's quick fixes, in menu order. Present only if `PlanOptions.fixes` is set. */
   readonly fixes?: readonly PlannedFix[];
 }
@@ -203,7 +203,7 @@ export interface PlanOptions {
   readonly rewrite?: RewriteKind;
   /** If given, states, fixes and snapshots are computed only for objects for which it returns true. */
   readonly detailsFor?: (object: PlannedObject) => boolean;
-  /** Finds the source line of every rendered field, for `ObjectStates.locate`. By default that happens only if there are findings. */
+  /** Finds the source line of every rendered field, for `BeforeAfterStates.locate`. By default that happens only if there are findings. */
   readonly locations?: boolean;
   /** If given, a server-side dry run is sent for each object, and this callback is called before each request. */
   readonly onDryRun?: (request: PlannedDryRun) => void;
@@ -215,7 +215,7 @@ export interface PlanOptions {
 }
 
 /** A file to check. */
-export interface NamedText {
+export interface InputFileText {
   /** The name that messages use. */
   readonly name: string;
   /** Absolute; undefined for stdin. */
@@ -239,7 +239,7 @@ export interface OwnershipService {
    * a unit even if only one of its manifests is named.
    */
   findUnits(
-    files: readonly NamedText[],
+    files: readonly InputFileText[],
     options?: UnitFilter & { readonly only?: ApplyUnit | undefined; readonly whole?: boolean },
   ): Promise<readonly ApplyUnit[]>;
   /** Plans the units on all cores, and the units that they declare in turn. */

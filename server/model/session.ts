@@ -1,34 +1,34 @@
 /** The session's input and output types, shared by the language server and the CLI. */
 
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
-import type { RulesProblem } from "../../shared/manifest/pathRules.ts";
+import type { ProjectConfigProblem } from "../../shared/manifest/pathRules.ts";
 import type {
   ApplierMenuRow,
   BeforeAfterPreview,
   LiveObjectResponse,
-  NoLiveObject,
+  LiveObjectUnavailable,
   PlannedDryRun,
-  Status,
+  StatusBarState,
   StatusMenu,
   TargetClusterResponse,
 } from "../../shared/messages.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { WriteRequest } from "../../shared/ownership/predictWrite.ts";
-import type { LiveAnswer, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { DeployerObjectInFile } from "../catalog/deployerObjects.ts";
 import type { ListLiveObjects, UnitCatalog } from "../catalog/model.ts";
-import type { RenderedUnit, Renderings } from "../catalog/renderings.ts";
-import type { Capabilities, Cluster, DiscoveredRelease, Log, ObjectKey, ReleaseAnswer } from "../cluster/ports.ts";
+import type { OpenFileUnitQueries, RenderedUnit } from "../catalog/renderings.ts";
+import type { Cluster, DiscoveredRelease, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
-import type { Files } from "../files/files.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { RenderedObject } from "../render/model.ts";
-import type { ObjectOutcome, OwnershipService, Plan, PlannedObject, PlanOptions, ReadableRelease, VerifyReport } from "./plan.ts";
-import type { RemoveUnownedFieldsOptions, UnownedRemoval } from "./unowned.ts";
+import type { DryRunReport, ObjectOutcome, OwnershipService, Plan, PlannedObject, PlanOptions, ReadableHelmRelease } from "./plan.ts";
+import type { RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";
 
 /** A file to open. Its initial text counts as saved. */
 export interface SourceFile {
@@ -51,24 +51,24 @@ export interface SessionOptions {
    * `applied`: one command applies them in opening order, like `kubectl apply -f A -f B`.
    * `found`: they were discovered in a tree that may hold alternative versions of an object.
    */
-  readonly together?: "applied" | "found";
+  readonly applySetMode?: "applied" | "found";
   /** Allows objects in namespaces other than `--namespace`, as Helm does. */
-  readonly anyNamespace?: boolean;
+  readonly allowsAnyNamespace?: boolean;
   /** The manifest of the last Helm release revision, as `helm get manifest` prints it. */
   readonly released?: string;
   /** Flags that apply to every release, in addition to its own. */
   readonly upgradeFlags?: UpgradeFlags | undefined;
   /** Overrides the capabilities that charts would get from the cluster. */
-  readonly capabilities?: Capabilities | undefined;
+  readonly capabilities?: HelmCapabilities | undefined;
   /** Whether the workspace is trusted. Until it is, the `cluster` loader is not called. */
   readonly trusted: boolean;
   /** Identities of the clusters that the user is connected to; absent where the editor has no way to connect. */
   readonly connected?: readonly string[];
-  /** The initial kubeconfig context overrides. See `Session.chooseContexts`. */
+  /** The initial kubeconfig context overrides. See `Session.setContextOverrides`. */
   readonly contexts?: Readonly<Record<string, string>>;
-  readonly files: Files;
+  readonly files: WorkspaceFiles;
   /** Renders the units that files belong to. If absent, such files are not checked. */
-  readonly renderings?: Renderings & Partial<Pick<UnitCatalog, "findUnitsDeclaredIn" | "discover">>;
+  readonly renderings?: OpenFileUnitQueries & Partial<Pick<UnitCatalog, "findUnitsDeclaredIn" | "discover">>;
   /** Makes the service of `Session.createService`, given the session's current options. */
   readonly openService?: (options: SessionOptions) => OwnershipService;
   /** Loads the cluster module on first use. Absent in offline mode. */
@@ -98,17 +98,17 @@ export interface FolderSettings {
 }
 
 /** A location related to a finding. `uri` is set if it is in another file of the apply set. */
-export interface LocatedNote {
+export interface RelatedLocation {
   readonly message: string;
   readonly range: Range;
   readonly uri?: string;
   /** The text that the range refers to, where that file is not open. */
-  readonly closedText?: string;
+  readonly closedFileText?: string;
 }
 
 /** A finding whose ranges are offsets in the file rather than in its document. */
 export interface LocatedFinding extends Finding {
-  readonly related: readonly LocatedNote[];
+  readonly related: readonly RelatedLocation[];
   readonly object: ObjectKey;
   /** Index of the document in the file, and of the object in the document (a List has several). */
   readonly document: number;
@@ -119,10 +119,10 @@ export interface LocatedFinding extends Finding {
 export interface ObjectReport extends ObjectOutcome {
   readonly object: ObjectKey;
   readonly range: Range;
-  readonly live: LiveAnswer;
+  readonly live: LiveLookupResult;
 }
 
-export type { VerifyReport };
+export type { DryRunReport };
 
 /** A document that is not checked, and why, in one sentence. */
 export interface SkippedDocument {
@@ -142,9 +142,9 @@ export interface LocatedSnapshot {
 }
 
 /** The Helm release that a chart is rendered as. */
-export type AppliedRelease = NonNullable<RenderedUnit["release"]>;
+export type RenderedHelmRelease = NonNullable<RenderedUnit["release"]>;
 
-export interface LocatedOwners extends FieldOwners {
+export interface LocatedFieldOwners extends FieldOwners {
   readonly offset: number;
 }
 
@@ -155,7 +155,7 @@ export interface LocatedHover {
   /** Text fixes for the findings at this position that are already computed. */
   readonly fixes: readonly Required<Pick<LocatedFix, "title" | "link">>[];
   /** The file offset at which the linked quick fixes are requested. */
-  readonly linksAt: number;
+  readonly fixLinksOffset: number;
 }
 
 /** A quick fix with edits for the text version at the time of the request. */
@@ -191,19 +191,19 @@ export interface Session {
   settings(): Settings;
   configure(settings: Settings, folders?: readonly FolderSettings[]): void;
   /** Marks the workspace as trusted, which allows cluster access. */
-  trust(): void;
+  markWorkspaceTrusted(): void;
   /** Replaces the workspace folders. */
   setRoots(roots: readonly string[]): void;
   /** Replaces the set of approved connections. Other clusters are no longer contacted. */
   connect(identities: readonly string[]): void;
   /** Sets the context overrides chosen in the editor, keyed by the context that they replace. */
-  chooseContexts(contexts: Readonly<Record<string, string>>): void;
+  setContextOverrides(contexts: Readonly<Record<string, string>>): void;
   /** Rereads saved live objects, kustomizations, `.field-ownership.yaml` and CRDs. Without `changedPaths`, any file may have changed. */
   filesChanged(changedPaths?: readonly string[]): void;
   /** A service for files that are not open, with this session's settings and connections. The caller disposes it. */
   createService(): OwnershipService;
   /** Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are analyzed. */
-  openRendered(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): string;
+  openRenderedUnit(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): string;
   /** Invalidates all caches and rereads objects, schemas and files. */
   refresh(): void;
 
@@ -227,7 +227,7 @@ export interface Session {
   /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */
   hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
   /** The field managers of the lines in a range, at most one entry per line. */
-  ownersIn(uri: string, range: Range): Promise<readonly LocatedOwners[]>;
+  ownersIn(uri: string, range: Range): Promise<readonly LocatedFieldOwners[]>;
   /** The object that the text at an offset contributes to. */
   objectKeyAt(uri: string, offset: number): Promise<ObjectKey | undefined>;
   fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
@@ -237,17 +237,17 @@ export interface Session {
    */
   getFixAll(uri: string, isExplicit: boolean): Promise<LocatedFix | undefined>;
   /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
-  getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedRemoval | undefined>;
+  getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval | undefined>;
   /** Warnings, with locations, about ineffective entries in the file's `.field-ownership.yaml`. */
   getRuleWarnings(uri: string): readonly string[];
   /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
-  getRulesProblems(uri: string): Promise<readonly RulesProblem[]>;
+  getRulesProblems(uri: string): Promise<readonly ProjectConfigProblem[]>;
   /** Returns the code lenses of each object that is compared with a live object. */
   getLenses(uri: string): Promise<readonly LocatedLens[]>;
   /** Describes the dry run for the object at an offset, so that the user can confirm it before it is sent. */
-  verifyPlanAt(uri: string, offset: number): Promise<VerifyPlan>;
+  verifyPlanAt(uri: string, offset: number): Promise<DryRunProposal>;
   /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
-  verifyAt(uri: string, offset: number, confirmedDryRun: PlannedDryRun): Promise<VerifyReport>;
+  verifyAt(uri: string, offset: number, confirmedDryRun: PlannedDryRun): Promise<DryRunReport>;
   /** Returns a live object for display. `offsetOrId` is an offset in the file, or an object ID from an earlier response. */
   getLiveObject(uri: string, offsetOrId: number | string, extractForManager?: string): Promise<LiveObjectResponse>;
   /** Resolves a resource name such as "deploy" to a kind, as kubectl would in the file's target cluster. */
@@ -262,17 +262,17 @@ export interface Session {
    * Like `readReleaseAt`, for a named release in a file's cluster. `knownAnswer`: the result of a read that the
    * caller has made.
    */
-  readRelease(uri: string, release: ReadableRelease, knownAnswer?: ReleaseAnswer): Promise<string | undefined>;
+  readRelease(uri: string, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
   /** Predicts how a write request would change the live state of the object at an offset. Sends nothing to the cluster. */
-  explainWriteAt(uri: string, offset: number, write: GivenWrite): Promise<ExplainedWrite>;
+  explainWriteAt(uri: string, offset: number, write: UserWriteRequest): Promise<ExplainedWrite>;
   /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
-  getStatus(uri: string): Promise<Status | undefined>;
+  getStatus(uri: string): Promise<StatusBarState | undefined>;
   /** Returns the status bar item's menu for a cursor at `offset`; undefined if the file is not open. */
-  menuAt(uri: string, offset: number): Promise<LocatedMenu | undefined>;
+  menuAt(uri: string, offset: number): Promise<LocatedStatusMenu | undefined>;
   /** The cluster that a file is compared with, as its kubeconfig describes it. */
   getTarget(uri: string): Promise<TargetClusterResponse>;
   /** Resolves when all permitted live reads for a visible file have succeeded or failed. */
-  settled(uri: string): Promise<void>;
+  waitForLiveReads(uri: string): Promise<void>;
   /** Calls the listener when results for files change without an edit. Returns an unsubscribe function. */
   onRefresh(listener: (uris: readonly string[]) => void): () => void;
   dispose(): void;
@@ -291,18 +291,18 @@ export interface LocatedLens {
 }
 
 /** The status item's menu, with offsets instead of positions. */
-export type LocatedMenu = Omit<StatusMenu, "appliedBy"> & {
+export type LocatedStatusMenu = Omit<StatusMenu, "appliedBy"> & {
   readonly appliedBy?: Omit<ApplierMenuRow, "comment"> & { readonly comment: number | undefined };
 };
 
 /** A write request that the user wants explained. */
-export interface GivenWrite extends Omit<WriteRequest, "body"> {
+export interface UserWriteRequest extends Omit<WriteRequest, "body"> {
   /** The request body as YAML or JSON. If absent, the object in the file is used. */
   readonly text?: string;
 }
 
 /** The predicted effect of a write, or why it can't be predicted. */
-export type ExplainedWrite = { readonly snapshot: Snapshot; readonly explanation: WriteExplanation } | NoLiveObject;
+export type ExplainedWrite = { readonly snapshot: Snapshot; readonly explanation: WriteExplanation } | LiveObjectUnavailable;
 
 /** The dry run for the user to confirm, or why none can be sent. */
-export type VerifyPlan = PlannedDryRun | { readonly problem: string };
+export type DryRunProposal = PlannedDryRun | { readonly problem: string };

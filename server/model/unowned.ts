@@ -9,8 +9,8 @@ export interface RemoveUnownedFieldsOptions {
 }
 
 /** What "Remove Fields I Don't Own" does to one file. */
-export interface UnownedRemoval {
-  readonly isExport: boolean;
+export interface UnownedFieldRemoval {
+  readonly isExportedLiveObject: boolean;
   readonly fields: readonly LocatedUnownedField[];
   /** The edits that remove the ticked fields, in text order. */
   readonly edits: readonly TextEdit[];

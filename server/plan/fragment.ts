@@ -1,12 +1,12 @@
 /** Assembles a plan from fragments. Each file or rendering of a unit contributes one fragment. */
 import type { Range } from "../../shared/manifest/model.ts";
-import type { Analysis } from "../analysis/analysis.ts";
-import type { SnapshotSources } from "../analysis/snapshots.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import type { Plan, PlannedFix, VerifyReport } from "../model/plan.ts";
+import type { DryRunReport, Plan, PlannedFix } from "../model/plan.ts";
 import type { LocatedFix } from "../model/session.ts";
-import type { Build } from "../units/builds.ts";
+import type { UnitBuild } from "../units/builds.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
 export interface PlanFragment extends Partial<Pick<Plan, "objects" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes">> {
@@ -16,15 +16,15 @@ export interface PlanFragment extends Partial<Pick<Plan, "objects" | "gaps" | "l
 
 /** The session state and queries that planning needs. */
 export interface PlanContext {
-  readonly analysis: Analysis;
-  readonly sources: SnapshotSources;
+  readonly analysis: FileAnalyzer;
+  readonly sources: SnapshotDependencies;
   /** Returns the open file with this path and text, or else creates a detached file that is not part of the session. */
   fileAt(path: string, text: string): OpenFile;
   /** The quick fixes in a range of a file; `build`: the rendered unit that the file is an input of. */
-  fixesAt(file: OpenFile, range: Range, build?: Build): readonly LocatedFix[];
+  fixesAt(file: OpenFile, range: Range, build?: UnitBuild): readonly LocatedFix[];
   /** Converts an open file's URI to the file name that plans use. */
   getFileName(uri: string): string;
-  getDryRun(object: LocatedObject): VerifyReport | undefined;
+  getDryRun(object: LocatedObject): DryRunReport | undefined;
 }
 
 export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]): Plan {
@@ -47,7 +47,7 @@ export function getPlanFileName({ path, uri }: Pick<OpenFile, "path" | "uri">): 
 }
 
 /** Selects the fixes for the finding with this `code` from all fixes at its range, since other findings may share that range. */
-export function selectFixes(fixes: readonly LocatedFix[], code: string, file: string): readonly PlannedFix[] {
+export function selectFixesForFinding(fixes: readonly LocatedFix[], code: string, file: string): readonly PlannedFix[] {
   return fixes
     .filter(({ findings }) => findings.length === 0 || findings.some((finding) => finding.code === code))
     .map(({ findings: _findings, version: _version, otherFile, ...fix }) => ({ ...fix, file: otherFile?.path ?? file }));

@@ -7,7 +7,7 @@ import { namespaceMissing } from "../rules/namespaces.ts";
 import { listFindings, listSentObjects } from "./summary.ts";
 
 /** Marks a unit's objects as not checked if none of them exists and the only error is their missing namespace. */
-export function skipIfOtherEnvironment(plan: Plan): Plan {
+export function skipIfMeantForOtherCluster(plan: Plan): Plan {
   const errors = listFindings([plan]).filter(({ severity }) => severity === "error");
   const areAllAbsent = listSentObjects([plan]).every(({ live }) => live.state === "absent");
   if (!areAllAbsent || errors.length === 0 || errors.some(({ code }) => code !== namespaceMissing.code)) return plan;

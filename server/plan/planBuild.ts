@@ -3,30 +3,30 @@ import { formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
-import { findFieldSource, type Refusal } from "../render/model.ts";
-import type { Build } from "../units/builds.ts";
-import { locateFinding, locateOrigin } from "../units/sourceLocations.ts";
-import { type PlanContext, type PlanFragment, selectFixes } from "./fragment.ts";
+import { findFieldSource, type RenderProblem } from "../render/model.ts";
+import type { UnitBuild } from "../units/builds.ts";
+import { locateObjectSource, mapFindingToSource } from "../units/sourceLocations.ts";
+import { type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
 import { planChartCrds } from "./planChartCrds.ts";
 import { planFile } from "./planFile.ts";
 
-export function planBuild(context: PlanContext, build: Build, options: PlanOptions): PlanFragment {
+export function planUnitRendering(context: PlanContext, build: UnitBuild, options: PlanOptions): PlanFragment {
   const { objects, files } = build.rendering;
   const fragment = planFile(context, build.file, options, {
     texts: files,
-    locateObject: (document) => locateOrigin(build, document),
+    locateObject: (document) => locateObjectSource(build, document),
     locateField(document, { kind }, path) {
       const object = objects[document];
       const source = object && findFieldSource(object, path, kind.type);
       return source && { file: source.file, range: source.key ?? source.value };
     },
-    locateFinding: (finding) => locateFinding(context.analysis, build, finding),
+    locateFinding: (finding) => mapFindingToSource(context.analysis, build, finding),
     listFixes({ file, range, code }) {
       const text = files.get(file);
-      return text === undefined ? [] : selectFixes(context.fixesAt(context.fileAt(file, text), range, build), code, file);
+      return text === undefined ? [] : selectFixesForFinding(context.fixesAt(context.fileAt(file, text), range, build), code, file);
     },
   });
-  const storedValuesReport = reportStoredValues(
+  const storedValuesReport = reportStoredHelmValues(
     build,
     fragment.objects ?? [],
     (context.sources.pruning.getRemovals(build.file)?.objects.length ?? 0) > 0,
@@ -43,20 +43,20 @@ export function planBuild(context: PlanContext, build: Build, options: PlanOptio
       ...renderGaps,
       ...listOmittedObjectGaps(build),
       ...storedValuesReport.gaps,
-      ...listMissingKeyGaps(fragment.objects ?? []),
+      ...listMissingSecretKeyGaps(fragment.objects ?? []),
     ],
   };
 }
 
-const openOtherFilesStep = "Open them, or run Check Workspace";
+const openOtherFilesAdvice = "Open them, or run Check Workspace";
 
-export function listOmittedObjectGaps({ unit, omittedObjects = 0 }: RenderedUnit): Plan["gaps"] {
-  if (omittedObjects === 0) return [];
+export function listOmittedObjectGaps({ unit, omittedObjectCount = 0 }: RenderedUnit): Plan["gaps"] {
+  if (omittedObjectCount === 0) return [];
   return [
     {
-      reason: `${unit.name} also applies ${formatCount(omittedObjects, "object")} from other files`,
+      reason: `${unit.name} also applies ${formatCount(omittedObjectCount, "object")} from other files`,
       isOutsideOpenFile: true,
-      nextStep: openOtherFilesStep,
+      nextStep: openOtherFilesAdvice,
       ...unit.declaredAt,
     },
   ];
@@ -66,8 +66,8 @@ export function listOmittedObjectGaps({ unit, omittedObjects = 0 }: RenderedUnit
  * Reports when the prediction depends on a release's stored values: `helm upgrade` without values reuses them, and only the release Secret
  * holds them. Reports nothing if the chart's defaults already render the live objects and only Helm wrote to those.
  */
-function reportStoredValues(
-  { unit, release, rendering }: Build,
+function reportStoredHelmValues(
+  { unit, release, rendering }: UnitBuild,
   objects: readonly PlannedObject[],
   hasDeletions: boolean,
 ): Required<Pick<Plan, "notes" | "gaps">> {
@@ -77,9 +77,9 @@ function reportStoredValues(
   if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
   const nextStep = `Use --read-release, or give the output of "helm get values ${release.name} -n ${release.namespace} -o yaml" as values`;
   // The chart's defaults match what another field manager set, so only the stored values can tell whether Helm will conflict with it.
-  const displacedObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
-  if (displacedObject !== undefined) {
-    const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(displacedObject.object)}`;
+  const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
+  if (takenOverObject !== undefined) {
+    const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
     return { notes: [], gaps: [{ reason, nextStep, ...unit.declaredAt }] };
   }
   const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>
@@ -92,7 +92,7 @@ function reportStoredValues(
  * Lists a gap for each key that a live Secret lacks. Many charts generate passwords on the first install only, and fail an upgrade that
  * would need a new one.
  */
-function listMissingKeyGaps(objects: readonly PlannedObject[]): Plan["gaps"] {
+function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps"] {
   if (!objects.some(({ readableRelease }) => readableRelease !== undefined)) return [];
   return objects.flatMap(({ missingKey, object, file, range }) => {
     if (missingKey === undefined) return [];
@@ -115,20 +115,20 @@ export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] 
 /** Creates the gap for a unit that is declared but was not rendered. */
 export function createUnrenderedGap({ source, declaredAt, name }: ApplyUnit): Plan["gaps"][number] {
   if (source.kind !== "unavailable")
-    return { reason: `the objects that ${name} applies are in other files`, nextStep: openOtherFilesStep, ...declaredAt };
-  return { reason: source.reason, nextStep: source.nextStep ?? renderYourselfStep, ...declaredAt };
+    return { reason: `the objects that ${name} applies are in other files`, nextStep: openOtherFilesAdvice, ...declaredAt };
+  return { reason: source.reason, nextStep: source.nextStep ?? renderYourselfAdvice, ...declaredAt };
 }
 
-const renderYourselfStep = "Render it yourself and pipe the result into: kubectl ownership check -f -";
-const correctInputStep = "Correct this and check again";
+const renderYourselfAdvice = "Render it yourself and pipe the result into: kubectl ownership check -f -";
+const correctInputAdvice = "Correct this and check again";
 
-const nextStepByRefusalCode: Readonly<Record<Refusal["code"], string>> = {
-  remote: renderYourselfStep,
-  plugin: renderYourselfStep,
-  helm: renderYourselfStep,
-  outside: renderYourselfStep,
-  tooLarge: renderYourselfStep,
+const nextStepByRefusalCode: Readonly<Record<RenderProblem["code"], string>> = {
+  remote: renderYourselfAdvice,
+  plugin: renderYourselfAdvice,
+  helm: renderYourselfAdvice,
+  outside: renderYourselfAdvice,
+  tooLarge: renderYourselfAdvice,
   kubectl: "Make the program available and check again",
-  broken: correctInputStep,
-  failed: correctInputStep,
+  broken: correctInputAdvice,
+  failed: correctInputAdvice,
 };

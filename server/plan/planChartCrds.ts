@@ -3,13 +3,13 @@ import { isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
-import type { Build } from "../units/builds.ts";
+import type { UnitBuild } from "../units/builds.ts";
 import { type ChartCrd, listChartCrds } from "../units/chartCrds.ts";
 import type { PlanContext } from "./fragment.ts";
 
 export function planChartCrds(
   { sources }: PlanContext,
-  build: Build,
+  build: UnitBuild,
   objects: readonly PlannedObject[],
   options: PlanOptions,
 ): readonly PlannedObject[] {
@@ -18,8 +18,8 @@ export function planChartCrds(
   const appliesExistingCrds =
     unit.deployer === undefined && objects.some(({ applier }) => applier?.decided && applier.with === "server-side");
 
-  function planCreation({ key, value }: ChartCrd): PlannedObject {
-    const { type } = sources.kinds.info(file.target, key.apiVersion, key.kind);
+  function planCrdCreation({ key, value }: ChartCrd): PlannedObject {
+    const { type } = sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind);
     const stateAfter = { object: value, managedFields: [] };
     const states = { before: undefined, after: stateAfter, type, names: file.names, isUnknown: () => false, locate: () => undefined };
     return { object: key, action: "create", findings: [], ...unit.declaredAt, ...(options.states && { states }) };
@@ -32,10 +32,10 @@ export function planChartCrds(
     });
     const liveAnswer = sources.live.answer(file.target, crd.key);
     if (liveAnswer.state === "absent") {
-      if (rendering.objects.length > 0) return planCreation(crd);
+      if (rendering.objects.length > 0) return planCrdCreation(crd);
       return planAsNotChecked({
         reason: "only a first install creates it, and no object shows whether this is one",
-        nextStep: applyCrdsStep,
+        nextStep: applyCrdsAdvice,
       });
     }
     if ("message" in liveAnswer)
@@ -50,7 +50,7 @@ export function planChartCrds(
     if (dependentObject === undefined) return [];
     return planAsNotChecked({
       reason: `it exists, but does not serve ${dependentObject.apiVersion} for ${formatObjectKey(dependentObject)}`,
-      nextStep: applyCrdsStep,
+      nextStep: applyCrdsAdvice,
     });
   });
 }
@@ -66,4 +66,4 @@ function isSubsetOfLive(manifestValue: Value, live: Value | undefined): boolean 
   return liveItems.length === manifestValue.length && manifestValue.every((item, index) => isSubsetOfLive(item, liveItems[index]));
 }
 
-const applyCrdsStep = "Apply the chart's crds/ first";
+const applyCrdsAdvice = "Apply the chart's crds/ first";

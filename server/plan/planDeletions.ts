@@ -1,6 +1,6 @@
 import { decodeLiveObject } from "../../shared/ownership/snapshot.ts";
 import type { Removals } from "../analysis/pruning.ts";
-import { locateRemoval } from "../analysis/removalFindings.ts";
+import { createRemovalFinding } from "../analysis/removalFindings.ts";
 import type { NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
@@ -19,7 +19,7 @@ export function planDeletions(
 ): PlanFragment {
   const removals = context.sources.pruning.getRemovals(appliedFile);
   if (removals === undefined) return {};
-  const objects = planRemovals(context, appliedFile, removals, texts, options);
+  const objects = planRemovedObjects(context, appliedFile, removals, texts, options);
   const { gap } = removals;
   const outcomes = gap === undefined ? [] : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
   // If no object could be checked, the plan already says so, and a gap for the deletions would add nothing.
@@ -33,25 +33,27 @@ export function toDeletionGap(gap: NotCheckedReason, location: SourceLocation): 
 }
 
 /** Creates the plan entries for removed objects. Objects whose deletion loses data come first. */
-export function planRemovals(
+export function planRemovedObjects(
   { sources: { kinds }, fileAt }: PlanContext,
   appliedFile: OpenFile,
   removals: Removals,
   texts: ReadonlyMap<string, string>,
   options: PlanOptions,
 ): readonly PlannedObject[] {
-  const cascadedRemovals = new Set(removals.cascaded);
+  const cascadedRemovals = new Set(removals.cascadedWithoutDataLoss);
   const filesByPath = new Map(
     [...new Set(removals.objects.map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
   );
-  return [...removals.objects.toSorted(compareByDataLoss), ...removals.cascaded].map((removal): PlannedObject => {
-    const { key, live, keptBecause, file, successor, causeValue } = removal;
+  return [...removals.objects.toSorted(compareByDataLoss), ...removals.cascadedWithoutDataLoss].map((removal): PlannedObject => {
+    const { key, live, notPrunedReason, file, successor, causeValue } = removal;
     const finding =
-      successor === undefined && !cascadedRemovals.has(removal) ? locateRemoval(filesByPath.get(file) ?? appliedFile, removal) : undefined;
+      successor === undefined && !cascadedRemovals.has(removal)
+        ? createRemovalFinding(filesByPath.get(file) ?? appliedFile, removal)
+        : undefined;
     const findings = finding === undefined ? [] : [{ ...finding, file, related: [], causeValue }];
-    const isKept = keptBecause !== undefined;
+    const isKept = notPrunedReason !== undefined;
     const stateBefore = options.states ? decodeLiveObject(live) : undefined;
-    const { type } = kinds.info(appliedFile.target, key.apiVersion, key.kind);
+    const { type } = kinds.getKindInfo(appliedFile.target, key.apiVersion, key.kind);
     const commonStateFields = { type, names: appliedFile.names, isUnknown: () => false, locate: () => undefined };
     return {
       object: key,

@@ -9,9 +9,9 @@ import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { LocatedFinding } from "../model/session.ts";
-import { getPlanFileName, type PlanContext, type PlanFragment, selectFixes } from "./fragment.ts";
+import { getPlanFileName, type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
 import { listSkippedDocuments } from "./skipping.ts";
-import { predictStates } from "./states.ts";
+import { predictBeforeAfterStates } from "./states.ts";
 
 /** Maps positions in the analyzed text to the user's source files. `document` is the index of a YAML document in the analyzed text. */
 export interface SourceMap {
@@ -52,7 +52,8 @@ export function planFile(
     return {
       ...plannedObject,
       ...(options.fixes && { findings: findings.map((finding) => ({ ...finding, fixes: sourceMap.listFixes(finding) })) }),
-      ...(snapshot && options.states && { states: predictStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)) }),
+      ...(snapshot &&
+        options.states && { states: predictBeforeAfterStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)) }),
       ...(snapshot && options.snapshots && { snapshot }),
     };
   }
@@ -73,7 +74,7 @@ export function planFile(
           : skipReasonsByOffset.get(object.range.start + yamlDocument.start);
       attachedReasons.add(reason);
       const objectFindings = findings.filter(({ item }) => item === object.objectIndex);
-      objects.push(planObject(object, document, reason === undefined ? outcome : toUnnamedOutcome(outcome, reason), objectFindings));
+      objects.push(planObject(object, document, reason === undefined ? outcome : toNamelessObjectOutcome(outcome, reason), objectFindings));
     }
     return skipReasons.flatMap((skipReason) =>
       attachedReasons.has(skipReason) ? [] : { ...skipReason, ...sourceMap.locateObject(document, skipReason.range) },
@@ -83,9 +84,9 @@ export function planFile(
     objects,
     gaps: skippedDocuments
       .filter(({ isApplied }) => isApplied)
-      .map(({ reason, nextStep = pipeManifestStep, file, range }) => ({ reason, nextStep, file, range })),
+      .map(({ reason, nextStep = pipeManifestAdvice, file, range }) => ({ reason, nextStep, file, range })),
     leftOut: skippedDocuments.filter(({ isApplied }) => !isApplied),
-    warnings: file.ruleWarnings,
+    warnings: file.configWarnings,
     texts: sourceMap.texts,
   };
 }
@@ -95,19 +96,19 @@ function toRefusedOutcome({ notChecked: _, ...outcome }: ObjectOutcome): ObjectO
   return { ...outcome, action: "fail" };
 }
 
-const pipeManifestStep = "Pipe the final manifest into: kubectl ownership check -f -";
+const pipeManifestAdvice = "Pipe the final manifest into: kubectl ownership check -f -";
 
 /**
  * Adjusts the outcome of an object that cannot be looked up by name. A hook or an object with a generated name is created on every apply. A
  * name with a placeholder could be any object, so it is not checked.
  */
-function toUnnamedOutcome(
+function toNamelessObjectOutcome(
   { notChecked: _, ...outcome }: ObjectOutcome,
   { reason, isApplied }: { readonly reason: string; readonly isApplied?: boolean },
 ): ObjectOutcome {
   const unnamedOutcome = { ...outcome, unnamed: reason, notJudged: [] };
   if (outcome.action === "fail") return unnamedOutcome;
-  return isApplied ? { ...unnamedOutcome, notChecked: { reason, nextStep: pipeManifestStep } } : { ...unnamedOutcome, action: "create" };
+  return isApplied ? { ...unnamedOutcome, notChecked: { reason, nextStep: pipeManifestAdvice } } : { ...unnamedOutcome, action: "create" };
 }
 
 function createIdentitySourceMap(context: PlanContext, openFile: OpenFile): SourceMap {
@@ -129,6 +130,6 @@ function createIdentitySourceMap(context: PlanContext, openFile: OpenFile): Sour
         file: uri === undefined ? file : context.getFileName(uri),
       })),
     }),
-    listFixes: ({ range, code }) => selectFixes(context.fixesAt(openFile, range), code, file),
+    listFixes: ({ range, code }) => selectFixesForFinding(context.fixesAt(openFile, range), code, file),
   };
 }

@@ -21,7 +21,7 @@ function redactDocument(text: string): string {
     if (maskedValue === value) ranges.shownRanges.push({ start: findItemStart(text, source.root.start), end: source.root.end });
     else {
       holdsSecret = true;
-      classifyRanges(source.root, value, maskedValue, ranges);
+      collectRedactionRanges(source.root, value, maskedValue, ranges);
     }
   }
   return holdsSecret ? replaceWithDots(text, ranges) : text;
@@ -49,7 +49,7 @@ interface RedactionRanges {
 }
 
 /** Marks keys and unmasked values as shown, and the targets of masked aliases as hidden. */
-function classifyRanges(node: YamlNode, value: Value, maskedValue: Value, ranges: RedactionRanges): void {
+function collectRedactionRanges(node: YamlNode, value: Value, maskedValue: Value, ranges: RedactionRanges): void {
   if (node.kind === "map" && isMap(value) && isMap(maskedValue)) {
     // For a duplicate key, only the last value was compared.
     const lastEntryByKey = new Map(node.entries.map((entry) => [entry.name, entry]));
@@ -59,12 +59,12 @@ function classifyRanges(node: YamlNode, value: Value, maskedValue: Value, ranges
       // Include the key's colon.
       if (key !== undefined && maskedChild !== undefined) ranges.shownRanges.push({ start: key.start, end: key.end + 1 });
       if (originalChild !== undefined && maskedChild !== undefined && lastEntryByKey.get(name) === entry)
-        classifyRanges(child, originalChild, maskedChild, ranges);
+        collectRedactionRanges(child, originalChild, maskedChild, ranges);
       else hideAliasTargets(child, ranges);
     }
   } else if (node.kind === "list" && isList(value) && isList(maskedValue) && value.length === maskedValue.length) {
     for (const [index, { value: item }] of node.entries.entries())
-      classifyRanges(item, value[index] ?? null, maskedValue[index] ?? null, ranges);
+      collectRedactionRanges(item, value[index] ?? null, maskedValue[index] ?? null, ranges);
   } else if (equalValues(value, maskedValue)) ranges.shownRanges.push(node);
   else hideAliasTargets(node, ranges);
 }

@@ -25,7 +25,7 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
       ({ object }) => objects.length > 0 && objects.every(({ kind }) => kind !== object.kind),
     );
     const shownFindings = documentFindings.filter(({ causeValue }) => causeValue !== "set");
-    if (isValuesFile) return redactExceptFindings(document, start, shownFindings.filter(isAboutValue));
+    if (isValuesFile) return redactExceptFindings(document, start, shownFindings.filter(isCausedByValueAtRange));
     return configuresOtherObjects || inlineValuesPattern.test(document)
       ? redactExceptFindings(redactSecrets(document), start, shownFindings)
       : redactSecrets(document);
@@ -38,7 +38,7 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
  * Whether a finding is caused by the value at its range. Other findings are placed at the top of the values file and must not reveal the
  * value there.
  */
-function isAboutValue({ range, code, causeValue }: FindingRange): boolean {
+function isCausedByValueAtRange({ range, code, causeValue }: FindingRange): boolean {
   return range.start !== range.end && (code !== "removes-object" || causeValue === "empty");
 }
 

@@ -5,12 +5,12 @@
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { describeController } from "../deployers/deployer.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
-import { createTextFinding } from "../rules/check.ts";
+import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import { releaseOwnership } from "../rules/releaseOwnership.ts";
-import { describeSharedObject, sharedObject } from "../rules/sharedObject.ts";
+import { describeDoublyAppliedObject, sharedObject } from "../rules/sharedObject.ts";
 
 /** Returns a function to call with each plan in turn. It adds a finding to any object that an earlier plan also creates. */
-export function createSharedCreationCheck(getFileConfig: (file: string) => Pick<Snapshot, "levels" | "ignores">): (plan: Plan) => Plan {
+export function createDuplicateCreationCheck(getFileConfig: (file: string) => Pick<Snapshot, "levels" | "ignores">): (plan: Plan) => Plan {
   const creatorByObjectId = new Map<string, string>();
 
   function checkObject(plannedObject: PlannedObject, unit: string): PlannedObject {
@@ -22,8 +22,8 @@ export function createSharedCreationCheck(getFileConfig: (file: string) => Pick<
     creatorByObjectId.set(id, creator);
     // Units with the same name are variants for different clusters, so they do not collide.
     if (creator === unit) return plannedObject;
-    const findingDraft = { ...describeSharedObject(object.kind, creator), range: { start: range.start, end: range.start } };
-    const finding = createTextFinding({ ...getFileConfig(file), text: "" }, sharedObject, findingDraft);
+    const findingDraft = { ...describeDoublyAppliedObject(object.kind, creator), range: { start: range.start, end: range.start } };
+    const finding = createFindingUnlessSuppressed({ ...getFileConfig(file), text: "" }, sharedObject, findingDraft);
     return finding === undefined
       ? plannedObject
       : { ...plannedObject, findings: [...plannedObject.findings, { ...finding, object, file, related: [] }] };
@@ -32,7 +32,7 @@ export function createSharedCreationCheck(getFileConfig: (file: string) => Pick<
   return (plan) => {
     const { deployer, source } = plan.unit;
     const unit = deployer === undefined ? source.kind === "chart" && `release ${source.release.name}` : describeController(deployer);
-    return unit && plan.objects.some(isOwnLiveObject)
+    return unit && plan.objects.some(isLiveAndOwnedByUnit)
       ? { ...plan, objects: plan.objects.map((object) => checkObject(object, unit)) }
       : plan;
   };
@@ -42,6 +42,6 @@ export function createSharedCreationCheck(getFileConfig: (file: string) => Pick<
  * Whether the object exists and belongs to its unit, which shows that the unit deploys to the compared cluster and not to another
  * environment.
  */
-function isOwnLiveObject({ live, findings }: PlannedObject): boolean {
+function isLiveAndOwnedByUnit({ live, findings }: PlannedObject): boolean {
   return live?.state === "live" && !findings.some(({ code }) => code === sharedObject.code || code === releaseOwnership.code);
 }

@@ -4,16 +4,16 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { readPathRules } from "../../shared/manifest/pathRules.ts";
-import { isPlaceholderName } from "../../shared/manifest/placeholders.ts";
+import { parsePathRules } from "../../shared/manifest/pathRules.ts";
+import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { explainUncompared } from "../analysis/hooks.ts";
 import { shiftRange } from "../analysis/locations.ts";
-import type { SnapshotSources } from "../analysis/snapshots.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { FileRole } from "../files/files.ts";
-import { isReadOnlyView } from "../live/dumps.ts";
+import { isLiveDumpWithoutFindings } from "../live/dumps.ts";
 import type { SkippedDocument } from "../model/session.ts";
 
 export const formatNotChecked = (reason: string): string => `Not checked: ${reason}`;
@@ -23,24 +23,24 @@ export const formatNotChecked = (reason: string): string => `Not checked: ${reas
  * is.
  */
 export function listSkippedDocuments(
-  { documentCache, live }: Pick<SnapshotSources, "documentCache" | "live">,
+  { documentCache, live }: Pick<SnapshotDependencies, "documentCache" | "live">,
   file: OpenFile,
   yamlDocument: YamlDocument,
   problem: string | undefined,
 ): readonly SkippedDocument[] {
-  const { kind, objects, ranges, lacks, hasNestedList } = documentCache.summary(yamlDocument);
+  const { kind, objects, objectRanges, lacks, hasNestedList } = documentCache.summary(yamlDocument);
   const documentRange: Range = { start: yamlDocument.start, end: yamlDocument.start + yamlDocument.text.length };
-  if (file.role.kind === "rules") return listSkippedConfig(file);
+  if (file.role.kind === "rules") return listRulesFileErrors(file);
   if (kind === "empty") return [];
   const isMisconfigured = file.role.kind === "misconfigured";
-  const fileReason = problem ?? describeSkippedRole(file.role);
+  const fileReason = problem ?? explainSkippedFileRole(file.role);
   if (fileReason !== undefined && (kind === "objects" || (kind !== "broken" && !isMisconfigured))) {
     const isApplied = problem !== undefined || ["overlayInput", "kustomization", "template", "unread"].includes(file.role.kind);
     return [{ range: documentRange, reason: fileReason, broken: isMisconfigured, isApplied }];
   }
   const isManifest = file.role.kind === "manifest";
   const refusedDocuments = [
-    ...(isManifest && lacks !== undefined ? [describeIncomplete(lacks, documentRange)] : []),
+    ...(isManifest && lacks !== undefined ? [describeIncompleteObject(lacks, documentRange)] : []),
     ...(isManifest && hasNestedList && !isBuiltByKustomize(file) ? [describeNestedList(documentRange)] : []),
   ];
   if (kind === "other" && refusedDocuments.length > 0) return refusedDocuments;
@@ -57,18 +57,18 @@ export function listSkippedDocuments(
     ];
   }
   const skippedObjects = objects.flatMap((object, item) => {
-    const isLiveObjectView = isReadOnlyView(live, file, object) || file.role.kind === "savedLive";
+    const isLiveObjectView = isLiveDumpWithoutFindings(live, file, object) || file.role.kind === "savedLive";
     const reason = isLiveObjectView ? "this is a live object" : explainUncompared(live, file, object);
     // A hook or an object with a generated name is new each time, so it cannot conflict.
-    const isApplied = !isLiveObjectView && Object.values(object.key).some((name = "") => isPlaceholderName(name));
+    const isApplied = !isLiveObjectView && Object.values(object.key).some((name = "") => nameContainsPlaceholder(name));
     return reason === undefined
       ? []
-      : [{ range: shiftRange(ranges[item] ?? documentRange, yamlDocument.start), reason, broken: false, isApplied }];
+      : [{ range: shiftRange(objectRanges[item] ?? documentRange, yamlDocument.start), reason, broken: false, isApplied }];
   });
   return [...skippedObjects, ...refusedDocuments];
 }
 
-function describeIncomplete(field: string, range: Range): SkippedDocument {
+function describeIncompleteObject(field: string, range: Range): SkippedDocument {
   return { range, reason: `an object has no ${field}, so it cannot be applied`, nextStep: `Set ${field}`, broken: false, isApplied: true };
 }
 
@@ -101,8 +101,8 @@ function isStrayDocument(documentCache: DocumentCache, file: OpenFile, { text }:
 const hasAnyObject = memoize((objectsPerDocument: readonly (readonly unknown[])[]) => objectsPerDocument.some(({ length }) => length > 0));
 
 /** A `.field-ownership.yaml` is skipped silently, unless it has errors. */
-function listSkippedConfig(file: OpenFile): readonly SkippedDocument[] {
-  const errors = readPathRules(file.text).problems.filter(({ severity }) => severity === "error");
+function listRulesFileErrors(file: OpenFile): readonly SkippedDocument[] {
+  const errors = parsePathRules(file.text).problems.filter(({ severity }) => severity === "error");
   return errors.map(({ range, message }) => ({
     range,
     reason: prefixLineNumber(file, range.start, message),
@@ -111,10 +111,10 @@ function listSkippedConfig(file: OpenFile): readonly SkippedDocument[] {
 }
 
 /** Explains why a file with this role is not checked at all; undefined for manifests. */
-export function describeSkippedRole(role: FileRole): string | undefined {
+export function explainSkippedFileRole(role: FileRole): string | undefined {
   switch (role.kind) {
     case "overlayInput":
-      return `input of the overlay ${role.of}, which changes it before it is applied`;
+      return `input of the overlay ${role.consumedBy}, which changes it before it is applied`;
     case "kustomization":
       return "a kustomization, which is built before it is applied";
     case "values":

@@ -2,17 +2,17 @@
 
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { withDefaults } from "../../shared/ownership/defaults.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { convertMaskedStringData } from "../../shared/ownership/secrets.ts";
-import { getDeployedObject } from "../../shared/ownership/sentObject.ts";
+import { getNormalizedSentObject } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { findUnknownInput } from "../../shared/ownership/unknownInputs.ts";
+import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import type { ObjectState, ObjectStates } from "../model/plan.ts";
+import type { BeforeAfterStates, ObjectState } from "../model/plan.ts";
 
-export function predictStates(snapshot: Snapshot, locate: ObjectStates["locate"]): ObjectStates {
+export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfterStates["locate"]): BeforeAfterStates {
   const { live, kind, object, names } = snapshot;
   const stateBefore = "live" in live ? live.live : undefined;
   return {
@@ -21,19 +21,20 @@ export function predictStates(snapshot: Snapshot, locate: ObjectStates["locate"]
     type: kind.type,
     names,
     isUnknown: (path) =>
-      touchesPlaceholder(object, path, kind.type) || (findUnknownInput(snapshot, path) !== undefined && differsFromLive(snapshot, path)),
+      hasPlaceholderAtOrBelow(object, path, kind.type) ||
+      (findUnknownInputAffecting(snapshot, path) !== undefined && differsFromLive(snapshot, path)),
     locate,
   };
 }
 
 function predictStateAfter(snapshot: Snapshot, stateBefore: ObjectState | undefined): ObjectState | undefined {
-  const { verdict, result, forced } = predict(snapshot);
-  const forcedResult = result === undefined ? forced?.() : undefined;
+  const { verdict, result, predictWithForce } = predict(snapshot);
+  const forcedResult = result === undefined ? predictWithForce?.() : undefined;
   const state = forcedResult?.verdict === "accepted" ? forcedResult : result;
   if (state === undefined) {
     if (verdict === "unchanged") return stateBefore;
     return snapshot.live.state === "absent"
-      ? { object: convertMaskedStringData(getDeployedObject(snapshot)), managedFields: [] }
+      ? { object: convertMaskedStringData(getNormalizedSentObject(snapshot)), managedFields: [] }
       : undefined;
   }
   const mergedObject = convertMaskedStringData(state.object);

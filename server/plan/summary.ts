@@ -25,7 +25,7 @@ export function countActions(plans: readonly Plan[]): ActionCounts {
 }
 
 /** Formats the counts, such as "2 to update, 1 to delete, 14 unchanged, 1 not checked". Empty if all counts are zero. */
-export function describeActions(counts: ActionCounts): string {
+export function formatActionCounts(counts: ActionCounts): string {
   const actions = Object.keys(actionLabels) as PlanAction[];
   return actions.flatMap((action) => (counts[action] === 0 ? [] : `${counts[action]} ${actionLabels[action]}`)).join(", ");
 }
@@ -51,7 +51,7 @@ export function listReasonsNotChecked(plans: readonly Plan[]): readonly string[]
 }
 
 /** Everything among a unit's inputs that was not compared with a live object, with the reason. */
-export function listSkipped({ gaps, leftOut, objects }: Plan): readonly (Plan["gaps"][number] & { readonly broken?: boolean })[] {
+export function listSkippedInputs({ gaps, leftOut, objects }: Plan): readonly (Plan["gaps"][number] & { readonly broken?: boolean })[] {
   return [
     ...gaps,
     ...leftOut,

@@ -2,12 +2,12 @@
 
 import { findBundledKindByName } from "../../shared/schema/kindNames.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
-import { findReadableRelease } from "../live/releases.ts";
+import { findHelmReleaseOfObject } from "../live/releases.ts";
 import type { Session } from "../model/session.ts";
-import { noObjectHere, type QueryContext } from "./context.ts";
-import { openLiveDocument, previewMigration } from "./liveDocuments.ts";
-import { createFailedReport } from "./verifications.ts";
-import { explainGivenWrite } from "./writes.ts";
+import { noObjectHereMessage, type QueryContext } from "./context.ts";
+import { buildLiveObjectDocument, previewMigration } from "./liveDocuments.ts";
+import { createFailedDryRunReport } from "./verifications.ts";
+import { explainUserWriteRequest } from "./writes.ts";
 
 export type ClusterQueries = Pick<
   Session,
@@ -24,16 +24,16 @@ export type ClusterQueries = Pick<
 >;
 
 export function createClusterQueries(context: QueryContext): ClusterQueries {
-  const { openFiles, analysis, builds, sources, releases, verifications, clusters, withFile, findPositionAt, withObjectAt } = context;
+  const { openFiles, analysis, builds, sources, releases, verifications, clusters, withFile, findObjectPositionAt, withObjectAt } = context;
 
   return {
     getLiveObject: (uri, offsetOrId, manager) =>
       withFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) => {
-        const position = typeof offsetOrId === "number" ? findPositionAt(file, offsetOrId) : undefined;
+        const position = typeof offsetOrId === "number" ? findObjectPositionAt(file, offsetOrId) : undefined;
         const appliedFile = builds.getBuild(file)?.file ?? file;
         const object = position?.object ?? listObjects(analysis, appliedFile).find(({ summary }) => summary.id === offsetOrId);
-        if (object === undefined) return { problem: noObjectHere };
-        return openLiveDocument(analysis, sources, object, position && position.offset - object.yamlDocument.start, manager);
+        if (object === undefined) return { problem: noObjectHereMessage };
+        return buildLiveObjectDocument(analysis, sources, object, position && position.offset - object.yamlDocument.start, manager);
       }),
     findKind: (uri, type) =>
       withFile(
@@ -43,21 +43,21 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
           findBundledKindByName(type) ?? (await clusters.loadAllowed())?.findKindByName(target, type, new AbortController().signal),
       ),
     migrationAt: (uri, offset) =>
-      withObjectAt(uri, offset, { problem: noObjectHere }, (object) => previewMigration(analysis, sources, object)),
-    listHelmReleases: (uri) => withFile(uri, [], (file) => releases.all(file.target)),
+      withObjectAt(uri, offset, { problem: noObjectHereMessage }, (object) => previewMigration(analysis, sources, object)),
+    listHelmReleases: (uri) => withFile(uri, [], (file) => releases.listClusterReleases(file.target)),
     readRelease: (uri, release, knownAnswer) =>
-      withFile<string | undefined>(uri, noObjectHere, (file) => releases.read(file.target, release, knownAnswer)),
+      withFile<string | undefined>(uri, noObjectHereMessage, (file) => releases.readReleaseSecret(file.target, release, knownAnswer)),
     readReleaseAt: (uri, offset) =>
-      withObjectAt<string | undefined>(uri, offset, noObjectHere, (object) => {
+      withObjectAt<string | undefined>(uri, offset, noObjectHereMessage, (object) => {
         const snapshot = analysis.getSnapshot(object);
-        const release = snapshot && findReadableRelease(snapshot);
-        return release === undefined ? "Helm doesn't apply this object" : releases.read(object.file.target, release);
+        const release = snapshot && findHelmReleaseOfObject(snapshot);
+        return release === undefined ? "Helm doesn't apply this object" : releases.readReleaseSecret(object.file.target, release);
       }),
     explainWriteAt: (uri, offset, write) =>
-      withObjectAt(uri, offset, { problem: noObjectHere }, (object) => explainGivenWrite(analysis, sources, object, write)),
-    verifyPlanAt: (uri, offset) => withObjectAt(uri, offset, { problem: noObjectHere }, verifications.plan),
+      withObjectAt(uri, offset, { problem: noObjectHereMessage }, (object) => explainUserWriteRequest(analysis, sources, object, write)),
+    verifyPlanAt: (uri, offset) => withObjectAt(uri, offset, { problem: noObjectHereMessage }, verifications.propose),
     verifyAt: (uri, offset, confirmedDryRun) =>
-      withObjectAt(uri, offset, createFailedReport(noObjectHere), (object) => verifications.run(object, confirmedDryRun)),
+      withObjectAt(uri, offset, createFailedDryRunReport(noObjectHereMessage), (object) => verifications.run(object, confirmedDryRun)),
     async getTarget(uri) {
       const file = openFiles.get(uri);
       return file === undefined ? { problem: "The document is not open" } : clusters.resolveTarget(file.target);

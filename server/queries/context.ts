@@ -1,35 +1,35 @@
 /** What all queries share: bringing a file up to date, and finding the object at an offset. */
 import type { Range } from "../../shared/manifest/model.ts";
-import type { Analysis, DocumentFinding } from "../analysis/analysis.ts";
+import type { DocumentFinding, FileAnalyzer } from "../analysis/analysis.ts";
 import type { ChangeEvents } from "../analysis/changeEvents.ts";
 import { findObjectAt } from "../analysis/fileObjects.ts";
 import { rangesTouch } from "../analysis/locations.ts";
-import type { SnapshotSources } from "../analysis/snapshots.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { OpenFiles } from "../documents/openFiles.ts";
 import { isMalformedInputFinding } from "../documents/unfinished.ts";
-import type { Files } from "../files/files.ts";
-import type { Clusters } from "../live/clusters.ts";
-import type { ObjectLists } from "../live/objectLists.ts";
-import type { Releases } from "../live/releases.ts";
-import type { Build, Builds } from "../units/builds.ts";
-import { findRenderedFieldAt, isGeneratorInput, type RenderedPosition } from "../units/sourceHover.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import type { ClusterAccess } from "../live/clusters.ts";
+import type { LiveObjectListCache } from "../live/objectLists.ts";
+import type { HelmReleaseStore } from "../live/releases.ts";
+import type { UnitBuild, UnitBuilds } from "../units/builds.ts";
+import { findRenderedFieldAt, isFileEmbeddedAsValue, type RenderedFieldPosition } from "../units/sourceHover.ts";
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
-import type { Verifications } from "./verifications.ts";
+import type { DryRuns } from "./verifications.ts";
 
-export const noObjectHere = "There is no Kubernetes object here";
+export const noObjectHereMessage = "There is no Kubernetes object here";
 
 export interface QueriesOptions {
   readonly openFiles: OpenFiles;
-  readonly analysis: Analysis;
-  readonly builds: Builds;
-  readonly sources: SnapshotSources;
-  readonly releases: Releases;
-  readonly verifications: Verifications;
-  readonly clusters: Clusters;
-  readonly objectLists: ObjectLists;
+  readonly analysis: FileAnalyzer;
+  readonly builds: UnitBuilds;
+  readonly sources: SnapshotDependencies;
+  readonly releases: HelmReleaseStore;
+  readonly verifications: DryRuns;
+  readonly clusters: ClusterAccess;
+  readonly objectLists: LiveObjectListCache;
   readonly changeEvents: Pick<ChangeEvents, "markDelivered" | "notify" | "notifyLater">;
-  readonly files: Pick<Files, "isSaved" | "getRules" | "index">;
+  readonly files: Pick<WorkspaceFiles, "isSaved" | "getRules" | "index">;
   /** Resolves when disk reads have finished or timed out. */
   readonly waitUntilReady: () => Promise<void>;
   /**
@@ -39,7 +39,7 @@ export interface QueriesOptions {
   readonly waitUntilReadyWhileTyping: () => Promise<void>;
   /** The idle time after which typing counts as paused; 0 in non-interactive use. */
   readonly typingPauseMs: number;
-  readonly tick: () => void;
+  readonly updateClock: () => void;
   readonly isVisible: (file: OpenFile) => boolean;
 }
 
@@ -47,29 +47,29 @@ export interface QueryContext extends QueriesOptions {
   /** Returns the file once its latest text is analyzed. `isTypingFinished` is true if the user has stopped typing. */
   getUpToDateFile(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined>;
   /** Like `getUpToDateFile`, but without waiting for the disk or a render. */
-  analyzeNow(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined>;
+  analyzeWithoutWaiting(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined>;
   /** Calls `runQuery` with the up-to-date file, or returns `fallback` if the file is not open. */
   withFile<T>(uri: string, fallback: T, runQuery: (file: OpenFile) => T | Promise<T>, isTypingFinished?: boolean): Promise<T>;
   withObjectAt<T>(uri: string, offset: number, fallback: T, runQuery: (object: LocatedObject) => T | Promise<T>): Promise<T>;
   /** The rendered unit that the text at an offset contributes to. */
-  findBuildAt(file: OpenFile, offset: number): Build | undefined;
+  findBuildAt(file: OpenFile, offset: number): UnitBuild | undefined;
   /** The object at an offset. For an input of a rendered unit it is the rendered object, with the offset in the rendered text. */
-  findPositionAt(file: OpenFile, offset: number): ObjectPosition | undefined;
+  findObjectPositionAt(file: OpenFile, offset: number): ObjectPosition | undefined;
 }
 
-type ObjectPosition = RenderedPosition | Pick<RenderedPosition, "object" | "offset">;
+type ObjectPosition = RenderedFieldPosition | Pick<RenderedFieldPosition, "object" | "offset">;
 
 export function createQueryContext(options: QueriesOptions): QueryContext {
-  const { openFiles, analysis, builds, changeEvents, waitUntilReady, tick, typingPauseMs } = options;
+  const { openFiles, analysis, builds, changeEvents, waitUntilReady, updateClock, typingPauseMs } = options;
   const { documentCache } = options.sources;
 
   async function getUpToDateFile(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined> {
     await waitUntilReady();
-    return analyzeNow(uri, isTypingFinished);
+    return analyzeWithoutWaiting(uri, isTypingFinished);
   }
 
-  async function analyzeNow(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined> {
-    tick();
+  async function analyzeWithoutWaiting(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined> {
+    updateClock();
     const file = openFiles.get(uri);
     if (file !== undefined) await analyzeFile(file, isTypingFinished);
     if (openFiles.get(uri) !== file || file === undefined) return undefined;
@@ -81,7 +81,7 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
     const msUntilPause = isTypingFinished ? 0 : file.editedAt + typingPauseMs - performance.now();
     if (msUntilPause <= 0) documentCache.onTypingPaused(file);
     await analysis.bringUpToDate(file);
-    const unfinishedDocuments = msUntilPause <= 0 ? [] : listUnfinishedDocuments(analysis, file);
+    const unfinishedDocuments = msUntilPause <= 0 ? [] : listHalfTypedDocuments(analysis, file);
     if (unfinishedDocuments.length === 0) return;
     documentCache.holdLastValidParse(file, unfinishedDocuments);
     changeEvents.notifyLater(file.uri, msUntilPause);
@@ -93,20 +93,22 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
     return file === undefined ? fallback : runQuery(file);
   }
 
-  function findBuildAt(file: OpenFile, offset: number): Build | undefined {
+  function findBuildAt(file: OpenFile, offset: number): UnitBuild | undefined {
     const cursor = { start: offset, end: offset };
-    const hasFindingAtCursor = (build: Build): boolean =>
+    const hasFindingAtCursor = (build: UnitBuild): boolean =>
       listFindingsFromFile(analysis, build, file).some(({ range }) => rangesTouch(range, cursor));
-    const [ownBuild, configuredBuilds] = [builds.getBuild(file), builds.listConfiguredBuilds(file)];
-    const setsFieldAtCursor = (build: Build): boolean => findRenderedFieldAt(analysis, build, file, offset) !== undefined;
+    const [ownBuild, configuredBuilds] = [builds.getBuild(file), builds.listBuildsConfiguredBy(file)];
+    const setsFieldAtCursor = (build: UnitBuild): boolean => findRenderedFieldAt(analysis, build, file, offset) !== undefined;
     // A ConfigMap or Secret generator treats its input file as one string, but a Helm release that uses the file reads each line as a
     // value.
     const releaseBuilds =
-      ownBuild !== undefined && isGeneratorInput(ownBuild, file) ? configuredBuilds.filter(({ release }) => release !== undefined) : [];
+      ownBuild !== undefined && isFileEmbeddedAsValue(ownBuild, file)
+        ? configuredBuilds.filter(({ release }) => release !== undefined)
+        : [];
     return configuredBuilds.find(hasFindingAtCursor) ?? releaseBuilds.find(setsFieldAtCursor) ?? ownBuild;
   }
 
-  function findPositionAt(file: OpenFile, offset: number): ObjectPosition | undefined {
+  function findObjectPositionAt(file: OpenFile, offset: number): ObjectPosition | undefined {
     const build = findBuildAt(file, offset);
     if (build !== undefined) return findRenderedFieldAt(analysis, build, file, offset);
     const object = findObjectAt(analysis, file, offset);
@@ -115,20 +117,20 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
 
   function withObjectAt<T>(uri: string, offset: number, fallback: T, runQuery: (object: LocatedObject) => T | Promise<T>): Promise<T> {
     return withFile(uri, fallback, (file) => {
-      const object = findPositionAt(file, offset)?.object;
+      const object = findObjectPositionAt(file, offset)?.object;
       return object === undefined ? fallback : runQuery(object);
     });
   }
 
-  return { ...options, getUpToDateFile, analyzeNow, withFile, withObjectAt, findBuildAt, findPositionAt };
+  return { ...options, getUpToDateFile, analyzeWithoutWaiting, withFile, withObjectAt, findBuildAt, findObjectPositionAt };
 }
 
-export function isRenderedPosition(position: ObjectPosition): position is RenderedPosition {
+export function isRenderedPosition(position: ObjectPosition): position is RenderedFieldPosition {
   return "range" in position;
 }
 
 /** Returns documents with a format error on the line being typed. A half-typed word should not be reported yet. */
-function listUnfinishedDocuments(analysis: Analysis, file: OpenFile): readonly YamlDocument[] {
+function listHalfTypedDocuments(analysis: FileAnalyzer, file: OpenFile): readonly YamlDocument[] {
   const analyzedDocuments = analysis.getFileAnalysis(file);
   return file.parts.filter(
     ({ editedLine, lastValidParse }, index) =>

@@ -1,11 +1,11 @@
 /** The findings shown in an open file. */
-import { readPathRules } from "../../shared/manifest/pathRules.ts";
+import { parsePathRules } from "../../shared/manifest/pathRules.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
-import type { Build } from "../units/builds.ts";
-import { listChartNotes, listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
+import type { UnitBuild } from "../units/builds.ts";
+import { listChartLineNotes, listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
 /** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
@@ -14,7 +14,8 @@ const maxObjectsLoadedEarly = 10;
 export type DiagnosticQueries = Pick<Session, "getDiagnostics" | "getRuleWarnings" | "getRulesProblems">;
 
 export function createDiagnosticQueries(context: QueryContext): DiagnosticQueries {
-  const { openFiles, analysis, builds, sources, changeEvents, waitUntilReadyWhileTyping, typingPauseMs, isVisible, analyzeNow } = context;
+  const { openFiles, analysis, builds, sources, changeEvents, waitUntilReadyWhileTyping, typingPauseMs, isVisible, analyzeWithoutWaiting } =
+    context;
   const { live, pruning } = sources;
 
   const filesAlreadyQueried = new WeakSet<OpenFile>();
@@ -23,16 +24,16 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
    * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns undefined
    * if the rest of the overlay affects their applier or a new object's prerequisites.
    */
-  async function loadOwnObjectsEarly(uri: string): Promise<OpenFile | undefined> {
+  async function loadFileObjectsEarly(uri: string): Promise<OpenFile | undefined> {
     const file = openFiles.get(uri);
     const build = file && builds.getBuild(file);
     if (file === undefined || build === undefined || typingPauseMs === 0 || filesAlreadyQueried.has(file) || !isVisible(file))
       return undefined;
     filesAlreadyQueried.add(file);
-    const ownDocuments = listDocumentsFromFile(build, file);
-    if (ownDocuments.length > maxObjectsLoadedEarly || ownDocuments.length === build.file.parts.length) return undefined;
-    const ownObjects = ownDocuments.flatMap((yamlDocument) => analysis.listObjects(build.file, yamlDocument));
-    const pendingObjects = ownObjects.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
+    const documentsFromFile = listDocumentsFromFile(build, file);
+    if (documentsFromFile.length > maxObjectsLoadedEarly || documentsFromFile.length === build.file.parts.length) return undefined;
+    const objectsFromFile = documentsFromFile.flatMap((yamlDocument) => analysis.listObjects(build.file, yamlDocument));
+    const pendingObjects = objectsFromFile.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
     const liveReads = Promise.all(pendingObjects.map(({ summary }) => live.fetch(build.file.target, summary.key, true)));
     if (pendingObjects.length > 0) await Promise.race([liveReads, analysis.bringUpToDate(file)]);
     const hasLiveObjectAndApplier = (snapshot: Snapshot | undefined): boolean =>
@@ -40,7 +41,7 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
     if (
       openFiles.get(uri) !== file ||
       builds.getBuild(file) !== build ||
-      !ownObjects.map(analysis.getSnapshot).every(hasLiveObjectAndApplier)
+      !objectsFromFile.map(analysis.getSnapshot).every(hasLiveObjectAndApplier)
     )
       return undefined;
     // Make the editor request diagnostics again once the full result is ready.
@@ -48,19 +49,20 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
     return file;
   }
 
-  function listBuildFindings(build: Build, file: OpenFile): readonly LocatedFinding[] {
-    const movedObjectFindings = build.closedConfigPath === undefined ? [] : pruning.listMovedFrom(build.closedConfigPath, file, build.file);
+  function listBuildFindings(build: UnitBuild, file: OpenFile): readonly LocatedFinding[] {
+    const movedObjectFindings =
+      build.unopenedProjectConfigPath === undefined ? [] : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
     return [
       ...listFindingsFromFile(analysis, build, file),
       ...pruning.listFindingsIn(file, build.file),
-      ...movedObjectFindings.map((finding) => ({ ...finding, related: listChartNotes(build) })),
+      ...movedObjectFindings.map((finding) => ({ ...finding, related: listChartLineNotes(build) })),
     ];
   }
 
   return {
     async getDiagnostics(uri) {
       await waitUntilReadyWhileTyping();
-      const file = (await loadOwnObjectsEarly(uri)) ?? (await analyzeNow(uri, false));
+      const file = (await loadFileObjectsEarly(uri)) ?? (await analyzeWithoutWaiting(uri, false));
       if (file === undefined) return [];
       const build = builds.getBuild(file);
       const ownFindings =
@@ -69,15 +71,15 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
           : listBuildFindings(build, file);
       return [
         ...ownFindings,
-        ...[...builds.listCandidateBuilds(file), ...builds.listConfiguredBuilds(file)].flatMap((otherBuild) =>
+        ...[...builds.listCandidateBuilds(file), ...builds.listBuildsConfiguredBy(file)].flatMap((otherBuild) =>
           listBuildFindings(otherBuild, file),
         ),
       ];
     },
-    getRuleWarnings: (uri) => openFiles.get(uri)?.ruleWarnings ?? [],
+    getRuleWarnings: (uri) => openFiles.get(uri)?.configWarnings ?? [],
     async getRulesProblems(uri) {
       const file = openFiles.get(uri);
-      return file?.role.kind === "rules" ? readPathRules(file.text).problems : [];
+      return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];
     },
   };
 }

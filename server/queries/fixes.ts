@@ -3,8 +3,8 @@ import type { Range } from "../../shared/manifest/model.ts";
 import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedFix, Session } from "../model/session.ts";
-import type { Build } from "../units/builds.ts";
-import { listSafeSourceFixes, listSourceFixes } from "../units/fixes/sourceFixes.ts";
+import type { UnitBuild } from "../units/builds.ts";
+import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
 
 export type FixQueries = Pick<Session, "fixesAt" | "getFixAll">;
@@ -16,11 +16,11 @@ export function createFixQueries(context: QueryContext): FixQueries {
     fixesAt: (uri, range) =>
       withFile(uri, [], async (file) => {
         const build = builds.getBuild(file);
-        const otherBuildFixes = [...builds.listCandidateBuilds(file), ...builds.listConfiguredBuilds(file)].flatMap((otherBuild) =>
-          listRenderedFixes(context, otherBuild, file, range, false),
+        const otherBuildFixes = [...builds.listCandidateBuilds(file), ...builds.listBuildsConfiguredBy(file)].flatMap((otherBuild) =>
+          listFixesForUnitSource(context, otherBuild, file, range, false),
         );
         if (build !== undefined)
-          return [...listRenderedFixes(context, build, file, range, await isUnitSaved(context, file)), ...otherBuildFixes];
+          return [...listFixesForUnitSource(context, build, file, range, await isUnitSaved(context, file)), ...otherBuildFixes];
         const sourceArguments = (await isUnitSaved(context, file)) && file.path !== undefined ? (["-f", file.path] as const) : undefined;
         return [...listFixesInRange(analysis, file, range, sourceArguments), ...otherBuildFixes];
       }),
@@ -32,8 +32,8 @@ export function createFixQueries(context: QueryContext): FixQueries {
         (file) => {
           const build = builds.getBuild(file);
           if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
-          if (builds.isKeptWhileTyping(build.file)) return undefined;
-          return mergeFixes(listSafeSourceFixes(analysis, build, file, isExplicit));
+          if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
+          return mergeFixes(listSafeFixesForSourceFile(analysis, build, file, isExplicit));
         },
         true,
       ),
@@ -56,17 +56,17 @@ export async function isUnitSaved({ analysis, builds, files }: QueryContext, fil
  * Lists the quick fixes in a source file of a rendered unit. If `isSaved`, all of the unit is on disk, so a fix may be a `kubectl -k`
  * command.
  */
-export function listRenderedFixes(
+export function listFixesForUnitSource(
   { analysis, builds }: QueryContext,
-  build: Build,
+  build: UnitBuild,
   file: OpenFile,
   range: Range,
   isSaved: boolean,
 ): readonly LocatedFix[] {
-  if (builds.isKeptWhileTyping(build.file)) return [];
+  if (builds.isStaleBuildKeptWhileTyping(build.file)) return [];
   const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
   const sourceArguments = isSaved && build.deployer === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
-  return listSourceFixes(analysis, build, file, range, (renderedRange) =>
+  return listFixesForSourceFile(analysis, build, file, range, (renderedRange) =>
     listFixesInRange(analysis, build.file, renderedRange, sourceArguments),
   );
 }

@@ -1,24 +1,24 @@
 /** The hover at an offset of an open file. */
 
 import { decodeLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { Analysis } from "../analysis/analysis.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { rangesTouch, shiftRange } from "../analysis/locations.ts";
-import type { SnapshotSources } from "../analysis/snapshots.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { isReadWithGaps, mapOffsetToLastParse, mapRangeToCurrentText } from "../documents/unfinished.ts";
+import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../documents/unfinished.ts";
 import { buildHover, buildLiveObjectHover, type Hover } from "../features/hover.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
-import { listLinkedFixes } from "../fixes/fixes.ts";
-import { showsOwnManagedFields } from "../live/dumps.ts";
-import type { LocatedFix, LocatedHover, Session, VerifyReport } from "../model/session.ts";
-import { describeSkippedRole, formatNotChecked } from "../plan/skipping.ts";
-import type { Build } from "../units/builds.ts";
-import { adaptHoverToSource, describeOverriddenValue, findRenderedFieldAt } from "../units/sourceHover.ts";
+import { listHoverLinkFixes } from "../fixes/fixes.ts";
+import { usesEmbeddedManagedFields } from "../live/dumps.ts";
+import type { DryRunReport, LocatedFix, LocatedHover, Session } from "../model/session.ts";
+import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
+import type { UnitBuild } from "../units/builds.ts";
+import { adaptHoverToSource, buildOverriddenValueHover, findRenderedFieldAt } from "../units/sourceHover.ts";
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import { isRenderedPosition, type QueryContext } from "./context.ts";
-import { listRenderedFixes } from "./fixes.ts";
+import { listFixesForUnitSource } from "./fixes.ts";
 
 /** The longest that a hover waits for a live object. */
 const hoverWaitMs = 250;
@@ -28,20 +28,20 @@ const maxDryRunDetails = 5;
 export type HoverQueries = Pick<Session, "hoverAt">;
 
 export function createHoverQueries(context: QueryContext): HoverQueries {
-  const { openFiles, analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findPositionAt } = context;
+  const { openFiles, analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
   const { live, documentCache } = sources;
 
   return {
     async hoverAt(uri, offset) {
       await waitUntilReadyWhileTyping();
       const file = openFiles.get(uri);
-      const overlay = file && chooseOverlay(context, file, offset);
+      const overlay = file && chooseOverlayForHover(context, file, offset);
       const build = overlay ?? (file && findBuildAt(file, offset));
-      const removalHover = file && findRemovalHover(context, file, build, offset);
+      const removalHover = file && findDeletedObjectsHover(context, file, build, offset);
       if (removalHover !== undefined) return removalHover;
-      const overrideHover = file && build && describeOverriddenValue(analysis, documentCache, build, file, offset);
+      const overrideHover = file && build && buildOverriddenValueHover(analysis, documentCache, build, file, offset);
       if (overrideHover !== undefined) return overrideHover;
-      const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findPositionAt(file, offset));
+      const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
       if (file === undefined || position === undefined) return undefined;
       // A kustomization line that sets no field belongs to no object.
       if (file.role.kind === "kustomization" && isRenderedPosition(position) && position.range.start === position.range.end)
@@ -60,7 +60,7 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
           hover,
           position,
           build,
-          selectLinkedFixes(listRenderedFixes(context, build, file, position.range, false)),
+          selectHoverLinkFixes(listFixesForUnitSource(context, build, file, position.range, false)),
         );
       return hover && prependDryRunReport(hover, verifications.getReport(object));
     },
@@ -70,12 +70,12 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
 /**
  * Among the overlays that may apply a file, chooses one with an error at the offset, or else the first. The hover names the chosen overlay.
  */
-function chooseOverlay({ analysis, builds }: QueryContext, file: OpenFile, offset: number): Build | undefined {
+function chooseOverlayForHover({ analysis, builds }: QueryContext, file: OpenFile, offset: number): UnitBuild | undefined {
   const overlays = builds.listCandidateBuilds(file);
   return overlays.find((build) => hasErrorAt(analysis, build, file, offset)) ?? overlays[0];
 }
 
-function hasErrorAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): boolean {
+function hasErrorAt(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile, offset: number): boolean {
   return listFindingsFromFile(analysis, build, file).some(
     ({ range, severity }) => severity === "error" && rangesTouch(range, { start: offset, end: offset }),
   );
@@ -85,21 +85,21 @@ function hasErrorAt(analysis: Analysis, build: Build, file: OpenFile, offset: nu
  * Returns the hover about deleted objects, unless there is also an error at the offset, as can happen on a chart's version line. The
  * error's hover wins because it links to the fixes.
  */
-function findRemovalHover(
+function findDeletedObjectsHover(
   { analysis, builds, sources: { pruning } }: QueryContext,
   file: OpenFile,
-  build: Build | undefined,
+  build: UnitBuild | undefined,
   offset: number,
 ): LocatedHover | undefined {
-  const appliedFiles = [build?.file ?? file, ...builds.listConfiguredBuilds(file).map((configuredBuild) => configuredBuild.file)];
+  const appliedFiles = [build?.file ?? file, ...builds.listBuildsConfiguredBy(file).map((configuredBuild) => configuredBuild.file)];
   const [hover] = appliedFiles.flatMap((appliedFile) => pruning.hoverAt(file, appliedFile, offset) ?? []);
   return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
 }
 
 /** Builds the hover for an offset in an object. `problem` is the reason why the object's rendered form is unknown, if it is. */
 function buildObjectHover(
-  analysis: Analysis,
-  sources: SnapshotSources,
+  analysis: FileAnalyzer,
+  sources: SnapshotDependencies,
   object: LocatedObject,
   offset: number,
   isLineRemovable: boolean,
@@ -107,7 +107,7 @@ function buildObjectHover(
 ): LocatedHover | undefined {
   const { file, yamlDocument, objectIndex, summary } = object;
   const documentOffset = mapOffsetToLastParse(yamlDocument.lastValidParse, offset - yamlDocument.start);
-  const isLiveObjectView = showsOwnManagedFields(sources.live, file, summary);
+  const isLiveObjectView = usesEmbeddedManagedFields(sources.live, file, summary);
   if (!isLiveObjectView && isComparedWithLive(summary, file.role)) {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) return undefined;
@@ -116,7 +116,7 @@ function buildObjectHover(
         .getFileAnalysis(file)
         [file.parts.indexOf(yamlDocument)]?.findings.filter((documentFinding) => documentFinding.objectIndex === objectIndex) ?? [];
     const hover = buildHover(
-      isReadWithGaps(yamlDocument) ? withoutPrediction(snapshot) : snapshot,
+      hasUnparsedRanges(yamlDocument) ? withoutPrediction(snapshot) : snapshot,
       documentOffset,
       objectFindings.map(({ finding }) => finding),
       { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key), isLineRemovable },
@@ -126,8 +126,8 @@ function buildObjectHover(
     if (locatedHover?.range === undefined || firstFinding === undefined) return locatedHover;
     // The finding's range may cover a different word than the hovered one.
     const { start } = shiftRange(mapRangeToCurrentText(yamlDocument.lastValidParse, firstFinding.range), yamlDocument.start);
-    const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined, listLinkedFixes);
-    return { ...locatedHover, fixes: selectLinkedFixes(fixes), linksAt: start };
+    const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined, listHoverLinkFixes);
+    return { ...locatedHover, fixes: selectHoverLinkFixes(fixes), fixLinksOffset: start };
   }
   const document = sources.documentCache.document(yamlDocument);
   const parsedObject = document.objects[objectIndex];
@@ -136,25 +136,25 @@ function buildObjectHover(
     const hoverContext = {
       document,
       object: parsedObject,
-      kind: sources.kinds.info(file.target, parsedObject.apiVersion, parsedObject.kind),
+      kind: sources.kinds.getKindInfo(file.target, parsedObject.apiVersion, parsedObject.kind),
       now: sources.clock(),
       names: file.names,
     };
     return locateHover(yamlDocument, buildLiveObjectHover(hoverContext, decodeLiveObject(parsedObject.value), documentOffset));
   }
-  const reason = problem ?? describeSkippedRole(file.role) ?? summary.namelessReason;
+  const reason = problem ?? explainSkippedFileRole(file.role) ?? summary.namelessReason;
   return reason === undefined
     ? undefined
-    : { markdown: formatNotChecked(escapeMarkdown(reason)), range: undefined, actions: [], fixes: [], linksAt: offset };
+    : { markdown: formatNotChecked(escapeMarkdown(reason)), range: undefined, actions: [], fixes: [], fixLinksOffset: offset };
 }
 
 /** Selects the fixes that a hover offers as links. */
-function selectLinkedFixes(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
+function selectHoverLinkFixes(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
   return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title, link }]));
 }
 
 /** Prepends the dry-run result, if any, to a hover on the whole object. */
-function prependDryRunReport(hover: LocatedHover, report: VerifyReport | undefined): LocatedHover {
+function prependDryRunReport(hover: LocatedHover, report: DryRunReport | undefined): LocatedHover {
   if (report === undefined || !hover.actions.includes("verify")) return hover;
   const omittedCount = report.details.length - maxDryRunDetails;
   const details = [...report.details.slice(0, maxDryRunDetails), ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])];
@@ -174,5 +174,5 @@ function withoutPrediction(snapshot: Snapshot): Snapshot {
 function locateHover(yamlDocument: YamlDocument, hover: Hover | undefined): LocatedHover | undefined {
   if (hover === undefined) return undefined;
   const range = shiftRange(mapRangeToCurrentText(yamlDocument.lastValidParse, hover.range), yamlDocument.start);
-  return { markdown: hover.markdown, actions: hover.actions, range, fixes: [], linksAt: range.start };
+  return { markdown: hover.markdown, actions: hover.actions, range, fixes: [], fixLinksOffset: range.start };
 }

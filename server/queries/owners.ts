@@ -1,38 +1,43 @@
 /** The field managers of the lines in a range of an open file. Only the documents in that range are read. */
 import { endOfLine, startOfLine } from "../../shared/manifest/lineIndex.ts";
-import { findFieldLocations, pathAt } from "../../shared/manifest/locate.ts";
+import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import type { Analysis } from "../analysis/analysis.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { rangesTouch } from "../analysis/locations.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapOffsetToLastParse } from "../documents/unfinished.ts";
-import { describeOwners } from "../features/ownerNote.ts";
-import type { LocatedOwners, Session } from "../model/session.ts";
-import { appendToPointer, type Source } from "../render/model.ts";
-import type { Build } from "../units/builds.ts";
-import { toFieldPath } from "../units/sourceLocations.ts";
+import { describeLineOwners } from "../features/ownerNote.ts";
+import type { LocatedFieldOwners, Session } from "../model/session.ts";
+import { appendToPointer, type FieldSource } from "../render/model.ts";
+import type { UnitBuild } from "../units/builds.ts";
+import { jsonPointerToFieldPath } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
-export type OwnerQueries = Pick<Session, "ownersIn">;
+export type FieldOwnerQueries = Pick<Session, "ownersIn">;
 
-export function createOwnerQueries({ analysis, builds, withFile }: QueryContext): OwnerQueries {
+export function createFieldOwnerQueries({ analysis, builds, withFile }: QueryContext): FieldOwnerQueries {
   return {
     ownersIn: (uri, range) =>
       withFile(uri, [], (file) => {
         const build = builds.getBuild(file);
         const applyingBuilds = build === undefined ? builds.listCandidateBuilds(file) : [build];
-        if (applyingBuilds.length === 0) return file.parts.flatMap((part) => findManifestOwners(analysis, file, part, range));
+        if (applyingBuilds.length === 0) return file.parts.flatMap((part) => findManifestFieldOwners(analysis, file, part, range));
         const lineOwners = applyingBuilds.flatMap((applyingBuild) =>
-          findRenderedOwners(analysis, applyingBuild, file, range).map((owners) =>
+          findRenderedFieldOwners(analysis, applyingBuild, file, range).map((owners) =>
             build === undefined ? prefixNoteWithOverlay(owners, applyingBuild) : owners,
           ),
         );
-        return pickOnePerLine(lineOwners, file.text);
+        return keepOneOwnersEntryPerLine(lineOwners, file.text);
       }),
   };
 }
 
-function findManifestOwners(analysis: Analysis, file: OpenFile, yamlDocument: YamlDocument, range: Range): readonly LocatedOwners[] {
+function findManifestFieldOwners(
+  analysis: FileAnalyzer,
+  file: OpenFile,
+  yamlDocument: YamlDocument,
+  range: Range,
+): readonly LocatedFieldOwners[] {
   const [start, end] = [Math.max(range.start, yamlDocument.start), Math.min(range.end, yamlDocument.start + yamlDocument.text.length)];
   if (start >= end) return [];
   const snapshots = analysis.getSnapshots(file, yamlDocument);
@@ -43,31 +48,31 @@ function findManifestOwners(analysis: Analysis, file: OpenFile, yamlDocument: Ya
     const snapshot = snapshots.find(
       (candidate) => candidate !== undefined && rangesTouch(candidate.object.range, { start: documentOffset, end: documentOffset }),
     );
-    const fieldAtOffset = snapshot && column >= 0 ? pathAt(snapshot.object, documentOffset, snapshot.kind.type) : undefined;
+    const fieldAtOffset = snapshot && column >= 0 ? fieldPathAtOffset(snapshot.object, documentOffset, snapshot.kind.type) : undefined;
     const location =
       snapshot && fieldAtOffset && findFieldLocations(snapshot.object, fieldAtOffset.path, snapshot.kind.type)[fieldAtOffset.ordinal];
     if (snapshot === undefined || location === undefined) return [];
-    const owners = describeOwners(snapshot, location.path, location.value.end > documentOffset - column + line.length);
+    const owners = describeLineOwners(snapshot, location.path, location.value.end > documentOffset - column + line.length);
     return owners === undefined
       ? []
       : [{ ...owners, offset, isRepeated: owners.isRepeated || location.entry.start < documentOffset - column }];
   });
 }
 
-function findRenderedOwners(analysis: Analysis, build: Build, file: OpenFile, range: Range): readonly LocatedOwners[] {
+function findRenderedFieldOwners(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile, range: Range): readonly LocatedFieldOwners[] {
   return build.rendering.objects.flatMap(({ sources }, index) =>
     [...sources].flatMap(([pointer, source]) => {
       const location = source.file === file.path ? source : source.writtenBy;
       const yamlDocument = build.file.parts[index];
       if (location === undefined || location.file !== file.path || yamlDocument === undefined || pointer === "") return [];
-      if (location === source && source.isDeclaration && !isTemplateLineOf(file, source, pointer)) return [];
+      if (location === source && source.isDeclaration && !isFieldKeyInTemplate(file, source, pointer)) return [];
       const offset = (location.key ?? location.value).start;
       const snapshot = offset >= range.start && offset < range.end ? analysis.getSnapshots(build.file, yamlDocument)[0] : undefined;
       if (snapshot === undefined) return [];
-      const path = toFieldPath(snapshot.object.value, pointer, snapshot.kind.type);
+      const path = jsonPointerToFieldPath(snapshot.object.value, pointer, snapshot.kind.type);
       // A template line's range ends with the line, even where the YAML below it belongs to the same field.
       const lineEnd = endOfLine(file.text, offset);
-      const owners = describeOwners(snapshot, path, location.value.end > lineEnd || !/[\]}]/.test(file.text.slice(offset, lineEnd)));
+      const owners = describeLineOwners(snapshot, path, location.value.end > lineEnd || !/[\]}]/.test(file.text.slice(offset, lineEnd)));
       return owners === undefined ? [] : [{ ...owners, offset }];
     }),
   );
@@ -77,17 +82,17 @@ function findRenderedOwners(analysis: Analysis, build: Build, file: OpenFile, ra
  * Whether a source is the template line with the field's own key. Other declarations, such as a chart's version, stand for many fields,
  * and a note there would seem to be about the line's own value.
  */
-function isTemplateLineOf({ role, text }: OpenFile, { key }: Source, pointer: string): boolean {
+function isFieldKeyInTemplate({ role, text }: OpenFile, { key }: FieldSource, pointer: string): boolean {
   return role.kind === "template" && key !== undefined && pointer.endsWith(appendToPointer("", text.slice(key.start, key.end)));
 }
 
-function prefixNoteWithOverlay(owners: LocatedOwners, { name }: Build): LocatedOwners {
+function prefixNoteWithOverlay(owners: LocatedFieldOwners, { name }: UnitBuild): LocatedFieldOwners {
   return owners.note === undefined ? owners : { ...owners, note: `${name}: ${owners.note}` };
 }
 
 /** Keeps one entry per source line. A line can set many fields, and one that another field manager owns is preferred. */
-function pickOnePerLine(lineOwners: readonly LocatedOwners[], text: string): readonly LocatedOwners[] {
-  const getPriority = ({ others, isOwn, isRepeated }: LocatedOwners): number =>
+function keepOneOwnersEntryPerLine(lineOwners: readonly LocatedFieldOwners[], text: string): readonly LocatedFieldOwners[] {
+  const getPriority = ({ others, isOwn, isRepeated }: LocatedFieldOwners): number =>
     (others.length > 0 ? 4 : 0) + (isOwn ? 0 : 2) + (isRepeated ? 0 : 1);
   const ownersByLineStart = new Map(
     lineOwners.toSorted((a, b) => getPriority(a) - getPriority(b)).map((owners) => [startOfLine(text, owners.offset), owners]),

@@ -7,17 +7,17 @@ import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { createFilesUnit } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import type { Plan, PlanOptions, VerifyReport } from "../model/plan.ts";
+import type { DryRunReport, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
-import { createUnrenderedGap, listOmittedObjectGaps, listRenderGaps, planBuild } from "../plan/planBuild.ts";
+import { createUnrenderedGap, listOmittedObjectGaps, listRenderGaps, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
-import type { Build } from "../units/builds.ts";
+import type { UnitBuild } from "../units/builds.ts";
 import type { QueryContext } from "./context.ts";
-import { isUnitSaved, listRenderedFixes } from "./fixes.ts";
-import { planRewrites } from "./rewrites.ts";
-import { createFailedReport } from "./verifications.ts";
+import { isUnitSaved, listFixesForUnitSource } from "./fixes.ts";
+import { planFileRewrites } from "./rewrites.ts";
+import { createFailedDryRunReport } from "./verifications.ts";
 
 export type PlanQueries = Pick<Session, "getPlans" | "objectKeyAt" | "planUnit">;
 
@@ -40,9 +40,9 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
           ...createPlanContext(context),
           getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) => dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
         };
-        const build = builds.getPinnedBuild(file);
+        const build = builds.getPrerenderedBuild(file);
         if (options.rewrite !== undefined)
-          fragments.push({ rewrites: planRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
+          fragments.push({ rewrites: planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
         fragments.push(
           ...(build === undefined ? [planFile(planContext, file, options)] : planBuildWithDeletions(planContext, build, options)),
         );
@@ -57,12 +57,12 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
   const { builds } = context;
   const planContext = createPlanContext(context, isSaved);
   const texts = new Map([[getPlanFileName(file), file.text]]);
-  const planUnitBuild = (build: Build): Plan => ({
+  const planUnitBuild = (build: UnitBuild): Plan => ({
     ...assemblePlan(build.unit, planBuildWithDeletions(planContext, build, options)),
     isPartial: builds.isPartial(build.file),
   });
 
-  function planAsWritten(): Plan {
+  function planAsPlainManifest(): Plan {
     const unit = createFilesUnit([getPlanFileName(file)], getPlanFileName(file).replace(/^.*[\\/]/, ""));
     const reason = builds.getProblem(file);
     if (reason !== undefined) return assemblePlan(unit, [{ gaps: [{ reason, ...unit.declaredAt }], texts }]);
@@ -70,25 +70,25 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
   }
 
   const ownPlans = [builds.getBuild(file) ?? builds.listCandidateBuilds(file)].flat().map(planUnitBuild);
-  const refusedPlans = builds
+  const unrenderedUnitPlans = builds
     .listUnrenderedUnits(file)
-    .map((refusedUnit) =>
-      assemblePlan(refusedUnit.unit, [
-        { gaps: [...listRenderGaps(refusedUnit), ...listOmittedObjectGaps(refusedUnit)], texts: refusedUnit.rendering.files },
+    .map((unrenderedUnit) =>
+      assemblePlan(unrenderedUnit.unit, [
+        { gaps: [...listRenderGaps(unrenderedUnit), ...listOmittedObjectGaps(unrenderedUnit)], texts: unrenderedUnit.rendering.files },
         { texts },
       ]),
     );
   const plans = [
-    ...(ownPlans.length > 0 ? ownPlans : [planAsWritten()]),
-    ...builds.listConfiguredBuilds(file).map(planUnitBuild),
-    ...refusedPlans,
+    ...(ownPlans.length > 0 ? ownPlans : [planAsPlainManifest()]),
+    ...builds.listBuildsConfiguredBy(file).map(planUnitBuild),
+    ...unrenderedUnitPlans,
   ];
   const unrenderedUnits = builds.listDeclaredUnits(file).filter(({ id }) => !plans.some(({ unit }) => unit.id === id));
   return [...plans, ...unrenderedUnits.map((unit) => assemblePlan(unit, [{ gaps: [createUnrenderedGap(unit)], texts }]))];
 }
 
-function planBuildWithDeletions(planContext: PlanContext, build: Build, options: PlanOptions): readonly PlanFragment[] {
-  return [planBuild(planContext, build, options), planDeletions(planContext, build.file, build.rendering.files, options)];
+function planBuildWithDeletions(planContext: PlanContext, build: UnitBuild, options: PlanOptions): readonly PlanFragment[] {
+  return [planUnitRendering(planContext, build, options), planDeletions(planContext, build.file, build.rendering.files, options)];
 }
 
 /** Creates the planning context. `isSaved` means that the open texts match the disk, so a fix may be a command that reads the files. */
@@ -102,7 +102,7 @@ export function createPlanContext(context: QueryContext, isSaved = false): PlanC
     getFileName: (uri) => openFiles.get(uri)?.path ?? uri,
     fixesAt: (file, range, build) =>
       build
-        ? listRenderedFixes(context, build, file, range, isSaved && !context.builds.isPartial(build.file))
+        ? listFixesForUnitSource(context, build, file, range, isSaved && !context.builds.isPartial(build.file))
         : listFixesInRange(analysis, file, range, isSaved ? ["-f", getPlanFileName(file)] : undefined),
     getDryRun: verifications.getReport,
   };
@@ -113,16 +113,16 @@ async function runDryRuns(
   { analysis, verifications }: QueryContext,
   file: OpenFile,
   { onDryRun }: PlanOptions,
-): Promise<ReadonlyMap<string, VerifyReport>> {
-  const dryRunsByPosition = new Map<string, VerifyReport>();
+): Promise<ReadonlyMap<string, DryRunReport>> {
+  const dryRunsByPosition = new Map<string, DryRunReport>();
   if (onDryRun === undefined) return dryRunsByPosition;
   for (const object of listObjects(analysis, file)) {
     if (analysis.getSnapshot(object) === undefined) continue;
-    const request = await verifications.plan(object);
+    const request = await verifications.propose(object);
     if (!("problem" in request)) onDryRun(request);
     dryRunsByPosition.set(
       `${object.yamlDocument.start}/${object.objectIndex}`,
-      "problem" in request ? createFailedReport(request.problem) : await verifications.run(object, request),
+      "problem" in request ? createFailedDryRunReport(request.problem) : await verifications.run(object, request),
     );
   }
   return dryRunsByPosition;

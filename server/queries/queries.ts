@@ -5,22 +5,22 @@ import { createQueryContext, type QueriesOptions } from "./context.ts";
 import { createDiagnosticQueries, type DiagnosticQueries } from "./diagnostics.ts";
 import { createFixQueries, type FixQueries } from "./fixes.ts";
 import { createHoverQueries, type HoverQueries } from "./hover.ts";
-import { createOwnerQueries, type OwnerQueries } from "./owners.ts";
+import { createFieldOwnerQueries, type FieldOwnerQueries } from "./owners.ts";
 import { createPlanQueries, type PlanQueries } from "./plans.ts";
-import { createReportQueries, type ReportQueries } from "./reports.ts";
+import { createObjectReportQueries, type ObjectReportQueries } from "./reports.ts";
 import { createStatusQueries, type StatusQueries } from "./status.ts";
-import { createUngeneratedQueries, type UngeneratedQueries } from "./ungenerated.ts";
-import { createUnownedQueries, type UnownedQueries } from "./unowned.ts";
+import { createGeneratorDeletionQueries, type GeneratorDeletionQueries } from "./ungenerated.ts";
+import { createUnownedFieldQueries, type UnownedFieldQueries } from "./unowned.ts";
 
 type Queries = PlanQueries &
   DiagnosticQueries &
   FixQueries &
-  UnownedQueries &
+  UnownedFieldQueries &
   HoverQueries &
-  OwnerQueries &
+  FieldOwnerQueries &
   StatusQueries &
-  ReportQueries &
-  UngeneratedQueries &
+  ObjectReportQueries &
+  GeneratorDeletionQueries &
   ClusterQueries;
 
 export function createQueries(options: QueriesOptions): Queries {
@@ -28,13 +28,13 @@ export function createQueries(options: QueriesOptions): Queries {
   return {
     ...createDiagnosticQueries(context),
     ...createFixQueries(context),
-    ...createUnownedQueries(context),
+    ...createUnownedFieldQueries(context),
     ...createHoverQueries(context),
-    ...createOwnerQueries(context),
+    ...createFieldOwnerQueries(context),
     ...createStatusQueries(context),
     ...createPlanQueries(context),
-    ...createUngeneratedQueries(context),
-    ...createReportQueries(context),
+    ...createGeneratorDeletionQueries(context),
+    ...createObjectReportQueries(context),
     ...createClusterQueries(context),
   };
 }

@@ -1,7 +1,7 @@
 /** The status and the lenses that are particular to Helm releases. */
 import path from "node:path";
-import type { Status } from "../../shared/messages.ts";
-import { formatCount, toOneLine } from "../../shared/ownership/words.ts";
+import type { StatusBarState } from "../../shared/messages.ts";
+import { formatCount, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Plan } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
@@ -10,7 +10,7 @@ import type { QueryContext } from "./context.ts";
 import { planOpenFile } from "./plans.ts";
 
 /** Whether this is a chart's file, or looks like a values file, and no release is known for it. */
-export function needsRelease({ builds, sources }: QueryContext, file: OpenFile): boolean {
+export function needsHelmReleaseChoice({ builds, sources }: QueryContext, file: OpenFile): boolean {
   if (builds.isBuildSource(file)) return false;
   if (["chart", "values", "template"].includes(file.role.kind)) return true;
   const hasValuesFileName = /values[\w.-]{0,100}\.ya?ml$/.test(path.basename(file.path ?? ""));
@@ -21,7 +21,7 @@ export function needsRelease({ builds, sources }: QueryContext, file: OpenFile):
   );
 }
 
-export const releaseNeededStatus: Status = {
+export const releaseNeededStatus: StatusBarState = {
   icon: "information",
   text: "chart: name its release",
   tooltip: "Not checked yet: click to choose the Helm release, which is saved in .field-ownership.yaml",
@@ -30,7 +30,7 @@ export const releaseNeededStatus: Status = {
 /** One lens for each release that the file is an input of. */
 export function listReleaseLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
   const { builds } = context;
-  const releaseBuilds = [builds.getBuild(file) ?? builds.listCandidateBuilds(file), builds.listConfiguredBuilds(file)]
+  const releaseBuilds = [builds.getBuild(file) ?? builds.listCandidateBuilds(file), builds.listBuildsConfiguredBy(file)]
     .flat()
     .filter(({ release }) => release !== undefined);
   if (releaseBuilds.length === 0) return [];
@@ -42,12 +42,17 @@ export function listReleaseLenses(context: QueryContext, file: OpenFile): readon
     const targetSuffix = isAmbiguous ? ` in ${[release?.rules?.context, release?.namespace].filter(Boolean).join("/")}` : "";
     const isDeclaredHere = unit.declaredAt.file === file.path && (unit.declaration !== undefined || file.role.kind === "rules");
     const start = isDeclaredHere ? unit.declaredAt.range.start : 0;
-    return { range: { start, end: start }, title: toOneLine(describePlan(plan, name + targetSuffix)), opens: "preview", unit: unit.id };
+    return {
+      range: { start, end: start },
+      title: toSanitizedLine(formatReleaseLensTitle(plan, name + targetSuffix)),
+      opens: "preview",
+      unit: unit.id,
+    };
   });
 }
 
 /** Formats the title of a release's code lens, such as "Upgrade of shop will fail: 4 conflicts". */
-function describePlan(plan: Plan, name: string): string {
+function formatReleaseLensTitle(plan: Plan, name: string): string {
   const counts = countActions([plan]);
   const isFirstInstall = counts.create > 0 && counts.create === plan.objects.length;
   const subject = `${plan.unit.tool === "argo" ? "Sync" : isFirstInstall ? "Install" : "Upgrade"} of ${name}`;

@@ -1,4 +1,4 @@
-import type { Analysis } from "../analysis/analysis.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import type { OpenFile } from "../documents/openFile.ts";
@@ -7,9 +7,9 @@ import { listSkippedDocuments } from "../plan/skipping.ts";
 import { listDocumentsFromFile, listOmittedContent, mapRangesToSource } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
-export type ReportQueries = Pick<Session, "getObjects" | "getSkipped" | "getSnapshots">;
+export type ObjectReportQueries = Pick<Session, "getObjects" | "getSkipped" | "getSnapshots">;
 
-export function createReportQueries(context: QueryContext): ReportQueries {
+export function createObjectReportQueries(context: QueryContext): ObjectReportQueries {
   const { analysis, builds, sources, withFile } = context;
 
   return {
@@ -35,8 +35,8 @@ export function createReportQueries(context: QueryContext): ReportQueries {
   };
 }
 
-function listObjectReports(analysis: Analysis, file: OpenFile, parts = file.parts): readonly ObjectReport[] {
-  return parts
+function listObjectReports(analysis: FileAnalyzer, file: OpenFile, yamlDocuments = file.parts): readonly ObjectReport[] {
+  return yamlDocuments
     .flatMap((yamlDocument) => analysis.listObjects(file, yamlDocument))
     .flatMap((object) => {
       const { yamlDocument, objectIndex, summary, range } = object;
@@ -47,7 +47,7 @@ function listObjectReports(analysis: Analysis, file: OpenFile, parts = file.part
     });
 }
 
-function listSnapshots(analysis: Analysis, file: OpenFile): readonly LocatedSnapshot[] {
+function listSnapshots(analysis: FileAnalyzer, file: OpenFile): readonly LocatedSnapshot[] {
   return listObjects(analysis, file).flatMap((object) => {
     const snapshot = analysis.getSnapshot(object);
     return snapshot === undefined ? [] : [{ snapshot, start: object.yamlDocument.start }];

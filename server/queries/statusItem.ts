@@ -1,65 +1,65 @@
 /** Computes a file's status bar item, which summarizes all its objects, and the item's menu. */
 
-import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, Status, StatusIcon } from "../../shared/messages.ts";
-import { getApplyMethod, mayApply } from "../../shared/ownership/managers.ts";
+import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, StatusBarState, StatusIcon } from "../../shared/messages.ts";
+import { getApplyMethod, mayApplyManifests } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import {
+  describeLiveSource,
   describeNamespaceOrigin,
-  findMostCommon,
+  findMostCommonString,
   formatCount,
   formatList,
-  nameLiveSource,
   pluralize,
-  toOneLine,
+  toSanitizedLine,
 } from "../../shared/ownership/words.ts";
-import type { Analysis } from "../analysis/analysis.ts";
-import type { Pruning } from "../analysis/pruning.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
+import type { PruneAnalyzer } from "../analysis/pruning.ts";
 import type { ClusterTarget } from "../cluster/ports.ts";
 import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import { describeApplier, type ObjectState, type ObjectStatus, objectStates } from "../features/objectStatus.ts";
-import type { Files } from "../files/files.ts";
-import type { FileRules } from "../files/projectConfig.ts";
-import type { Clusters } from "../live/clusters.ts";
-import { isReadOnlyView } from "../live/dumps.ts";
-import type { LiveStore } from "../live/liveStore.ts";
-import { findReadableRelease } from "../live/releases.ts";
-import type { LocatedMenu } from "../model/session.ts";
+import { applyStatesByPriority, describeApplier, type ObjectApplyState, type ObjectApplyStatus } from "../features/objectStatus.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
+import type { ClusterAccess } from "../live/clusters.ts";
+import { isLiveDumpWithoutFindings } from "../live/dumps.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import { findHelmReleaseOfObject } from "../live/releases.ts";
+import type { LocatedStatusMenu } from "../model/session.ts";
 import { formatNotChecked, listSkippedDocuments } from "../plan/skipping.ts";
-import type { Builds } from "../units/builds.ts";
+import type { UnitBuilds } from "../units/builds.ts";
 import type { ChartCrd } from "../units/chartCrds.ts";
 
-export interface FileStatus extends Status {
+export interface FileStatus extends StatusBarState {
   /** The status text without the cluster's name, such as "2 apply conflicts". Present only if the result of the apply is known. */
   readonly verdict?: string;
 }
 
-export interface StatusItems {
+export interface StatusBarItems {
   /** Returns undefined if the file has no Kubernetes objects. */
   getStatus(file: OpenFile): FileStatus | undefined;
   /** Builds the status bar item's menu. `object` is the object at the cursor. */
-  buildMenu(file: OpenFile, object: LocatedObject | undefined): Promise<Omit<LocatedMenu, "errors" | "errorCount">>;
+  buildMenu(file: OpenFile, object: LocatedObject | undefined): Promise<Omit<LocatedStatusMenu, "errors" | "errorCount">>;
 }
 
-export interface StatusItemsOptions {
-  readonly analysis: Analysis;
-  readonly builds: Pick<Builds, "getProblem" | "listFolders">;
-  readonly pruning: Pick<Pruning, "summarizeDeletions">;
+export interface StatusBarItemsOptions {
+  readonly analysis: FileAnalyzer;
+  readonly builds: Pick<UnitBuilds, "getProblem" | "listFolders">;
+  readonly pruning: Pick<PruneAnalyzer, "summarizeDeletions">;
   readonly documentCache: DocumentCache;
-  readonly live: LiveStore;
-  readonly clusters: Pick<Clusters, "listContexts">;
-  readonly files: Pick<Files, "getRules">;
+  readonly live: LiveObjectStore;
+  readonly clusters: Pick<ClusterAccess, "listContexts">;
+  readonly files: Pick<WorkspaceFiles, "getRules">;
   readonly listChartCrds: (file: OpenFile) => readonly ChartCrd[];
 }
 
-export function createStatusItems(options: StatusItemsOptions): StatusItems {
+export function createStatusBarItems(options: StatusBarItemsOptions): StatusBarItems {
   const { analysis, pruning, clusters, files } = options;
-  const listStatuses = (file: OpenFile): readonly ObjectStatus[] =>
+  const listObjectStatuses = (file: OpenFile): readonly ObjectApplyStatus[] =>
     analysis.getFileAnalysis(file).flatMap(({ statuses }) => statuses.filter((status) => status !== undefined));
 
   /** Adds a status for each CRD that a chart creates with its objects: its `crds/` folder is not part of the rendered text. */
-  function addCreatedCrds(file: OpenFile, statuses: readonly ObjectStatus[]): readonly ObjectStatus[] {
+  function addCreatedCrdStatuses(file: OpenFile, statuses: readonly ObjectApplyStatus[]): readonly ObjectApplyStatus[] {
     const creation = statuses.find(({ state }) => state === "creates");
     if (creation === undefined) return statuses;
     const absentCrds = options.listChartCrds(file).filter(({ key }) => options.live.answer(file.target, key).state === "absent");
@@ -67,7 +67,7 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
   }
 
   function getStatus(file: OpenFile): FileStatus | undefined {
-    const objectStatuses = addCreatedCrds(file, listStatuses(file));
+    const objectStatuses = addCreatedCrdStatuses(file, listObjectStatuses(file));
     const deletionSummary = pruning.summarizeDeletions(file);
     const deletionStatus = {
       state: "deletes",
@@ -77,7 +77,7 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
       canMove: false,
     } as const;
     const allStatuses = deletionSummary === undefined ? objectStatuses : [...objectStatuses, { ...deletionStatus, ...deletionSummary }];
-    return allStatuses.length > 0 ? combineStatuses(allStatuses, file.ruleWarnings) : explainSkippedFile(options, file);
+    return allStatuses.length > 0 ? combineStatuses(allStatuses, file.configWarnings) : explainSkippedFile(options, file);
   }
 
   /** Picks the object whose applier the user must choose, else the one at the cursor, else the first. */
@@ -101,7 +101,7 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
       const { target, path } = file;
       const rules = path === undefined ? undefined : files.getRules(path);
       const { live } = snapshot ?? {};
-      const readableRelease = snapshot && findReadableRelease(snapshot);
+      const readableRelease = snapshot && findHelmReleaseOfObject(snapshot);
       const release = readableRelease && {
         name: readableRelease.name,
         namespace: readableRelease.namespace,
@@ -114,8 +114,8 @@ export function createStatusItems(options: StatusItemsOptions): StatusItems {
         ...(rules && { ruleFile: rules.file }),
         ...(snapshot && { appliedBy: buildAppliedByRow(snapshot, file.text, rules) }),
         comparedWith: {
-          text: toOneLine(describeComparisonTarget(snapshot)),
-          ...findContext(live),
+          text: toSanitizedLine(describeComparisonTarget(snapshot)),
+          ...findKubeContext(live),
           contexts: await clusters.listContexts(target),
           insteadOf: target.insteadOf ?? target.context ?? "",
           isChosen: target.insteadOf !== undefined,
@@ -137,11 +137,15 @@ function describeAppliedBy(applier: Parameters<typeof describeApplier>[0]): stri
   return describeApplier(applier).replace(/^by /, "");
 }
 
-function buildAppliedByRow({ applier, live }: Snapshot, text: string, rules: FileRules | undefined): NonNullable<LocatedMenu["appliedBy"]> {
+function buildAppliedByRow(
+  { applier, live }: Snapshot,
+  text: string,
+  rules: ResolvedProjectConfig | undefined,
+): NonNullable<LocatedStatusMenu["appliedBy"]> {
   const commentOffset = text.search(/^#[ \t]*field-manager:/m);
   return {
-    text: toOneLine(applier.decided ? describeAppliedBy(applier) : applier.isExempt ? "nobody" : "not known"),
-    evidence: toOneLine(applier.evidence),
+    text: toSanitizedLine(applier.decided ? describeAppliedBy(applier) : applier.isExempt ? "nobody" : "not known"),
+    evidence: toSanitizedLine(applier.evidence),
     choices: listApplierChoices(live),
     isSetByProjectConfig: rules?.manager !== undefined,
     comment: commentOffset < 0 ? undefined : commentOffset,
@@ -156,20 +160,22 @@ function omitsNamespace({ object, kind }: Snapshot): boolean {
 function buildNamespaceRow(
   { live }: Snapshot,
   { namespace }: ClusterTarget,
-  rules: FileRules | undefined,
+  rules: ResolvedProjectConfig | undefined,
 ): NonNullable<ClusterMenuRow["namespace"]> {
   const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
   const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${describeNamespaceOrigin(source)})`;
-  return { name: source?.namespace ?? namespace ?? "", text: toOneLine(text), isSetByProjectConfig: rules?.namespace !== undefined };
+  return { name: source?.namespace ?? namespace ?? "", text: toSanitizedLine(text), isSetByProjectConfig: rules?.namespace !== undefined };
 }
 
 /** Lists candidate appliers: the object's field managers, most fields first, then kubectl. */
 function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
   const entries =
-    live.state === "live" ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApply(manager)) : [];
+    live.state === "live"
+      ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApplyManifests(manager))
+      : [];
   const liveManagerChoices = entries.map(({ manager, operation }): ApplierChoice => {
     const applyWith = operation === "Apply" ? "server-side" : getApplyMethod(manager);
-    return { manager, applyWith, text: toOneLine(describeAppliedBy({ manager, with: applyWith })), detail: "seen on the object" };
+    return { manager, applyWith, text: toSanitizedLine(describeAppliedBy({ manager, with: applyWith })), detail: "seen on the object" };
   });
   const kubectlChoices: readonly ApplierChoice[] = [
     { manager: "kubectl", applyWith: "server-side", text: "server-side as kubectl", detail: "kubectl apply --server-side" },
@@ -179,7 +185,7 @@ function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
   return choices.filter((choice, index) => choices.findIndex(({ text }) => text === choice.text) === index);
 }
 
-function findContext(live: Snapshot["live"] | undefined): Pick<ClusterMenuRow, "context"> {
+function findKubeContext(live: Snapshot["live"] | undefined): Pick<ClusterMenuRow, "context"> {
   if (live?.state === "off" && live.connect !== undefined) return { context: live.connect.context };
   return live !== undefined && "source" in live && live.source.from === "cluster" ? { context: live.source.context } : {};
 }
@@ -188,22 +194,22 @@ function describeComparisonTarget(snapshot: Snapshot | undefined): string {
   const live = snapshot?.live;
   if (live === undefined) return "nothing";
   if (!("source" in live)) return "connect" in live && live.connect !== undefined ? `${live.connect.context} (not connected)` : "nothing";
-  if (live.source.from === "file") return nameLiveSource(live.source);
+  if (live.source.from === "file") return describeLiveSource(live.source);
   const { context, namespace, namespaceAssumed } = live.source;
   if (namespace === undefined) return context;
   return `${context} / ${namespace}${namespaceAssumed ? ` (${describeNamespaceOrigin(live.source)})` : ""}`;
 }
 
 /** Combines object statuses into the most important one, with a count of the objects in that state. */
-function combineStatuses(statuses: readonly ObjectStatus[], warnings: readonly string[]): FileStatus {
-  const state = objectStates.find((candidate) => statuses.some((status) => status.state === candidate)) ?? "unchanged";
+function combineStatuses(statuses: readonly ObjectApplyStatus[], warnings: readonly string[]): FileStatus {
+  const state = applyStatesByPriority.find((candidate) => statuses.some((status) => status.state === candidate)) ?? "unchanged";
   const statusesInState = statuses.filter((status) => status.state === state);
   const count = statusesInState.reduce((sum, status) => sum + status.count, 0);
   const targets = [...new Set(statusesInState.flatMap(({ place }) => place ?? []))];
   const [firstStatus] = statusesInState;
   const errorCount = count === 0 ? 0 : statusesInState.reduce((sum, status) => sum + (status.errors ?? 0), 0);
-  const isUnfinished = state === "unchanged" && statusesInState.length < statuses.length;
-  const verdict = `${errorCount > 0 ? `${formatCount(errorCount, "error")} and ` : ""}${describeState(state, count, statusesInState.length)}${isUnfinished ? " so far" : ""}`;
+  const isPartlyChecked = state === "unchanged" && statusesInState.length < statuses.length;
+  const verdict = `${errorCount > 0 ? `${formatCount(errorCount, "error")} and ` : ""}${formatStatusVerdict(state, count, statusesInState.length)}${isPartlyChecked ? " so far" : ""}`;
   const hasVerdict = state === "deletes" || firstStatus?.effect !== undefined;
   const text = firstStatus?.text ?? [verdict, ...(state === "asks" || targets.length !== 1 ? [] : targets)].join(" · ");
   const appliers = [...new Set(statuses.flatMap(({ appliedBy }) => appliedBy ?? []))];
@@ -221,15 +227,15 @@ function combineStatuses(statuses: readonly ObjectStatus[], warnings: readonly s
   ];
   const canMove = statuses.some((status) => status.canMove);
   return {
-    icon: isUnfinished ? "information" : iconByState[state],
+    icon: isPartlyChecked ? "information" : iconByState[state],
     ...(hasVerdict && { verdict }),
-    text: toOneLine(text),
-    tooltip: lines.map(toOneLine).join("\n"),
+    text: toSanitizedLine(text),
+    tooltip: lines.map(toSanitizedLine).join("\n"),
     ...(canMove && { canMove }),
   };
 }
 
-function describeState(state: ObjectState, count: number, objectCount: number): string {
+function formatStatusVerdict(state: ObjectApplyState, count: number, objectCount: number): string {
   switch (state) {
     case "fails":
       return count === 0 ? "apply will fail" : formatCount(count, "apply conflict");
@@ -250,7 +256,7 @@ function describeState(state: ObjectState, count: number, objectCount: number): 
   }
 }
 
-const iconByState: Readonly<Record<ObjectState, StatusIcon>> = {
+const iconByState: Readonly<Record<ObjectApplyState, StatusIcon>> = {
   fails: "fails",
   asks: "question",
   deletes: "changes",
@@ -264,7 +270,7 @@ const iconByState: Readonly<Record<ObjectState, StatusIcon>> = {
 };
 
 /** Describes progress in a long file, whose objects are not all read at once. */
-function describeProgress(statuses: readonly ObjectStatus[]): string | undefined {
+function describeProgress(statuses: readonly ObjectApplyStatus[]): string | undefined {
   const checkedCount = statuses.filter(({ state }) => state !== "reading").length;
   return checkedCount === 0 || checkedCount === statuses.length
     ? undefined
@@ -272,25 +278,25 @@ function describeProgress(statuses: readonly ObjectStatus[]): string | undefined
 }
 
 /** Describes the most common reason, such as "35 objects: connection refused". */
-function describeMostCommonReason(statuses: readonly ObjectStatus[]): string | undefined {
-  const { text: reason, count } = findMostCommon(
+function describeMostCommonReason(statuses: readonly ObjectApplyStatus[]): string | undefined {
+  const { text: reason, count } = findMostCommonString(
     statuses.map((status) => status.reason).filter((statusReason) => statusReason !== undefined),
   );
   return count === 0 ? undefined : pluralize(statuses.length, reason, `${formatCount(count, "object")}: ${reason}`);
 }
 
 /** Explains why a file that looks like Kubernetes manifests is not checked. */
-function explainSkippedFile({ documentCache, live, builds }: StatusItemsOptions, file: OpenFile): Status | undefined {
+function explainSkippedFile({ documentCache, live, builds }: StatusBarItemsOptions, file: OpenFile): StatusBarState | undefined {
   const problem = builds.getProblem(file);
   const needsOverlayChoice = problem !== undefined && builds.listFolders(file).length > 1;
   for (const yamlDocument of file.parts) {
     const { kind, objects } = documentCache.summary(yamlDocument);
     if (kind === "other" || kind === "empty") continue;
-    if (kind === "objects" && objects.some((object) => isReadOnlyView(live, file, object)))
+    if (kind === "objects" && objects.some((object) => isLiveDumpWithoutFindings(live, file, object)))
       return { icon: "information", text: "live object", tooltip: "A live object: hovers show who set its fields" };
     const [skippedDocument] = listSkippedDocuments({ documentCache, live }, file, yamlDocument, problem);
     if (needsOverlayChoice && skippedDocument !== undefined)
-      return { icon: "question", text: "choose an overlay", tooltip: toOneLine(formatNotChecked(skippedDocument.reason)) };
+      return { icon: "question", text: "choose an overlay", tooltip: toSanitizedLine(formatNotChecked(skippedDocument.reason)) };
     if (skippedDocument === undefined || !yamlDocument.text.includes("apiVersion")) continue;
     const isConfigBroken = file.role.kind === "misconfigured";
     const isChartTemplate = file.role.kind === "template";
@@ -299,11 +305,11 @@ function explainSkippedFile({ documentCache, live, builds }: StatusItemsOptions,
       : kind === "objects" || isChartTemplate
         ? "not checked"
         : labelByDocumentKind[kind];
-    return { icon: isConfigBroken ? "fails" : "information", text, tooltip: toOneLine(formatNotChecked(skippedDocument.reason)) };
+    return { icon: isConfigBroken ? "fails" : "information", text, tooltip: toSanitizedLine(formatNotChecked(skippedDocument.reason)) };
   }
   // A values file contains no objects, so the loop above cannot report why it was not rendered.
   const isUnexplained = problem !== undefined && file.role.kind !== "kustomization";
-  return isUnexplained ? { icon: "information", text: "not checked", tooltip: toOneLine(formatNotChecked(problem)) } : undefined;
+  return isUnexplained ? { icon: "information", text: "not checked", tooltip: toSanitizedLine(formatNotChecked(problem)) } : undefined;
 }
 
 /** Short labels for the status bar. */

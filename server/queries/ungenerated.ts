@@ -1,28 +1,28 @@
 /** Plans the deletion of the live objects that a generator, such as an ApplicationSet, owns and no longer generates. */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { resolveNamespace } from "../../shared/ownership/sentObject.ts";
-import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
+import { getClusterLookupNamespace } from "../../shared/ownership/sentObject.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
-import { followCascades, readInRounds } from "../analysis/cascade.ts";
-import { joinRemovals } from "../analysis/pruning.ts";
-import type { Removal } from "../analysis/removalFindings.ts";
-import type { ClusterTarget, ListedResource, ObjectKey, ObjectList } from "../cluster/ports.ts";
+import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
+import { mergeCascadedRemovals } from "../analysis/pruning.ts";
+import type { RemovedObject } from "../analysis/removalFindings.ts";
+import type { ClusterTarget, ListableCustomResource, ObjectKey, ObjectList } from "../cluster/ports.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
-import { discoveries, hasCascade } from "../deployers/registry.ts";
+import { hasCascadingDeletion, unitDiscoveries } from "../deployers/registry.ts";
 import { getTargetId } from "../documents/targets.ts";
-import { getIndexKey } from "../files/indexedFile.ts";
+import { formatKindNamespaceName } from "../files/indexedFile.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
-import { planRemovals, toDeletionGap } from "../plan/planDeletions.ts";
+import { planRemovedObjects, toDeletionGap } from "../plan/planDeletions.ts";
 import type { QueryContext } from "./context.ts";
 import { createPlanContext } from "./plans.ts";
 
-export type UngeneratedQueries = Pick<Session, "planUngenerated">;
+export type GeneratorDeletionQueries = Pick<Session, "planUngenerated">;
 
-export function createUngeneratedQueries(context: QueryContext): UngeneratedQueries {
+export function createGeneratorDeletionQueries(context: QueryContext): GeneratorDeletionQueries {
   const { live } = context.sources;
   const objectListCache = new Map<string, Promise<ObjectList>>();
 
@@ -32,7 +32,7 @@ export function createUngeneratedQueries(context: QueryContext): UngeneratedQuer
    */
   async function listOwnedObjects(
     target: ClusterTarget,
-    resource: ListedResource,
+    resource: ListableCustomResource,
     owner: Value,
     key: ObjectKey,
   ): Promise<{ readonly objects: readonly Value[]; readonly problem: string | undefined }> {
@@ -42,31 +42,33 @@ export function createUngeneratedQueries(context: QueryContext): UngeneratedQuer
       (key.namespace === undefined || stringAt(object, "metadata", "namespace") === key.namespace);
     // Kubernetes lets a namespaced object own only objects in its own namespace.
     const list = await getOrCompute(objectListCache, `${getTargetId(target)} ${resource.plural} ${key.namespace ?? ""}`, () =>
-      context.objectLists.read(target, resource, key.namespace),
+      context.objectLists.listObjects(target, resource, key.namespace),
     );
     const clusterObjects = "problem" in list ? [] : list.objects;
     const savedObjects = live
-      .findSaved(target, key.name, isOwned)
-      .flatMap((savedKey) => getCurrentObject(live.answer(target, savedKey)) ?? []);
-    const objectsByKey = new Map([...clusterObjects.filter(isOwned), ...savedObjects].map((object) => [getIndexKey(object), object]));
+      .findSavedObjectKeys(target, key.name, isOwned)
+      .flatMap((savedKey) => getUpToDateLiveObject(live.answer(target, savedKey)) ?? []);
+    const objectsByKey = new Map(
+      [...clusterObjects.filter(isOwned), ...savedObjects].map((object) => [formatKindNamespaceName(object), object]),
+    );
     const objects = [...objectsByKey.values()].filter((object) => stringAt(object, "metadata", "deletionTimestamp") === undefined);
     return { objects, problem: "problem" in list ? list.problem : undefined };
   }
 
   return {
     async planUngenerated({ unit, generator: { value, file, range, text }, planned }, options) {
-      const { generator, live: resource } = discoveries.find((discovery) => discovery.generator?.accepts(value)) ?? {};
+      const { generator, live: resource } = unitDiscoveries.find((discovery) => discovery.generator?.isGenerator(value)) ?? {};
       if (generator === undefined || resource === undefined) return undefined;
       const planContext = createPlanContext(context);
       const generatorFile = planContext.fileAt(file, text);
       const { target } = generatorFile;
-      const policy = generator.prunePolicy(value);
+      const policy = generator.getPrunePolicy(value);
       const liveSource = planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
-      const namespace = planned.object.namespace ?? (liveSource && resolveNamespace(liveSource)) ?? target.namespace;
+      const namespace = planned.object.namespace ?? (liveSource && getClusterLookupNamespace(liveSource)) ?? target.namespace;
       const { objects: ownedObjects, problem } = await listOwnedObjects(target, resource, value, { ...planned.object, namespace });
       const findListingGap = (): NotCheckedReason | undefined => {
         // A generator without a live object either owns nothing or is itself reported as not checked.
-        if (problem === undefined || liveSource === undefined || policy.keptBecause !== undefined) return undefined;
+        if (problem === undefined || liveSource === undefined || policy.notPrunedReason !== undefined) return undefined;
         const subject = `the ${resource.kind}s of ${policy.unit}`;
         if (liveSource.from === "file")
           return ownedObjects.length > 0 ? undefined : { reason: `none of ${subject} is saved`, nextStep: "Save them too" };
@@ -77,18 +79,22 @@ export function createUngeneratedQueries(context: QueryContext): UngeneratedQuer
       };
       const listingGap = findListingGap();
       if (ownedObjects.length === 0 && listingGap === undefined) return undefined;
-      const ungeneratedObjects = await generator.findUngenerated(value, ownedObjects, await context.files.index.getRepository(file));
+      const noLongerGeneratedObjects = await generator.findNoLongerGenerated(
+        value,
+        ownedObjects,
+        await context.files.index.getRepository(file),
+      );
       const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
-      const certainKeys = ungeneratedObjects.certain.map(readObjectKey);
-      await fetchLiveObjects(certainKeys);
+      const certainDeletionKeys = noLongerGeneratedObjects.certainlyDropped.map(readObjectKey);
+      await fetchLiveObjects(certainDeletionKeys);
 
-      const uncertainKeys = ungeneratedObjects.possible.map(readObjectKey);
-      const removals = certainKeys.flatMap((key): readonly Removal[] => {
+      const possibleDeletionKeys = noLongerGeneratedObjects.possible.map(readObjectKey);
+      const removals = certainDeletionKeys.flatMap((key): readonly RemovedObject[] => {
         const liveAnswer = live.answer(target, key);
-        const object = getCurrentObject(liveAnswer);
+        const object = getUpToDateLiveObject(liveAnswer);
         // A generator that was not checked may belong to another cluster.
         if (object === undefined || !("source" in liveAnswer) || planned.action === "notChecked") {
-          if (liveAnswer.state !== "absent") uncertainKeys.push(key);
+          if (liveAnswer.state !== "absent") possibleDeletionKeys.push(key);
           return [];
         }
         const cause = `${policy.unit} no longer generates it`;
@@ -102,25 +108,25 @@ export function createUngeneratedQueries(context: QueryContext): UngeneratedQuer
             successor: undefined,
             file,
             range,
-            cascades: hasCascade(object),
+            cascades: hasCascadingDeletion(object),
           },
         ];
       });
-      const findCascades = () => followCascades(live, target, removals, []);
-      await readInRounds(() => findCascades().keys, fetchLiveObjects);
+      const findCascadingDeletions = () => findCascadedRemovals(live, target, removals, []);
+      await readUntilNoNewObjects(() => findCascadingDeletions().keysToRead, fetchLiveObjects);
       const uncertaintyGap = {
-        reason: `${policy.unit} may no longer generate ${formatList(uncertainKeys.map(formatObjectKey))}`,
+        reason: `${policy.unit} may no longer generate ${formatList(possibleDeletionKeys.map(formatObjectKey))}`,
         nextStep: generator.previewAdvice,
       };
-      const allRemovals = joinRemovals(
+      const allRemovals = mergeCascadedRemovals(
         removals,
-        findCascades(),
-        listingGap ?? (uncertainKeys.length > 0 && policy.keptBecause === undefined ? uncertaintyGap : undefined),
+        findCascadingDeletions(),
+        listingGap ?? (possibleDeletionKeys.length > 0 && policy.notPrunedReason === undefined ? uncertaintyGap : undefined),
       );
       if (removals.length === 0 && allRemovals.gap === undefined) return undefined;
       const texts = new Map([[file, text]]);
       const gaps = allRemovals.gap ? [toDeletionGap(allRemovals.gap, { file, range })] : [];
-      return assemblePlan(unit, [{ objects: planRemovals(planContext, generatorFile, allRemovals, texts, options), gaps, texts }]);
+      return assemblePlan(unit, [{ objects: planRemovedObjects(planContext, generatorFile, allRemovals, texts, options), gaps, texts }]);
     },
   };
 }

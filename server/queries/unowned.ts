@@ -6,38 +6,38 @@ import { dropFields, type FieldRemovalResult } from "../../shared/manifest/dropF
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatList, formatObjectKey, shortenPath } from "../../shared/ownership/words.ts";
+import { formatList, formatObjectKey, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
-import { isExport } from "../fixes/unowned/candidates.ts";
+import { isExportedFromCluster } from "../fixes/unowned/candidates.ts";
 import { findUnownedFields } from "../fixes/unowned/unownedFields.ts";
 import type { Session } from "../model/session.ts";
-import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedRemoval } from "../model/unowned.ts";
+import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../model/unowned.ts";
 import { findFieldSource } from "../render/model.ts";
-import type { Build } from "../units/builds.ts";
-import { removeFromSource } from "../units/fixes/removals.ts";
+import type { UnitBuild } from "../units/builds.ts";
+import { removeFieldsFromSourceFile } from "../units/fixes/removals.ts";
 import { listOtherUnitsUsing } from "../units/fixes/sourceFixes.ts";
 import { listDocumentsFromFile } from "../units/sourceLocations.ts";
-import { noObjectHere, type QueryContext } from "./context.ts";
+import { noObjectHereMessage, type QueryContext } from "./context.ts";
 
-export type UnownedQueries = Pick<Session, "getUnownedFields">;
+export type UnownedFieldQueries = Pick<Session, "getUnownedFields">;
 
-export function createUnownedQueries(context: QueryContext): UnownedQueries {
+export function createUnownedFieldQueries(context: QueryContext): UnownedFieldQueries {
   return {
     async getUnownedFields(uri, options) {
       // Only a request for the whole file counts as finished typing. Editors send requests for the object at the cursor while the user
       // still types.
       const isWholeFile = options.offset === undefined;
-      if (isWholeFile) await context.withFile(uri, undefined, (file) => readRemainingObjects(context, file));
-      const findBuild = (file: OpenFile): Build | undefined =>
+      if (isWholeFile) await context.withFile(uri, undefined, (file) => fetchPendingLiveObjects(context, file));
+      const findBuild = (file: OpenFile): UnitBuild | undefined =>
         options.offset === undefined ? context.builds.getBuild(file) : context.findBuildAt(file, options.offset);
-      return context.withFile(uri, undefined, (file) => planUnownedRemoval(context, file, findBuild(file), options), isWholeFile);
+      return context.withFile(uri, undefined, (file) => planUnownedFieldRemoval(context, file, findBuild(file), options), isWholeFile);
     },
   };
 }
 
 /** Reads the objects that are still pending: an editor session reads only the first objects of a long file eagerly. */
-async function readRemainingObjects({ analysis, builds, sources: { live } }: QueryContext, file: OpenFile): Promise<void> {
+async function fetchPendingLiveObjects({ analysis, builds, sources: { live } }: QueryContext, file: OpenFile): Promise<void> {
   const build = builds.getBuild(file);
   const appliedFile = build?.file ?? file;
   const objects = (build === undefined ? file.parts : listDocumentsFromFile(build, file)).flatMap((yamlDocument) =>
@@ -47,39 +47,44 @@ async function readRemainingObjects({ analysis, builds, sources: { live } }: Que
   await Promise.all(pendingObjects.map(({ summary }) => live.fetch(appliedFile.target, summary.key, true)));
 }
 
-export function planUnownedRemoval(
+export function planUnownedFieldRemoval(
   context: QueryContext,
   file: OpenFile,
-  build: Build | undefined,
+  build: UnitBuild | undefined,
   { offset, ticked }: RemoveUnownedFieldsOptions,
-): UnownedRemoval {
+): UnownedFieldRemoval {
   const { analysis, builds, sources } = context;
-  const createProblemResult = (problem: string): UnownedRemoval => ({ ...emptyRemoval, problems: [problem], version: file.version });
+  const createProblemResult = (problem: string): UnownedFieldRemoval => ({
+    ...emptyFieldRemoval,
+    problems: [problem],
+    version: file.version,
+  });
   const yamlDocuments = offset === undefined ? file.parts : [findDocumentAt(file, offset) ?? []].flat();
   const isBroken =
     build === undefined &&
     yamlDocuments.some(
       (yamlDocument) => yamlDocument.lastValidParse != null || sources.documentCache.summary(yamlDocument).kind === "broken",
     );
-  if (isBroken || (build !== undefined && builds.isKeptWhileTyping(build.file)))
+  if (isBroken || (build !== undefined && builds.isStaleBuildKeptWhileTyping(build.file)))
     return createProblemResult("The file does not parse. Correct its syntax first");
   const objects =
     offset === undefined
       ? (build === undefined ? yamlDocuments : listDocumentsFromFile(build, file)).flatMap((yamlDocument) =>
           analysis.listObjects(build?.file ?? file, yamlDocument),
         )
-      : [context.findPositionAt(file, offset)?.object ?? []].flat();
-  if (objects.length === 0) return createProblemResult(builds.getProblem(file) ?? noObjectHere);
+      : [context.findObjectPositionAt(file, offset)?.object ?? []].flat();
+  if (objects.length === 0) return createProblemResult(builds.getProblem(file) ?? noObjectHereMessage);
   if (file.role.kind === "savedLive") return createProblemResult("This file is a saved live object. Copy it to another folder first");
   const selectedIds = ticked && new Set(ticked);
-  const objectRemovals = objects.map((object): ObjectRemoval => {
+  const objectRemovals = objects.map((object): ObjectFieldRemoval => {
     const snapshot = analysis.getSnapshot(object);
-    if (snapshot === undefined) return { ...emptyRemoval, problems: [builds.getProblem(file) ?? noLiveObjectMessage] };
-    const source = build === undefined ? createPlainSource(object, snapshot) : createRenderedSource(build, file, object, snapshot);
-    return source === undefined ? emptyRemoval : planObjectRemoval(object, snapshot, source, selectedIds);
+    if (snapshot === undefined) return { ...emptyFieldRemoval, problems: [builds.getProblem(file) ?? noLiveObjectMessage] };
+    const fieldEditor =
+      build === undefined ? createManifestFieldEditor(object, snapshot) : createRenderedFieldEditor(build, file, object, snapshot);
+    return fieldEditor === undefined ? emptyFieldRemoval : planObjectFieldRemoval(object, snapshot, fieldEditor, selectedIds);
   });
   return {
-    isExport: objectRemovals.some((removal) => removal.isExport),
+    isExportedLiveObject: objectRemovals.some((removal) => removal.isExportedLiveObject),
     fields: objectRemovals.flatMap(({ fields }) => fields),
     edits: sortEdits(objectRemovals.flatMap(({ edits }) => edits)),
     problems: [...new Set(objectRemovals.flatMap(({ problems }) => problems))],
@@ -87,32 +92,37 @@ export function planUnownedRemoval(
   };
 }
 
-type ObjectRemoval = Omit<UnownedRemoval, "version">;
+type ObjectFieldRemoval = Omit<UnownedFieldRemoval, "version">;
 
-const emptyRemoval: ObjectRemoval = { isExport: false, fields: [], edits: [], problems: [] };
+const emptyFieldRemoval: ObjectFieldRemoval = { isExportedLiveObject: false, fields: [], edits: [], problems: [] };
 const noLiveObjectMessage = "There is no live object to compare with. Connect to the cluster first";
 
 /** Locates and removes the fields of one object in the open file's text. */
-interface ObjectSource {
+interface ObjectFieldEditor {
   /** Returns a field's range in the open file; undefined if another file sets the field. */
-  locate(path: FieldPath): Range | undefined;
-  remove(paths: readonly FieldPath[]): FieldRemovalResult;
+  locateField(path: FieldPath): Range | undefined;
+  removeFields(paths: readonly FieldPath[]): FieldRemovalResult;
   /** The other overlays that are built from this text. In them, the same fields may have other owners. */
-  readonly sharingOverlays: readonly string[];
+  readonly overlaysSharingFile: readonly string[];
 }
 
-function createPlainSource({ yamlDocument }: LocatedObject, { object, kind }: Snapshot): ObjectSource {
+function createManifestFieldEditor({ yamlDocument }: LocatedObject, { object, kind }: Snapshot): ObjectFieldEditor {
   return {
-    locate: (path) => findFieldLocations(object, path, kind.type).map(({ entry }) => shiftRange(entry, yamlDocument.start))[0],
-    remove(paths) {
+    locateField: (path) => findFieldLocations(object, path, kind.type).map(({ entry }) => shiftRange(entry, yamlDocument.start))[0],
+    removeFields(paths) {
       const { edits, refused } = dropFields(object, paths, kind.type);
       return { refused, edits: edits.map(({ range, newText }) => ({ range: shiftRange(range, yamlDocument.start), newText })) };
     },
-    sharingOverlays: [],
+    overlaysSharingFile: [],
   };
 }
 
-function createRenderedSource(build: Build, file: OpenFile, { yamlDocument }: LocatedObject, { kind }: Snapshot): ObjectSource | undefined {
+function createRenderedFieldEditor(
+  build: UnitBuild,
+  file: OpenFile,
+  { yamlDocument }: LocatedObject,
+  { kind }: Snapshot,
+): ObjectFieldEditor | undefined {
   const { objects } = build.rendering;
   const object = objects[build.file.parts.indexOf(yamlDocument)];
   if (object === undefined) return undefined;
@@ -121,48 +131,50 @@ function createRenderedSource(build: Build, file: OpenFile, { yamlDocument }: Lo
     ({ sources }) => sources.get("")?.file === file.path && sources.get("")?.value.start === origin?.value.start,
   );
   return {
-    locate(path) {
+    locateField(path) {
       const source = findFieldSource(object, path, kind.type);
       if (source === undefined || source.file !== file.path) return undefined;
       return { start: (source.key ?? source.value).start, end: source.value.end };
     },
-    remove: (paths) =>
+    removeFields: (paths) =>
       objectsFromSameText.length > 1
         ? { edits: [], refused: paths.map((path) => ({ path, reason: "several objects are made from this text" })) }
-        : removeFromSource(build, file, object, paths, kind.type),
-    sharingOverlays: listOtherUnitsUsing(build, file),
+        : removeFieldsFromSourceFile(build, file, object, paths, kind.type),
+    overlaysSharingFile: listOtherUnitsUsing(build, file),
   };
 }
 
-function planObjectRemoval(
+function planObjectFieldRemoval(
   object: LocatedObject,
   snapshot: Snapshot,
-  source: ObjectSource,
+  fieldEditor: ObjectFieldEditor,
   selectedIds: ReadonlySet<string> | undefined,
-): ObjectRemoval {
+): ObjectFieldRemoval {
   const name = formatObjectKey(object.summary.key);
   const problem = explainUnknownOwners(snapshot);
   const problems = problem === undefined ? [] : [`The owners of ${name} are not known: ${problem}`];
   const unownedFields = findUnownedFields(snapshot).filter(({ cause }) => problem === undefined || cause === "serverSet");
-  if (unownedFields.length === 0) return { ...emptyRemoval, problems };
+  if (unownedFields.length === 0) return { ...emptyFieldRemoval, problems };
   const refusalReasonByPath = new Map(
-    source.remove(unownedFields.map(({ path }) => path)).refused.map(({ path, reason }) => [path, reason]),
+    fieldEditor.removeFields(unownedFields.map(({ path }) => path)).refused.map(({ path, reason }) => [path, reason]),
   );
   const fields = unownedFields.flatMap((field): readonly (LocatedUnownedField & { readonly path: FieldPath })[] => {
     const { path, cause } = field;
-    const range = source.locate(path);
+    const range = fieldEditor.locateField(path);
     if (range === undefined) return [];
     const id = `${object.yamlDocument.start} ${object.objectIndex} ${printPath(path)}`;
-    const row = { ...field, id, range, object: name, name: shortenPath(path) };
+    const row = { ...field, id, range, object: name, name: formatShortFieldPath(path) };
     if (field.state === "locked") return [row];
     const sharedFileReason =
-      source.sharingOverlays.length > 0 && cause !== "serverSet" ? `the file also serves ${formatList(source.sharingOverlays)}` : undefined;
+      fieldEditor.overlaysSharingFile.length > 0 && cause !== "serverSet"
+        ? `the file also serves ${formatList(fieldEditor.overlaysSharingFile)}`
+        : undefined;
     const reason = [field.reason, refusalReasonByPath.get(path) ?? sharedFileReason].filter(Boolean).join("; ");
     const isTicked = selectedIds?.has(id) ?? (field.state === "ticked" && sharedFileReason === undefined);
     return [{ ...row, reason, state: refusalReasonByPath.has(path) ? "locked" : isTicked ? "ticked" : "unticked" }];
   });
-  const { edits } = source.remove(fields.flatMap(({ path, state }) => (state === "ticked" ? [path] : [])));
-  return { isExport: isExport(snapshot), fields, edits, problems };
+  const { edits } = fieldEditor.removeFields(fields.flatMap(({ path, state }) => (state === "ticked" ? [path] : [])));
+  return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems };
 }
 
 /** Explains why an object's field owners are unknown. Returns undefined if they are known, or if the object does not exist yet. */

@@ -9,59 +9,59 @@ import type { PlannedDryRun } from "../../shared/messages.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { getSentObject } from "../../shared/ownership/sentObject.ts";
 import type { Applier, DryRunOutcome, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { type Verification, verifyPrediction } from "../../shared/ownership/verification.ts";
-import { describeUnknownApplier, nameInNamespace, nameLiveSource } from "../../shared/ownership/words.ts";
-import type { Analysis } from "../analysis/analysis.ts";
+import { type DryRunVerification, verifyPrediction } from "../../shared/ownership/verification.ts";
+import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext } from "../../shared/ownership/words.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import type { Cluster, ClusterTarget, ObjectKey, TargetDescription } from "../cluster/ports.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { describeVerdict, type ObjectStatus } from "../features/objectStatus.ts";
-import { describeVerification } from "../features/verificationText.ts";
-import { processDigest } from "../files/processDigest.ts";
-import type { LiveStore } from "../live/liveStore.ts";
-import type { LocatedLens, VerifyPlan, VerifyReport } from "../model/session.ts";
+import { describeVerdict, type ObjectApplyStatus } from "../features/objectStatus.ts";
+import { describeDryRunVerification } from "../features/verificationText.ts";
+import { hashWithProcessKey } from "../files/processDigest.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { DryRunProposal, DryRunReport, LocatedLens } from "../model/session.ts";
 
-export interface Verifications {
+export interface DryRuns {
   /** Lists a file's code lenses. `yamlDocuments` restricts the result to those documents. */
   listLenses(file: OpenFile, yamlDocuments?: readonly YamlDocument[], unitName?: string): readonly LocatedLens[];
-  plan(object: LocatedObject): Promise<VerifyPlan>;
+  propose(object: LocatedObject): Promise<DryRunProposal>;
   /** Returns the dry-run result if it is still valid. */
-  getReport(object: LocatedObject): VerifyReport | undefined;
+  getReport(object: LocatedObject): DryRunReport | undefined;
   /** Sends the dry run if it still matches what the user confirmed. At most one runs per object. */
-  run(object: LocatedObject, confirmedDryRun: PlannedDryRun): Promise<VerifyReport>;
+  run(object: LocatedObject, confirmedDryRun: PlannedDryRun): Promise<DryRunReport>;
   /** Sends a dry run for each of the file's objects that has no current result. */
-  runAll(file: OpenFile): Promise<void>;
+  sendAll(file: OpenFile): Promise<void>;
   dispose(): void;
 }
 
-export interface VerificationsOptions {
-  readonly analysis: Analysis;
-  readonly live: LiveStore;
+export interface DryRunsOptions {
+  readonly analysis: FileAnalyzer;
+  readonly live: LiveObjectStore;
   /** Returns undefined if cluster access is not allowed. */
   readonly cluster: () => Promise<Cluster> | undefined;
-  /** Whether a rendered file is outdated because a line of its sources is half typed. See `Builds.isKeptWhileTyping`. */
+  /** Whether a rendered file is outdated because a line of its sources is half typed. See `UnitBuilds.isStaleBuildKeptWhileTyping`. */
   readonly isHeld: (file: OpenFile) => boolean;
   /** The maximum number of objects verified per file in one run. */
-  readonly maxObjects: number;
+  readonly maxDryRunsPerFile: number;
   readonly onChange: (uri: string) => void;
 }
 
-interface CachedVerification {
+interface CachedDryRun {
   /** The inputs, besides the text, that the result depends on. */
   readonly dependencies: readonly unknown[];
   /** Undefined while the dry run is in flight. */
-  readonly report: VerifyReport | undefined;
-  readonly reportPromise: Promise<VerifyReport>;
+  readonly report: DryRunReport | undefined;
+  readonly reportPromise: Promise<DryRunReport>;
 }
 
-export function createVerifications({ analysis, live, cluster, isHeld, maxObjects, onChange }: VerificationsOptions): Verifications {
-  const verificationCache = new WeakMap<YamlDocument, Map<number, CachedVerification>>();
+export function createDryRuns({ analysis, live, cluster, isHeld, maxDryRunsPerFile, onChange }: DryRunsOptions): DryRuns {
+  const dryRunCache = new WeakMap<YamlDocument, Map<number, CachedDryRun>>();
   const lastLensesByFile = new WeakMap<OpenFile, readonly (readonly LocatedLens[])[]>();
   const abortController = new AbortController();
 
-  function getDependencies(object: LocatedObject): CachedVerification["dependencies"] {
+  function getDependencies(object: LocatedObject): CachedDryRun["dependencies"] {
     const snapshot = analysis.getSnapshot(object);
     return [live.stored(object.file.target, object.summary.key), snapshot?.applier, snapshot?.namespaceProblem];
   }
@@ -71,12 +71,12 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     const objects = yamlDocuments.flatMap((yamlDocument) =>
       yamlDocument.lastValidParse == null ? analysis.listObjects(file, yamlDocument) : [],
     );
-    return objects.filter((object) => isComparedWithLive(object.summary, file.role)).slice(0, maxObjects);
+    return objects.filter((object) => isComparedWithLive(object.summary, file.role)).slice(0, maxDryRunsPerFile);
   }
 
   function canDryRun(object: LocatedObject): boolean {
     const snapshot = hasFreshClusterState(object) ? analysis.getSnapshot(object) : undefined;
-    return snapshot !== undefined && findDryRunObstacle(snapshot) === undefined;
+    return snapshot !== undefined && explainWhyNoDryRun(snapshot) === undefined;
   }
 
   function hasFreshClusterState({ file, summary }: LocatedObject): boolean {
@@ -85,14 +85,12 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     return isKnown && liveAnswer.source.from === "cluster";
   }
 
-  function getCachedVerification(object: LocatedObject): CachedVerification | undefined {
-    const cachedVerification = verificationCache.get(object.yamlDocument)?.get(object.objectIndex);
-    return cachedVerification !== undefined && hasSameElements(cachedVerification.dependencies, getDependencies(object))
-      ? cachedVerification
-      : undefined;
+  function getCachedDryRun(object: LocatedObject): CachedDryRun | undefined {
+    const cachedDryRun = dryRunCache.get(object.yamlDocument)?.get(object.objectIndex);
+    return cachedDryRun !== undefined && hasSameElements(cachedDryRun.dependencies, getDependencies(object)) ? cachedDryRun : undefined;
   }
 
-  function getSubject(object: LocatedObject): VerifySubject | undefined {
+  function getDryRunInput(object: LocatedObject): DryRunInput | undefined {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) return undefined;
     const { file, yamlDocument, objectIndex, summary } = object;
@@ -103,35 +101,35 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     return { snapshot: subjectSnapshot, item: objectIndex, key: summary.key, target: file.target };
   }
 
-  async function sendDryRun(object: LocatedObject, isConfirmed: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
-    const subject = getSubject(object);
+  async function sendDryRun(object: LocatedObject, isConfirmed: (plan: DryRunProposal) => boolean): Promise<DryRunReport> {
+    const subject = getDryRunInput(object);
     const client = await cluster();
-    if (subject === undefined || client === undefined) return createFailedReport(notComparedWithCluster);
+    if (subject === undefined || client === undefined) return createFailedDryRunReport(notComparedMessage);
     const plan = planDryRun(subject, client.describe(subject.target));
-    if ("problem" in plan) return createFailedReport(plan.problem);
-    if (!isConfirmed(plan)) return createFailedReport("the object or its cluster changed after you confirmed");
-    const result = await verifyOnServer(subject, client, abortController.signal);
-    if ("problem" in result) return { ...createFailedReport(result.problem), ...(result.isUnreachable && { unreachable: true }) };
+    if ("problem" in plan) return createFailedDryRunReport(plan.problem);
+    if (!isConfirmed(plan)) return createFailedDryRunReport("the object or its cluster changed after you confirmed");
+    const result = await sendDryRunAndCompare(subject, client, abortController.signal);
+    if ("problem" in result) return { ...createFailedDryRunReport(result.problem), ...(result.isUnreachable && { unreachable: true }) };
     const { outcome, answer } = result.verification;
     const accepted = answer.kind === "accepted";
-    return { outcome, accepted, ...describeVerification(result.verification), ...(accepted && { object: answer.object }) };
+    return { outcome, accepted, ...describeDryRunVerification(result.verification), ...(accepted && { object: answer.object }) };
   }
 
-  function startDryRun(object: LocatedObject, isConfirmed: (plan: VerifyPlan) => boolean): Promise<VerifyReport> {
+  function startDryRun(object: LocatedObject, isConfirmed: (plan: DryRunProposal) => boolean): Promise<DryRunReport> {
     const { yamlDocument, objectIndex, file } = object;
     const dependencies = getDependencies(object);
-    const cachedVerification = getCachedVerification(object);
-    if (cachedVerification !== undefined && cachedVerification.report === undefined) return cachedVerification.reportPromise;
-    const verificationsByItem = verificationCache.get(yamlDocument) ?? new Map<number, CachedVerification>();
-    verificationCache.set(yamlDocument, verificationsByItem);
+    const cachedDryRun = getCachedDryRun(object);
+    if (cachedDryRun !== undefined && cachedDryRun.report === undefined) return cachedDryRun.reportPromise;
+    const dryRunsByObjectIndex = dryRunCache.get(yamlDocument) ?? new Map<number, CachedDryRun>();
+    dryRunCache.set(yamlDocument, dryRunsByObjectIndex);
     const reportPromise = sendDryRun(object, isConfirmed).then((report) => {
-      verificationsByItem.set(objectIndex, { dependencies, report, reportPromise });
+      dryRunsByObjectIndex.set(objectIndex, { dependencies, report, reportPromise });
       onChange(file.uri);
       // The server's object stays in the cache for the preview. Callers get the report without it, since reports print only the verdict.
       const { object: _, ...verdict } = report;
       return verdict;
     });
-    verificationsByItem.set(objectIndex, { dependencies, report: undefined, reportPromise });
+    dryRunsByObjectIndex.set(objectIndex, { dependencies, report: undefined, reportPromise });
     onChange(file.uri);
     return reportPromise;
   }
@@ -153,7 +151,7 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
     );
   }
 
-  function createLenses(object: LocatedObject, status: ObjectStatus | undefined, unitName?: string): readonly LocatedLens[] {
+  function createLenses(object: LocatedObject, status: ObjectApplyStatus | undefined, unitName?: string): readonly LocatedLens[] {
     const title = status && describeVerdict(status, unitName);
     if (title === undefined) return [];
     const verdictLens: LocatedLens = {
@@ -162,22 +160,22 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
       title,
       opens: status?.effect === undefined ? "menu" : "preview",
     };
-    return canDryRun(object) ? [verdictLens, { ...verdictLens, ...describeDryRunLens(getCachedVerification(object)) }] : [verdictLens];
+    return canDryRun(object) ? [verdictLens, { ...verdictLens, ...describeDryRunLens(getCachedDryRun(object)) }] : [verdictLens];
   }
 
   return {
     listLenses,
-    getReport: (object) => getCachedVerification(object)?.report,
-    async plan(object) {
-      const subject = getSubject(object);
+    getReport: (object) => getCachedDryRun(object)?.report,
+    async propose(object) {
+      const subject = getDryRunInput(object);
       const client = await cluster();
-      if (subject === undefined || client === undefined) return { problem: notComparedWithCluster };
+      if (subject === undefined || client === undefined) return { problem: notComparedMessage };
       return planDryRun(subject, client.describe(subject.target));
     },
     run: (object, confirmedDryRun) => startDryRun(object, (plan) => isSameJson(plan, confirmedDryRun)),
-    async runAll(file) {
+    async sendAll(file) {
       for (const object of listComparedObjects(file)) {
-        if (hasFreshClusterState(object) && getCachedVerification(object) === undefined) await startDryRun(object, () => true);
+        if (hasFreshClusterState(object) && getCachedDryRun(object) === undefined) await startDryRun(object, () => true);
       }
     },
     dispose() {
@@ -187,11 +185,11 @@ export function createVerifications({ analysis, live, cluster, isHeld, maxObject
 }
 
 /** Builds the report for a dry run that gave no result to compare. */
-export function createFailedReport(problem: string): VerifyReport {
+export function createFailedDryRunReport(problem: string): DryRunReport {
   return { outcome: "failed", accepted: undefined, summary: `Not checked with the cluster: ${problem}`, details: [] };
 }
 
-function describeDryRunLens(verification: CachedVerification | undefined): Pick<LocatedLens, "title" | "opens"> {
+function describeDryRunLens(verification: CachedDryRun | undefined): Pick<LocatedLens, "title" | "opens"> {
   if (verification === undefined) return { title: "Try a dry run", opens: "check" };
   const { report } = verification;
   if (report === undefined) return { title: "Dry run: waiting for the cluster …", opens: "check" };
@@ -200,10 +198,10 @@ function describeDryRunLens(verification: CachedVerification | undefined): Pick<
   return { title: report.accepted ? "The cluster would accept it" : "The cluster would refuse it", opens: "answer" };
 }
 
-const notComparedWithCluster = "This object is not compared with a cluster";
+const notComparedMessage = "This object is not compared with a cluster";
 
 /** The inputs of a dry-run verification. */
-interface VerifySubject {
+interface DryRunInput {
   readonly snapshot: Snapshot;
   /** The object's index in its document. */
   readonly item: number;
@@ -212,25 +210,27 @@ interface VerifySubject {
 }
 
 /** The comparison of the dry run with the prediction, or the reason why there is none. */
-type VerifyResult = { readonly verification: Verification } | { readonly problem: string; readonly isUnreachable?: boolean };
+type DryRunComparisonResult =
+  | { readonly verification: DryRunVerification }
+  | { readonly problem: string; readonly isUnreachable?: boolean };
 
 /** Describes the dry run and its destination without sending anything. */
-function planDryRun({ snapshot }: VerifySubject, description: TargetDescription): VerifyPlan {
-  const problem = findDryRunObstacle(snapshot);
+function planDryRun({ snapshot }: DryRunInput, description: TargetDescription): DryRunProposal {
+  const problem = explainWhyNoDryRun(snapshot);
   if (problem !== undefined) return { problem };
   if ("problem" in description) return description;
   const { manager, force } = snapshot.applier as DecidedApplier;
   const { context, server } = description;
-  return { object: nameInNamespace(snapshot), context, server, as: force === true ? `${manager} with force` : manager };
+  return { object: getObjectNameWithoutContext(snapshot), context, server, as: force === true ? `${manager} with force` : manager };
 }
 
 /** Sends the dry run. */
-async function verifyOnServer(
-  { snapshot, item, key, target }: VerifySubject,
+async function sendDryRunAndCompare(
+  { snapshot, item, key, target }: DryRunInput,
   cluster: Pick<Cluster, "dryRun">,
   signal: AbortSignal,
-): Promise<VerifyResult> {
-  const problem = findDryRunObstacle(snapshot);
+): Promise<DryRunComparisonResult> {
+  const problem = explainWhyNoDryRun(snapshot);
   if (problem !== undefined) return { problem };
   const { manager, force } = snapshot.applier as DecidedApplier;
   // Parse again, because Secret values are masked in the snapshot.
@@ -246,11 +246,11 @@ async function verifyOnServer(
 type DecidedApplier = Applier & { readonly decided: true };
 
 /** Returns the reason why no dry run can be sent and compared with the prediction, or undefined if one can. */
-function findDryRunObstacle({ applier, live, object, document, definesKind }: Snapshot): string | undefined {
+function explainWhyNoDryRun({ applier, live, object, document, definesKind }: Snapshot): string | undefined {
   if (document.kind !== "objects") return "The text does not parse";
   if (definesKind && live.state === "absent") return "Its CRD has not been created yet";
   if (live.state === "live" || live.state === "ownersUnknown") {
-    if (live.source.from === "file") return `It is compared with ${nameLiveSource(live.source)}, not with a cluster`;
+    if (live.source.from === "file") return `It is compared with ${describeLiveSource(live.source)}, not with a cluster`;
   } else if (live.state !== "absent") return "message" in live ? live.message : "The live object was not read yet";
   if (!applier.decided) return describeUnknownApplier(applier);
   if (applier.with !== "server-side")
@@ -260,8 +260,8 @@ function findDryRunObstacle({ applier, live, object, document, definesKind }: Sn
 
 /** Masks Secret values that the server echoes in its response. */
 function maskEchoedSecrets(outcome: DryRunOutcome, sentObject: Value): DryRunOutcome {
-  if (outcome.kind === "accepted") return { kind: "accepted", object: maskSecret(outcome.object, processDigest) };
-  if (maskSecret(sentObject, processDigest) === sentObject || outcome.code === 409) return outcome;
+  if (outcome.kind === "accepted") return { kind: "accepted", object: maskSecret(outcome.object, hashWithProcessKey) };
+  if (maskSecret(sentObject, hashWithProcessKey) === sentObject || outcome.code === 409) return outcome;
   const fields = [...new Set(outcome.causes.map(({ field }) => field))].join(", ");
   return { ...outcome, message: `HTTP ${outcome.code}${fields === "" ? "" : `: ${fields}`}`, causes: [] };
 }

@@ -4,12 +4,12 @@ import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../shared/yaml/node.ts";
-import type { Analysis } from "../analysis/analysis.ts";
-import type { SnapshotSources } from "../analysis/snapshots.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
 import { explainWrite } from "../features/explainWrite.ts";
-import { processDigest } from "../files/processDigest.ts";
-import type { ExplainedWrite, GivenWrite } from "../model/session.ts";
+import { hashWithProcessKey } from "../files/processDigest.ts";
+import type { ExplainedWrite, UserWriteRequest } from "../model/session.ts";
 import { waitForSnapshot } from "./liveDocuments.ts";
 
 /** Parses a request body or returns the error. Secret values are not yet masked in the result. */
@@ -27,11 +27,11 @@ export function parseRequestBody(text: string): { readonly body: Value } | { rea
 }
 
 /** Predicts the effect of a write request on an object, first waiting for its live object if that has not been read yet. */
-export async function explainGivenWrite(
-  analysis: Analysis,
-  sources: SnapshotSources,
+export async function explainUserWriteRequest(
+  analysis: FileAnalyzer,
+  sources: SnapshotDependencies,
   object: LocatedObject,
-  { text, ...write }: GivenWrite,
+  { text, ...write }: UserWriteRequest,
 ): Promise<ExplainedWrite> {
   const snapshot = await waitForSnapshot(analysis, sources, object);
   if ("problem" in snapshot) return snapshot;
@@ -65,6 +65,6 @@ function maskRequestBody(body: Value, kind: string): Value {
 }
 
 function maskPartialObject(partialObject: ValueMap, kind: string): Value {
-  const maskedObject = maskSecret(new Map([["kind", kind], ...partialObject]), processDigest, kind === "Secret");
+  const maskedObject = maskSecret(new Map([["kind", kind], ...partialObject]), hashWithProcessKey, kind === "Secret");
   return partialObject.has("kind") || !isMap(maskedObject) ? maskedObject : new Map([...maskedObject].filter(([key]) => key !== "kind"));
 }

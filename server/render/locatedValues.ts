@@ -6,7 +6,7 @@ import { findKeyEntries } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
 import { resolveAlias, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
-import { Refused } from "./model.ts";
+import { RenderError } from "./model.ts";
 
 /** A value with its source location. */
 export interface LocatedValue {
@@ -29,45 +29,45 @@ export interface TextLocation {
   /** If the string is the content of a whole file, such as a generator's input, that file's text. */
   readonly fileText?: string;
   /** The lines of the file. */
-  readonly lines: () => LineIndex;
+  readonly getLineIndex: () => LineIndex;
   /** Converts a range in the text to a range in the file. */
   toFileRange(range: Range): Range;
 }
 
 export function locateWholeFile(file: string, text: string): TextLocation {
   let lines: LineIndex | undefined;
-  return { file, toFileRange: ({ start, end }) => ({ start, end }), lines: () => (lines ??= createLineIndex(text)) };
+  return { file, toFileRange: ({ start, end }) => ({ start, end }), getLineIndex: () => (lines ??= createLineIndex(text)) };
 }
 
 /** Returns a location for generated text that maps every range to the value of `anchor`. */
 export function locateGeneratedText(anchor: LocatedValue): TextLocation {
   const valueRange = locateValue(anchor).value;
-  return { file: anchor.text.file, isSingleRange: true, lines: anchor.text.lines, toFileRange: () => valueRange };
+  return { file: anchor.text.file, isSingleRange: true, getLineIndex: anchor.text.getLineIndex, toFileRange: () => valueRange };
 }
 
 /** Assembles a list from values in several locations. The list itself is located at `anchor`. */
-export function assembleList(items: readonly LocatedValue[], anchor: LocatedValue): LocatedValue {
+export function assembleLocatedList(items: readonly LocatedValue[], anchor: LocatedValue): LocatedValue {
   return { ...anchor, value: items.map(({ value }) => value), children: items };
 }
 
 /** Assembles a map from values in several locations. The map itself is located at `anchor`. */
-export function assembleMap(fields: ReadonlyMap<string, LocatedValue>, anchor: LocatedValue): LocatedValue {
+export function assembleLocatedMap(fields: ReadonlyMap<string, LocatedValue>, anchor: LocatedValue): LocatedValue {
   return { ...anchor, value: new Map([...fields].map(([name, { value }]) => [name, value])), children: fields };
 }
 
 /** Gives the value that results from expanding a template the source locations of the template's matching fields. */
-export function attachExpandedValues(template: LocatedValue, value: Value): LocatedValue {
+export function attachTemplateLocations(template: LocatedValue, value: Value): LocatedValue {
   if (isMap(value)) {
     const fields = getFields(template);
-    return assembleMap(
-      new Map([...value].map(([name, child]) => [name, attachExpandedValues(fields.get(name) ?? template, child)])),
+    return assembleLocatedMap(
+      new Map([...value].map(([name, child]) => [name, attachTemplateLocations(fields.get(name) ?? template, child)])),
       template,
     );
   }
   if (isList(value)) {
     const items = listItems(template);
-    return assembleList(
-      [...value.entries()].map(([index, child]) => attachExpandedValues(items[index] ?? template, child)),
+    return assembleLocatedList(
+      [...value.entries()].map(([index, child]) => attachTemplateLocations(items[index] ?? template, child)),
       template,
     );
   }
@@ -79,14 +79,14 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
   return splitDocuments(text).flatMap((document) => {
     const documentLocation = shiftLocation(location, document.start);
     const throwAsRefusal = ({ message, start, end }: YamlError): never => {
-      throw new Refused("broken", message, location.file, documentLocation.toFileRange({ start, end }));
+      throw new RenderError("broken", message, location.file, documentLocation.toFileRange({ start, end }));
     };
     const { roots, error } = parseDocumentTrees(document.text);
     if (error !== undefined) throwAsRefusal(error);
     try {
       return roots.flatMap((node) => {
-        const { value, lostKeys } = evaluateYaml(node);
-        const [duplicateKey] = lostKeys;
+        const { value, overriddenKeys } = evaluateYaml(node);
+        const [duplicateKey] = overriddenKeys;
         const key = duplicateKey?.entry.key;
         if (key !== undefined)
           throwAsRefusal(
@@ -144,7 +144,7 @@ export function locateValue({ node, key, text }: LocatedValue): ValueLocation {
 }
 
 /** Locates a string's suffix, such as the value in `key=value`; undefined if escapes or line breaks prevent it. */
-export function locateSuffix(locatedString: LocatedValue, start: number): ValueLocation | undefined {
+export function locateStringSuffix(locatedString: LocatedValue, start: number): ValueLocation | undefined {
   const node = resolveAlias(locatedString.node);
   if (node.kind !== "scalar" || locatedString.text.isSingleRange === true) return undefined;
   const quoteLength = node.style === "single" || node.style === "double" ? 1 : 0;
@@ -160,10 +160,10 @@ export function extractEmbeddedText(locatedString: LocatedValue): { readonly tex
   const node = resolveAlias(locatedString.node);
   const text = typeof locatedString.value === "string" ? locatedString.value : "";
   const valueRange = locatedString.text.toFileRange(node);
-  const { file, lines } = locatedString.text;
+  const { file, getLineIndex } = locatedString.text;
   if (node.kind !== "scalar" || node.style !== "literal" || locatedString.text.isSingleRange === true)
     return { text, location: locateGeneratedText(locatedString) };
-  const fileLines = lines();
+  const fileLines = getLineIndex();
   const embeddedLines = createLineIndex(text);
   const firstLine = fileLines.positionAt(valueRange.start).line + 1;
   const firstNonBlankLine = text.split("\n").findIndex((line) => line.trim() !== "");
@@ -172,12 +172,15 @@ export function extractEmbeddedText(locatedString: LocatedValue): { readonly tex
     const { line, column } = embeddedLines.positionAt(offset);
     return fileLines.offsetAt({ line: firstLine + line, column: indent + column });
   };
-  return { text, location: { file, lines, toFileRange: ({ start, end }) => ({ start: toFileOffset(start), end: toFileOffset(end) }) } };
+  return {
+    text,
+    location: { file, getLineIndex, toFileRange: ({ start, end }) => ({ start: toFileOffset(start), end: toFileOffset(end) }) },
+  };
 }
 
 /** Returns a substring with its own location. */
 export function sliceLocatedText(locatedString: LocatedValue, start: number, end: number): LocatedValue {
-  const location = locateSuffix(locatedString, start)?.value;
+  const location = locateStringSuffix(locatedString, start)?.value;
   const range = location && { start: location.start, end: location.start + end - start };
   const value = String(locatedString.value).slice(start, end);
   return {

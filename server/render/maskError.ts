@@ -26,13 +26,13 @@ const quotedInputMasks: readonly (readonly [RegExp, string])[] = [
  * may quote only part of a value. Text that also occurs in `publicTexts` (names and templates) stays visible; otherwise a user name such as
  * "postgres" would hide what the error is about.
  */
-export function maskError(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
+export function maskSecretsInError(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
   const withoutQuotedInputs = quotedInputMasks.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), message);
-  return maskWords(maskLines(withoutQuotedInputs, secrets, publicTexts), secrets, publicTexts);
+  return maskSecretWords(maskSecretLines(withoutQuotedInputs, secrets, publicTexts), secrets, publicTexts);
 }
 
-/** Masks the lines of secrets that `maskWords` would leave partly or wholly readable, because they have punctuation or spaces. */
-function maskLines(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
+/** Masks the lines of secrets that `maskSecretWords` would leave partly or wholly readable, because they have punctuation or spaces. */
+function maskSecretLines(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
   const lines = new Set(secrets.flatMap((secret) => secret.split("\n")));
   const quotedForms = [...lines].flatMap(listQuotedForms).filter((form) => form.length >= minMaskedLength && message.includes(form));
   return [...new Set(quotedForms)]
@@ -50,7 +50,7 @@ function listQuotedForms(line: string): readonly string[] {
   });
 }
 
-function maskWords(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
+function maskSecretWords(message: string, secrets: readonly string[], publicTexts: readonly string[]): string {
   const nonPublicWords = new Set(message.match(wordPattern));
   for (const text of publicTexts) for (const [word] of text.matchAll(wordPattern)) nonPublicWords.delete(word);
   const secretWords = new Set<string>();

@@ -3,7 +3,7 @@ import { comparePathElements, type FieldPath } from "../../shared/fieldpath/path
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import type { Rejection, UnknownInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
+import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren } from "../../shared/typed/atPath.ts";
 
@@ -21,11 +21,11 @@ export interface Rendering {
   /** Set if the rendering may be incomplete, because several sources could patch the Flux or Argo CD object that declares the unit. */
   readonly mayBeIncomplete?: true;
   /** Why rendering failed and `objects` is empty. */
-  readonly refusal?: Refusal;
+  readonly refusal?: RenderProblem;
   /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */
-  readonly leftOut?: readonly Refusal[];
+  readonly leftOut?: readonly RenderProblem[];
   /** Why the tool rejects the whole unit before it applies anything, such as values that violate the chart's schema. */
-  readonly errors?: readonly (Rejection & Pick<Refusal, "file" | "range">)[];
+  readonly errors?: readonly (DeployerRejection & Pick<RenderProblem, "file" | "range">)[];
   /** Assumptions that the user should know of, such as the version that a range resolved to. */
   readonly notes?: readonly string[];
   /** The contents of the files in a chart's `crds/` folders, which Helm installs once and never upgrades. */
@@ -39,16 +39,16 @@ export interface RenderedObject {
   /**
    * The source of each field by JSON pointer (`/spec/ports/0`); see `findFieldSource`. Fields with several or unknown sources are absent.
    */
-  readonly sources: ReadonlyMap<string, Source>;
+  readonly sources: ReadonlyMap<string, FieldSource>;
   /** The inputs that are unknown offline, each with the fields that the real apply may therefore render differently. */
-  readonly unknownInputs?: readonly UnknownInput[];
+  readonly unknownInputs?: readonly UnknownTemplateInput[];
   /** The variables that have no value. Present, even if empty, whenever the deployer substitutes variables in the object. */
   readonly unsetVariables?: readonly UnsetVariables[];
   /** The entry of `helmCharts` that renders the object, and the kustomization that holds it. */
   readonly chartEntry?: { readonly file: string; readonly value: Value; readonly isFetched?: true };
 }
 
-export interface Source {
+export interface FieldSource {
   /**
    * The absolute path of a manifest, patch, kustomization or generator input. Empty if the source text was just deleted; the
    * value is then unknown until the next render.
@@ -68,16 +68,16 @@ export interface Source {
    */
   readonly around: { readonly before: string; readonly after: string } | undefined;
   /** The template line or variable reference that emits the value, if the value is defined elsewhere. */
-  readonly writtenBy?: Pick<Source, "file" | "value" | "key">;
+  readonly writtenBy?: Pick<FieldSource, "file" | "value" | "key">;
   /** The chart value that sets the field, where a values file can override it without replacing a list. */
   readonly chartValue?: {
     /** The value's key path in the release's values, including the subchart's name. */
     readonly path: readonly string[];
-    readonly around: Source["around"];
+    readonly around: FieldSource["around"];
     /** True if the value comes from the chart's defaults, because the release's own values do not set it. */
-    readonly isDefault: boolean;
+    readonly isChartDefault: boolean;
     /** Set if kustomize changes the field, or part of it, after Helm, so that the chart value alone does not determine it. */
-    readonly isTransformed?: true;
+    readonly isChangedByKustomize?: true;
   };
   /** Set if this location only declares the field's origin, such as the line that names a packed or fetched chart. No fix may edit it. */
   readonly isDeclaration?: true;
@@ -85,11 +85,11 @@ export interface Source {
    * For a field of a kustomization's remote base, its source in the download cache. Fixes read that source to write a patch, and never edit
    * it.
    */
-  readonly inRemoteBase?: Source;
+  readonly remoteBaseSource?: FieldSource;
 }
 
 /** Returns the source of an object's field. */
-export function findFieldSource({ value, sources }: RenderedObject, path: FieldPath, objectType: SchemaType): Source | undefined {
+export function findFieldSource({ value, sources }: RenderedObject, path: FieldPath, objectType: SchemaType): FieldSource | undefined {
   let [pointer, currentValue, type]: [string, Value, SchemaType | undefined] = ["", value, objectType];
   for (const element of path) {
     const children = listValueChildren(currentValue, type);
@@ -103,7 +103,7 @@ export function findFieldSource({ value, sources }: RenderedObject, path: FieldP
 }
 
 /** Whether this file sets any field of the object. */
-export function isSetIn(object: RenderedObject | undefined, file: string): boolean {
+export function hasFieldSetInFile(object: RenderedObject | undefined, file: string): boolean {
   return object !== undefined && listSourceFiles(object).has(file);
 }
 
@@ -118,7 +118,7 @@ export function appendToPointer(parentPointer: string, name: string): string {
  * Why rendering produced no result. `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`: the input was refused without
  * running anything. `kubectl`: it is needed but missing or not allowed. `failed`: the renderer ran and reported an error.
  */
-export interface Refusal {
+export interface RenderProblem {
   readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "kubectl" | "failed";
   /** The cause of the refusal, without a verdict such as "not checked". Each output format adds its own. */
   readonly message: string;
@@ -135,12 +135,12 @@ export interface Refusal {
   readonly isUpgradeOnly?: true;
 }
 
-/** An error that carries a `Refusal`. Thrown during rendering and caught by `Renderer.render`. */
-export class Refused extends Error {
-  readonly refusal: Refusal;
+/** An error that carries a `RenderProblem`. Thrown during rendering and caught by `Renderer.render`. */
+export class RenderError extends Error {
+  readonly refusal: RenderProblem;
 
   constructor(
-    code: Refusal["code"],
+    code: RenderProblem["code"],
     message: string,
     file: string,
     range: Range = { start: 0, end: 0 },

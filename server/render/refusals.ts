@@ -1,28 +1,36 @@
 /** Creates refusals, which say why something is not rendered and point at the value that causes it. */
 import { type LocatedValue, locateValue } from "./locatedValues.ts";
-import { type Refusal, Refused, type Rendering } from "./model.ts";
+import { RenderError, type Rendering, type RenderProblem } from "./model.ts";
 
-export function createRefusalAt(offendingValue: LocatedValue, reason: string, nextStep: string, code: Refusal["code"] = "broken"): Refusal {
+export function createRenderProblemAt(
+  offendingValue: LocatedValue,
+  reason: string,
+  nextStep: string,
+  code: RenderProblem["code"] = "broken",
+): RenderProblem {
   const { file, key, value } = locateValue(offendingValue);
   return { code, message: reason, nextStep, file, range: key ?? value };
 }
 
-export function refuseAt(offendingValue: LocatedValue, reason: string, nextStep: string, code?: Refusal["code"]): never {
-  return throwRefusal(createRefusalAt(offendingValue, reason, nextStep, code));
+export function throwRenderErrorAt(offendingValue: LocatedValue, reason: string, nextStep: string, code?: RenderProblem["code"]): never {
+  return throwRenderError(createRenderProblemAt(offendingValue, reason, nextStep, code));
 }
 
-export function throwRefusal({ code, message, file, range, nextStep, shortMessage }: Refusal): never {
-  throw new Refused(code, message, file, range, nextStep, shortMessage);
+export function throwRenderError({ code, message, file, range, nextStep, shortMessage }: RenderProblem): never {
+  throw new RenderError(code, message, file, range, nextStep, shortMessage);
 }
 
-/** Returns the refusal of a caught `Refused` error, and rethrows any other error. */
-export function toRefusal(error: unknown): Refusal {
-  if (error instanceof Refused) return error.refusal;
+/** Returns the refusal of a caught `RenderError` error, and rethrows any other error. */
+export function toRenderProblem(error: unknown): RenderProblem {
+  if (error instanceof RenderError) return error.refusal;
   throw error;
 }
 
 /** Describes an unexpected exception. Its message is left out, since it may quote a Secret or name a temporary file. */
-export function describeCrash(error: unknown, { file, range }: Pick<Refusal, "file" | "range">): Refusal & { readonly nextStep: string } {
+export function describeUnexpectedError(
+  error: unknown,
+  { file, range }: Pick<RenderProblem, "file" | "range">,
+): RenderProblem & { readonly nextStep: string } {
   const name = error instanceof Error ? ("code" in error ? String(error.code) : error.name) : "unknown";
   return {
     code: "failed",
@@ -33,6 +41,6 @@ export function describeCrash(error: unknown, { file, range }: Pick<Refusal, "fi
   };
 }
 
-export function addGaps(rendering: Rendering, gaps: readonly Refusal[]): Rendering {
+export function addRenderOmissions(rendering: Rendering, gaps: readonly RenderProblem[]): Rendering {
   return gaps.length === 0 ? rendering : { ...rendering, leftOut: [...(rendering.leftOut ?? []), ...gaps] };
 }

@@ -1,6 +1,6 @@
 /** The interface that kustomize and Helm rendering share. */
-import type { Capabilities, HelmRelease, StoredRelease } from "../cluster/ports.ts";
-import type { SourceResolver } from "../sources/model.ts";
+import type { HelmCapabilities, HelmRelease, StoredRelease } from "../cluster/ports.ts";
+import type { RemoteSourceResolver } from "../sources/model.ts";
 import type { Rendering } from "./model.ts";
 
 export interface Renderer<Source, Options extends RenderContext> {
@@ -20,9 +20,9 @@ export interface RenderContext {
   /** Aborting stops the child processes. */
   readonly signal?: AbortSignal;
   /** Resolves remote charts and bases. If absent, they are not checked. */
-  readonly sources?: SourceResolver;
+  readonly sources?: RemoteSourceResolver;
   /** Fetches the target cluster's version and API versions. Called only for a chart that depends on them. */
-  readonly capabilities?: () => Promise<Capabilities>;
+  readonly capabilities?: () => Promise<HelmCapabilities>;
   /** Reads the last Helm release with its values, if the user allows that. Called only for an upgrade that reuses those values. */
   readonly readLastRelease?: (release: HelmRelease) => Promise<StoredRelease | undefined>;
 }

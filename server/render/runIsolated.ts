@@ -3,13 +3,13 @@ import { readdir } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { createSemaphore } from "../common/semaphore.ts";
-import type { Tool, ToolSearch } from "../files/findTool.ts";
+import type { Tool, ToolSearchOptions } from "../files/findTool.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import { createFailedStartResult, hasSucceeded, type ProgramOptions, type ProgramResult, runProgram } from "../files/runProgram.ts";
 import { withTemporaryFolder, writeFiles } from "../files/temporaryFolder.ts";
 import { createIsolatedEnvironment, createWrapperEnvironment } from "./isolatedEnvironment.ts";
 
-export interface IsolationOptions extends Pick<ToolSearch, "roots" | "env">, Pick<ProgramOptions, "signal"> {
+export interface IsolationOptions extends Pick<ToolSearchOptions, "roots" | "env">, Pick<ProgramOptions, "signal"> {
   readonly maxMs?: number;
 }
 
@@ -17,7 +17,7 @@ interface RunOptions extends Pick<ProgramOptions, "signal" | "input"> {
   readonly maxMs?: number | undefined;
 }
 
-const defaultMaxMs = 60_000;
+const defaultTimeoutMs = 60_000;
 const maxOutputBytes = 64 * 1024 * 1024;
 /** The virtual memory limit of kubectl and helm. It is generous because Go programs reserve far more than they use. */
 const maxMemoryKiB = 3 * 1024 * 1024;
@@ -53,7 +53,7 @@ export async function runIsolated(tool: Tool, args: readonly string[], folder: s
   try {
     if (!(await isWrapperByTool.get(tool))) {
       const result = await runWithLimits(tool, args, folder, createIsolatedEnvironment(folder), options);
-      if (result.exitCode === 0 || result.failure !== undefined) return result;
+      if (result.exitCode === 0 || result.failureCode !== undefined) return result;
       if (!isWrapperByTool.has(tool)) isWrapperByTool.set(tool, detectWrapperScript(tool));
       if (!(await isWrapperByTool.get(tool))) return result;
     }
@@ -74,7 +74,7 @@ function detectWrapperScript(tool: Tool): Promise<boolean> {
   const args = tool.name === "kubectl" ? ["version", "--client"] : ["version"];
   return withTemporaryFolder(async (folder) => {
     const result = await runWithLimits(tool, args, folder, createIsolatedEnvironment(folder), {});
-    return result.failure === undefined && !hasSucceeded(result);
+    return result.failureCode === undefined && !hasSucceeded(result);
   });
 }
 
@@ -85,7 +85,7 @@ function runWithLimits(
   env: NodeJS.ProcessEnv,
   options: RunOptions,
 ): Promise<ProgramResult> {
-  const { maxMs = defaultMaxMs, signal, input } = options;
+  const { maxMs = defaultTimeoutMs, signal, input } = options;
   return runProgram(...addResourceLimits(tool.path, args), { cwd, env, maxMs, maxBytes: maxOutputBytes, signal, input });
 }
 
@@ -97,14 +97,14 @@ function addResourceLimits(program: string, args: readonly string[]): [string, r
 }
 
 /** Describes why a program did not finish; undefined if it did. */
-export function describeProgramFailure(failure: string | undefined, maxMs: number = defaultMaxMs): string | undefined {
+export function describeProgramFailure(failure: string | undefined, maxMs: number = defaultTimeoutMs): string | undefined {
   if (failure === undefined) return undefined;
   if (failure === "ETIMEDOUT") return `did not end within ${maxMs / 1000} s`;
   return failure === "EFBIG" ? "printed more than 64 MiB" : `did not run to its end (${failure})`;
 }
 
 /** Describes a tool's error from the last line of its stderr, which has the root cause. Paths of the temporary folder are removed. */
-export function describeLastError(stderr: string): string {
+export function describeLastStderrLine(stderr: string): string {
   const lastLine =
     stderr
       .trim()

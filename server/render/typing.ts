@@ -5,10 +5,10 @@
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { locateWholeFile, parseLocatedDocuments } from "./locatedValues.ts";
-import { appendToPointer, Refused, type RenderedObject, type Rendering, type Source } from "./model.ts";
+import { appendToPointer, type FieldSource, RenderError, type RenderedObject, type Rendering } from "./model.ts";
 
 /** Updates a rendering for the new text of one input file. */
-export function updateRendering(rendering: Rendering, file: string, text: string): Rendering {
+export function applyEditToRendering(rendering: Rendering, file: string, text: string): Rendering {
   const oldText = rendering.files.get(file);
   if (oldText === undefined || oldText === text) return rendering;
   const change = diffTexts(oldText, text);
@@ -23,7 +23,7 @@ export function updateRendering(rendering: Rendering, file: string, text: string
 export function mapRangeThroughEdit(range: Range, oldText: string, newText: string): Range {
   if (oldText === newText) return range;
   const change = diffTexts(oldText, newText);
-  return isBrokenByChange(range, change) ? { start: change.start, end: change.start } : shiftRange(range, change);
+  return doesEditCrossRangeBoundary(range, change) ? { start: change.start, end: change.start } : shiftRange(range, change);
 }
 
 /** A text edit: the replaced range in the old text, and the change in text length. */
@@ -48,19 +48,19 @@ function diffTexts(oldText: string, newText: string): TextChange {
 }
 
 function applyEditToObject(object: RenderedObject, file: string, text: string, change: TextChange): RenderedObject {
-  const newSourcesByPointer = new Map<string, Source>();
+  const newSourcesByPointer = new Map<string, FieldSource>();
   const newValuesByPointer = new Map<string, Value>();
   for (const [pointer, source] of object.sources) {
     const { writtenBy, ...sourceWithoutWriter } = source;
     if (writtenBy?.file === file && writtenBy.value.end >= change.start)
       newSourcesByPointer.set(
         pointer,
-        isBrokenByChange(writtenBy.value, change)
+        doesEditCrossRangeBoundary(writtenBy.value, change)
           ? sourceWithoutWriter
           : { ...sourceWithoutWriter, writtenBy: { ...writtenBy, ...locateAfterEdit(writtenBy, change) } },
       );
     if (source.file !== file || source.value.end < change.start) continue;
-    if (isBrokenByChange(source.key, change) || isBrokenByChange(source.value, change)) {
+    if (doesEditCrossRangeBoundary(source.key, change) || doesEditCrossRangeBoundary(source.value, change)) {
       newSourcesByPointer.set(pointer, { ...source, file: "" });
       continue;
     }
@@ -75,12 +75,12 @@ function applyEditToObject(object: RenderedObject, file: string, text: string, c
   return { ...object, value, sources: new Map([...object.sources, ...newSourcesByPointer]) };
 }
 
-function locateAfterEdit({ key, value }: Pick<Source, "key" | "value">, change: TextChange): Pick<Source, "key" | "value"> {
+function locateAfterEdit({ key, value }: Pick<FieldSource, "key" | "value">, change: TextChange): Pick<FieldSource, "key" | "value"> {
   return { value: shiftRange(value, change), key: key && shiftRange(key, change) };
 }
 
 /** Whether the change removes part of the range together with text outside it. */
-function isBrokenByChange(range: Range | undefined, { start, end }: TextChange): boolean {
+function doesEditCrossRangeBoundary(range: Range | undefined, { start, end }: TextChange): boolean {
   if (range === undefined || end <= range.start || start >= range.end) return false;
   return start < range.start || end > range.end;
 }
@@ -91,7 +91,7 @@ function shiftRange({ start, end }: Range, { lengthDelta, insertsNewline, ...cha
 }
 
 /** Computes the rendered value for an edited source; undefined if it is unknown or not a scalar. */
-function computeEditedValue(text: string, { value: { start, end }, around, isText }: Source): Value | undefined {
+function computeEditedValue(text: string, { value: { start, end }, around, isText }: FieldSource): Value | undefined {
   if (around === undefined) return undefined;
   const sourceText = text.slice(start, end);
   const value = isText ? sourceText : parseScalar(sourceText);
@@ -106,7 +106,7 @@ function parseScalar(yamlText: string): Value | undefined {
     const [document] = parseLocatedDocuments(yamlText, locateWholeFile("", yamlText));
     return document === undefined || isMap(document.value) || isList(document.value) ? undefined : document.value;
   } catch (error) {
-    if (error instanceof Refused) return undefined;
+    if (error instanceof RenderError) return undefined;
     throw error;
   }
 }

@@ -3,18 +3,29 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { field, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { compareCollections, describeItemsOrKeys, explainEquivalence, formatLiveAndFile } from "../../shared/ownership/changeText.ts";
-import { survivesIfOmitted } from "../../shared/ownership/droppedFields.ts";
+import {
+  compareCollections,
+  describeItemsOrKeys,
+  explainEquivalentValues,
+  formatLiveAndFileValues,
+} from "../../shared/ownership/changeText.ts";
+import { keepsLiveValueIfOmitted } from "../../shared/ownership/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../shared/ownership/excludedFields.ts";
-import { type Advice, adviseRemoval } from "../../shared/ownership/finding.ts";
-import { isFilledAnyway } from "../../shared/ownership/injectedFields.ts";
+import { type Advice, adviseFieldRemoval } from "../../shared/ownership/finding.ts";
+import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
-import { isApplyEntryOf, isOwnButNotApply, isSelfConflict, listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { computeAppliedLeafFields, isAppliersSecondaryEntry, isApplyEntryOf, isSelfConflict } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatList, getServerSideVerdict, nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
-import { adviseOptOut } from "./advice/platforms.ts";
+import {
+  formatList,
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+  getServerSideFailureVerdict,
+} from "../../shared/ownership/words.ts";
+import { advisePlatformOptOut } from "./advice/platforms.ts";
 import { getForceOption } from "./advice/tool.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
@@ -38,12 +49,12 @@ function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
   const { path, managers, certainty } = conflict;
   return {
     path,
-    verdict: getServerSideVerdict(snapshot),
+    verdict: getServerSideFailureVerdict(snapshot),
     detail: describeConflict(snapshot, conflict),
     ...(adviseSafeResolution(snapshot, conflict) ?? { advice: adviseAcceptOrForce(snapshot, conflict) }),
     managers,
     certainty,
-    related: locateDifferences(conflict),
+    related: locateChangedItems(conflict),
   };
 }
 
@@ -51,28 +62,28 @@ function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
 export function describeConflict(
   snapshot: Snapshot,
   conflict: FieldConflict,
-  fieldName: string = shortenPath(conflict.path),
-  valuesText: string = formatLiveAndFile(conflict.live, conflict.sent),
+  fieldName: string = formatShortFieldPath(conflict.path),
+  valuesText: string = formatLiveAndFileValues(conflict.live, conflict.sent),
 ): string {
   const { path, managers, live, sent } = conflict;
-  const ownerNames = nameOwners(snapshot, managers);
-  if (isFilledAnyway(snapshot, path, managers)) return `${ownerNames} fills in ${fieldName}`;
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return `${ownerNames} fills in ${fieldName}`;
   if (live === undefined && isGoZeroValue(sent))
-    return `${ownerNames} set ${fieldName} too, but ${shortenValue(sent)} is stored as nothing and looks changed`;
+    return `${ownerNames} set ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
   const itemDiff = compareCollections(live, sent);
-  const equivalence = explainEquivalence(snapshot, conflict)?.detail;
+  const equivalence = explainEquivalentValues(snapshot, conflict)?.detail;
   if (equivalence !== undefined) return itemDiff === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
   if (itemDiff === undefined) {
-    if (managers.every(({ manager }) => manager === beforeFirstApply))
+    if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
       return `no field manager is recorded for ${fieldName} (${valuesText})`;
     return isManualEdit(managers)
       ? `${fieldName} was changed in the cluster with ${ownerNames} (${valuesText})`
-      : `${ownerNames} ${chooseSetVerb(managers)} ${fieldName} (${valuesText})`;
+      : `${ownerNames} ${conjugateSetForManagers(managers)} ${fieldName} (${valuesText})`;
   }
-  const { lacks, adds, differs } = itemDiff;
+  const { lacks, addedNames, changeDescriptions } = itemDiff;
   const changePhrases = [
-    ...(adds.length > 0 ? [`adds ${describeItemsOrKeys(itemDiff, adds)}`] : []),
-    ...(differs.length > 0 ? [`changes ${describeItemsOrKeys(itemDiff, differs)}`] : []),
+    ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(itemDiff, addedNames)}`] : []),
+    ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(itemDiff, changeDescriptions)}`] : []),
   ];
   const summary =
     lacks.length === 0
@@ -83,7 +94,7 @@ export function describeConflict(
 }
 
 /** The manager name that the server gives to fields that existed before it tracked managedFields. */
-const beforeFirstApply = "before-first-apply";
+const beforeFirstApplyManager = "before-first-apply";
 
 /** Whether the value is a Go zero value, which the API server omits from many fields. */
 function isGoZeroValue(value: Value | undefined): value is Value {
@@ -96,14 +107,14 @@ export function isManualEdit(managers: readonly ManagedFieldsEntry[]): boolean {
 }
 
 /** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */
-export function chooseSetVerb(managers: readonly ManagedFieldsEntry[]): string {
+export function conjugateSetForManagers(managers: readonly ManagedFieldsEntry[]): string {
   return managers.length === 1 && managers.every((owner) => !["hand", "library", "nobody"].includes(findKnownManager(owner)?.kind ?? ""))
     ? "sets"
     : "set";
 }
 
 /** Up to five related locations for the file's changes inside an atomic list or map. */
-export function locateDifferences({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
+export function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
   if (isList(sent) && isList(live)) {
     const addedItems = [...sent.entries()].filter(([, item]) => !live.some((liveItem) => equalValues(liveItem, item)));
     return addedItems
@@ -128,13 +139,13 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
     return { advice: "Use the live value: the server rejects the file's value even with force" };
   if (findExclusiveFieldPairs(snapshot).some((exclusion) => isAtOrBelow(exclusion.path, path)))
     return { advice: "Make this change with kubectl edit first: force would leave a field that it excludes" };
-  if (isAtOrBelow(path, [field("status")])) return adviseRemoval(": controllers write it", "status from the file");
-  const optOutAdvice = adviseOptOut(snapshot, managers);
+  if (isAtOrBelow(path, [field("status")])) return adviseFieldRemoval(": controllers write it", "status from the file");
+  const optOutAdvice = advisePlatformOptOut(snapshot, managers);
   if (optOutAdvice !== undefined) return { advice: optOutAdvice };
-  if (managers.some((owner) => isOwnButNotApply(snapshot, owner)))
+  if (managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner)))
     return { advice: `An older managedFields entry of this file owns it too. ${adviseAcceptOrForce(snapshot, conflict)}` };
-  if (isFilledAnyway(snapshot, path, managers)) return adviseRemoval();
-  const equivalenceAdvice = explainEquivalence(snapshot, conflict)?.advice;
+  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return adviseFieldRemoval();
+  const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
   if (equivalenceAdvice !== undefined) return { advice: equivalenceAdvice };
   const forceOption = getForceOption(snapshot);
   const hasOwnApplyEntry =
@@ -146,34 +157,34 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
   const [owner] = managers;
   if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
     return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
-  if (!isAutomaticWriter(managers) || !survivesIfOmitted(snapshot, conflict)) return undefined;
-  if (!isList(live) && !isMap(live)) return adviseRemoval(`: ${shortenValue(live ?? null, 40)} stays`);
+  if (!areAllAutomaticWriters(managers) || !keepsLiveValueIfOmitted(snapshot, conflict)) return undefined;
+  if (!isList(live) && !isMap(live)) return adviseFieldRemoval(`: ${formatShortValue(live ?? null, 40)} stays`);
   const noun = isList(live) ? "list" : "map";
-  return adviseRemoval(
-    `: the cluster keeps it. Forcing drops that until ${nameOwners(snapshot, managers)} adds it back`,
+  return adviseFieldRemoval(
+    `: the cluster keeps it. Forcing drops that until ${formatOwnerNames(snapshot, managers)} adds it back`,
     `the ${noun} from the file`,
   );
 }
 
 /** The option that forces the apply; undefined against an autoscaler, which would write the field again. */
-export function findLastingForceOption(snapshot: Snapshot, { managers }: FieldConflict): string | undefined {
+export function getForceOptionUnlessAutoscaled(snapshot: Snapshot, { managers }: FieldConflict): string | undefined {
   return managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
 }
 
 /** Advises using the live value or forcing, since only the user knows which value is right. */
 function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): string {
   const { live, sent } = conflict;
-  const forceOption = findLastingForceOption(snapshot, conflict);
+  const forceOption = getForceOptionUnlessAutoscaled(snapshot, conflict);
   const itemDiff = compareCollections(live, sent);
   // Copying the live items into the manifest does not resolve the conflict if the manifest also adds items.
-  if (forceOption !== undefined && itemDiff !== undefined && itemDiff.lacks.length > 0 && itemDiff.adds.length > 0)
+  if (forceOption !== undefined && itemDiff !== undefined && itemDiff.lacks.length > 0 && itemDiff.addedNames.length > 0)
     return `Use the live value, or add its ${itemDiff.noun}s to yours and apply once with ${forceOption}`;
   const acceptLiveAdvice = live === undefined ? "Leave the field out" : "Use the live value";
   return forceOption === undefined ? acceptLiveAdvice : `${acceptLiveAdvice}, or overwrite it with ${forceOption}`;
 }
 
 /** Whether all managers set the field automatically on every cluster that they run in. */
-export function isAutomaticWriter(managers: readonly ManagedFieldsEntry[]): boolean {
+export function areAllAutomaticWriters(managers: readonly ManagedFieldsEntry[]): boolean {
   return managers.every((owner) => ["autoscaler", "controller", "injector"].includes(findKnownManager(owner)?.kind ?? ""));
 }
 
@@ -182,5 +193,5 @@ function wasAppliedByOtherDeployer({ applier, live, object, kind }: Snapshot, ow
   const isDeployer = ["release", "deployer"].includes(findKnownManager(owner)?.kind ?? "");
   if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;
   if (!applier.decided || live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return false;
-  return [...iteratePaths(listAppliedLeaves([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
+  return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
 }

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, stringsAt } from "../../shared/fieldpath/value.ts";
-import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
-import { findLateFinalizers } from "../../shared/ownership/stateRefusals.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
+import { findFinalizersAddedWhileDeleting } from "../../shared/ownership/stateRefusals.ts";
 import { formatAge, formatList } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
@@ -15,7 +15,7 @@ export const beingDeleted: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { live, now } = snapshot;
-    const liveObject = getCurrentObject(live);
+    const liveObject = getUpToDateLiveObject(live);
     const deletionTimestamp = stringAt(liveObject, "metadata", "deletionTimestamp");
     if (deletionTimestamp === undefined) return;
     const finalizers = stringsAt(liveObject, "metadata", "finalizers");
@@ -26,7 +26,7 @@ export const beingDeleted: Rule = {
       detail: `this object is being deleted (asked for ${formatAge(deletionTimestamp, now)}${waitNote})`,
       advice: "Wait until it is gone, then apply",
     });
-    for (const { name, path } of findLateFinalizers(snapshot)) {
+    for (const { name, path } of findFinalizersAddedWhileDeleting(snapshot)) {
       report({
         path,
         severity: "error",

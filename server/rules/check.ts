@@ -8,13 +8,13 @@ import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
-import { composeMessage, type Finding, type FindingStatement } from "../../shared/ownership/finding.ts";
+import { composeFindingMessage, type Finding, type FindingStatement } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { findVersionCaveat } from "../../shared/ownership/outcome.ts";
+import { findDeployerVersionCaveat } from "../../shared/ownership/outcome.ts";
 import { listSnapshotsPerApplier } from "../../shared/ownership/possibleAppliers.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { qualifyFinding } from "../../shared/ownership/unknownInputs.ts";
+import { softenFindingForUnknownInputs } from "../../shared/ownership/unknownInputs.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 import { rules } from "./rules.ts";
 
@@ -23,12 +23,12 @@ import { rules } from "./rules.ts";
  */
 export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
   if (snapshot.document.kind !== "objects") return [];
-  const findingsByField = new Map([...findCommonFindings(snapshot), ...runRules(snapshot)]);
+  const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
   return [...findingsByField.values()].sort((a, b) => a.range.start - b.range.start);
 });
 
 /** Whether any rule reports an error or predicts that the apply fails, regardless of the user's severities and suppressions. */
-export function reportsFailure(snapshot: Snapshot): boolean {
+export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
   const ruleFindings: RuleFinding[] = [];
   for (const rule of rules)
     rule.check(snapshot, predict(snapshot), (ruleFinding) =>
@@ -36,12 +36,12 @@ export function reportsFailure(snapshot: Snapshot): boolean {
     );
   return (
     ruleFindings.some(({ severity, verdict }) => severity === "error" || verdict === "fails" || verdict === "failsServerSide") ||
-    listSnapshotsPerApplier(snapshot).some(reportsFailure)
+    listSnapshotsPerApplier(snapshot).some(doesAnyRuleReportFailure)
   );
 }
 
 /** If the field manager is undecided, returns the findings that all candidate managers have in common. */
-function findCommonFindings(snapshot: Snapshot): readonly (readonly [string, Finding])[] {
+function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [string, Finding])[] {
   const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map(runRules);
   return [...firstApplierFindings].filter(([key, { code, verdict }]) =>
     otherApplierFindings.every((otherFindings) => otherFindings.get(key)?.code === code && otherFindings.get(key)?.verdict === verdict),
@@ -63,12 +63,12 @@ function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
       const key = pathText === ".kind" ? code : `${position.ordinal} ${pathText}`;
       const existingFinding = findingsByField.get(key);
       if (existingFinding?.severity === "error") return;
-      const qualifiedFinding = qualifyFinding(
+      const qualifiedFinding = softenFindingForUnknownInputs(
         snapshot,
         { ...ruleFinding, ...position, ...downgradeIfVersionDependent(snapshot, rule, ruleFinding) },
         rule.severity,
       );
-      const finding = qualifiedFinding && createTextFinding(config, rule, qualifiedFinding);
+      const finding = qualifiedFinding && createFindingUnlessSuppressed(config, rule, qualifiedFinding);
       if (finding !== undefined && (existingFinding === undefined || finding.severity === "error")) findingsByField.set(key, finding);
     });
   }
@@ -77,7 +77,7 @@ function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
 
 /** Downgrades an error to a warning if the failure depends on the deployer's version. */
 function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity, detail }: RuleFinding): Partial<Finding> {
-  const caveat = (severity ?? rule.severity) === "error" ? findVersionCaveat(snapshot) : undefined;
+  const caveat = (severity ?? rule.severity) === "error" ? findDeployerVersionCaveat(snapshot) : undefined;
   return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
 }
 
@@ -87,14 +87,14 @@ interface RuleConfig extends Pick<Snapshot, "levels" | "ignores"> {
 }
 
 /** Builds a finding at a text range with the configured severity; undefined if it is suppressed. */
-export function createTextFinding(
+export function createFindingUnlessSuppressed(
   config: RuleConfig,
   { code, severity: defaultSeverity }: Rule,
   partialFinding: Partial<Finding> & FindingStatement & Pick<Finding, "path" | "range">,
 ): Finding | undefined {
   const severity = config.levels[code] ?? partialFinding.severity ?? defaultSeverity;
-  if (severity === "off" || isIgnored(config, code, printPath(partialFinding.path), partialFinding.range)) return undefined;
-  return { ...findingDefaults, ...partialFinding, code, severity, message: composeMessage(partialFinding) };
+  if (severity === "off" || isFindingSuppressed(config, code, printPath(partialFinding.path), partialFinding.range)) return undefined;
+  return { ...findingDefaults, ...partialFinding, code, severity, message: composeFindingMessage(partialFinding) };
 }
 
 /** Defaults for the properties that a rule omits from a finding. */
@@ -147,7 +147,7 @@ function clipToFirstLine(text: string, { start, end }: Range): Range {
 }
 
 /** Whether the user ignores this rule here: in `.field-ownership.yaml`, or by a comment at the end of the line or above it. */
-function isIgnored({ text, ignores }: RuleConfig, code: string, pathText: string, range: Range): boolean {
+function isFindingSuppressed({ text, ignores }: RuleConfig, code: string, pathText: string, range: Range): boolean {
   if (ignores.some((ignore) => ignore.code === code && (ignore.field === undefined || ignore.field === pathText))) return true;
   return text.includes("field-ownership-ignore:") && readIgnoreComments(text, range.start).includes(code);
 }

@@ -1,7 +1,7 @@
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import { adviseOptOut } from "./advice/platforms.ts";
+import { advisePlatformOptOut } from "./advice/platforms.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -19,15 +19,15 @@ export const contestedField: Rule = {
     const { object, kind, live, applier } = snapshot;
     if (live.state !== "live" || live.stale !== undefined || !applier.decided) return;
     for (const { path, changeCount, between } of live.ownershipChanges ?? []) {
-      if (changeCount < 2 || valueAtPath(object.value, path, kind.type) === undefined || touchesPlaceholder(object, path, kind.type))
+      if (changeCount < 2 || valueAtPath(object.value, path, kind.type) === undefined || hasPlaceholderAtOrBelow(object, path, kind.type))
         continue;
-      const ownerNames = nameOwners(snapshot, between, 4);
-      const detail = `${ownerNames} overwrite each other's ${shortenPath(path)} (${changeCount} times since the file was opened)`;
+      const ownerNames = formatOwnerNames(snapshot, between, 4);
+      const detail = `${ownerNames} overwrite each other's ${formatShortFieldPath(path)} (${changeCount} times since the file was opened)`;
       report({
         path,
         verdict: "reverted",
         detail,
-        advice: adviseOptOut(snapshot, between) ?? "Set the field in only one of them",
+        advice: advisePlatformOptOut(snapshot, between) ?? "Set the field in only one of them",
         managers: between,
       });
     }

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -14,7 +14,7 @@ export const controlledObject: Rule = {
   code: "controlled-object",
   severity: "warning",
   check({ live, object }, { verdict }, report) {
-    const liveObject = getCurrentObject(live);
+    const liveObject = getUpToDateLiveObject(live);
     const controllerRef = findControllerRef(liveObject);
     const isClusterExport = ["uid", "resourceVersion", "creationTimestamp"].some(
       (name) => stringAt(object.value, "metadata", name) !== undefined,

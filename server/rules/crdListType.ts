@@ -32,9 +32,9 @@ export const crdListType: Rule = {
         });
         continue;
       }
-      for (const { path, name, nameField } of atomicLists) {
+      for (const { path, name, mergeKeyCandidate } of atomicLists) {
         const detail = `Each apply of these objects will replace all of ${name.slice(1)}`;
-        report({ path, verdict: "note", detail, advice: `Add x-kubernetes-list-type: map with the key ${nameField}` });
+        report({ path, verdict: "note", detail, advice: `Add x-kubernetes-list-type: map with the key ${mergeKeyCandidate}` });
       }
     }
   },

@@ -1,6 +1,6 @@
 import { type FieldPath, field, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, valueAt } from "../../shared/fieldpath/value.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import {
   type CrdVersion,
   findMergeStrategyChanges,
@@ -9,7 +9,7 @@ import {
   type MergeStrategyChange,
 } from "../../shared/ownership/crdMerging.ts";
 import type { FindingStatement } from "../../shared/ownership/finding.ts";
-import { getCurrentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findRemovedStoredVersions } from "../../shared/ownership/stateRefusals.ts";
 import { formatList, pluralize } from "../../shared/ownership/words.ts";
 import { formatKubectlPipeline } from "./advice/tool.ts";
@@ -38,7 +38,7 @@ export const crdOwnershipChange: Rule = {
     const reportAt = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
     const [manifestVersions, liveVersions] = [listCrdVersions(object.value), listCrdVersions(live.live.object)];
-    if (manifestVersions.some(({ path }) => touchesPlaceholder(object, [...path, field("name")], kind.type))) return;
+    if (manifestVersions.some(({ path }) => hasPlaceholderAtOrBelow(object, [...path, field("name")], kind.type))) return;
     const manifestVersionNames = new Set(manifestVersions.map(({ name }) => name));
     const removedVersions = liveVersions.filter(({ name }) => !manifestVersionNames.has(name));
     if (manifestVersions.length > 0 && removedVersions.length > 0)
@@ -51,7 +51,7 @@ export const crdOwnershipChange: Rule = {
       const changes = findMergeStrategyChanges(version, liveVersion);
       if (changes.length > maxFindingsPerVersion)
         reportAt([...version.path, ...fieldPath("schema", "openAPIV3Schema")], summarizeMergeChanges(version, changes));
-      else for (const change of changes) reportAt(change.path, describeMergeChange(change));
+      else for (const change of changes) reportAt(change.path, describeMergeStrategyChange(change));
     }
   },
 };
@@ -62,14 +62,20 @@ const keepMergeSettingsAdvice = "Keep the live merge settings if several manager
 const maxFindingsPerVersion = 5;
 
 /** Describes how a change of merge strategy affects existing managedFields, as observed on a real API server. */
-function describeMergeChange({ name, collectionKind, liveStrategy, sentStrategy, becomes }: MergeStrategyChange): FindingStatement {
+function describeMergeStrategyChange({
+  name,
+  collectionKind,
+  liveStrategy,
+  sentStrategy,
+  newMergeBehavior,
+}: MergeStrategyChange): FindingStatement {
   const itemNoun = collectionKind === "list" ? "an item" : "a key";
   const consequence = {
     atomic: `applies that set ${itemNoun} of it will fail, and forced ones delete what others put there`,
     granular: `what the next apply lacks will stay in the ${collectionKind}, and others can overwrite ${itemNoun} without a conflict`,
     rekeyed:
       "the old managedFields entries match no item, so others can overwrite items without a conflict, and items that a file drops will stay",
-  }[becomes];
+  }[newMergeBehavior];
   return {
     verdict: "changes",
     detail: `change how ${name.slice(1)} merges in existing objects (live ${liveStrategy}, file ${sentStrategy}): ${consequence}`,
@@ -105,7 +111,7 @@ function describeRemovedVersions(snapshot: Snapshot, group: string, removedVersi
  * version must not be among them.
  */
 function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonly string[]): string {
-  const liveCrd = getCurrentObject(snapshot.live);
+  const liveCrd = getUpToDateLiveObject(snapshot.live);
   const versions = valueAt(liveCrd, "spec", "versions");
   const storageVersion = stringAt(isList(versions) ? versions.find((version) => valueAt(version, "storage") === true) : undefined, "name");
   if (storageVersion === undefined || removedVersionNames.includes(storageVersion))

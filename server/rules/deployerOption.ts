@@ -1,6 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
-import { isRecreated } from "../../shared/ownership/outcome.ts";
+import { findImmutableFieldChanges } from "../../shared/ownership/immutable.ts";
+import { isRecreatedByDeployer } from "../../shared/ownership/outcome.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -21,7 +21,7 @@ export const deployerOption: Rule = {
     const path = fieldPath("kind");
     for (const warning of policy?.warnings ?? []) report({ path, ...warning });
     // If an immutable field changes, the immutable-field rule reports the recreation instead.
-    if (!isRecreated(snapshot) || findImmutableChanges(snapshot).length > 0) return;
+    if (!isRecreatedByDeployer(snapshot) || findImmutableFieldChanges(snapshot).length > 0) return;
     const detail = `delete the object and create it again: ${policy?.recreation?.because}`;
     const finding = { path, verdict: "changesRepeatedly", detail } as const;
     report(

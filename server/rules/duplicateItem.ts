@@ -4,12 +4,12 @@ import { findFirstDifference } from "../../shared/ownership/compareValues.ts";
 import {
   describeSchemaSource,
   findValidationErrors,
-  getSchemaCertainty,
+  getSchemaErrorCertainty,
   getValidationErrorPath,
-  isServerSide,
+  isServerSideOrUnknownApplier,
 } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { getServerSideVerdict, shortenPath } from "../../shared/ownership/words.ts";
+import { formatShortFieldPath, getServerSideFailureVerdict } from "../../shared/ownership/words.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -27,21 +27,21 @@ export const duplicateItem: Rule = {
   code: "duplicate-item",
   severity: "error",
   check(snapshot, { serverMessage, result }, report) {
-    const isApplyRejected = isServerSide(snapshot) || serverMessage?.includes("$setElementOrder") === true;
+    const isApplyRejected = isServerSideOrUnknownApplier(snapshot) || serverMessage?.includes("$setElementOrder") === true;
     for (const validationError of findValidationErrors(snapshot)) {
       if (validationError.kind !== "duplicate" || validationError.item === undefined) continue;
       const path = getValidationErrorPath(validationError);
-      const patchDamage = isApplyRejected || result === undefined ? undefined : describePatchDamage(snapshot, path, result.object);
+      const patchDamage = isApplyRejected || result === undefined ? undefined : describeDuplicateItemDamage(snapshot, path, result.object);
       if (!isApplyRejected && patchDamage === undefined) continue;
       const listPathElement = path.at(-2);
       const isEnvVar = listPathElement?.kind === "field" && listPathElement.name === "env";
       report({
         path,
         ordinal: validationError.item.earlierDuplicateCount,
-        verdict: patchDamage === undefined ? getServerSideVerdict(snapshot) : "changes",
-        detail: `${patchDamage === undefined ? "" : `${patchDamage}: `}${shortenPath(path)} is there twice${describeSchemaSource(snapshot, validationError.kind)}`,
+        verdict: patchDamage === undefined ? getServerSideFailureVerdict(snapshot) : "changes",
+        detail: `${patchDamage === undefined ? "" : `${patchDamage}: `}${formatShortFieldPath(path)} is there twice${describeSchemaSource(snapshot, validationError.kind)}`,
         advice: isEnvVar ? "Containers see the last one: remove the first" : "Remove one of them",
-        ...getSchemaCertainty(snapshot, validationError.kind),
+        ...getSchemaErrorCertainty(snapshot, validationError.kind),
         ...(!isApplyRejected && { severity: "warning" }),
         related: [{ path, ordinal: 0, message: "the first one" }],
       });
@@ -50,15 +50,15 @@ export const duplicateItem: Rule = {
 };
 
 /** Describes how a patch damages items with a duplicate key; undefined if the result matches the file. */
-function describePatchDamage({ object, kind }: Snapshot, path: FieldPath, patchedObject: Value): string | undefined {
+function describeDuplicateItemDamage({ object, kind }: Snapshot, path: FieldPath, patchedObject: Value): string | undefined {
   const listPath = path.slice(0, -1);
   const listType = typeAtPath(kind.type, listPath);
   const [manifestItems = [], patchedItems = []] = [object.value, patchedObject].map((value) =>
     listValueChildren(valueAtPath(value, listPath, kind.type), listType).filter(({ element }) => equalPaths([...listPath, element], path)),
   );
   if (patchedItems.length < manifestItems.length) return "lose one of two equal items";
-  const isMixedUp = manifestItems.some(
+  const areItemsMixedUp = manifestItems.some(
     ({ value, type: itemType }, index) => itemType && findFirstDifference(path, value, patchedItems[index]?.value ?? null, itemType),
   );
-  return isMixedUp ? "mix up two equal items" : undefined;
+  return areItemsMixedUp ? "mix up two equal items" : undefined;
 }

@@ -1,14 +1,14 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { describeChange } from "../../shared/ownership/changeText.ts";
+import { describeValueChange } from "../../shared/ownership/changeText.ts";
 import { findDroppedFields } from "../../shared/ownership/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../shared/ownership/excludedFields.ts";
-import { describeFieldGroup, groupByAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
+import { describeFieldGroup, groupByExistingAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { findManualEdits, type ManualEdit } from "../../shared/ownership/manualEdits.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { nameOwners, pluralize, shortenPath } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
@@ -34,7 +34,7 @@ export const editedByHand: Rule = {
     const survivesApply = ({ path, live }: ManualEdit): boolean =>
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
     for (const edit of edits)
-      if (edit.sent !== undefined && revertsEdits && !survivesApply(edit)) report(describeChangedField(snapshot, edit));
+      if (edit.sent !== undefined && revertsEdits && !survivesApply(edit)) report(describeRevertedManualEdit(snapshot, edit));
     // The excluded-field rule reports a live field that can't be combined with one in the manifest, so skip such fields here.
     const excludedPaths = findExclusiveFieldPairs(snapshot).map(({ stays }) => printPath(stays));
     // An edit below a field that the apply removes is covered by the finding for that removal.
@@ -43,31 +43,31 @@ export const editedByHand: Rule = {
     const isDroppedByServer = (path: FieldPath): boolean =>
       result !== undefined && valueAtPath(result.object, path, snapshot.kind.type) === undefined;
     const editsNotInManifest = edits.filter(
-      ({ path, sent, isDeleted }) =>
+      ({ path, sent, isDeletedByNextApply }) =>
         sent === undefined &&
         !excludedPaths.includes(printPath(path)) &&
         !removed.some(({ path: removedPath }) => isAtOrBelow(path, removedPath)) &&
-        (isDeleted || !isDroppedByServer(path)),
+        (isDeletedByNextApply || !isDroppedByServer(path)),
     );
     for (const isDeletedByApply of [false, true]) {
-      const editsWithOutcome = editsNotInManifest.filter((edit) => edit.isDeleted === isDeletedByApply);
-      for (const group of groupByAncestor(snapshot, editsWithOutcome)) report(describeAddedFields(snapshot, group));
+      const editsWithOutcome = editsNotInManifest.filter((edit) => edit.isDeletedByNextApply === isDeletedByApply);
+      for (const group of groupByExistingAncestor(snapshot, editsWithOutcome)) report(describeManuallyAddedFields(snapshot, group));
     }
   },
 };
 
-function describeChangedField(snapshot: Snapshot, { path, owner, live, sent }: ManualEdit): RuleFinding {
-  const detail = `undo a change made in the cluster with ${nameOwners(snapshot, [owner])}: ${shortenPath(path)} (${describeChange(snapshot, { path, live, sent })})`;
+function describeRevertedManualEdit(snapshot: Snapshot, { path, owner, live, sent }: ManualEdit): RuleFinding {
+  const detail = `undo a change made in the cluster with ${formatOwnerNames(snapshot, [owner])}: ${formatShortFieldPath(path)} (${describeValueChange(snapshot, { path, live, sent })})`;
   const ignoredField = findIgnoredField(snapshot, path);
   return { path, verdict: "changes", detail, managers: [owner], advice: ignoredField?.isApplied ? ignoredField.because : undefined };
 }
 
-function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<ManualEdit>): RuleFinding {
-  const [{ path, live, isDeleted }] = group;
+function describeManuallyAddedFields(snapshot: Snapshot, group: NonEmptyArray<ManualEdit>): RuleFinding {
+  const [{ path, live, isDeletedByNextApply }] = group;
   const managers = [...new Set(group.map(({ owner }) => owner))];
-  const addedFieldsText = `${describeFieldGroup(group, live)}, added in the cluster with ${nameOwners(snapshot, managers)}`;
-  const detail = isDeleted
-    ? `delete ${addedFieldsText}: ${snapshot.policy?.adoption?.because}`
+  const addedFieldsText = `${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
+  const detail = isDeletedByNextApply
+    ? `delete ${addedFieldsText}: ${snapshot.policy?.managerAdoption?.because}`
     : `delete ${addedFieldsText}: ${pluralize(group.length, "it is", "they are")} not in the file`;
-  return { path, verdict: isDeleted ? "changes" : "keeps", detail, managers };
+  return { path, verdict: isDeletedByNextApply ? "changes" : "keeps", detail, managers };
 }

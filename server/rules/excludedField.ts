@@ -1,6 +1,6 @@
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { findExclusiveFieldPairs } from "../../shared/ownership/excludedFields.ts";
-import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -20,12 +20,12 @@ export const excludedField: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind, applier } = snapshot;
     for (const { path, stays, keepers } of findExclusiveFieldPairs(snapshot)) {
-      if (!applier.decided || touchesPlaceholder(object, path, kind.type)) continue;
-      const reason = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${nameOwners(snapshot, keepers)} set it`;
+      if (!applier.decided || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
+      const reason = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${formatOwnerNames(snapshot, keepers)} set it`;
       report({
         path,
         verdict: "fails",
-        detail: `${shortenPath(path)} can't be combined with ${shortenPath(stays)}, which stays in the cluster (${reason})`,
+        detail: `${formatShortFieldPath(path)} can't be combined with ${formatShortFieldPath(stays)}, which stays in the cluster (${reason})`,
         advice: "Change both fields in the cluster first, in one kubectl edit",
         managers: keepers,
       });

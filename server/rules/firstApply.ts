@@ -1,7 +1,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isEmpty } from "../../shared/fieldpath/set.ts";
-import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
-import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { formatFieldPaths } from "../../shared/ownership/groupByAncestor.ts";
+import { computeAppliedLeafFields } from "../../shared/ownership/owners.ts";
 import { assumeNoManagedFields, predict } from "../../shared/ownership/predict.ts";
 import type { Rule } from "./rule.ts";
 
@@ -28,7 +28,7 @@ export const firstApply: Rule = {
         path,
         severity: "information",
         verdict: "notChecked",
-        detail: `the saved object has no managedFields. If the live object has none either, the apply will fail on ${formatPaths(assumedConflicts)} (before-first-apply)`,
+        detail: `the saved object has no managedFields. If the live object has none either, the apply will fail on ${formatFieldPaths(assumedConflicts)} (before-first-apply)`,
         advice: "Force it once",
         certainty: { kind: "serverDecides", reason: "the saved object has no managedFields" },
       });
@@ -36,7 +36,7 @@ export const firstApply: Rule = {
     }
     if (live.state !== "live" || live.stale !== undefined) return;
     if (live.live.managedFields.length > 0 || live.live.problems.length > 0) return;
-    if (isEmpty(listAppliedLeaves([snapshot.object.value], snapshot.kind))) return;
+    if (isEmpty(computeAppliedLeafFields([snapshot.object.value], snapshot.kind))) return;
     report({
       path,
       verdict: "failsIf",

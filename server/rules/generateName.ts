@@ -1,5 +1,5 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { describeHook } from "../../shared/ownership/deployers.ts";
+import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -13,7 +13,7 @@ export const generateName: Rule = {
   severity: "information",
   check(snapshot, _prediction, report) {
     const { object } = snapshot;
-    if (object.name !== undefined || object.generateName === undefined || describeHook(object.value) !== undefined) return;
+    if (object.name !== undefined || object.generateName === undefined || describeHelmOrArgoHook(object.value) !== undefined) return;
     report({
       path: fieldPath("metadata", "generateName"),
       verdict: "note",

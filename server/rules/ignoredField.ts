@@ -1,6 +1,6 @@
 import { findListsWithLostEdits } from "../../shared/ownership/ignoredFields.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../../shared/ownership/missingIgnoredFields.ts";
-import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
+import { formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -23,11 +23,13 @@ export const ignoredField: Rule = {
     const verdict = failsNow ? "fails" : "failsLater";
     for (const { path, live, atomicAncestor } of findMissingIgnoredFields(snapshot)) {
       const advice =
-        atomicAncestor === undefined ? `Add it (live ${shortenValue(live, 40)})` : `Have it ignore all of ${shortenPath(atomicAncestor)}`;
+        atomicAncestor === undefined
+          ? `Add it (live ${formatShortValue(live, 40)})`
+          : `Have it ignore all of ${formatShortFieldPath(atomicAncestor)}`;
       report({
         path,
         verdict,
-        detail: `${snapshot.policy?.tool} can't ignore ${shortenPath(path)} where the file lacks it`,
+        detail: `${snapshot.policy?.tool} can't ignore ${formatShortFieldPath(path)} where the file lacks it`,
         advice,
         ...(!failsNow && { severity: "warning" as const }),
       });
@@ -38,7 +40,7 @@ export const ignoredField: Rule = {
         path,
         severity: "warning",
         verdict: "keeps",
-        detail: `change ${shortenPath(path)}: ${snapshot.policy?.tool} keeps the whole live list when it ignores a field in it${versionNote}`,
+        detail: `change ${formatShortFieldPath(path)}: ${snapshot.policy?.tool} keeps the whole live list when it ignores a field in it${versionNote}`,
         advice: "Sync once without the ignore rule, which also resets the ignored field",
       });
     }

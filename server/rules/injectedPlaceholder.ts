@@ -1,7 +1,7 @@
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { adviseRemoval } from "../../shared/ownership/finding.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { adviseFieldRemoval } from "../../shared/ownership/finding.ts";
 import { findInjectedPlaceholders } from "../../shared/ownership/injectedFields.ts";
-import { shortenPath } from "../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -18,12 +18,12 @@ export const injectedPlaceholder: Rule = {
     const { object, kind, applier } = snapshot;
     if (applier.decided && applier.with !== "server-side") return;
     for (const { path, filledBy } of findInjectedPlaceholders(snapshot)) {
-      if (touchesPlaceholder(object, path, kind.type)) continue;
+      if (hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
       report({
         path,
         verdict: "failsLater",
-        detail: `${filledBy} fills in ${shortenPath(path)}`,
-        ...adviseRemoval(),
+        detail: `${filledBy} fills in ${formatShortFieldPath(path)}`,
+        ...adviseFieldRemoval(),
       });
     }
   },

@@ -2,11 +2,11 @@ import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.
 import { isList } from "../../shared/fieldpath/value.ts";
 import { findRekeyedItems } from "../../shared/ownership/droppedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
-import { findOwners, isApplyEntryOf, isOwnEntry } from "../../shared/ownership/owners.ts";
-import { getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import { findFieldOwners, isApplyEntryOf, isEntryOfApplier } from "../../shared/ownership/owners.ts";
+import { getSchemaErrorCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { InvalidField } from "../../shared/ownership/validation/model.ts";
-import { nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
 import type { ConstraintViolation } from "../../shared/schema/bounds.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
@@ -26,18 +26,18 @@ import type { Rule } from "./rule.ts";
 export const invalidField: Rule = {
   code: "invalid-field",
   severity: "error",
-  check(snapshot, { forbiddenNull }, report) {
+  check(snapshot, { forbiddenNullPath }, report) {
     const { apiVersion, kind } = snapshot.object;
     const isCustomResource = findBundledKind(apiVersion, kind) === undefined;
-    if (forbiddenNull !== undefined) {
-      const detail = `${shortenPath(forbiddenNull)} would be null, which its CRD does not allow`;
-      const { certainty } = getSchemaCertainty(snapshot);
-      report({ path: forbiddenNull, verdict: "fails", detail, advice: "Leave the field out, or give it a value", certainty });
+    if (forbiddenNullPath !== undefined) {
+      const detail = `${formatShortFieldPath(forbiddenNullPath)} would be null, which its CRD does not allow`;
+      const { certainty } = getSchemaErrorCertainty(snapshot);
+      report({ path: forbiddenNullPath, verdict: "fails", detail, advice: "Leave the field out, or give it a value", certainty });
     }
     for (const violation of findInvalidFields(snapshot)) {
       // The moved-item rule reports validation errors that a changed merge key causes.
-      if (!isInvalidByItself(violation) && findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))) continue;
-      const certaintyOverride = isCustomResource && { certainty: getSchemaCertainty(snapshot).certainty };
+      if (!isValueInvalidInIsolation(violation) && findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))) continue;
+      const certaintyOverride = isCustomResource && { certainty: getSchemaErrorCertainty(snapshot).certainty };
       report({
         path: violation.path,
         verdict: "fails",
@@ -50,14 +50,14 @@ export const invalidField: Rule = {
 };
 
 /** Whether the value is invalid by itself, regardless of the rest of the object. */
-export function isInvalidByItself({ problem }: InvalidField): boolean {
+export function isValueInvalidInIsolation({ problem }: InvalidField): boolean {
   return problem.kind === "notAllowed" || problem.kind === "invalidName";
 }
 
 /** Describes in one sentence why the API server rejects the field. */
 export function describeInvalidField(snapshot: Snapshot, { path, problem }: InvalidField): string {
   const { live, kind, object } = snapshot;
-  const fieldName = shortenPath(path);
+  const fieldName = formatShortFieldPath(path);
   switch (problem.kind) {
     case "missing": {
       const manifestValue = valueAtPath(object.value, path, kind.type);
@@ -67,28 +67,28 @@ export function describeInvalidField(snapshot: Snapshot, { path, problem }: Inva
       return isInLiveObject ? `${fieldName} is required and no longer in the file` : `${fieldName} is required`;
     }
     case "notAllowed": {
-      const constraintText = constraintTextByKeyword[problem.keyword]?.(shortenValue(problem.bound, 200)) ?? ", which is not allowed";
-      return `${fieldName} is ${shortenValue(problem.value)}${constraintText}`;
+      const constraintText = constraintTextByKeyword[problem.keyword]?.(formatShortValue(problem.bound, 200)) ?? ", which is not allowed";
+      return `${fieldName} is ${formatShortValue(problem.value)}${constraintText}`;
     }
     case "sameName":
       return (
-        describeClashWithLiveItem(snapshot, problem.other, shortenValue(problem.value)) ??
-        `${fieldName} and ${shortenPath(problem.other)} are both ${shortenValue(problem.value)}`
+        describeClashWithLiveItem(snapshot, problem.other, formatShortValue(problem.value)) ??
+        `${fieldName} and ${formatShortFieldPath(problem.other)} are both ${formatShortValue(problem.value)}`
       );
     case "unnamedPort":
-      return `${fieldName} is required beside ${shortenPath(problem.other.slice(0, -1))}${isItemInManifest(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
+      return `${fieldName} is required beside ${formatShortFieldPath(problem.other.slice(0, -1))}${isItemInManifest(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
     case "noSuchVolume":
-      return `${fieldName} is ${shortenValue(problem.value)}, and there is no such volume`;
+      return `${fieldName} is ${formatShortValue(problem.value)}, and there is no such volume`;
     case "noneOf":
       return `${fieldName} needs one of ${problem.fields.join(", ")}`;
     case "excluded":
       return `${fieldName} can't be combined with ${problem.label}`;
     case "invalidName":
-      return `${shortenValue(problem.value)} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${fieldName}`)}`;
+      return `${formatShortValue(problem.value)} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${fieldName}`)}`;
     case "noBase64":
       return `${fieldName} is not base64`;
     case "selectsOthers":
-      return `the selector requires the label ${problem.label}: ${shortenValue(problem.value)}, which the pod template doesn't have`;
+      return `the selector requires the label ${problem.label}: ${formatShortValue(problem.value)}, which the pod template doesn't have`;
   }
 }
 
@@ -97,7 +97,7 @@ export function adviseOnInvalidField(snapshot: Snapshot, { problem }: InvalidFie
     case "missing":
       return "Add it to the file";
     case "notAllowed":
-      return adviseOnValue(problem);
+      return adviseOnConstraintViolation(problem);
     case "sameName":
       return isItemInManifest(snapshot, problem.other)
         ? "Rename one of them"
@@ -121,17 +121,17 @@ export function adviseOnInvalidField(snapshot: Snapshot, { problem }: InvalidFie
   }
 }
 
-function adviseOnValue({ keyword, value, bound }: ConstraintViolation): string {
+function adviseOnConstraintViolation({ keyword, value, bound }: ConstraintViolation): string {
   if (keyword === "enum") {
     const suggestion = isList(bound)
       ? bound.find((allowedValue) => String(allowedValue).toLowerCase() === String(value).toLowerCase())
       : undefined;
-    return suggestion === undefined ? "Use one of the allowed values" : `Write ${shortenValue(suggestion)}`;
+    return suggestion === undefined ? "Use one of the allowed values" : `Write ${formatShortValue(suggestion)}`;
   }
-  return adviceByKeyword[keyword] ?? "Correct the value";
+  return adviceBySchemaKeyword[keyword] ?? "Correct the value";
 }
 
-const adviceByKeyword: Readonly<Record<string, string>> = {
+const adviceBySchemaKeyword: Readonly<Record<string, string>> = {
   minimum: "Raise it",
   maximum: "Lower it",
   maxLength: "Shorten it",
@@ -180,10 +180,12 @@ function describeClashWithLiveItem(snapshot: Snapshot, path: FieldPath, name: st
   const { live, kind, applier } = snapshot;
   if (isItemInManifest(snapshot, path) || live.state !== "live") return undefined;
   const itemPath = path.slice(0, -1);
-  const { owners, descendantOwners } = findOwners(live.live, itemPath, kind.type);
+  const { owners, descendantOwners } = findFieldOwners(live.live, itemPath, kind.type);
   const ownerEntries = [...owners, ...descendantOwners.map(({ owner }) => owner)].map(({ entry }) => entry);
   const otherEntries = ownerEntries.filter((entry) => !applier.decided || !isApplyEntryOf(applier.manager, entry));
-  const setter = otherEntries.every((entry) => isOwnEntry(snapshot, entry)) ? "an older apply" : nameOwners(snapshot, otherEntries);
-  const ownerClause = otherEntries.length === 0 ? "" : ` (${setter} set it)`;
-  return `${shortenPath(itemPath)} stays beside your new one${ownerClause}, and both are named ${name}`;
+  const ownerNames = otherEntries.every((entry) => isEntryOfApplier(snapshot, entry))
+    ? "an older apply"
+    : formatOwnerNames(snapshot, otherEntries);
+  const ownerClause = otherEntries.length === 0 ? "" : ` (${ownerNames} set it)`;
+  return `${formatShortFieldPath(itemPath)} stays beside your new one${ownerClause}, and both are named ${name}`;
 }

@@ -3,18 +3,23 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { difference, hasAtOrBelow, iteratePaths, leaves } from "../../shared/fieldpath/set.ts";
 import { isList } from "../../shared/fieldpath/value.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { findDroppedExceptRekeyed, isPartial, type KeptField } from "../../shared/ownership/droppedFields.ts";
-import { describeFieldGroup, formatPaths, groupByAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
-import { findLeftovers } from "../../shared/ownership/leftovers.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { type FieldKeptByOtherOwners, findDroppedExceptRekeyed, isPartialManifest } from "../../shared/ownership/droppedFields.ts";
+import {
+  describeFieldGroup,
+  formatFieldPaths,
+  groupByExistingAncestor,
+  type NonEmptyArray,
+} from "../../shared/ownership/groupByAncestor.ts";
+import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/leftovers.ts";
 import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { nameOwners, pluralize, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
-import { elementType, resolve } from "../../shared/schema/resolve.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../../shared/ownership/words.ts";
+import { getListItemType, resolveSchemaType } from "../../shared/schema/resolve.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { computeFieldSet } from "../../shared/typed/toFieldSet.ts";
-import { chooseSetVerb } from "./applyConflict.ts";
+import { conjugateSetForManagers } from "./applyConflict.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -33,28 +38,28 @@ export const keepsField: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    const leftoverPaths = new Set(findLeftovers(snapshot).map(({ path }) => printPath(path)));
+    const leftoverPaths = new Set(findFieldsLeftByEarlierApplies(snapshot).map(({ path }) => printPath(path)));
     const droppedFields = findDroppedExceptRekeyed(snapshot);
-    const keptFields = droppedFields.kept.filter(({ path }) => !leftoverPaths.has(printPath(path)));
-    for (const group of groupByAncestor(snapshot, keptFields)) report(describeKeptFields(snapshot, group));
-    for (const { path, live, sourceField } of droppedFields.copied) {
-      const detail = `delete ${shortenPath(path)} (live ${shortenValue(live)}): the server copies it back from its old name, ${sourceField}`;
+    const keptFields = droppedFields.keptByOtherOwners.filter(({ path }) => !leftoverPaths.has(printPath(path)));
+    for (const group of groupByExistingAncestor(snapshot, keptFields)) report(describeFieldsKeptByOthers(snapshot, group));
+    for (const { path, live, sourceField } of droppedFields.defaultedFromSibling) {
+      const detail = `delete ${formatShortFieldPath(path)} (live ${formatShortValue(live)}): the server copies it back from its old name, ${sourceField}`;
       report({ path, verdict: "keeps", detail, advice: 'Write "default" to reset it', severity: "warning" });
     }
     for (const unownedItems of findUnownedListItems(snapshot)) report(describeUnownedItems(unownedItems));
   },
 };
 
-function describeKeptFields(snapshot: Snapshot, group: NonEmptyArray<KeptField>): RuleFinding {
+function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<FieldKeptByOtherOwners>): RuleFinding {
   const [{ path, live }] = group;
   const managers = [...new Set(group.flatMap((field) => field.remainingOwners))];
-  const ownerNames = nameOwners(snapshot, managers);
-  const detail = `delete ${describeFieldGroup(group, live)}: ${ownerNames} ${chooseSetVerb(managers)} ${pluralize(group.length, "it", "them")} too`;
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  const detail = `delete ${describeFieldGroup(group, live)}: ${ownerNames} ${conjugateSetForManagers(managers)} ${pluralize(group.length, "it", "them")} too`;
   return { path, verdict: "keeps", detail, managers };
 }
 
 function describeUnownedItems({ listPath, items, applierEntry }: UnownedListItems): RuleFinding {
-  const detail = `delete ${formatPaths(items)}: the last apply set ${shortenPath(listPath)} as a whole, and no apply removes its items now`;
+  const detail = `delete ${formatFieldPaths(items)}: the last apply set ${formatShortFieldPath(listPath)} as a whole, and no apply removes its items now`;
   return { path: items[0]?.path ?? listPath, verdict: "keeps", detail, managers: [applierEntry] };
 }
 
@@ -78,14 +83,14 @@ function findUnownedListItems(snapshot: Snapshot): readonly UnownedListItems[] {
   const applierEntry = live.live.managedFields.find(
     (entry) => isApplyEntryOf(applier.manager, entry) && entry.apiVersion === object.apiVersion,
   );
-  if (applierEntry === undefined || predict(snapshot).result === undefined || isPartial(snapshot)) return [];
+  if (applierEntry === undefined || predict(snapshot).result === undefined || isPartialManifest(snapshot)) return [];
   const manifestFields = computeFieldSet(object.value, kind.type);
   return [...iteratePaths(leaves(difference(applierEntry.fields, manifestFields)))].flatMap((listPath) => {
     const type = typeAtPath(kind.type, listPath);
-    const listSchema = type && resolve(type)?.list;
+    const listSchema = type && resolveSchemaType(type)?.list;
     const [liveList, manifestList] = [live.live.object, object.value].map((value) => valueAtPath(value, listPath, kind.type));
-    if (type === undefined || listSchema?.relationship !== "associative" || elementType(type) === undefined) return [];
-    if (!isList(liveList) || !isList(manifestList) || manifestList.length === 0 || touchesPlaceholder(object, listPath, kind.type))
+    if (type === undefined || listSchema?.relationship !== "associative" || getListItemType(type) === undefined) return [];
+    if (!isList(liveList) || !isList(manifestList) || manifestList.length === 0 || hasPlaceholderAtOrBelow(object, listPath, kind.type))
       return [];
     const items = listValueChildren(liveList, type)
       .flatMap(({ element }) => (element.kind === "index" ? [] : [{ path: [...listPath, element] }]))

@@ -2,7 +2,7 @@ import { kubectlManager, lastAppliedAnnotation } from "../../shared/apply/lastAp
 import { parseLastApplied } from "../../shared/clientside/lastApplied.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { checkAnnotationSize, getClientName, getServerSideOptionName } from "../../shared/ownership/clientSideApply.ts";
+import { findAnnotationSizeError, getClientSideToolName, getServerSideOptionName } from "../../shared/ownership/clientSideApply.ts";
 import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import { formatKubectlPipeline } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
@@ -25,7 +25,7 @@ export const annotationTooLarge: Rule = {
     const isClientSide = applier.with === "client-side";
     // For a new object, server-side apply by kubectl is only assumed, so it may still be applied client-side.
     const isApplyMethodAssumed = live.state === "absent" && applier.inferred && applier.manager === kubectlManager;
-    if (!(isClientSide || isApplyMethodAssumed) || checkAnnotationSize(snapshot) === undefined) return;
+    if (!(isClientSide || isApplyMethodAssumed) || findAnnotationSizeError(snapshot) === undefined) return;
     report({
       path: fieldPath("kind"),
       verdict: "failsIf",
@@ -55,7 +55,7 @@ export const secretInAnnotation: Rule = {
     report({
       path: fieldPath("kind"),
       verdict: "note",
-      detail: `${getClientName(applier, names)} also stores this Secret's values in an annotation`,
+      detail: `${getClientSideToolName(applier, names)} also stores this Secret's values in an annotation`,
       advice: `With ${getServerSideOptionName({ applier, policy })} it doesn't`,
     });
   },

@@ -1,7 +1,7 @@
-import { isAdopted } from "../../shared/ownership/deployers.ts";
-import { describeFieldGroup, groupByAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
-import { findLeftovers, type Leftover } from "../../shared/ownership/leftovers.ts";
-import { nameManager, writesWholeObjects } from "../../shared/ownership/managers.ts";
+import { isEntryAdoptedByApplier } from "../../shared/ownership/deployers.ts";
+import { describeFieldGroup, groupByExistingAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
+import { type FieldLeftByEarlierApply, findFieldsLeftByEarlierApplies } from "../../shared/ownership/leftovers.ts";
+import { getManagerDisplayName, writesWholeObjects } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { pluralize } from "../../shared/ownership/words.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
@@ -21,22 +21,22 @@ export const leftBehind: Rule = {
   code: "left-behind",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    const leftovers = findLeftovers(snapshot);
+    const leftovers = findFieldsLeftByEarlierApplies(snapshot);
     for (const isClientSide of [false, true]) {
       const leftoversOfMethod = leftovers.filter((leftover) => leftover.isFromClientSide === isClientSide);
-      for (const group of groupByAncestor(snapshot, leftoversOfMethod)) report(describeLeftovers(snapshot, group));
+      for (const group of groupByExistingAncestor(snapshot, leftoversOfMethod)) report(describeLeftoverFields(snapshot, group));
     }
   },
 };
 
-function describeLeftovers(snapshot: Snapshot, group: NonEmptyArray<Leftover>): RuleFinding {
+function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLeftByEarlierApply>): RuleFinding {
   const [firstLeftover] = group;
   const managers = [...new Set(group.map(({ owner }) => owner))];
   const leftoverText = `${describeFieldGroup(group, firstLeftover.live)}, left over from ${nameFormerAppliers(snapshot, firstLeftover)}`;
   const pronoun = pluralize(group.length, "it", "them");
   const finding = { path: firstLeftover.path, managers, advice: `To keep ${pronoun}, add ${pronoun} to the file` };
-  if (isAdopted(snapshot, firstLeftover.owner))
-    return { ...finding, verdict: "changes", detail: `delete ${leftoverText}: ${snapshot.policy?.adoption?.because}` };
+  if (isEntryAdoptedByApplier(snapshot, firstLeftover.owner))
+    return { ...finding, verdict: "changes", detail: `delete ${leftoverText}: ${snapshot.policy?.managerAdoption?.because}` };
   if (firstLeftover.isFromClientSide)
     return { ...finding, verdict: "changes", detail: `delete ${leftoverText}, if kubectl applies it. Other tools leave it` };
   return {
@@ -48,9 +48,9 @@ function describeLeftovers(snapshot: Snapshot, group: NonEmptyArray<Leftover>): 
 }
 
 /** Names what left the field behind, such as "an older release" or "older writes as old-cd". */
-function nameFormerAppliers({ names }: Snapshot, { owner, isFromClientSide }: Leftover): string {
+function nameFormerAppliers({ names }: Snapshot, { owner, isFromClientSide }: FieldLeftByEarlierApply): string {
   if (isFromClientSide) return "a client-side apply";
-  const name = nameManager(owner, names);
+  const name = getManagerDisplayName(owner, names);
   if (writesWholeObjects(owner.manager)) return name;
   return name === "Helm" ? "an older release" : name.startsWith('"') ? `older writes as ${owner.manager}` : `an older ${name}`;
 }

@@ -1,13 +1,13 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { difference, iteratePaths } from "../../shared/fieldpath/set.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { getClientName, getServerSideOptionName } from "../../shared/ownership/clientSideApply.ts";
-import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { getClientSideToolName, getServerSideOptionName } from "../../shared/ownership/clientSideApply.ts";
+import { computeAppliedLeafFields } from "../../shared/ownership/owners.ts";
 import { findValidationErrors, getValidationErrorPath } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortenPath } from "../../shared/ownership/words.ts";
-import { resolve } from "../../shared/schema/resolve.ts";
-import { findExistingPrefix, typeAtPath } from "../../shared/typed/atPath.ts";
+import { formatShortFieldPath } from "../../shared/ownership/words.ts";
+import { resolveSchemaType } from "../../shared/schema/resolve.ts";
+import { findExistingPathPrefix, typeAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -29,8 +29,10 @@ export const lostItem: Rule = {
     const reportedPaths = findValidationErrors(snapshot).flatMap((validationError) =>
       validationError.kind === "duplicate" ? [getValidationErrorPath(validationError)] : [],
     );
-    for (const path of iteratePaths(difference(listAppliedLeaves([object.value], kind), listAppliedLeaves([result.object], kind)))) {
-      const existingDepth = findExistingPrefix(result.object, path, kind.type).length;
+    for (const path of iteratePaths(
+      difference(computeAppliedLeafFields([object.value], kind), computeAppliedLeafFields([result.object], kind)),
+    )) {
+      const existingDepth = findExistingPathPrefix(result.object, path, kind.type).length;
       // If the whole list is lost, report its items.
       const itemPath = path.slice(
         0,
@@ -39,14 +41,14 @@ export const lostItem: Rule = {
       if (
         itemPath.at(-1)?.kind !== "key" ||
         reportedPaths.some((reportedPath) => equalPaths(reportedPath, itemPath)) ||
-        touchesPlaceholder(object, itemPath, kind.type)
+        hasPlaceholderAtOrBelow(object, itemPath, kind.type)
       )
         continue;
       reportedPaths.push(itemPath);
       report({
         path: itemPath,
         verdict: "changes",
-        detail: `lose ${shortenPath(itemPath)}: ${describeMergeKey(snapshot, itemPath)}`,
+        detail: `lose ${formatShortFieldPath(itemPath)}: ${describeMergeKey(snapshot, itemPath)}`,
         advice: `Use ${getServerSideOptionName(snapshot)}`,
       });
     }
@@ -58,6 +60,6 @@ function describeMergeKey({ kind, applier, names }: Snapshot, itemPath: FieldPat
   const listPathElement = itemPath.at(-2);
   const parentType = typeAtPath(kind.type, itemPath.slice(0, -2));
   const listName = listPathElement?.kind === "field" ? listPathElement.name : "";
-  const mergeKey = (parentType && resolve(parentType)?.map?.fields.get(listName)?.patch?.mergeKey) ?? "";
-  return `${getClientName(applier, names)} tells ${listName} apart by ${/port$/i.test(mergeKey) ? "number" : mergeKey} alone`;
+  const mergeKey = (parentType && resolveSchemaType(parentType)?.map?.fields.get(listName)?.patch?.mergeKey) ?? "";
+  return `${getClientSideToolName(applier, names)} tells ${listName} apart by ${/port$/i.test(mergeKey) ? "number" : mergeKey} alone`;
 }

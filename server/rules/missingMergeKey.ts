@@ -2,13 +2,13 @@ import { isMap } from "../../shared/fieldpath/value.ts";
 import {
   describeSchemaSource,
   findValidationErrors,
-  getSchemaCertainty,
+  getSchemaErrorCertainty,
   getValidationErrorPath,
-  isServerSide,
+  isServerSideOrUnknownApplier,
 } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatList, getServerSideVerdict, shortenPath } from "../../shared/ownership/words.ts";
-import { resolve } from "../../shared/schema/resolve.ts";
+import { formatList, formatShortFieldPath, getServerSideFailureVerdict } from "../../shared/ownership/words.ts";
+import { resolveSchemaType } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { ValidationError } from "../../shared/typed/validate.ts";
 import type { Rule } from "./rule.ts";
@@ -22,15 +22,15 @@ export const missingMergeKey: Rule = {
   code: "missing-merge-key",
   severity: "error",
   check(snapshot, _prediction, report) {
-    if (!isServerSide(snapshot)) return;
+    if (!isServerSideOrUnknownApplier(snapshot)) return;
     for (const validationError of findValidationErrors(snapshot)) {
       if (validationError.kind !== "noElement") continue;
       report({
         path: getValidationErrorPath(validationError),
-        verdict: getServerSideVerdict(snapshot),
+        verdict: getServerSideFailureVerdict(snapshot),
         detail: describeMissingKey(snapshot, validationError),
         advice: "Complete the item, or check its dash and indentation",
-        ...getSchemaCertainty(snapshot, validationError.kind),
+        ...getSchemaErrorCertainty(snapshot, validationError.kind),
       });
     }
   },
@@ -39,9 +39,9 @@ export const missingMergeKey: Rule = {
 function describeMissingKey(snapshot: Snapshot, validationError: ValidationError): string {
   const { kind, object } = snapshot;
   const listType = typeAtPath(kind.type, validationError.path);
-  const mergeKeys = (listType === undefined ? undefined : resolve(listType)?.list?.keys) ?? [];
+  const mergeKeys = (listType === undefined ? undefined : resolveSchemaType(listType)?.list?.keys) ?? [];
   const item = valueAtPath(object.value, getValidationErrorPath(validationError), kind.type);
-  const listName = shortenPath(validationError.path);
+  const listName = formatShortFieldPath(validationError.path);
   const reason =
     mergeKeys.length === 0
       ? `an item of ${listName} must be a single value`

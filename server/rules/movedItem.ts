@@ -1,9 +1,9 @@
 import { isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { findRekeyedItems } from "../../shared/ownership/droppedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
-import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
-import { chooseSetVerb } from "./applyConflict.ts";
-import { adviseOnInvalidField, describeInvalidField, isInvalidByItself } from "./invalidField.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
+import { conjugateSetForManagers } from "./applyConflict.ts";
+import { adviseOnInvalidField, describeInvalidField, isValueInvalidInIsolation } from "./invalidField.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -22,16 +22,16 @@ export const movedItem: Rule = {
     if (!snapshot.applier.decided) return;
     for (const { from, to, keepers, losers } of findRekeyedItems(snapshot)) {
       const managers = [...keepers, ...losers];
-      const [oldItem, newItem] = [shortenPath(from), shortenPath(to)];
-      const ownerNames = nameOwners(snapshot, managers);
+      const [oldItem, newItem] = [formatShortFieldPath(from), formatShortFieldPath(to)];
+      const ownerNames = formatOwnerNames(snapshot, managers);
       const consequence =
         keepers.length > 0
-          ? `add ${newItem} and leave ${oldItem}, which ${ownerNames} ${chooseSetVerb(managers)} too`
+          ? `add ${newItem} and leave ${oldItem}, which ${ownerNames} ${conjugateSetForManagers(managers)} too`
           : `delete ${oldItem} and add ${newItem}${losers.length > 0 ? `, without what ${ownerNames} set in it` : ": its key has changed"}`;
       const copyAdvice = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
       const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : copyAdvice;
       const errors = findInvalidFields(snapshot).filter(({ path }) => isAtOrBelow(path, to));
-      const errorFromKeyChange = errors.find((error) => !isInvalidByItself(error));
+      const errorFromKeyChange = errors.find((error) => !isValueInvalidInIsolation(error));
       // If the only errors are values that are invalid by themselves, the invalid-field rule reports them at their own lines.
       if (errorFromKeyChange === undefined && errors.length > 0) continue;
       report({

@@ -3,13 +3,13 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { findDefault } from "../../shared/ownership/defaults.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { findServerDefault } from "../../shared/ownership/defaults.ts";
 import type { FindingVerdict } from "../../shared/ownership/finding.ts";
-import { findOwnEntry, findOwners, isApplyEntryOf } from "../../shared/ownership/owners.ts";
+import { findAppliersManagedFieldsEntry, findFieldOwners, isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { isNormalizedByDeployer } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { nameOwners, shortenPath, shortenValue } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
@@ -30,9 +30,9 @@ export const nullValue: Rule = {
     // A deployer that rewrites the manifest before sending it omits empty fields.
     if (predictedObject === undefined || isStale || kind.schemaSource === "deduced" || isNormalizedByDeployer(snapshot)) return;
     for (const { path, written } of findEmptyFields(object.value, kind.type, [])) {
-      const fieldName = shortenPath(path);
+      const fieldName = formatShortFieldPath(path);
       const reportField = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {
-        if (touchesPlaceholder(object, path, kind.type)) return;
+        if (hasPlaceholderAtOrBelow(object, path, kind.type)) return;
         const advice =
           managers.length === 0
             ? "Write the value that you want, or leave the field out"
@@ -42,18 +42,18 @@ export const nullValue: Rule = {
       const defaultValue = written === null ? findFieldDefault(snapshot, predictedObject, path) : undefined;
       if (defaultValue !== undefined) {
         if (!isAlreadyDefaulted(snapshot, path, defaultValue))
-          reportField("changes", `set ${fieldName} to ${shortenValue(defaultValue, 40)}, the default: null does not empty it`, []);
+          reportField("changes", `set ${fieldName} to ${formatShortValue(defaultValue, 40)}, the default: null does not empty it`, []);
         continue;
       }
-      const otherOwners = listOtherOwnersBelow(snapshot, path);
+      const otherOwners = listOtherOwnersOfSubfields(snapshot, path);
       const predictedValue = valueAtPath(predictedObject, path, kind.type);
       const hasContent = isMap(predictedValue) ? predictedValue.size > 0 : isList(predictedValue) && predictedValue.length > 0;
       if (otherOwners.length > 0 && written === null && predictedValue === undefined) {
-        const detail = `delete ${fieldName}, including fields owned by ${nameOwners(snapshot, otherOwners)}: in a patch, null deletes the whole field`;
+        const detail = `delete ${fieldName}, including fields owned by ${formatOwnerNames(snapshot, otherOwners)}: in a patch, null deletes the whole field`;
         report({ path, verdict: "changes", detail, advice: "Leave the key out where it has no value", managers: otherOwners });
       }
       if (otherOwners.length === 0 || !hasContent) continue;
-      reportField("keeps", `empty ${fieldName}: what ${nameOwners(snapshot, otherOwners)} set in it stays`, otherOwners);
+      reportField("keeps", `empty ${fieldName}: what ${formatOwnerNames(snapshot, otherOwners)} set in it stays`, otherOwners);
     }
   },
 };
@@ -61,7 +61,7 @@ export const nullValue: Rule = {
 function findFieldDefault(snapshot: Snapshot, predictedObject: Value, path: FieldPath): Value | undefined {
   const siblings = valueAtPath(predictedObject, path.slice(0, -1), snapshot.kind.type);
   if (!isMap(siblings)) return undefined;
-  const fieldDefault = findDefault(snapshot, path, siblings);
+  const fieldDefault = findServerDefault(snapshot, path, siblings);
   return typeof fieldDefault === "string" || fieldDefault.value === null ? undefined : fieldDefault.value;
 }
 
@@ -69,7 +69,7 @@ function findFieldDefault(snapshot: Snapshot, predictedObject: Value, path: Fiel
 function isAlreadyDefaulted({ live, applier, kind, object }: Snapshot, path: FieldPath, value: Value): boolean {
   if (live.state !== "live" || !applier.decided) return false;
   const liveValue = valueAtPath(live.live.object, path, kind.type);
-  const applierEntry = findOwnEntry({ live, applier, object });
+  const applierEntry = findAppliersManagedFieldsEntry({ live, applier, object });
   return (
     liveValue !== undefined &&
     equalValues(liveValue, value) &&
@@ -77,11 +77,11 @@ function isAlreadyDefaulted({ live, applier, kind, object }: Snapshot, path: Fie
   );
 }
 
-function listOtherOwnersBelow({ live, applier, kind, object }: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
+function listOtherOwnersOfSubfields({ live, applier, kind, object }: Snapshot, path: FieldPath): readonly ManagedFieldsEntry[] {
   if (live.state !== "live" || !applier.decided) return [];
   // Exclude the applier's entry: after a client-side apply, it also owns the defaults that the server put into an empty map.
-  const applierEntry = findOwnEntry({ live, applier, object });
-  const { descendantOwners } = findOwners(live.live, path, kind.type);
+  const applierEntry = findAppliersManagedFieldsEntry({ live, applier, object });
+  const { descendantOwners } = findFieldOwners(live.live, path, kind.type);
   return descendantOwners
     .map(({ owner }) => owner.entry)
     .filter((entry) => !isApplyEntryOf(applier.manager, entry) && entry !== applierEntry);
@@ -89,7 +89,7 @@ function listOtherOwnersBelow({ live, applier, kind, object }: Snapshot, path: F
 
 /** Finds empty values. Only keyed lists are searched, because other managers cannot own parts of other lists. */
 function findEmptyFields(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; written: Value }[] {
-  if (type === undefined || skippedPaths.some((skippedPath) => isAtOrBelow(path, skippedPath))) return [];
+  if (type === undefined || pathsExemptFromNullCheck.some((skippedPath) => isAtOrBelow(path, skippedPath))) return [];
   if (value === null) return path.at(-1)?.kind === "field" ? [{ path, written: null }] : [];
   if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0))
     return path.length === 0 ? [] : [{ path, written: value }];
@@ -99,4 +99,4 @@ function findEmptyFields(value: Value, type: SchemaType | undefined, path: Field
 }
 
 /** Metadata is skipped because templates often emit empty labels and annotations, and other managers routinely add to them. */
-const skippedPaths = [fieldPath("status"), fieldPath("metadata")];
+const pathsExemptFromNullCheck = [fieldPath("status"), fieldPath("metadata")];

@@ -1,11 +1,11 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isMap } from "../../shared/fieldpath/value.ts";
-import { findDefault } from "../../shared/ownership/defaults.ts";
+import { findServerDefault } from "../../shared/ownership/defaults.ts";
 import { findServerSetFields } from "../../shared/ownership/exportLeftovers.ts";
-import { adviseRemoval } from "../../shared/ownership/finding.ts";
-import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
-import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
+import { adviseFieldRemoval } from "../../shared/ownership/finding.ts";
+import { computeAppliedLeafFields } from "../../shared/ownership/owners.ts";
+import { formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -23,13 +23,13 @@ export const overClaimed: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind } = snapshot;
     if (findServerSetFields(snapshot).length < 2) return;
-    for (const path of iteratePaths(listAppliedLeaves([object.value], kind))) {
+    for (const path of iteratePaths(computeAppliedLeafFields([object.value], kind))) {
       const [value, siblings] = [path, path.slice(0, -1)].map((lookupPath) => valueAtPath(object.value, lookupPath, kind.type));
       if (value === undefined || !isMap(siblings)) continue;
-      const serverDefault = findDefault(snapshot, path, siblings);
+      const serverDefault = findServerDefault(snapshot, path, siblings);
       if (serverDefault === "none" || serverDefault === "unknown" || !equalValues(serverDefault.value, value)) continue;
-      const detail = `set ${shortenPath(path)} to its default ${shortenValue(value, 40)}, which an export has put here`;
-      report({ path, verdict: "changes", detail, ...adviseRemoval() });
+      const detail = `set ${formatShortFieldPath(path)} to its default ${formatShortValue(value, 40)}, which an export has put here`;
+      report({ path, verdict: "changes", detail, ...adviseFieldRemoval() });
     }
   },
 };

@@ -1,6 +1,6 @@
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { findPartialKeys } from "../../shared/ownership/partialKeys.ts";
-import { formatList, shortenPath } from "../../shared/ownership/words.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { findIncompleteMergeKeys } from "../../shared/ownership/partialKeys.ts";
+import { formatList, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -15,9 +15,9 @@ export const partialKey: Rule = {
   check(snapshot, _prediction, report) {
     const { object, kind, applier } = snapshot;
     if (kind.schemaSource === "deduced" || (applier.decided && applier.with !== "server-side")) return;
-    for (const { path, missing, other } of findPartialKeys(snapshot)) {
-      if (touchesPlaceholder(object, path, kind.type)) continue;
-      const similarItem = shortenPath([...path.slice(0, -1), other]);
+    for (const { path, missing, other } of findIncompleteMergeKeys(snapshot)) {
+      if (hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
+      const similarItem = formatShortFieldPath([...path.slice(0, -1), other]);
       report({
         path,
         verdict: "changes",

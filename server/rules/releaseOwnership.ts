@@ -1,8 +1,8 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
-import { composeKubectl, formatResourceArgument, type LiveTarget } from "../../shared/ownership/kubectlCommands.ts";
-import { findOwnershipErrors, type MetadataEntry } from "../../shared/ownership/releaseOwnership.ts";
+import { composeKubectlCommand, formatResourceArgument, type KubectlObjectTarget } from "../../shared/ownership/kubectlCommands.ts";
+import { findHelmOwnershipMismatches, type HelmReleaseMetadataEntry } from "../../shared/ownership/releaseOwnership.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -21,14 +21,14 @@ export const releaseOwnership: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const { live, policy, object } = snapshot;
-    const errors = findOwnershipErrors(snapshot);
+    const errors = findHelmOwnershipMismatches(snapshot);
     if (errors.length === 0 || !("live" in live)) return;
     const otherRelease = errors.some(({ section }) => section === "annotations") ? readReleaseAnnotations(live.live.object) : undefined;
     const ownershipText =
       otherRelease === undefined
         ? `exists and is not part of release ${policy?.release?.name}`
         : `belongs to release ${otherRelease.name} in namespace ${otherRelease.namespace}`;
-    const command = buildAdoptionCommand({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, errors);
+    const command = buildReleaseAdoptionCommand({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, errors);
     const adoptionAdvice = `${policy?.advice?.takeOwnership}${command === undefined ? "" : `, or adopt it with \`${command}\``}`;
     report({
       path: fieldPath("kind"),
@@ -40,10 +40,12 @@ export const releaseOwnership: Rule = {
 };
 
 /** Builds the kubectl commands that add the release's labels and annotations; undefined if a name is unsafe on a command line. */
-function buildAdoptionCommand(target: LiveTarget, entries: readonly MetadataEntry[]): string | undefined {
+function buildReleaseAdoptionCommand(target: KubectlObjectTarget, entries: readonly HelmReleaseMetadataEntry[]): string | undefined {
   const commands = Object.entries({ labels: "label", annotations: "annotate" }).flatMap(([map, verb]) => {
     const pairs = entries.filter((entry) => entry.section === map).map(({ key, value }) => `${key}=${value}`);
-    return pairs.length === 0 ? [] : [composeKubectl(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs])?.trimEnd()];
+    return pairs.length === 0
+      ? []
+      : [composeKubectlCommand(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs])?.trimEnd()];
   });
   return commands.includes(undefined) ? undefined : commands.join(" && ");
 }

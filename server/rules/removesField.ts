@@ -1,10 +1,10 @@
 import { fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { findConditionalRemovals } from "../../shared/ownership/conditionalRemovals.ts";
+import { findRemovalsIfManifestComplete } from "../../shared/ownership/conditionalRemovals.ts";
 import { describeRemovals, findDroppedExceptRekeyed, type RemovedField } from "../../shared/ownership/droppedFields.ts";
-import { formatPaths, groupByAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
+import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatList, pluralize, shortenValue } from "../../shared/ownership/words.ts";
+import { formatList, formatShortValue, pluralize } from "../../shared/ownership/words.ts";
 import { describeLastAppliedEdit } from "./advice/lastApplied.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
@@ -31,9 +31,9 @@ export const removesField: Rule = {
   severity: "information",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    for (const group of groupByAncestor(snapshot, findDroppedExceptRekeyed(snapshot).removed))
+    for (const group of groupByExistingAncestor(snapshot, findDroppedExceptRekeyed(snapshot).removed))
       report(describeRemovedFields(snapshot, group));
-    const conditionalRemovals = findConditionalRemovals(snapshot);
+    const conditionalRemovals = findRemovalsIfManifestComplete(snapshot);
     const [firstRemoval] = conditionalRemovals;
     if (firstRemoval === undefined) return;
     report({
@@ -59,12 +59,12 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
     path: group[0].path,
     verdict: "changes",
     detail: `${formatList(describeRemovals(snapshot, group))}: ${reason}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
-    advice: adviseOnRemoval(snapshot, group),
+    advice: adviseOnFieldRemoval(snapshot, group),
     managers: group.flatMap(({ others }) => others),
     ...(fieldsWithUnknownDefault.length > 0 && {
-      certainty: { kind: "serverDecides", reason: `the default of ${formatPaths(fieldsWithUnknownDefault)} is not known` },
+      certainty: { kind: "serverDecides", reason: `the default of ${formatFieldPaths(fieldsWithUnknownDefault)} is not known` },
     }),
-    severity: group.some(isRiskyRemoval) ? "warning" : "information",
+    severity: group.some(isRiskyFieldRemoval) ? "warning" : "information",
   };
 }
 
@@ -72,20 +72,20 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
  * Advises how to stop a client-side apply from resetting a field that the file leaves to others. Helm's stored release cannot be edited, so
  * with Helm the reset happens once.
  */
-function adviseOnRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): string | undefined {
+function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): string | undefined {
   const { applier } = snapshot;
   const [{ path, live, becomes, others }] = group;
-  if (!group.some(isRiskyRemoval)) return undefined;
+  if (!group.some(isRiskyFieldRemoval)) return undefined;
   const pronoun = pluralize(group.length, "it", "them");
   const restoreAdvice = `To keep ${pronoun}, add ${pronoun} to the file`;
   if (applier.decided && applier.with === "replace")
     return `${restoreAdvice}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}`;
   if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return restoreAdvice;
-  if (applier.with === "client-side") return `To keep ${shortenValue(live, 40)}, first ${describeLastAppliedEdit(snapshot, path)}`;
+  if (applier.with === "client-side") return `To keep ${formatShortValue(live, 40)}, first ${describeLastAppliedEdit(snapshot, path)}`;
   return others.length === 0 ? restoreAdvice : "This happens once, so upgrade at a quiet time";
 }
 
-function isRiskyRemoval({ path, becomes, others }: RemovedField): boolean {
+function isRiskyFieldRemoval({ path, becomes, others }: RemovedField): boolean {
   return typeof becomes !== "string" || others.length > 0 || isAtOrBelow(path, finalizersPath) || isAtOrBelow(path, ownerReferencesPath);
 }
 

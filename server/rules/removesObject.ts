@@ -2,7 +2,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { PrunedObject } from "../../shared/ownership/applyPolicy.ts";
 import type { Finding, FindingStatement } from "../../shared/ownership/finding.ts";
-import { composeKubectl, formatResourceArgument } from "../../shared/ownership/kubectlCommands.ts";
+import { composeKubectlCommand, formatResourceArgument } from "../../shared/ownership/kubectlCommands.ts";
 import { decodeLiveObject, type LiveSource } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, pluralize } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -30,21 +30,21 @@ export const removesObject: Rule = {
   code: "removes-object",
   severity: "warning",
   check({ replaces = [], live }, _prediction, report) {
-    if (replaces.length > 0) report(describeRemoval(replaces, "source" in live ? live.source : undefined));
+    if (replaces.length > 0) report(describePrunedObjects(replaces, "source" in live ? live.source : undefined));
   },
 };
 
 /** Describes removed objects; if any is deleted, those that stay are omitted. `source` is the cluster that the advised command targets. */
-export function describeRemoval(
+export function describePrunedObjects(
   objects: readonly PrunedObject[],
   source: LiveSource | undefined,
 ): FindingStatement & Pick<Finding, "path" | "severity"> {
   const path = fieldPath("metadata", "name");
-  const deletedObjects = objects.filter(({ keptBecause }) => keptBecause === undefined).sort(compareByDataLoss);
+  const deletedObjects = objects.filter(({ notPrunedReason }) => notPrunedReason === undefined).sort(compareByDataLoss);
   const [firstDeletedObject] = deletedObjects;
   if (firstDeletedObject === undefined) {
-    const reason = objects[0]?.keptBecause;
-    const keptNames = objects.filter(({ keptBecause }) => keptBecause === reason).map(formatObjectName);
+    const reason = objects[0]?.notPrunedReason;
+    const keptNames = objects.filter(({ notPrunedReason }) => notPrunedReason === reason).map(formatObjectName);
     return {
       path,
       severity: "information",
@@ -60,33 +60,33 @@ export function describeRemoval(
   return {
     path,
     severity: "warning",
-    verdict: losesData(firstDeletedObject) ? "losesData" : "changes",
+    verdict: deletionLosesData(firstDeletedObject) ? "losesData" : "changes",
     detail: `delete ${formatList(deletedNames)}: ${cause}`,
     advice: adviseOnKeepingObject(firstDeletedObject, deletedObjects.length === 1 ? source : undefined),
   };
 }
 
 /** The hover text for a removed object, which no longer has a manifest. */
-export function explainRemoval(object: PrunedObject): readonly string[] {
-  if (object.keptBecause !== undefined) return [`It stays in the cluster, and ${object.tool} no longer updates it`];
+export function explainPrunedObject(object: PrunedObject): readonly string[] {
+  if (object.notPrunedReason !== undefined) return [`It stays in the cluster, and ${object.tool} no longer updates it`];
   return [`${object.tool} deletes it once it applies these files`, adviseOnKeepingObject(object, undefined)];
 }
 
 /** A comparator that puts objects whose deletion loses data first. */
 export function compareByDataLoss(a: PrunedObject, b: PrunedObject): number {
-  return Number(losesData(b)) - Number(losesData(a));
+  return Number(deletionLosesData(b)) - Number(deletionLosesData(a));
 }
 
-export function losesData(object: PrunedObject): boolean {
+export function deletionLosesData(object: PrunedObject): boolean {
   return describeDataLoss(object) !== undefined;
 }
 
 function adviseOnKeepingObject(object: PrunedObject, source: LiveSource | undefined): string {
-  const { live, tool, keepAnnotation, keepsManualAnnotation, keepAdvice } = object;
-  if (keepAdvice !== undefined) return keepAdvice;
+  const { live, tool, keepAnnotation, keepsManualAnnotation, preventPruneAdvice } = object;
+  if (preventPruneAdvice !== undefined) return preventPruneAdvice;
   if (!keepsManualAnnotation) return `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`;
   const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLiveObject(live) }), keepAnnotation.replace(": ", "=")];
-  const command = source && composeKubectl({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
+  const command = source && composeKubectlCommand({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
   return `To keep it, first ${command === undefined ? `annotate the live object with "${keepAnnotation}"` : `run \`${command.trimEnd()}\``}`;
 }
 

@@ -4,11 +4,11 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { FieldSet } from "../../shared/fieldpath/set.ts";
 import { isList, type Value } from "../../shared/fieldpath/value.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import type { Prediction } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -29,7 +29,7 @@ export const reordersList: Rule = {
       report({
         path,
         verdict: "changes",
-        detail: `reorder ${shortenPath(path)}, and ${nameOwners(snapshot, otherManagers)} will put the old order back${restartNote}`,
+        detail: `reorder ${formatShortFieldPath(path)}, and ${formatOwnerNames(snapshot, otherManagers)} will put the old order back${restartNote}`,
         advice: "Write the items in the live order",
         managers: otherManagers,
         severity: triggersRollout ? "warning" : "information",
@@ -56,12 +56,12 @@ function findReorderedLists(snapshot: Snapshot, { result, verdict }: Prediction)
   const listsByPath = new Map<string, { path: FieldPath; otherManagers: ManagedFieldsEntry[] }>();
   for (const entry of live.live.managedFields) {
     if (entry.operation !== "Apply" || isApplyEntryOf(applier.manager, entry) || entry.apiVersion !== object.apiVersion) continue;
-    for (const path of findMultiItemLists(entry.fields)) {
+    for (const path of findListsWithSeveralItems(entry.fields)) {
       const reorderedList = listsByPath.get(printPath(path));
       if (reorderedList !== undefined) reorderedList.otherManagers.push(entry);
       else if (
         hasSeveralItems(valueAtPath(object.value, path, kind.type)) &&
-        !touchesPlaceholder(object, path, kind.type) &&
+        !hasPlaceholderAtOrBelow(object, path, kind.type) &&
         isReordered(valueAtPath(live.live.object, path, kind.type), valueAtPath(result.object, path, kind.type))
       ) {
         listsByPath.set(printPath(path), { path, otherManagers: [entry] });
@@ -72,9 +72,9 @@ function findReorderedLists(snapshot: Snapshot, { result, verdict }: Prediction)
 }
 
 /** Finds the lists that have at least two items in the field set. */
-function* findMultiItemLists(fieldSet: FieldSet, path: FieldPath = []): Generator<FieldPath, void, undefined> {
+function* findListsWithSeveralItems(fieldSet: FieldSet, path: FieldPath = []): Generator<FieldPath, void, undefined> {
   if (fieldSet.members.filter(({ kind }) => kind === "key" || kind === "value").length > 1) yield path;
-  for (const { element, set: childSet } of fieldSet.children) yield* findMultiItemLists(childSet, [...path, element]);
+  for (const { element, set: childSet } of fieldSet.children) yield* findListsWithSeveralItems(childSet, [...path, element]);
 }
 
 function hasSeveralItems(value: Value | undefined): boolean {

@@ -2,9 +2,9 @@ import { compareCollections, describeItemsOrKeys } from "../../shared/ownership/
 import type { Advice } from "../../shared/ownership/finding.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { nameOwners, pluralize, shortenPath } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "./advice/overwrite.ts";
-import { isAutomaticWriter, isManualEdit, locateDifferences } from "./applyConflict.ts";
+import { areAllAutomaticWriters, isManualEdit, locateChangedItems } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -36,23 +36,23 @@ export const replacesList: Rule = {
         ...adviseOnReplacement(snapshot, conflict),
         managers,
         certainty,
-        related: locateDifferences(conflict),
+        related: locateChangedItems(conflict),
       });
     }
   },
 };
 
 function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advice {
-  const createOnlyOption = snapshot.policy?.advice?.createOnly;
+  const createOnlyOption = snapshot.policy?.advice?.createOnlyAnnotation;
   if (createOnlyOption === undefined) return adviseOnOverwrite(snapshot, conflict);
   return {
-    advice: `${createOnlyOption.insteadOf} does not help, since ${shortenPath(conflict.path)} is replaced as a whole: use ${createOnlyOption.label}`,
+    advice: `${createOnlyOption.insteadOf} does not help, since ${formatShortFieldPath(conflict.path)} is replaced as a whole: use ${createOnlyOption.label}`,
   };
 }
 
 function describeReplacement(snapshot: Snapshot, { path, managers }: FieldConflict, lostItemsText: string, pronoun: string): string {
-  const [fieldName, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
-  if (isAutomaticWriter(managers)) return `briefly remove ${lostItemsText} from ${fieldName}: ${ownerNames} adds ${pronoun} back`;
+  const [fieldName, ownerNames] = [formatShortFieldPath(path), formatOwnerNames(snapshot, managers)];
+  if (areAllAutomaticWriters(managers)) return `briefly remove ${lostItemsText} from ${fieldName}: ${ownerNames} adds ${pronoun} back`;
   if (isManualEdit(managers)) return `remove ${lostItemsText} from ${fieldName}, added in the cluster with ${ownerNames}`;
   return `remove ${lostItemsText} from ${fieldName}, which ${ownerNames} set`;
 }

@@ -1,15 +1,15 @@
-import { normalizeAsStored } from "../../shared/apply/asStored.ts";
+import { normalizeAsServerStores } from "../../shared/apply/asStored.ts";
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, iteratePaths, recursiveDifference } from "../../shared/fieldpath/set.ts";
 import { isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { isPlaceholderName, touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow, nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { isDeployerMetadata } from "../../shared/ownership/deployers.ts";
-import { formatPaths } from "../../shared/ownership/groupByAncestor.ts";
-import { findImmutableChanges } from "../../shared/ownership/immutable.ts";
-import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { formatFieldPaths } from "../../shared/ownership/groupByAncestor.ts";
+import { findImmutableFieldChanges } from "../../shared/ownership/immutable.ts";
+import { computeAppliedLeafFields } from "../../shared/ownership/owners.ts";
 import { convertMaskedStringData } from "../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { pluralize, shortenPath } from "../../shared/ownership/words.ts";
+import { formatShortFieldPath, pluralize } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -32,15 +32,15 @@ export const sameObjectTwice: Rule = {
     const finding = { path: fieldPath("metadata", "name"), advice: "Merge the two documents, or rename one object" };
     const [immutablePath] = listRefusedRedefinitions(snapshot);
     if (immutablePath !== undefined) {
-      const detail = `${beforeIn ?? "an earlier document"} creates this object first, and ${shortenPath(immutablePath)} can't change after that`;
+      const detail = `${beforeIn ?? "an earlier document"} creates this object first, and ${formatShortFieldPath(immutablePath)} can't change after that`;
       report({ ...finding, severity: "error", verdict: "fails", detail });
       return;
     }
-    const lostFields = listLostFields(snapshot);
+    const lostFields = listFieldsOnlyInEarlierCopy(snapshot);
     const detail =
       lostFields.length === 0
         ? `write this object twice: ${earlierSource} defines it earlier, and this one wins`
-        : `delete ${formatPaths(lostFields)}: only ${beforeIn === undefined ? `the same object ${snapshot.rendered === undefined ? "above" : "rendered earlier"}` : `the same object in ${beforeIn}`} has ${pluralize(lostFields.length, "it", "them")}`;
+        : `delete ${formatFieldPaths(lostFields)}: only ${beforeIn === undefined ? `the same object ${snapshot.rendered === undefined ? "above" : "rendered earlier"}` : `the same object in ${beforeIn}`} has ${pluralize(lostFields.length, "it", "them")}`;
     report({ ...finding, verdict: "changes", detail });
   },
 };
@@ -53,12 +53,14 @@ export function listRefusedRedefinitions(snapshot: Snapshot): readonly FieldPath
   const { duplicates, live, policy, applier, object, kind } = snapshot;
   if (duplicates?.before === undefined || live.state !== "absent" || policy !== undefined || !applier.decided) return [];
   const createdObject = {
-    object: normalizeAsStored(convertMaskedStringData(duplicates.before), null, kind.type),
+    object: normalizeAsServerStores(convertMaskedStringData(duplicates.before), null, kind.type),
     managedFields: [],
     problems: [],
   };
-  return findImmutableChanges({ ...snapshot, live: { state: "live", source: live.source, live: createdObject, readAt: snapshot.now } })
-    .filter(({ path, live: earlierValue, sent }) => hasConflictingText(earlierValue, sent) && !touchesPlaceholder(object, path, kind.type))
+  return findImmutableFieldChanges({ ...snapshot, live: { state: "live", source: live.source, live: createdObject, readAt: snapshot.now } })
+    .filter(
+      ({ path, live: earlierValue, sent }) => hasConflictingText(earlierValue, sent) && !hasPlaceholderAtOrBelow(object, path, kind.type),
+    )
     .map(({ path }) => path);
 }
 
@@ -66,15 +68,15 @@ export function listRefusedRedefinitions(snapshot: Snapshot): readonly FieldPath
 function hasConflictingText(a: Value | undefined, b: Value | undefined): boolean {
   if (a === undefined || b === undefined) return false;
   if (isMap(a) && isMap(b)) return [...a].some(([key, value]) => hasConflictingText(value, b.get(key)));
-  return typeof a === "string" && typeof b === "string" && a !== b && !isPlaceholderName(a) && !isPlaceholderName(b);
+  return typeof a === "string" && typeof b === "string" && a !== b && !nameContainsPlaceholder(a) && !nameContainsPlaceholder(b);
 }
 
 /** Lists the fields that the earlier manifest of the same object sets and this manifest lacks. Empty if the schema is deduced. */
-function listLostFields({ duplicates, object, kind }: Snapshot): readonly { readonly path: FieldPath }[] {
+function listFieldsOnlyInEarlierCopy({ duplicates, object, kind }: Snapshot): readonly { readonly path: FieldPath }[] {
   const earlierManifest = duplicates?.before;
   if (earlierManifest === undefined || kind.schemaSource === "deduced") return [];
-  const currentFields = listAppliedLeaves([object.value], kind);
-  return [...iteratePaths(recursiveDifference(listAppliedLeaves([earlierManifest], kind), currentFields))]
+  const currentFields = computeAppliedLeafFields([object.value], kind);
+  return [...iteratePaths(recursiveDifference(computeAppliedLeafFields([earlierManifest], kind), currentFields))]
     .filter((path) => !isDeployerMetadata(path) && !hasAtOrBelow(currentFields, path))
     .map((path) => ({ path }));
 }

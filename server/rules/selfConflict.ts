@@ -1,10 +1,10 @@
 import { leaves, size } from "../../shared/fieldpath/set.ts";
-import { nameManager } from "../../shared/ownership/managers.ts";
+import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { isSelfConflict } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatCount, getServerSideVerdict, shortenPath } from "../../shared/ownership/words.ts";
-import { locateDifferences } from "./applyConflict.ts";
+import { formatCount, formatShortFieldPath, getServerSideFailureVerdict } from "../../shared/ownership/words.ts";
+import { locateChangedItems } from "./applyConflict.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -32,21 +32,21 @@ function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
   const { path, managers, certainty } = conflict;
   const otherFieldCount = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
   const ownedFieldsText =
-    otherFieldCount === 0 ? shortenPath(path) : `${shortenPath(path)} and ${formatCount(otherFieldCount, "more field")}`;
+    otherFieldCount === 0 ? formatShortFieldPath(path) : `${formatShortFieldPath(path)} and ${formatCount(otherFieldCount, "more field")}`;
   return {
     path,
-    verdict: getServerSideVerdict(snapshot),
-    detail: `${nameOlderEntry(snapshot, managers)} still owns ${ownedFieldsText}`,
+    verdict: getServerSideFailureVerdict(snapshot),
+    detail: `${nameOlderManagedFieldsEntry(snapshot, managers)} still owns ${ownedFieldsText}`,
     advice: "Merge that entry: force would take only what changes now",
     managers,
     certainty,
-    related: locateDifferences(conflict),
+    related: locateChangedItems(conflict),
   };
 }
 
 /** Names the entry, such as "an older managedFields entry of Helm" or "an older managedFields entry (old-cd)". */
-function nameOlderEntry({ names }: Snapshot, managers: FieldConflict["managers"]): string {
+function nameOlderManagedFieldsEntry({ names }: Snapshot, managers: FieldConflict["managers"]): string {
   const [owner] = managers;
-  const name = owner === undefined ? "" : nameManager(owner, names);
+  const name = owner === undefined ? "" : getManagerDisplayName(owner, names);
   return name.startsWith('"') ? `an older managedFields entry (${owner?.manager})` : `an older managedFields entry of ${name}`;
 }

@@ -1,13 +1,13 @@
 import { equalPaths, type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { findNullTemplateTimestamps } from "../../shared/ownership/exportLeftovers.ts";
-import { adviseRemoval, type FindingStatement, type Severity } from "../../shared/ownership/finding.ts";
+import { adviseFieldRemoval, type FindingStatement, type Severity } from "../../shared/ownership/finding.ts";
 import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
-import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
-import { getCurrentObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import { getServerSideVerdict } from "../../shared/ownership/words.ts";
+import { isServerSideOrUnknownApplier } from "../../shared/ownership/schemaProblems.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { getServerSideFailureVerdict } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -25,23 +25,27 @@ export const serverSetField: Rule = {
   check(snapshot, prediction, report) {
     const { object, kind, live, applier } = snapshot;
     const reportField = (path: FieldPath, severity: Severity, statement: FindingStatement): void => {
-      if (touchesPlaceholder(object, path, kind.type)) return;
+      if (hasPlaceholderAtOrBelow(object, path, kind.type)) return;
       report({ path, severity, ...statement });
     };
     if ((valueAt(object.value, "metadata", "managedFields") ?? null) !== null) {
       const path = fieldPath("metadata", "managedFields");
-      if (isServerSide(snapshot))
+      if (isServerSideOrUnknownApplier(snapshot))
         reportField(path, "error", {
-          verdict: getServerSideVerdict(snapshot),
+          verdict: getServerSideFailureVerdict(snapshot),
           detail: "only the server writes managedFields",
-          ...adviseRemoval("", "it"),
+          ...adviseFieldRemoval("", "it"),
         });
       else reportField(path, "hint", { verdict: "ignores", detail: "managedFields: only the server writes it" });
     }
-    const [uid, liveUid] = [object.value, getCurrentObject(live)].map((value) => stringAt(value, "metadata", "uid"));
+    const [uid, liveUid] = [object.value, getUpToDateLiveObject(live)].map((value) => stringAt(value, "metadata", "uid"));
     const hasUidMismatch = uid !== undefined && liveUid !== undefined && uid !== liveUid;
     if (hasUidMismatch && !has(kind.resetFields, fieldPath("metadata")))
-      reportField(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail: "uid belongs to another object", ...adviseRemoval() });
+      reportField(fieldPath("metadata", "uid"), "error", {
+        verdict: "fails",
+        detail: "uid belongs to another object",
+        ...adviseFieldRemoval(),
+      });
     for (const name of ["creationTimestamp", "generation", "selfLink"]) {
       const value = valueAt(object.value, "metadata", name) ?? null;
       if (value !== null)
@@ -50,14 +54,14 @@ export const serverSetField: Rule = {
     if (!applier.decided || applier.with !== "server-side" || kind.schemaSource === "deduced") return;
     for (const path of findNullTemplateTimestamps(snapshot)) {
       const isConflict = prediction.conflicts.some((conflict) => equalPaths(conflict.path, path));
-      if (!isConflict && !isOwnedByApplier(snapshot, path))
-        reportField(path, "warning", { verdict: "failsLater", detail: "creationTimestamp null counts as set", ...adviseRemoval() });
+      if (!isConflict && !isOwnedByApplyingManager(snapshot, path))
+        reportField(path, "warning", { verdict: "failsLater", detail: "creationTimestamp null counts as set", ...adviseFieldRemoval() });
     }
   },
 };
 
 /** Whether the applier already applied the field, so that applying it again changes nothing. */
-function isOwnedByApplier({ live, applier }: Snapshot, path: FieldPath): boolean {
+function isOwnedByApplyingManager({ live, applier }: Snapshot, path: FieldPath): boolean {
   if (live.state !== "live" || !applier.decided) return false;
   return live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry) && has(entry.fields, path));
 }

@@ -3,12 +3,12 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { intersection, iteratePaths } from "../../shared/fieldpath/set.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { isApplyEntryOf, listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { computeAppliedLeafFields, isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import { chooseSetVerb } from "./applyConflict.ts";
+import { conjugateSetForManagers } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -26,25 +26,25 @@ export const sharedField: Rule = {
     const { object, kind, live, applier } = snapshot;
     if (live.state !== "live" || live.stale !== undefined || kind.schemaSource === "deduced") return;
     if (!applier.decided || applier.with !== "server-side") return;
-    for (const { path, managers } of findSharedFields(snapshot, live.live.managedFields, applier.manager)) {
+    for (const { path, managers } of findCoOwnedFields(snapshot, live.live.managedFields, applier.manager)) {
       const [manifestValue, liveValue] = [object.value, live.live.object].map((value) => valueAtPath(value, path, kind.type));
       if (manifestValue === undefined || liveValue === undefined || !equalValues(manifestValue, liveValue)) continue;
-      if (touchesPlaceholder(object, path, kind.type)) continue;
-      const detail = `Works until you change it: ${nameOwners(snapshot, managers)} ${chooseSetVerb(managers)} ${shortenPath(path)} to the same value`;
+      if (hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
+      const detail = `Works until you change it: ${formatOwnerNames(snapshot, managers)} ${conjugateSetForManagers(managers)} ${formatShortFieldPath(path)} to the same value`;
       report({ path, verdict: "note", detail, managers });
     }
   },
 };
 
-interface SharedField {
+interface CoOwnedField {
   readonly path: FieldPath;
   readonly managers: ManagedFieldsEntry[];
 }
 
 /** The manifest's leaf fields that other managers own. Entries of other API versions are skipped, since their paths may differ. */
-function findSharedFields({ object, kind }: Snapshot, entries: readonly ManagedFieldsEntry[], manager: string): Iterable<SharedField> {
-  const manifestLeaves = listAppliedLeaves([object.value], kind);
-  const fieldsByPath = new Map<string, SharedField>();
+function findCoOwnedFields({ object, kind }: Snapshot, entries: readonly ManagedFieldsEntry[], manager: string): Iterable<CoOwnedField> {
+  const manifestLeaves = computeAppliedLeafFields([object.value], kind);
+  const fieldsByPath = new Map<string, CoOwnedField>();
   for (const entry of entries) {
     if (isApplyEntryOf(manager, entry) || entry.apiVersion !== object.apiVersion) continue;
     for (const path of iteratePaths(intersection(manifestLeaves, entry.fields))) {

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { findOwnershipErrors } from "../../shared/ownership/releaseOwnership.ts";
-import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
+import { findHelmOwnershipMismatches } from "../../shared/ownership/releaseOwnership.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -17,12 +17,12 @@ export const sharedObject: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     const { sharedWith, live, applier, object } = snapshot;
-    if (sharedWith === undefined || !applier.decided || getCurrentObject(live) === undefined) return;
-    if (findOwnershipErrors(snapshot).length === 0) report(describeSharedObject(object.kind, sharedWith));
+    if (sharedWith === undefined || !applier.decided || getUpToDateLiveObject(live) === undefined) return;
+    if (findHelmOwnershipMismatches(snapshot).length === 0) report(describeDoublyAppliedObject(object.kind, sharedWith));
   },
 };
 
-export function describeSharedObject(kind: string, otherUnit: string): Pick<RuleFinding, "path" | "verdict" | "detail" | "advice"> {
+export function describeDoublyAppliedObject(kind: string, otherUnit: string): Pick<RuleFinding, "path" | "verdict" | "detail" | "advice"> {
   return {
     path: fieldPath("kind"),
     verdict: "note",

@@ -1,7 +1,7 @@
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { isRestoredByDefaulting, listChangedFields } from "../../shared/ownership/changedFields.ts";
-import { explainEquivalence } from "../../shared/ownership/changeText.ts";
-import { findOwners, isApplyEntryOf } from "../../shared/ownership/owners.ts";
+import { explainEquivalentValues } from "../../shared/ownership/changeText.ts";
+import { findFieldOwners, isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -25,10 +25,13 @@ export const spelling: Rule = {
       const { path, before, isLeaf } = change;
       const manifestValue = isLeaf ? valueAtPath(object.value, path, kind.type) : undefined;
       if (manifestValue === undefined || isRestoredByDefaulting(snapshot, change)) continue;
-      const equivalence = explainEquivalence(snapshot, { path, live: before, sent: manifestValue });
-      if (equivalence === undefined || touchesPlaceholder(object, path, kind.type)) continue;
-      const { owners } = findOwners(live.live, path, kind.type);
-      if (owners.length === 0 || owners.some(({ entry, isSameVersion }) => !isSameVersion || !isApplyEntryOf(applier.manager, entry)))
+      const equivalence = explainEquivalentValues(snapshot, { path, live: before, sent: manifestValue });
+      if (equivalence === undefined || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
+      const { owners } = findFieldOwners(live.live, path, kind.type);
+      if (
+        owners.length === 0 ||
+        owners.some(({ entry, hasObjectsApiVersion }) => !hasObjectsApiVersion || !isApplyEntryOf(applier.manager, entry))
+      )
         continue;
       report({
         path,

@@ -1,9 +1,9 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { adviseRemoval } from "../../shared/ownership/finding.ts";
-import { getCurrentObject } from "../../shared/ownership/snapshot.ts";
-import { clearsResourceVersion, isResourceVersionPinned } from "../../shared/ownership/stateRefusals.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { adviseFieldRemoval } from "../../shared/ownership/finding.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
+import { lastAppliedPinsResourceVersion, patchClearsResourceVersion } from "../../shared/ownership/stateRefusals.ts";
 import { describeLastAppliedEdit } from "./advice/lastApplied.ts";
 import type { Rule } from "./rule.ts";
 
@@ -22,7 +22,7 @@ export const staleResourceVersion: Rule = {
   check(snapshot, _prediction, report) {
     const { live, object, kind } = snapshot;
     const path = fieldPath("metadata", "resourceVersion");
-    if (clearsResourceVersion(snapshot)) {
+    if (patchClearsResourceVersion(snapshot)) {
       report({
         path,
         verdict: "fails",
@@ -31,19 +31,19 @@ export const staleResourceVersion: Rule = {
       });
     }
     const manifestVersion = stringAt(object.value, "metadata", "resourceVersion") ?? "";
-    const liveVersion = stringAt(getCurrentObject(live), "metadata", "resourceVersion");
+    const liveVersion = stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion");
     if (
       manifestVersion === "" ||
       liveVersion === undefined ||
       manifestVersion === liveVersion ||
-      touchesPlaceholder(object, path, kind.type)
+      hasPlaceholderAtOrBelow(object, path, kind.type)
     )
       return;
     report({
       path,
       verdict: "failsEvenForced",
       detail: "resourceVersion is out of date",
-      ...adviseRemoval(isResourceVersionPinned(snapshot) ? `, and ${describeLastAppliedEdit(snapshot, path)}` : ""),
+      ...adviseFieldRemoval(lastAppliedPinsResourceVersion(snapshot) ? `, and ${describeLastAppliedEdit(snapshot, path)}` : ""),
     });
   },
 };

@@ -1,11 +1,11 @@
-import { compareCollections, describeChange, explainEquivalence } from "../../shared/ownership/changeText.ts";
+import { compareCollections, describeValueChange, explainEquivalentValues } from "../../shared/ownership/changeText.ts";
 import type { FindingStatement } from "../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "./advice/overwrite.ts";
-import { isManualEdit, locateDifferences } from "./applyConflict.ts";
+import { isManualEdit, locateChangedItems } from "./applyConflict.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -27,32 +27,32 @@ export const takesOver: Rule = {
       const { path, live, sent, managers, certainty } = conflict;
       // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
       if ((compareCollections(live, sent)?.lacks ?? []).length > 0 || (isClientSideApply && isManualEdit(managers))) continue;
-      const equivalenceAdvice = explainEquivalence(snapshot, conflict)?.advice;
+      const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
       report({
         path,
         ...(equivalenceAdvice === undefined ? adviseOnOverwrite(snapshot, conflict) : { advice: equivalenceAdvice }),
-        ...describeOverwrite(snapshot, conflict),
+        ...describeFieldOverwrite(snapshot, conflict),
         managers,
         certainty,
-        related: locateDifferences(conflict),
+        related: locateChangedItems(conflict),
       });
     }
   },
 };
 
-function describeOverwrite(snapshot: Snapshot, conflict: FieldConflict): FindingStatement {
+function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): FindingStatement {
   const { path, live, sent, managers } = conflict;
-  const [fieldName, ownerNames] = [shortenPath(path), nameOwners(snapshot, managers)];
-  const equivalence = explainEquivalence(snapshot, conflict);
+  const [fieldName, ownerNames] = [formatShortFieldPath(path), formatOwnerNames(snapshot, managers)];
+  const equivalence = explainEquivalentValues(snapshot, conflict);
   const isScalar = compareCollections(live, sent) === undefined;
   if (equivalence !== undefined)
     return isScalar
       ? { verdict: "changes", detail: `change only the spelling: ${equivalence.detail}` }
       : { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set, and change nothing but defaults` };
-  const changeText = describeChange(snapshot, conflict);
+  const changeText = describeValueChange(snapshot, conflict);
   if (isManualEdit(managers))
     return { verdict: "changes", detail: `undo a change made in the cluster with ${ownerNames}: ${fieldName} (${changeText})` };
-  if (!managers.every((owner) => findKnownManager(owner)?.reverts === "yes"))
+  if (!managers.every((owner) => findKnownManager(owner)?.revertsChanges === "yes"))
     return { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText})` };
   if (typeof live !== "number" || typeof sent !== "number")
     return { verdict: "changesRepeatedly", detail: `overwrite ${fieldName} until ${ownerNames} writes it again (${changeText})` };

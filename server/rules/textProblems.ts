@@ -1,6 +1,6 @@
 /** Rules about the YAML text itself. They do not depend on the live object. */
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { pathAt } from "../../shared/manifest/locate.ts";
+import { fieldPathAtOffset } from "../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestObject, ManifestProblem } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -18,7 +18,7 @@ export const yamlProblem: Rule = {
   code: "yaml-problem",
   severity: "error",
   check(snapshot, _prediction, report) {
-    for (const problem of listTextProblems(snapshot, "bad-object")) report({ ...problem, advice: "Correct the value" });
+    for (const problem of listYamlProblemFindings(snapshot, "bad-object")) report({ ...problem, advice: "Correct the value" });
   },
 };
 
@@ -32,7 +32,8 @@ export const yamlDuplicateKey: Rule = {
   code: "yaml-duplicate-key",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    for (const problem of listTextProblems(snapshot, "duplicate-key")) report({ ...problem, advice: "Merge the two, or remove one" });
+    for (const problem of listYamlProblemFindings(snapshot, "duplicate-key"))
+      report({ ...problem, advice: "Merge the two, or remove one" });
   },
 };
 
@@ -45,17 +46,17 @@ export const textAfterDocumentEnd: Rule = {
   code: "text-after-document-end",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    for (const problem of listTextProblems(snapshot, "text-after-document-end"))
+    for (const problem of listYamlProblemFindings(snapshot, "text-after-document-end"))
       report({ ...problem, path: fieldPath("kind"), advice: "Start the next document with ---, or remove the text" });
   },
 };
 
 /** Lists the YAML problems with this code that lie in the snapshot's object, in text order. */
-function listTextProblems(snapshot: Snapshot, code: ManifestProblem["code"]): readonly RuleFinding[] {
+function listYamlProblemFindings(snapshot: Snapshot, code: ManifestProblem["code"]): readonly RuleFinding[] {
   const { document, object, kind } = snapshot;
   const problems = (groupProblemsByObject(document).get(object.source.root) ?? []).filter((problem) => problem.code === code);
   return problems.map(({ message, range }) => {
-    const { path, ordinal } = pathAt(object, range.start, kind.type) ?? { path: [], ordinal: 0 };
+    const { path, ordinal } = fieldPathAtOffset(object, range.start, kind.type) ?? { path: [], ordinal: 0 };
     return { path, ordinal, range, verdict: code === "bad-object" ? "fails" : "note", detail: message };
   });
 }

@@ -1,15 +1,15 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { getClientName } from "../../shared/ownership/clientSideApply.ts";
+import { getClientSideToolName } from "../../shared/ownership/clientSideApply.ts";
 import {
   describeSchemaSource,
   dropsUnknownFields,
   findValidationErrors,
-  getSchemaCertainty,
+  getSchemaErrorCertainty,
   suggestFieldName,
 } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortenPath } from "../../shared/ownership/words.ts";
-import { adviseChartCrds } from "./advice/chartCrds.ts";
+import { formatShortFieldPath } from "../../shared/ownership/words.ts";
+import { adviseApplyingChartCrds } from "./advice/chartCrds.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -32,10 +32,12 @@ export const unknownField: Rule = {
       report({
         path,
         verdict: isDroppedByServer ? "note" : "fails",
-        detail: `${isDroppedByServer ? `${getClientName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describeUnknownField(snapshot, path)}${describeSchemaSource(snapshot)}`,
+        detail: `${isDroppedByServer ? `${getClientSideToolName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describeUnknownField(snapshot, path)}${describeSchemaSource(snapshot)}`,
         advice:
-          suggestion === undefined ? (adviseChartCrds(snapshot) ?? "Check its indentation, or remove it") : `Did you mean ${suggestion}?`,
-        ...getSchemaCertainty(snapshot),
+          suggestion === undefined
+            ? (adviseApplyingChartCrds(snapshot) ?? "Check its indentation, or remove it")
+            : `Did you mean ${suggestion}?`,
+        ...getSchemaErrorCertainty(snapshot),
         ...(isDroppedByServer && { severity: "warning" }),
       });
     }
@@ -44,6 +46,6 @@ export const unknownField: Rule = {
 
 function describeUnknownField({ object }: Snapshot, path: FieldPath): string {
   const parentPath = path.slice(0, -1);
-  const parentName = parentPath.length === 0 ? object.kind : shortenPath(parentPath);
-  return `${shortenPath(path.slice(-1))} is not a field of ${parentName}`;
+  const parentName = parentPath.length === 0 ? object.kind : formatShortFieldPath(parentPath);
+  return `${formatShortFieldPath(path.slice(-1))} is not a field of ${parentName}`;
 }

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isKindUnknown } from "../../shared/ownership/outcome.ts";
-import { adviseChartCrds } from "./advice/chartCrds.ts";
+import { isKindMissingFromCluster } from "../../shared/ownership/outcome.ts";
+import { adviseApplyingChartCrds } from "./advice/chartCrds.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -14,12 +14,12 @@ export const unknownKind: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const { live, object } = snapshot;
-    if (live.state !== "noSuchKind" || live.source.from !== "cluster" || !isKindUnknown(snapshot)) return;
+    if (live.state !== "noSuchKind" || live.source.from !== "cluster" || !isKindMissingFromCluster(snapshot)) return;
     report({
       path: fieldPath("kind"),
       verdict: "fails",
       detail: `context ${live.source.context} has no kind ${object.kind} at ${object.apiVersion}`,
-      advice: adviseChartCrds(snapshot) ?? "Install its CRD first, or correct apiVersion and kind",
+      advice: adviseApplyingChartCrds(snapshot) ?? "Install its CRD first, or correct apiVersion and kind",
     });
   },
 };

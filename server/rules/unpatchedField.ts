@@ -1,7 +1,7 @@
-import { describeChange } from "../../shared/ownership/changeText.ts";
-import { findOwners } from "../../shared/ownership/owners.ts";
-import { findUnpatchedFields } from "../../shared/ownership/unpatchedFields.ts";
-import { shortenPath } from "../../shared/ownership/words.ts";
+import { describeValueChange } from "../../shared/ownership/changeText.ts";
+import { findFieldOwners } from "../../shared/ownership/owners.ts";
+import { findFieldsHelm3LeavesDrifted } from "../../shared/ownership/unpatchedFields.ts";
+import { formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -18,16 +18,16 @@ export const unpatchedField: Rule = {
   check(snapshot, _prediction, report) {
     const { live, kind, released } = snapshot;
     if (live.state !== "live" || kind.schemaSource === "deduced") return;
-    for (const field of findUnpatchedFields(snapshot)) {
+    for (const field of findFieldsHelm3LeavesDrifted(snapshot)) {
       const { path } = field;
-      const driftText = field.live === undefined ? "removed in the cluster" : describeChange(snapshot, field);
-      const conditionClause = released === undefined ? " unless the chart's value is new" : "";
+      const driftText = field.live === undefined ? "removed in the cluster" : describeValueChange(snapshot, field);
+      const unlessValueIsNewClause = released === undefined ? " unless the chart's value is new" : "";
       report({
         path,
         verdict: "keeps",
-        detail: `restore ${shortenPath(path)} (${driftText})${conditionClause}: Helm 3 ignores drift in custom resources`,
+        detail: `restore ${formatShortFieldPath(path)} (${driftText})${unlessValueIsNewClause}: Helm 3 ignores drift in custom resources`,
         advice: "Correct it with `kubectl edit`",
-        managers: findOwners(live.live, path, kind.type).owners.map(({ entry }) => entry),
+        managers: findFieldOwners(live.live, path, kind.type).owners.map(({ entry }) => entry),
         ...(released === undefined && { severity: "information" }),
       });
     }

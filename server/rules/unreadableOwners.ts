@@ -1,8 +1,8 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isServerSide } from "../../shared/ownership/schemaProblems.ts";
+import { isServerSideOrUnknownApplier } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { getServerSideVerdict, nameOwners } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, getServerSideFailureVerdict } from "../../shared/ownership/words.ts";
 import { formatKubectlPipeline } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
@@ -21,15 +21,15 @@ export const unreadableOwners: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const { live } = snapshot;
-    if (live.state !== "live" || live.stale !== undefined || !isServerSide(snapshot)) return;
+    if (live.state !== "live" || live.stale !== undefined || !isServerSideOrUnknownApplier(snapshot)) return;
     const path = fieldPath("kind");
     const { problems, managedFields } = live.live;
     const [firstProblem] = problems;
-    const unservedEntry = findUnservedEntry(snapshot, managedFields);
+    const unservedEntry = findEntryAtUnservedVersion(snapshot, managedFields);
     if (firstProblem !== undefined) {
       report({
         path,
-        verdict: getServerSideVerdict(snapshot),
+        verdict: getServerSideFailureVerdict(snapshot),
         detail: `forced or not, the server can't read ${problems.length} of its managedFields entries (${firstProblem})`,
         advice: `Reset managedFields with ${formatKubectlPipeline(snapshot, (resource) => [["patch", resource, "--type=merge", "-p", resetManagedFieldsPatch]]) ?? "kubectl patch"}`,
       });
@@ -39,7 +39,7 @@ export const unreadableOwners: Rule = {
         path,
         severity: "warning",
         verdict: "mayFail",
-        detail: `what ${nameOwners(snapshot, [unservedEntry])} set is recorded at ${apiVersion}, which is no longer served`,
+        detail: `what ${formatOwnerNames(snapshot, [unservedEntry])} set is recorded at ${apiVersion}, which is no longer served`,
         advice: `Keep ${apiVersion} in the CRD with served: false`,
         managers: [unservedEntry],
         certainty: { kind: "serverDecides", reason: `only the server knows whether its CRD still lists ${apiVersion}` },
@@ -51,7 +51,7 @@ export const unreadableOwners: Rule = {
 const resetManagedFieldsPatch = '{"metadata":{"managedFields":[{}]}}';
 
 /** Finds a managedFields entry whose version of the object's API group is not served. */
-function findUnservedEntry({ kind, object }: Snapshot, entries: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
+function findEntryAtUnservedVersion({ kind, object }: Snapshot, entries: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {
   const groupPrefix = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
   return entries.find(({ apiVersion }) => apiVersion.startsWith(groupPrefix) && kind.served?.includes(apiVersion) === false);
 }

@@ -17,7 +17,7 @@ export const unsetVariable: Rule = {
   check({ renderFacts, object, kind }, _prediction, report) {
     for (const { names, keys } of renderFacts?.unsetVariables ?? []) {
       // Don't name the variables of a Secret: what looks like a variable may be part of a password.
-      const variablesText = object.hidesValues ? "a variable" : names.slice(0, 3).join(", ");
+      const variablesText = object.hasMaskedValues ? "a variable" : names.slice(0, 3).join(", ");
       report({
         path: toFieldPath(keys, object.value, kind.type),
         verdict: "possiblyFails",

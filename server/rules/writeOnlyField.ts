@@ -1,8 +1,8 @@
 import { field, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { touchesPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { isPartial } from "../../shared/ownership/droppedFields.ts";
+import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { isPartialManifest } from "../../shared/ownership/droppedFields.ts";
 import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { formatList, pluralize } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -19,10 +19,10 @@ export const writeOnlyField: Rule = {
   check(snapshot, _prediction, report) {
     const { object, live, applier, kind } = snapshot;
     if (object.kind !== "Secret" || object.apiVersion !== "v1" || live.state !== "live" || live.stale !== undefined) return;
-    if (!applier.decided || applier.with !== "server-side" || isPartial(snapshot)) return;
+    if (!applier.decided || applier.with !== "server-side" || isPartialManifest(snapshot)) return;
     const applierEntry = live.live.managedFields.find((entry) => isApplyEntryOf(applier.manager, entry));
     const liveData = valueAt(live.live.object, "data");
-    if (applierEntry === undefined || !isMap(liveData) || touchesPlaceholder(object, [], kind.type)) return;
+    if (applierEntry === undefined || !isMap(liveData) || hasPlaceholderAtOrBelow(object, [], kind.type)) return;
     const leftoverKeys = [...liveData.keys()].filter((key) => {
       const manifestValues = [valueAt(object.value, "stringData", key), valueAt(object.value, "data", key)];
       return has(applierEntry.fields, fieldPath("stringData", key)) && manifestValues.every((value) => value === undefined);

@@ -1,12 +1,12 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { checkMetadata } from "../../shared/manifest/kubectlValues.ts";
+import { findMetadataTypeError } from "../../shared/manifest/kubectlValues.ts";
 import { scalarAt } from "../../shared/manifest/locate.ts";
 import type { FindingStatement } from "../../shared/ownership/finding.ts";
-import { describeSchemaSource, findValidationErrors, getSchemaCertainty } from "../../shared/ownership/schemaProblems.ts";
+import { describeSchemaSource, findValidationErrors, getSchemaErrorCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortenPath, shortenValue } from "../../shared/ownership/words.ts";
-import { resolve, selectShape } from "../../shared/schema/resolve.ts";
+import { formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
+import { resolveSchemaType, selectTypeMatchingValue } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Rule } from "./rule.ts";
 
@@ -21,7 +21,7 @@ export const wrongType: Rule = {
   code: "wrong-type",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const badMetadataPath = checkMetadata(snapshot.object.value)?.path;
+    const badMetadataPath = findMetadataTypeError(snapshot.object.value)?.path;
     for (const { kind, path } of findValidationErrors(snapshot)) {
       if (kind === "unreadable") report({ path, ...describeUnparsableValue(snapshot, path) });
       if (kind !== "wrongType") continue;
@@ -29,9 +29,9 @@ export const wrongType: Rule = {
       report({
         path,
         verdict: "fails",
-        detail: `${shortenPath(path)} must be ${describeExpectedType(snapshot, path)}, ${describeActualValue(snapshot, path)}${isRejectedByKubectl ? "" : describeSchemaSource(snapshot, kind)}`,
+        detail: `${formatShortFieldPath(path)} must be ${describeExpectedType(snapshot, path)}, ${describeActualValue(snapshot, path)}${isRejectedByKubectl ? "" : describeSchemaSource(snapshot, kind)}`,
         advice: adviseOnWrongType(snapshot, path),
-        ...(!isRejectedByKubectl && getSchemaCertainty(snapshot, kind)),
+        ...(!isRejectedByKubectl && getSchemaErrorCertainty(snapshot, kind)),
       });
     }
   },
@@ -41,14 +41,14 @@ export const wrongType: Rule = {
 function describeUnparsableValue({ object, kind }: Snapshot, path: FieldPath): FindingStatement {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   const typeName = typeAtPath(kind.type, path)?.type.named ?? "";
-  const expectedFormat = [...formatsByType].find(([type]) => typeName.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
+  const expectedFormat = [...formatDescriptionsByType].find(([type]) => typeName.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
   const suggestion = typeof value === "string" && typeName.endsWith("Quantity") ? suggestQuantity(value) : undefined;
-  const actualValueClause = object.hidesValues ? "" : `, not ${shortenValue(value, 40)}`;
-  const advice = suggestion === undefined || object.hidesValues ? "Write it in that form" : `Did you mean ${suggestion}?`;
-  return { verdict: "fails", detail: `${shortenPath(path)} must be ${expectedFormat}${actualValueClause}`, advice };
+  const actualValueClause = object.hasMaskedValues ? "" : `, not ${formatShortValue(value, 40)}`;
+  const advice = suggestion === undefined || object.hasMaskedValues ? "Write it in that form" : `Did you mean ${suggestion}?`;
+  return { verdict: "fails", detail: `${formatShortFieldPath(path)} must be ${expectedFormat}${actualValueClause}`, advice };
 }
 
-const formatsByType: ReadonlyMap<string, string> = new Map([
+const formatDescriptionsByType: ReadonlyMap<string, string> = new Map([
   ["Quantity", "a quantity like 500m or 2Gi"],
   ["IntOrString", "an integer or a string"],
 ]);
@@ -61,7 +61,7 @@ function suggestQuantity(text: string): string | undefined {
   return `${amount}${/^k$/i.test(suffix) ? "k" : unit.toUpperCase()}${suffix.slice(1).toLowerCase()}`;
 }
 
-const typeNames = {
+const typeDescriptions = {
   list: "a list",
   map: "a map",
   numeric: "a number",
@@ -72,33 +72,33 @@ const typeNames = {
 
 function describeExpectedType({ kind, object }: Pick<Snapshot, "kind" | "object">, path: FieldPath): string {
   const schemaType = typeAtPath(kind.type, path);
-  const atom = schemaType === undefined ? undefined : resolve(schemaType);
-  const shape = atom === undefined ? undefined : selectShape(atom, valueAtPath(object.value, path, kind.type));
-  return typeNames[shape?.kind === "scalar" ? shape.scalar : shape?.kind === "list" ? "list" : "map"];
+  const atom = schemaType === undefined ? undefined : resolveSchemaType(schemaType);
+  const shape = atom === undefined ? undefined : selectTypeMatchingValue(atom, valueAtPath(object.value, path, kind.type));
+  return typeDescriptions[shape?.kind === "scalar" ? shape.scalar : shape?.kind === "list" ? "list" : "map"];
 }
 
 /** Describes the manifest's mistyped value as kubectl sends it, such as "not a list". For a Secret, only the type is named. */
 function describeActualValue({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
-  if (isList(value) || isMap(value)) return `not ${typeNames[isList(value) ? "list" : "map"]}`;
-  if (object.kind === "Secret" || object.hidesValues) return `not ${describeTypeOnly(value)}`;
-  if (typeof value === "string") return `not the text ${shortenValue(value, 40)}`;
+  if (isList(value) || isMap(value)) return `not ${typeDescriptions[isList(value) ? "list" : "map"]}`;
+  if (object.kind === "Secret" || object.hasMaskedValues) return `not ${describeScalarType(value)}`;
+  if (typeof value === "string") return `not the text ${formatShortValue(value, 40)}`;
   const sourceText = scalarAt(object, path, kind.type)?.node.text;
   return sourceText === undefined || sourceText === String(value)
-    ? `not ${shortenValue(value)}`
-    : `and kubectl reads ${sourceText} as ${shortenValue(value)}`;
+    ? `not ${formatShortValue(value)}`
+    : `and kubectl reads ${sourceText} as ${formatShortValue(value)}`;
 }
 
 function adviseOnWrongType({ object, kind }: Snapshot, path: FieldPath): string {
   const sourceText = scalarAt(object, path, kind.type)?.node.text;
   const expectedType = describeExpectedType({ object, kind }, path);
-  if (sourceText === undefined || expectedType === typeNames.list || expectedType === typeNames.map)
+  if (sourceText === undefined || expectedType === typeDescriptions.list || expectedType === typeDescriptions.map)
     return "Check its dashes and indentation";
-  if (expectedType !== typeNames.string) return `Write ${expectedType}, without quotes`;
-  return object.kind === "Secret" || object.hidesValues ? "Quote it" : `Write ${JSON.stringify(sourceText)}`;
+  if (expectedType !== typeDescriptions.string) return `Write ${expectedType}, without quotes`;
+  return object.kind === "Secret" || object.hasMaskedValues ? "Quote it" : `Write ${JSON.stringify(sourceText)}`;
 }
 
-function describeTypeOnly(value: Value): string {
+function describeScalarType(value: Value): string {
   if (typeof value === "boolean") return "a boolean";
-  return typeNames[typeof value === "string" ? "string" : "numeric"];
+  return typeDescriptions[typeof value === "string" ? "string" : "numeric"];
 }

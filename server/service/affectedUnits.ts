@@ -4,15 +4,15 @@ import path from "node:path";
 import { type DeployerObjectInFile, listDeployerObjects } from "../catalog/deployerObjects.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { discoveries } from "../deployers/registry.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
 import { isWithin, listFolderAndAncestors } from "../files/findFiles.ts";
 import type { GitChanges } from "../files/gitChanges.ts";
 import { projectConfigName } from "../files/projectConfig.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
-import { findAliases } from "../files/symbolicLinks.ts";
+import { findSymlinkAliases } from "../files/symbolicLinks.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { UnitFilter } from "../model/plan.ts";
-import { type EditedFile, findChangedDeclarations } from "./changedDeclarations.ts";
+import { type EditedFile, findDeployerObjectChanges } from "./changedDeclarations.ts";
 import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
@@ -23,7 +23,7 @@ type IndexingPlanner = Planner & { index(units: readonly ApplyUnit[]): Promise<v
 const maxRendersAtOnce = 8;
 const maxFileBytes = 10 * 1024 * 1024;
 
-export async function filterUnits(
+export async function filterUnitsByChangesAndShard(
   planner: IndexingPlanner,
   selections: SelectionsByUnitId,
   { changed, shard }: UnitFilter,
@@ -40,7 +40,7 @@ export async function filterUnits(
 }
 
 function mentionsDeployer({ inputs }: UnitSelection): boolean {
-  return inputs.some(({ name, text }) => discoveries.some((discovery) => discovery.mentions(text, name)));
+  return inputs.some(({ name, text }) => unitDiscoveries.some((discovery) => discovery.mayDeclareApplies(text, name)));
 }
 
 interface FileChange extends EditedFile {
@@ -51,9 +51,9 @@ interface FileChange extends EditedFile {
 }
 
 /** Reads the changed files, listing each under its real path and under every alias that a symbolic link gives it. */
-async function readChanges({ catalog }: IndexingPlanner, { root, files, links }: GitChanges): Promise<readonly FileChange[]> {
+async function readChangedFiles({ catalog }: IndexingPlanner, { root, files, links }: GitChanges): Promise<readonly FileChange[]> {
   const changedFilesByPath = new Map(files.map((changedFile) => [changedFile.file, changedFile]));
-  const aliases = findAliases([...changedFilesByPath.keys()], links) ?? new Map([[root, root]]);
+  const aliases = findSymlinkAliases([...changedFilesByPath.keys()], links) ?? new Map([[root, root]]);
   const changes: FileChange[] = [];
   for (const { file, formerText } of [
     ...changedFilesByPath.values(),
@@ -74,16 +74,16 @@ async function findAffectedUnitIds(
   gitChanges: GitChanges,
 ): Promise<ReadonlySet<string>> {
   const { files } = planner;
-  const changes = await readChanges(planner, gitChanges);
-  const changedDeclarations = findChangedDeclarations(files, changes);
+  const changes = await readChangedFiles(planner, gitChanges);
+  const changedDeclarations = findDeployerObjectChanges(files, changes);
   const affectedIds = new Set(changes.flatMap(({ dependentUnits }) => dependentUnits.map(({ id }) => id)));
   const linkTargets = new Set(gitChanges.links.map(({ target }) => target));
   // The repository index does not track kustomizations that are included through a symbolic link.
   const isIncludedByLink = ({ file }: FileChange): boolean =>
     linkTargets.size > 0 && files.index.listIncludingFolders(file).some((folder) => isWithinAny(folder, linkTargets));
   const mayAffectAnyUnit =
-    changes.some((change) => mayReachOtherUnits(change, selections) || isIncludedByLink(change)) ||
-    (await changedDeclarations.reachesOtherUnits());
+    changes.some((change) => mayAffectUnindexedUnits(change, selections) || isIncludedByLink(change)) ||
+    (await changedDeclarations.mayAffectOtherUnits());
   // The index lists only the outermost overlays for a file.
   const includingFolders = new Set(changes.flatMap(({ file }) => files.index.listIncludingFolders(file)));
   const isDirectlyAffected = ({ unit, inner }: UnitSelection): boolean =>
@@ -102,7 +102,7 @@ async function findAffectedUnitIds(
   const isChangedKustomization = (file: string): boolean => changedPaths.has(file) && files.getRole(file).kind === "kustomization";
   const deletedKustomizations = deletedFiles.filter(isChangedKustomization);
   const childrenById = new Map<string, readonly UnitSelection[]>();
-  const idsAffectingChildren = new Set<string>();
+  const unitIdsAffectingChildren = new Set<string>();
 
   await traverseUnits(
     planner,
@@ -110,10 +110,12 @@ async function findAffectedUnitIds(
     [...selections.values()].filter((selection) => mayAffectAnyUnit || isDirectlyAffected(selection)),
     async (selection, { read, children, built, objects }) => {
       const { id, declaredAt, source } = selection.unit;
-      const isRedeclared = await changedDeclarations.affects(built);
-      const losesUnit = (await Promise.all(objects.map(({ value, file }) => changedDeclarations.losesUnit(value, file)))).includes(true);
+      const isRedeclared = await changedDeclarations.affectsUnit(built);
+      const dropsChildUnit = (
+        await Promise.all(objects.map(({ value, file }) => changedDeclarations.dropsDeclaredUnit(value, file)))
+      ).includes(true);
       // A unit that cannot be rendered has unknown dependencies, so it counts as affected.
-      if (isRedeclared || losesUnit || isDirectlyAffected(selection) || (read?.some(isChanged) ?? true)) affectedIds.add(id);
+      if (isRedeclared || dropsChildUnit || isDirectlyAffected(selection) || (read?.some(isChanged) ?? true)) affectedIds.add(id);
       // A removed patch or variable no longer appears among the files that a child unit reads, so treat all children as affected.
       const hasDeletedKustomization =
         source.kind === "kustomization" && deletedKustomizations.some((file) => isWithin(file, source.folder));
@@ -121,13 +123,13 @@ async function findAffectedUnitIds(
         source.kind !== "files" &&
         (changedPaths.has(declaredAt.file) || read?.some(isChangedKustomization) || hasDeletedKustomization || isRedeclared)
       )
-        idsAffectingChildren.add(id);
+        unitIdsAffectingChildren.add(id);
       childrenById.set(id, children);
       return children;
     },
   );
-  for (const id of idsAffectingChildren) for (const { unit } of childrenById.get(id) ?? []) idsAffectingChildren.add(unit.id);
-  return new Set([...affectedIds, ...idsAffectingChildren]);
+  for (const id of unitIdsAffectingChildren) for (const { unit } of childrenById.get(id) ?? []) unitIdsAffectingChildren.add(unit.id);
+  return new Set([...affectedIds, ...unitIdsAffectingChildren]);
 }
 
 function isWithinAny(file: string, paths: ReadonlySet<string>): boolean {
@@ -138,7 +140,7 @@ function isWithinAny(file: string, paths: ReadonlySet<string>): boolean {
  * Whether a changed file may affect units that the index does not list for it, because it can hold values, variables or a source, or be
  * part of a chart.
  */
-function mayReachOtherUnits({ file, text, dependentUnits }: FileChange, selections: SelectionsByUnitId): boolean {
+function mayAffectUnindexedUnits({ file, text, dependentUnits }: FileChange, selections: SelectionsByUnitId): boolean {
   if (dependentUnits.length === 0) return !/\.md$/i.test(file);
   if (dependentUnits.some(({ id, source }) => source.kind !== "kustomization" || !selections.has(id))) return true;
   return text === undefined || !/^kind:|^resources:/m.test(text) || /ConfigMap|Secret|Generator|Repository/.test(text);
@@ -176,16 +178,16 @@ async function traverseUnits(
     selections.set(unit.id, selection);
     return selection;
   };
-  for (let level = rootSelections; level.length > 0; ) {
-    await planner.index(level.map(({ unit }) => unit));
+  for (let currentLevel = rootSelections; currentLevel.length > 0; ) {
+    await planner.index(currentLevel.map(({ unit }) => unit));
     const nextLevel = new Set<UnitSelection>();
-    for await (const { selection, declared, ...dependencies } of mapConcurrently(level, maxRendersAtOnce, (levelSelection) =>
+    for await (const { selection, declared, ...dependencies } of mapConcurrently(currentLevel, maxRendersAtOnce, (levelSelection) =>
       findUnitDependencies(planner, levelSelection),
     ))
       for (const child of await visit(selection, { ...dependencies, children: declared.map(getOrAddSelection) }))
         if (!visitedSelections.has(child)) nextLevel.add(child);
-    level = [...nextLevel];
-    for (const selection of level) visitedSelections.add(selection);
+    currentLevel = [...nextLevel];
+    for (const selection of currentLevel) visitedSelections.add(selection);
   }
 }
 

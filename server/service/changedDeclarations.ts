@@ -7,78 +7,78 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/field
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { discoveries } from "../deployers/registry.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
 import type { DeclaredApply, Repository } from "../files/declarations.ts";
-import type { Files } from "../files/files.ts";
-import { createFormerRepository } from "../files/formerRepository.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import { viewRepositoryBeforeChanges } from "../files/formerRepository.ts";
 import { type ChangedFile, isYamlOrJsonFile } from "../files/gitChanges.ts";
-import { getIndexKey } from "../files/indexedFile.ts";
+import { formatKindNamespaceName } from "../files/indexedFile.ts";
 
 export interface EditedFile extends ChangedFile {
   /** Undefined if the file was deleted. */
   readonly text: string | undefined;
 }
 
-export interface ChangedDeclarations {
+export interface DeployerObjectChanges {
   /** Whether the changes may affect units that use none of the changed files. */
-  reachesOtherUnits(): Promise<boolean>;
+  mayAffectOtherUnits(): Promise<boolean>;
   /** Whether the changes remove an object that the unit refers to, alter its deployer's settings, or alter its declaration. */
-  affects(unit: ApplyUnit): Promise<boolean>;
+  affectsUnit(unit: ApplyUnit): Promise<boolean>;
   /** Whether a deployer object no longer declares a unit that it declared before the changes. */
-  losesUnit(object: Value, file: string): Promise<boolean>;
+  dropsDeclaredUnit(object: Value, file: string): Promise<boolean>;
 }
 
 /** The kinds from which deployers take variables, values and sources. */
 const referencedKindPattern = /ConfigMap|Secret|Generator|Repository|HelmChart|Bucket/;
 
-export function findChangedDeclarations({ index }: Files, changes: readonly EditedFile[]): ChangedDeclarations {
+export function findDeployerObjectChanges({ index }: WorkspaceFiles, changes: readonly EditedFile[]): DeployerObjectChanges {
   const formerTextsByFile = new Map(changes.filter(({ file }) => isYamlOrJsonFile(file)).map(({ file, formerText }) => [file, formerText]));
-  const removedNames = new Set(index.listWritten().length === 0 ? [] : changes.flatMap(listRemovedObjectNames));
-  const reconfiguredDiscoveries = discoveries.filter(({ readSettings }) =>
+  const removedObjectNames = new Set(index.listUnrenderedDeclarations().length === 0 ? [] : changes.flatMap(listRemovedObjectNames));
+  const reconfiguredDiscoveries = unitDiscoveries.filter(({ readSettings }) =>
     changes.some(({ text = "", formerText = "" }) => JSON.stringify(readSettings?.(text)) !== JSON.stringify(readSettings?.(formerText))),
   );
-  const comparisonsByObject = new Map<Value, Promise<DeclarationDiff>>();
-  const compareDeclarations = (object: Value, file: string): Promise<DeclarationDiff> =>
+  const comparisonsByObject = new Map<Value, Promise<DeclaredUnitsDiff>>();
+  const compareDeclarations = (object: Value, file: string): Promise<DeclaredUnitsDiff> =>
     getOrCompute(comparisonsByObject, object, async () => {
       const repository = await index.getRepository(file);
-      const oldDeclarations = await serializeDeclarations(object, file, createFormerRepository(repository, formerTextsByFile));
-      const newDeclarations = await serializeDeclarations(object, file, repository);
+      const oldDeclarations = await serializeDeclaredUnits(object, file, viewRepositoryBeforeChanges(repository, formerTextsByFile));
+      const newDeclarations = await serializeDeclaredUnits(object, file, repository);
       return {
-        changedNames: new Set([...newDeclarations].flatMap(([name, text]) => (oldDeclarations.get(name) === text ? [] : name))),
-        losesUnit: [...oldDeclarations.keys()].some((name) => !newDeclarations.has(name)),
+        changedUnitNames: new Set([...newDeclarations].flatMap(([name, text]) => (oldDeclarations.get(name) === text ? [] : name))),
+        hasRemovedUnit: [...oldDeclarations.keys()].some((name) => !newDeclarations.has(name)),
       };
     });
 
   return {
-    async reachesOtherUnits() {
-      if (removedNames.size > 0 || reconfiguredDiscoveries.length > 0) return true;
-      for (const { value, file } of index.listWrittenObjects()) {
-        if (!discoveries.some(({ generator }) => generator?.accepts(value))) continue;
-        const { changedNames, losesUnit } = await compareDeclarations(value, file);
-        if (losesUnit || changedNames.size > 0) return true;
+    async mayAffectOtherUnits() {
+      if (removedObjectNames.size > 0 || reconfiguredDiscoveries.length > 0) return true;
+      for (const { value, file } of index.listUnrenderedObjects()) {
+        if (!unitDiscoveries.some(({ generator }) => generator?.isGenerator(value))) continue;
+        const { changedUnitNames, hasRemovedUnit } = await compareDeclarations(value, file);
+        if (hasRemovedUnit || changedUnitNames.size > 0) return true;
       }
       return false;
     },
-    async affects({ declaration }) {
+    async affectsUnit({ declaration }) {
       if (declaration === undefined) return false;
       const { name, value, deployer, file } = declaration;
-      if (reconfiguredDiscoveries.some(({ accepts }) => accepts(declaration))) return true;
-      if (collectNameValues(valueAt(value, "spec")).some((referencedName) => removedNames.has(referencedName))) return true;
-      return (await compareDeclarations(deployer?.madeBy ?? value, file)).changedNames.has(name);
+      if (reconfiguredDiscoveries.some(({ canRender }) => canRender(declaration))) return true;
+      if (collectNameValues(valueAt(value, "spec")).some((referencedName) => removedObjectNames.has(referencedName))) return true;
+      return (await compareDeclarations(deployer?.generatedBy ?? value, file)).changedUnitNames.has(name);
     },
-    losesUnit: async (object, file) => (await compareDeclarations(object, file)).losesUnit,
+    dropsDeclaredUnit: async (object, file) => (await compareDeclarations(object, file)).hasRemovedUnit,
   };
 }
 
-interface DeclarationDiff {
-  readonly changedNames: ReadonlySet<string>;
-  readonly losesUnit: boolean;
+interface DeclaredUnitsDiff {
+  readonly changedUnitNames: ReadonlySet<string>;
+  readonly hasRemovedUnit: boolean;
 }
 
 /** Serializes the units that a deployer object declares, keyed by name, so that two versions can be compared as text. */
-async function serializeDeclarations(object: Value, file: string, repository: Repository): Promise<ReadonlyMap<string, string>> {
+async function serializeDeclaredUnits(object: Value, file: string, repository: Repository): Promise<ReadonlyMap<string, string>> {
   const declarations: readonly DeclaredApply[] = (
-    await Promise.all(discoveries.map((discovery) => discovery.declare(object, file, repository)))
+    await Promise.all(unitDiscoveries.map((discovery) => discovery.readDeclaredApplies(object, file, repository)))
   ).flat();
   const textsByName = new Map<string, string>();
   for (const { name, value, sources } of declarations)
@@ -95,7 +95,7 @@ function listRemovedObjectNames({ text = "", formerText = "" }: EditedFile): rea
       // A generator's spec names the objects that it produces, and any edit may remove one, so its whole content serves as its id.
       if (kind.endsWith("Generator")) return { id: printJson(object), names: collectNameValues(valueAt(object, "spec", "artifacts")) };
       return referencedKindPattern.test(kind)
-        ? { id: getIndexKey(object), names: [stringAt(object, "metadata", "name") ?? []].flat() }
+        ? { id: formatKindNamespaceName(object), names: [stringAt(object, "metadata", "name") ?? []].flat() }
         : [];
     });
   const remainingIds = new Set(listReferenceableObjects(text).map(({ id }) => id));

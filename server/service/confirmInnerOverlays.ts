@@ -4,7 +4,7 @@ import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Rendering } from "../render/model.ts";
-import { type Planner, planSelection } from "./planSelection.ts";
+import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
 const maxOverlaysAtOnce = 8;
@@ -21,7 +21,7 @@ export async function confirmInnerOverlays(planner: Planner, selections: readonl
     // If the overlay is what breaks its includers, they report it.
     if (replacesIncluders(inner, includerRenderings)) return (await render(inner.unit)).refusal === undefined;
     if (!inner.isRenamed) return false;
-    const { plan } = await planSelection(planner, selection, { snapshots: true });
+    const { plan } = await planSelectedUnit(planner, selection, { snapshots: true });
     const objects = plan.objects.flatMap(({ snapshot }) => (snapshot ? { value: snapshot.object.value, live: snapshot.live } : []));
     return isAppliedAlone(inner, objects, includerRenderings);
   }

@@ -1,12 +1,12 @@
 /** Provides remote source resolvers and tool paths for an editor session, in which settings and workspace trust can change at any time. */
 
 import type { Settings } from "../../shared/settings.ts";
-import { toolVariables } from "../files/findTool.ts";
+import { toolPathEnvVariables } from "../files/findTool.ts";
 import type { Session } from "../model/session.ts";
-import type { SourceLookup, SourceResolver } from "../sources/model.ts";
-import { createSourceResolver, type FetchingResolver } from "../sources/resolver.ts";
+import type { RemoteSourceResolver, SourceLookupResult } from "../sources/model.ts";
+import { createSourceResolver, type FetchingSourceResolver } from "../sources/resolver.ts";
 
-export interface EditorSourcesOptions {
+export interface EditorRemoteSourcesOptions {
   readonly env: NodeJS.ProcessEnv;
   readonly getWorkspaceState: () => { readonly settings: Settings; readonly trusted: boolean; readonly roots: readonly string[] };
   /** Called when a download ends, or when a setting that affects rendering changes. */
@@ -14,27 +14,32 @@ export interface EditorSourcesOptions {
   readonly onConsentNeeded: (host: string) => void;
 }
 
-export interface EditorSources {
+export interface EditorRemoteSources {
   /** The process environment plus the tool paths from the settings. It is updated in place. */
   readonly env: NodeJS.ProcessEnv;
   /** The resolver for open files. It never waits for a download. */
-  readonly backgroundResolver: SourceResolver;
+  readonly backgroundResolver: RemoteSourceResolver;
   /** The resolver for whole-workspace checks. It waits for downloads. */
-  readonly blockingResolver: SourceResolver;
+  readonly blockingResolver: RemoteSourceResolver;
   /** Wraps a session so that these sources follow its settings and are reset when it is refreshed or disposed. */
-  attach(session: Session): Session;
+  wrapSession(session: Session): Session;
 }
 
 const maxSourceAgeMs = 3_600_000;
-const untrustedLookup: SourceLookup = {
+const untrustedWorkspaceResult: SourceLookupResult = {
   state: "missing",
   reason: "remote sources are not read in Restricted Mode",
   nextStep: "Trust the workspace",
 };
 
-export function createEditorSources({ env: baseEnv, getWorkspaceState, onChange, onConsentNeeded }: EditorSourcesOptions): EditorSources {
+export function createEditorRemoteSources({
+  env: baseEnv,
+  getWorkspaceState,
+  onChange,
+  onConsentNeeded,
+}: EditorRemoteSourcesOptions): EditorRemoteSources {
   const env = { ...baseEnv };
-  let activeFetcher: { readonly resolver: FetchingResolver; readonly controller: AbortController } | undefined;
+  let activeFetcher: { readonly resolver: FetchingSourceResolver; readonly controller: AbortController } | undefined;
   let configFingerprint: string | undefined;
 
   /** Stops running downloads and forgets failed ones. */
@@ -46,7 +51,7 @@ export function createEditorSources({ env: baseEnv, getWorkspaceState, onChange,
   function applySettings(): void {
     const { settings, roots } = getWorkspaceState();
     for (const name of ["kubectl", "kustomize", "helm"] as const)
-      env[toolVariables[name]] = settings[`tools.${name}`] || baseEnv[toolVariables[name]];
+      env[toolPathEnvVariables[name]] = settings[`tools.${name}`] || baseEnv[toolPathEnvVariables[name]];
     const previousFingerprint = configFingerprint;
     configFingerprint = JSON.stringify([roots, Object.entries(settings).filter(([name]) => /^(?:fetch|tools)\./.test(name))]);
     if (previousFingerprint === undefined || previousFingerprint === configFingerprint) return;
@@ -71,9 +76,9 @@ export function createEditorSources({ env: baseEnv, getWorkspaceState, onChange,
     return { resolver, controller };
   }
 
-  const createResolver = (waitsForDownload: boolean): SourceResolver => ({
+  const createResolver = (waitsForDownload: boolean): RemoteSourceResolver => ({
     async resolve(source, signal) {
-      if (!getWorkspaceState().trusted) return untrustedLookup;
+      if (!getWorkspaceState().trusted) return untrustedWorkspaceResult;
       activeFetcher ??= createFetcher();
       const { resolver, controller } = activeFetcher;
       return waitsForDownload
@@ -86,7 +91,7 @@ export function createEditorSources({ env: baseEnv, getWorkspaceState, onChange,
     env,
     backgroundResolver: createResolver(false),
     blockingResolver: createResolver(true),
-    attach(session) {
+    wrapSession(session) {
       applySettings();
       return {
         ...session,

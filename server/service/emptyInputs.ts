@@ -1,8 +1,8 @@
 /** Reports a run whose inputs are all empty. kubectl rejects such an apply, and the usual cause is a command that failed. */
-import type { NamedText, Plan } from "../model/plan.ts";
+import type { InputFileText, Plan } from "../model/plan.ts";
 
 /** Whether no input holds more than comments and document separators. */
-export function areAllEmpty(inputs: readonly NamedText[]): boolean {
+export function areAllInputsEmpty(inputs: readonly InputFileText[]): boolean {
   return inputs.length > 0 && inputs.every(({ text }) => !/^\ufeff?[ \t]*(?!---[ \t]*$)[^\s#]/m.test(text));
 }
 

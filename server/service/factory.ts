@@ -1,15 +1,15 @@
 /** The one place that wires the disk, the catalog and the analysis together, for the editor and the command line alike. */
 
 import { type CatalogOptions, createCatalog } from "../catalog/catalog.ts";
-import { createFiles, type FilesOptions } from "../files/files.ts";
+import { createWorkspaceFiles, type WorkspaceFilesOptions } from "../files/files.ts";
 import type { OwnershipService } from "../model/plan.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
-import { createEditorSources, type EditorSources } from "./editorSources.ts";
+import { createEditorRemoteSources, type EditorRemoteSources } from "./editorSources.ts";
 import { createOwnershipService } from "./ownershipService.ts";
 import { createSession } from "./session.ts";
 
 export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "renderings" | "openService"> {
-  readonly disk: FilesOptions;
+  readonly disk: WorkspaceFilesOptions;
   readonly catalog?: CatalogOptions;
   /** Called with each host that a session needs but may not download from. */
   readonly onHostNeeded?: (host: string) => void;
@@ -17,9 +17,13 @@ export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "render
 
 /** Creates a session, which analyzes open files incrementally as they are edited. */
 export function openSession(options: WorkspaceOptions): Session {
-  const sources: EditorSources = createEditorSources({
+  const sources: EditorRemoteSources = createEditorRemoteSources({
     env: options.catalog?.env ?? process.env,
-    getWorkspaceState: () => ({ settings: session.settings(), trusted: files.getScope().trusted, roots: files.getScope().repositoryRoots }),
+    getWorkspaceState: () => ({
+      settings: session.settings(),
+      trusted: files.getWorkspaceScope().trusted,
+      roots: files.getWorkspaceScope().repositoryRoots,
+    }),
     onChange: () => session.filesChanged(),
     onConsentNeeded: (host) => options.onHostNeeded?.(host),
   });
@@ -30,21 +34,21 @@ export function openSession(options: WorkspaceOptions): Session {
     files,
     renderings: catalog,
     openService: (serviceOptions) =>
-      openService({
+      openOwnershipService({
         ...serviceOptions,
         catalog: { sources: blockingResolver, ...options.catalog, env },
-        disk: { ...options.disk, roots: files.getScope().repositoryRoots },
+        disk: { ...options.disk, roots: files.getWorkspaceScope().repositoryRoots },
       }),
   });
-  return sources.attach(session);
+  return sources.wrapSession(session);
 }
 
 /** Creates a service, which plans whole apply units once instead of following edits. */
-export function openService(options: WorkspaceOptions): OwnershipService {
-  return createOwnershipService(openWorkspace({ ...options, disk: { ...options.disk, isDiskFixed: true } }), options);
+export function openOwnershipService(options: WorkspaceOptions): OwnershipService {
+  return createOwnershipService(openWorkspace({ ...options, disk: { ...options.disk, assumesUnchangingDisk: true } }), options);
 }
 
 function openWorkspace({ disk, catalog, settings, trusted }: WorkspaceOptions) {
-  const files = createFiles({ ...disk, liveGlobs: settings["live.files"], trusted });
+  const files = createWorkspaceFiles({ ...disk, liveGlobs: settings["live.files"], trusted });
   return { files, catalog: createCatalog(files, catalog) };
 }

@@ -7,19 +7,21 @@ import path from "node:path";
 import { groupBy } from "../common/groupBy.ts";
 import { chooseOverlayByCluster } from "../units/chooseOverlay.ts";
 import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
-import { type Planner, planSelection } from "./planSelection.ts";
+import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
 /** If a base has more overlays than this, none is ruled out and all are planned. */
-const maxCandidates = 10;
+const maxCandidateOverlays = 10;
 
 export async function narrowByCluster(planner: Planner, allSelections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
   const selections = await confirmInnerOverlays(planner, allSelections);
-  const overlaysByBaseFiles = groupBy(selections.filter(isReachedThroughBase), ({ inputs }) => inputs.map(({ name }) => name).join("\n"));
+  const overlaysByBaseFiles = groupBy(selections.filter(isOverlaySelectedViaBase), ({ inputs }) =>
+    inputs.map(({ name }) => name).join("\n"),
+  );
   const excludedSelections = new Set<UnitSelection>();
   for (const candidates of overlaysByBaseFiles.values()) {
-    if (candidates.length < 2 || candidates.length > maxCandidates) continue;
-    const candidatePlans = await Promise.all(candidates.map((candidate) => planSelection(planner, candidate, { snapshots: true })));
+    if (candidates.length < 2 || candidates.length > maxCandidateOverlays) continue;
+    const candidatePlans = await Promise.all(candidates.map((candidate) => planSelectedUnit(planner, candidate, { snapshots: true })));
     const chosenIndex = chooseOverlayByCluster(
       candidatePlans.map(({ plan: { unit, objects } }) => ({
         deployer: unit.deployer,
@@ -35,7 +37,7 @@ export async function narrowByCluster(planner: Planner, allSelections: readonly 
   return selections.filter((selection) => !excludedSelections.has(selection));
 }
 
-function isReachedThroughBase({ unit: { source }, inputs, isWhole }: UnitSelection): boolean {
+function isOverlaySelectedViaBase({ unit: { source }, inputs, isWhole }: UnitSelection): boolean {
   if (source.kind !== "kustomization") return false;
   return !isWhole || inputs.every((input) => path.relative(source.folder, input.path ?? "").startsWith(".."));
 }

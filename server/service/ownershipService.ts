@@ -1,27 +1,27 @@
 import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import path from "node:path";
-import { getEntryPath } from "../catalog/units.ts";
+import { getUnitEntryFile } from "../catalog/units.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { createGraph } from "../common/graph.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createTargetResolver } from "../documents/targets.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
-import { createClusters } from "../live/clusters.ts";
-import type { NamedText, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
+import { createClusterAccess } from "../live/clusters.ts";
+import type { InputFileText, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
-import { skipIfOtherEnvironment } from "../plan/otherEnvironment.ts";
-import { createSharedCreationCheck } from "../plan/sharedCreations.ts";
-import { filterUnits } from "./affectedUnits.ts";
-import { areAllEmpty, withEmptyInputGap } from "./emptyInputs.ts";
+import { skipIfMeantForOtherCluster } from "../plan/otherEnvironment.ts";
+import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
+import { filterUnitsByChangesAndShard } from "./affectedUnits.ts";
+import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
-import { planGenerators } from "./planGenerators.ts";
-import { type Planner, planSelection } from "./planSelection.ts";
-import { selectConfiguredUnits } from "./selectConfigured.ts";
+import { planGeneratorDeletions } from "./planGenerators.ts";
+import { type Planner, planSelectedUnit } from "./planSelection.ts";
+import { selectReleasesUsingInputs } from "./selectConfigured.ts";
 import { selectUnits, type UnitSelection, type Workspace } from "./selectUnits.ts";
 import { createSession } from "./session.ts";
-import { createUnitFiles } from "./unitFiles.ts";
+import { createUnitFilesFactory } from "./unitFiles.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
 
 /** Higher than the core count, because units also wait for the cluster, and concurrent reads are batched into one LIST request. */
@@ -30,10 +30,10 @@ const maxUnitsAtOnce = Math.min(64, 8 * availableParallelism());
 export function createOwnershipService(workspace: Workspace, options: Omit<SessionOptions, "files" | "renderings">): OwnershipService {
   const { files, catalog } = workspace;
   const selectionsByUnitId = new Map<string, UnitSelection>();
-  const inputs: NamedText[] = [];
+  const inputs: InputFileText[] = [];
   const inputTextsByPath = new Map<string, string>();
   const indexedFiles = new Set<string>();
-  const getFilesForUnit = createUnitFiles(files, inputs);
+  const getFilesForUnit = createUnitFilesFactory(files, inputs);
   const { cluster: loadCluster } = options;
   let clusterPromise: Promise<Cluster> | undefined;
   let generatorSession: Session | undefined;
@@ -47,12 +47,12 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       return { ...(await clusterPromise), dispose: () => undefined };
     });
 
-  const { settings, folders = [], trusted, contexts = {}, flags = false, now: clock, capabilities: given } = options;
+  const { settings, folders = [], trusted, contexts = {}, flags = false, now: clock, capabilities: givenCapabilities } = options;
   const sessionConfig = { settings, folders, trusted, contexts: new Map(Object.entries(contexts)) };
   const targets = createTargetResolver(createGraph(), { getSessionConfig: () => sessionConfig, isFromCliFlags: flags, clock });
-  const clusters = createClusters({ ...options, files, ...(loadSharedCluster && { cluster: loadSharedCluster }) });
-  const chartTargets = createChartTargets({ files, targets, clusters, given });
-  catalog.useChartTargets(chartTargets);
+  const clusters = createClusterAccess({ ...options, files, ...(loadSharedCluster && { cluster: loadSharedCluster }) });
+  const chartTargets = createChartTargets({ files, targets, clusters, given: givenCapabilities });
+  catalog.setChartClusterLookup(chartTargets);
 
   const planner: Planner = {
     ...workspace,
@@ -64,7 +64,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         ...options,
         ...(loadSharedCluster && { cluster: loadSharedCluster }),
         files: getFilesForUnit(rendered),
-        anyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
+        allowsAnyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
         keepsFresh: false,
         isBatch: true,
         keepsSnapshots: (states === true || snapshots === true) && detailsFor === undefined,
@@ -80,7 +80,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     if (hasIndexed && unindexedFiles.length === 0) return;
     hasIndexed = true;
     // Stdin has no repository around it, so the scan waits for the first file on disk.
-    if (unindexedFiles.length > 0) gitOpsScan ??= files.refreshGitOps();
+    if (unindexedFiles.length > 0) gitOpsScan ??= files.refreshRepositoryIndex();
     await gitOpsScan;
     for (const file of unindexedFiles) indexedFiles.add(file);
     await files.refresh([...indexedFiles]);
@@ -92,9 +92,9 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   }
 
   async function planWithGenerators(selection: UnitSelection, planOptions: PlanOptions) {
-    const plannedSelection = await planSelection(planner, selection, planOptions);
+    const plannedSelection = await planSelectedUnit(planner, selection, planOptions);
     const getSession = (): Session => (generatorSession ??= planner.openSession(undefined));
-    const generatorPlans = await planGenerators(planner, getSession, selection, plannedSelection.plan, planOptions).catch(
+    const generatorPlans = await planGeneratorDeletions(planner, getSession, selection, plannedSelection.plan, planOptions).catch(
       (error: unknown) => [createCrashPlan(selection, error)],
     );
     return { ...plannedSelection, generated: generatorPlans };
@@ -114,13 +114,17 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       if (only === undefined) await discoverUnits();
       const inputSelections = only
         ? [{ unit: only, inputs: namedInputs, isWhole: true }]
-        : await selectUnits(workspace, namedInputs, options.together === "applied");
+        : await selectUnits(workspace, namedInputs, options.applySetMode === "applied");
       await indexFiles(inputSelections.flatMap(({ unit }) => listEntryFiles(unit)));
       const narrowedSelections = await narrowByCluster(planner, inputSelections);
-      const configuredSelections = only ? [] : await selectConfiguredUnits(planner, narrowedSelections);
+      const configuredSelections = only ? [] : await selectReleasesUsingInputs(planner, narrowedSelections);
       for (const selection of [...narrowedSelections, ...configuredSelections])
         selectionsByUnitId.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
-      return filterUnits({ ...planner, index: (units) => indexFiles(units.flatMap(listEntryFiles)) }, selectionsByUnitId, filter);
+      return filterUnitsByChangesAndShard(
+        { ...planner, index: (units) => indexFiles(units.flatMap(listEntryFiles)) },
+        selectionsByUnitId,
+        filter,
+      );
     },
     async *analyze(units, planOptions = {}) {
       const { signal, onProgress } = planOptions;
@@ -128,13 +132,13 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       // Mark all discovered units as seen: one that was not passed in `units` belongs to another shard, even if a unit of this shard
       // declares it.
       const seenUnitIds = new Set([...selectionsByUnitId.keys(), ...units.map(({ id }) => id)]);
-      const checkSharedCreations = createSharedCreationCheck(createRuleConfig(workspace, options));
-      const hasOnlyEmptyInputs = flags && areAllEmpty(inputs);
+      const checkSharedCreations = createDuplicateCreationCheck(createRuleConfig(workspace, options));
+      const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
       let [doneCount, totalCount] = [0, units.length];
-      for (let level = units; level.length > 0; ) {
-        await indexFiles(level.flatMap(listEntryFiles));
+      for (let currentLevel = units; currentLevel.length > 0; ) {
+        await indexFiles(currentLevel.flatMap(listEntryFiles));
         const nextLevel: ApplyUnit[] = [];
-        const levelSelections = level.map((unit) => selectionsByUnitId.get(unit.id) ?? { unit, inputs: [], isWhole: true });
+        const levelSelections = currentLevel.map((unit) => selectionsByUnitId.get(unit.id) ?? { unit, inputs: [], isWhole: true });
         for await (const { plan, childUnits, generated } of mapConcurrently(levelSelections, maxUnitsAtOnce, (selection) =>
           planWithGenerators(selection, planOptions),
         )) {
@@ -146,12 +150,12 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
             totalCount++;
           }
           onProgress?.(++doneCount, totalCount);
-          const isFailingSharedOverlay = options.together === "found" && failsInSharedBase(workspace, plan);
-          const checkedPlan = checkSharedCreations(isFailingSharedOverlay ? skipIfOtherEnvironment(plan) : plan);
+          const isFailingSharedOverlay = options.applySetMode === "found" && failsInSharedBase(workspace, plan);
+          const checkedPlan = checkSharedCreations(isFailingSharedOverlay ? skipIfMeantForOtherCluster(plan) : plan);
           yield hasOnlyEmptyInputs ? withEmptyInputGap(checkedPlan) : checkedPlan;
           yield* generated;
         }
-        level = nextLevel;
+        currentLevel = nextLevel;
       }
     },
     dispose() {
@@ -176,7 +180,7 @@ function createRuleConfig(
 
 /** Lists the files whose paths determine which `.field-ownership.yaml` settings apply to a unit. */
 function listEntryFiles(unit: ApplyUnit): readonly string[] {
-  return [unit.declaredAt.file, getEntryPath(unit)];
+  return [unit.declaredAt.file, getUnitEntryFile(unit)];
 }
 
 /** Whether an overlay has a failing object in a file that other units use too. */

@@ -5,7 +5,7 @@
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { listDeployerObjects } from "../catalog/deployerObjects.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { findGenerator } from "../deployers/registry.ts";
+import { findObjectGenerator } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import type { Planner } from "./planSelection.ts";
@@ -15,7 +15,7 @@ import type { UnitSelection } from "./selectUnits.ts";
  * Plans the deletions that a unit's generators cause. `getSession` returns a session shared by all units, so that the cluster is listed
  * only once.
  */
-export async function planGenerators(
+export async function planGeneratorDeletions(
   { render }: Planner,
   getSession: () => Session,
   { unit: parent, inputs }: UnitSelection,
@@ -33,7 +33,7 @@ export async function planGenerators(
     const plannedGenerator = plannedGenerators.find(
       ({ object }) => object.kind === kind && object.name === name && (namespace === undefined || object.namespace === namespace),
     );
-    const tool = findGenerator(value)?.tool;
+    const tool = findObjectGenerator(value)?.tool;
     if (plannedGenerator === undefined || tool === undefined) continue;
     const source = { kind: "files", files: [file] } as const;
     const unit: ApplyUnit = { id: `${tool}:${key}@${parent.id}`, name, tool, source, declaredAt: { file, range } };
@@ -45,5 +45,5 @@ export async function planGenerators(
 
 function isAppliedGenerator({ object: { apiVersion, kind }, action }: PlannedObject): boolean {
   const typeMeta = new Map(Object.entries({ apiVersion, kind }));
-  return action !== "delete" && findGenerator(typeMeta) !== undefined;
+  return action !== "delete" && findObjectGenerator(typeMeta) !== undefined;
 }

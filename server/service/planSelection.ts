@@ -6,14 +6,14 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
-import type { NamedText, Plan, PlanOptions } from "../model/plan.ts";
+import type { InputFileText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { listRenderGaps } from "../plan/planBuild.ts";
 import { createSourceTexts } from "../plan/sourceTexts.ts";
 import { listFindings } from "../plan/summary.ts";
-import { isSetIn, type RenderedObject } from "../render/model.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
-import { createReleaseReads, type ReleaseReads } from "./releaseReads.ts";
+import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
 import type { UnitSelection, Workspace } from "./selectUnits.ts";
 import { createConfigErrorPlan, createCrashPlan, withUnusedInputs } from "./unplannedInputs.ts";
 
@@ -28,17 +28,17 @@ export interface PlannedSelection {
   readonly childUnits: readonly ApplyUnit[];
 }
 
-export async function planSelection(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
+export async function planSelectedUnit(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
   const configErrorPlan = createConfigErrorPlan(planner.files, selection);
   if (configErrorPlan !== undefined) return { plan: configErrorPlan, childUnits: [] };
-  const stopPrefetch = startPrefetch(planner, selection, options);
+  const stopPrefetch = startHelmReleasePrefetch(planner, selection, options);
   return renderAndPlan(planner, selection, options)
     .catch((error: unknown) => ({ plan: createCrashPlan(selection, error), childUnits: [] }))
     .finally(stopPrefetch);
 }
 
 /** Finding a release's deletions takes one LIST per kind, so the requests are sent while Helm runs. Returns a function that stops them. */
-function startPrefetch(planner: Planner, { unit, isWhole }: UnitSelection, { readReleases }: PlanOptions): () => void {
+function startHelmReleasePrefetch(planner: Planner, { unit, isWhole }: UnitSelection, { readReleases }: PlanOptions): () => void {
   const controller = new AbortController();
   // The real search repeats a request that fails here, and reports it.
   if (isWhole && unit.tool === "helm" && unit.source.kind === "chart" && readReleases === undefined)
@@ -51,24 +51,25 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
   if (unit.source.kind === "files") return planPlainManifests(planner, selection, options);
 
   // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
-  const unchangedInputs = unit.source.kind === "kustomization" ? inputs.filter((input) => isAppliedUnchanged(planner, input)) : [];
-  const releaseReads = createReleaseReads(planner, unit, options);
+  const unchangedInputs = unit.source.kind === "kustomization" ? inputs.filter((input) => isManifestAppliedAsWritten(planner, input)) : [];
+  const releaseReads = createHelmReleaseReader(planner, unit, options);
   const render = (trace: "objects" | "fields"): Promise<RenderedUnit> =>
     planner.render(unit, { trace, ...releaseReads.renderContext, ...(options.signal && { signal: options.signal }) });
   const needsFieldTracing = options.locations === true || (!isWhole && unchangedInputs.length < inputs.length);
   const renderedUnit = await render(needsFieldTracing ? "fields" : "objects");
   if (renderedUnit.rendering.refusal !== undefined) return planUnrenderableUnit(planner, selection, renderedUnit, options);
 
-  const isSetByInputs = (object: RenderedObject): boolean => inputs.some(({ path = "" }) => isSetIn(object, path));
+  const isSetByInputs = (object: RenderedObject): boolean => inputs.some(({ path = "" }) => hasFieldSetInFile(object, path));
   // A patch that only deletes fields is not the source of any value, so it may affect any object.
-  const coversAllObjects = isWhole || (unchangedInputs.length === 0 && !renderedUnit.rendering.objects.some(isSetByInputs));
-  const isCovered = (object: RenderedObject): boolean => coversAllObjects || isSetByInputs(object);
+  const selectsAllObjects = isWhole || (unchangedInputs.length === 0 && !renderedUnit.rendering.objects.some(isSetByInputs));
+  const isSelectedObject = (object: RenderedObject): boolean => selectsAllObjects || isSetByInputs(object);
   const unchangedPaths = new Set(unchangedInputs.map(({ path }) => path));
-  const needsRenderedCheck = (object: RenderedObject): boolean => isCovered(object) && !unchangedPaths.has(object.sources.get("")?.file);
+  const needsRenderedCheck = (object: RenderedObject): boolean =>
+    isSelectedObject(object) && !unchangedPaths.has(object.sources.get("")?.file);
 
   const sessionPlan = await withSession(planner.openSession(renderedUnit, options), unchangedInputs, options, async (session, uris) => {
     const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<Plan> =>
-      settleAndPlan(session, unit, [...uris, session.openRendered(unitToPlan, needsRenderedCheck)], planOptions, releaseReads);
+      planAfterClusterReads(session, unit, [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)], planOptions, releaseReads);
     if (needsFieldTracing) return planRenderedUnit(renderedUnit, options);
     const { onDryRun, ...optionsWithoutDryRun } = options;
     const untracedPlan = await planRenderedUnit(renderedUnit, optionsWithoutDryRun);
@@ -83,23 +84,23 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     renderedUnit,
     inputs.filter(({ path }) => !unchangedPaths.has(path)),
   );
-  const coveredUnit = {
+  const unitWithSelectedObjects = {
     ...renderedUnit,
-    rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter(isCovered) },
+    rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter(isSelectedObject) },
   };
   return {
     plan: options.snapshots && renderedUnit.release !== undefined ? { ...plan, release: renderedUnit.release } : plan,
-    childUnits: await planner.catalog.findChildUnits(coversAllObjects ? renderedUnit : coveredUnit),
+    childUnits: await planner.catalog.findChildUnits(selectsAllObjects ? renderedUnit : unitWithSelectedObjects),
   };
 }
 
-function isAppliedUnchanged({ catalog, files }: Planner, { path = "" }: NamedText): boolean {
+function isManifestAppliedAsWritten({ catalog, files }: Planner, { path = "" }: InputFileText): boolean {
   return files.getRole(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1;
 }
 
 async function planPlainManifests(planner: Planner, { unit, inputs }: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
   const plan = await withSession(planner.openSession(undefined, options), inputs, options, (session, uris) =>
-    settleAndPlan(session, unit, uris, options, createReleaseReads(planner, unit, options)),
+    planAfterClusterReads(session, unit, uris, options, createHelmReleaseReader(planner, unit, options)),
   );
   const manifests = inputs.filter(({ path }) => path === undefined || planner.files.getRole(path).kind === "manifest");
   const declaredUnits = await Promise.all(manifests.map(({ name, path = name, text }) => planner.catalog.findUnitsDeclaredIn(path, text)));
@@ -107,7 +108,7 @@ async function planPlainManifests(planner: Planner, { unit, inputs }: UnitSelect
 }
 
 /** Marks skipped documents that have YAML syntax errors as broken, because kubectl then rejects the whole file. */
-function markSyntaxErrors(plan: Plan, inputs: readonly NamedText[]): Plan {
+function markSyntaxErrors(plan: Plan, inputs: readonly InputFileText[]): Plan {
   const filesWithObjects = new Set(plan.objects.map(({ file }) => file));
   const appliedTextsByPath = new Map(
     inputs.flatMap(({ name, path = name, text, isNamed }) => (isNamed || filesWithObjects.has(path) ? [[path, text]] : [])),
@@ -151,7 +152,7 @@ const maxFileBytes = 10 * 1024 * 1024;
 
 async function withSession(
   session: Session,
-  inputs: readonly NamedText[],
+  inputs: readonly InputFileText[],
   { signal }: PlanOptions,
   createPlan: (session: Session, uris: readonly string[]) => Promise<Plan>,
 ): Promise<Plan> {
@@ -169,16 +170,16 @@ async function withSession(
   }
 }
 
-async function settleAndPlan(
+async function planAfterClusterReads(
   session: Session,
   unit: ApplyUnit,
   uris: readonly string[],
   options: PlanOptions,
-  releaseReads: ReleaseReads,
+  releaseReads: HelmReleaseReader,
 ): Promise<Plan> {
-  const waitUntilSettled = (): Promise<unknown> => Promise.all(uris.map((uri) => session.settled(uri)));
+  const waitUntilSettled = (): Promise<unknown> => Promise.all(uris.map((uri) => session.waitForLiveReads(uri)));
   await waitUntilSettled();
-  await releaseReads.readManifests(session, uris);
+  await releaseReads.loadLastReleaseManifests(session, uris);
   // The field managers found in the first round may require further reads.
   await waitUntilSettled();
   return session.planUnit(unit, uris, options);

@@ -2,20 +2,20 @@
  * Schedules cluster reads: only for visible files, after typing pauses, and in a long file only for the first, edited and hovered
  * objects. Queries never wait for these reads. In interactive use, objects are then watched, or polled if they can't be.
  */
-import type { LiveAnswer } from "../../shared/ownership/snapshot.ts";
-import type { Analysis } from "../analysis/analysis.ts";
-import { readInRounds } from "../analysis/cascade.ts";
-import type { Pruning } from "../analysis/pruning.ts";
+import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
+import { readUntilNoNewObjects } from "../analysis/cascade.ts";
+import type { PruneAnalyzer } from "../analysis/pruning.ts";
 import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { listDeployerObjects } from "../documents/openFiles.ts";
-import type { TargetedKey } from "../documents/targets.ts";
-import type { LiveStore } from "../live/liveStore.ts";
-import type { Namespaces } from "../live/namespaces.ts";
+import type { ClusterObjectKey } from "../documents/targets.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { NamespaceChecker } from "../live/namespaces.ts";
 
 export interface PollScheduler {
   /** Schedules a debounced read of the file's live objects whose cached copy is older than `ageMs`. */
-  schedule(file: OpenFile, ageMs: number): void;
+  scheduleLiveReads(file: OpenFile, maxAgeMs: number): void;
   /** Runs the scheduled reads now, or else reads all unread objects, and waits for the responses. */
   flushReads(file: OpenFile): Promise<void>;
   /** Cancels the file's scheduled reads. */
@@ -24,17 +24,17 @@ export interface PollScheduler {
 }
 
 export interface PollSchedulerOptions {
-  readonly live: LiveStore;
-  readonly namespaces: Namespaces;
-  readonly pruning: Pruning;
-  readonly listChartCrds: (file: OpenFile) => readonly Pick<TargetedKey, "key">[];
+  readonly live: LiveObjectStore;
+  readonly namespaces: NamespaceChecker;
+  readonly pruning: PruneAnalyzer;
+  readonly listChartCrds: (file: OpenFile) => readonly Pick<ClusterObjectKey, "key">[];
   readonly documentCache: DocumentCache;
-  readonly analysis: Analysis;
+  readonly analysis: FileAnalyzer;
   readonly waitUntilReady: () => Promise<void>;
   readonly listOpenFiles: () => Iterable<OpenFile>;
   readonly isVisible: (file: OpenFile) => boolean;
   /** Returns a file's documents in priority order. */
-  readonly listByPriority: (file: OpenFile) => readonly YamlDocument[];
+  readonly listDocumentsByPriority: (file: OpenFile) => readonly YamlDocument[];
   /** Advances the clock so that displayed ages update. */
   readonly advanceClock: () => void;
   /** Whether to keep live objects current, for interactive use. */
@@ -62,12 +62,12 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
   }
 
   /** Lists the objects that are read eagerly, edited ones first. */
-  function listEagerObjects(file: OpenFile): readonly ObjectSummary[] {
+  function listEagerlyReadObjects(file: OpenFile): readonly ObjectSummary[] {
     const listComparedObjects = (document: YamlDocument): readonly ObjectSummary[] =>
       documentCache.summary(document).objects.filter((object) => isComparedWithLive(object, file.role));
     const editedObjects = file.parts.filter((document) => document.isEdited).flatMap(listComparedObjects);
     const priorityObjects: ObjectSummary[] = [];
-    for (const document of options.listByPriority(file)) {
+    for (const document of options.listDocumentsByPriority(file)) {
       if (priorityObjects.length >= options.objectsPerFile) break;
       priorityObjects.push(...listComparedObjects(document));
     }
@@ -75,19 +75,23 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
     return [...new Map(eagerObjects.map((object) => [object.id, object])).values()];
   }
 
-  async function readObjects(file: OpenFile, ageMs: number, isWanted: (answer: LiveAnswer) => boolean = () => true): Promise<void> {
+  async function readLiveObjects(
+    file: OpenFile,
+    ageMs: number,
+    isWanted: (answer: LiveLookupResult) => boolean = () => true,
+  ): Promise<void> {
     await options.waitUntilReady();
     if (!options.isBatch && options.isVisible(file)) await analysis.bringUpToDate(file);
-    const fetchDueObjects = async (objects: readonly Pick<TargetedKey, "key">[]): Promise<void> => {
+    const fetchDueObjects = async (objects: readonly Pick<ClusterObjectKey, "key">[]): Promise<void> => {
       const dueObjects = objects.filter(({ key }) => live.needsRead(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
       await Promise.all(dueObjects.map(({ key }) => live.fetch(file.target, key)));
-      await Promise.all(objects.map(({ key }) => live.inFlight(file.target, key)));
+      await Promise.all(objects.map(({ key }) => live.getPendingRead(file.target, key)));
     };
     if (options.isVisible(file)) {
-      await fetchDueObjects([...listEagerObjects(file), ...listDeployerObjects(file)]);
-      await namespaces.fetch(listTargetedKeys(file), ageMs);
+      await fetchDueObjects([...listEagerlyReadObjects(file), ...listDeployerObjects(file)]);
+      await namespaces.fetch(listEagerReadKeys(file), ageMs);
       await pruning.render(file);
-      await readInRounds(() => pruning.listMissingObjects(file), fetchDueObjects);
+      await readUntilNoNewObjects(() => pruning.listPruneCandidates(file), fetchDueObjects);
       await fetchDueObjects(options.listChartCrds(file));
     }
     if (options.keepsFresh) updateWatches();
@@ -95,32 +99,32 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
 
   function updateWatches(): void {
     const visibleFiles = [...options.listOpenFiles()].filter(options.isVisible);
-    const visibleObjects = visibleFiles.flatMap(listTargetedKeys);
-    live.watchOnly([...visibleObjects, ...visibleFiles.flatMap(listDeployerObjects), ...visibleFiles.flatMap(pruning.listMissingObjects)]);
+    const visibleObjects = visibleFiles.flatMap(listEagerReadKeys);
+    live.watchOnly([...visibleObjects, ...visibleFiles.flatMap(listDeployerObjects), ...visibleFiles.flatMap(pruning.listPruneCandidates)]);
     namespaces.watchOnly(visibleObjects);
   }
 
-  function listTargetedKeys(file: OpenFile): readonly TargetedKey[] {
-    return listEagerObjects(file).map(({ key }) => ({ target: file.target, key }));
+  function listEagerReadKeys(file: OpenFile): readonly ClusterObjectKey[] {
+    return listEagerlyReadObjects(file).map(({ key }) => ({ target: file.target, key }));
   }
 
-  function poll(): void {
+  function pollVisibleFiles(): void {
     options.advanceClock();
     for (const file of [...options.listOpenFiles()].filter(options.isVisible)) {
-      if (!scheduledReadsByFile.has(file)) void readObjects(file, pollIntervalMs, isWorthPolling);
+      if (!scheduledReadsByFile.has(file)) void readLiveObjects(file, pollIntervalMs, isWorthPolling);
     }
   }
-  const pollTimer = options.keepsFresh ? setInterval(poll, dueCheckIntervalMs) : undefined;
+  const pollTimer = options.keepsFresh ? setInterval(pollVisibleFiles, dueCheckIntervalMs) : undefined;
 
   return {
     cancel,
-    schedule(file, ageMs) {
+    scheduleLiveReads(file, ageMs) {
       const minAgeMs = Math.min(ageMs, scheduledReadsByFile.get(file)?.ageMs ?? ageMs);
       cancel(file);
       const delayMs = Math.max(0, file.editedAt + options.debounceMs - performance.now());
       const timer = setTimeout(() => {
         scheduledReadsByFile.delete(file);
-        lastReadByFile.set(file, readObjects(file, minAgeMs));
+        lastReadByFile.set(file, readLiveObjects(file, minAgeMs));
       }, delayMs);
       scheduledReadsByFile.set(file, { timer, ageMs: minAgeMs });
     },
@@ -129,9 +133,9 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
       cancel(file);
       // Wait for the running read before starting another: in parallel, the slower read would refetch what the faster one has just fetched.
       await lastReadByFile.get(file);
-      await readObjects(file, ageMs);
+      await readLiveObjects(file, ageMs);
       const pendingRequests = file.parts.flatMap((document) =>
-        documentCache.summary(document).objects.map(({ key }) => live.inFlight(file.target, key)),
+        documentCache.summary(document).objects.map(({ key }) => live.getPendingRead(file.target, key)),
       );
       await Promise.all(pendingRequests);
     },
@@ -146,7 +150,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
  * Whether to keep polling an object. Failures that only the user can fix are retried when the user returns instead, because authenticating
  * may run a program.
  */
-function isWorthPolling(answer: LiveAnswer): boolean {
+function isWorthPolling(answer: LiveLookupResult): boolean {
   const state = answer.state === "live" ? (answer.stale?.state ?? answer.state) : answer.state;
   return !["signedOut", "noSuchKind", "ownersNotTracked", "off"].includes(state);
 }

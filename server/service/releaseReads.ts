@@ -11,40 +11,44 @@ import type { Session } from "../model/session.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import type { RenderContext } from "../render/renderer.ts";
 
-export interface ReleaseReads {
+export interface HelmReleaseReader {
   /** Render options that let Helm reuse the values stored in the last release. */
   readonly renderContext: Pick<RenderContext, "readLastRelease">;
   /** Gives the session the last manifest of each release that the objects of these files belong to. */
-  readManifests(session: Session, uris: readonly string[]): Promise<void>;
+  loadLastReleaseManifests(session: Session, uris: readonly string[]): Promise<void>;
 }
 
-export function createReleaseReads(reader: LastReleaseReader, unit: ApplyUnit, { readReleases: report }: PlanOptions): ReleaseReads {
-  if (report === undefined) return { renderContext: {}, readManifests: async () => undefined };
+export function createHelmReleaseReader(
+  reader: LastReleaseReader,
+  unit: ApplyUnit,
+  { readReleases: readCallbacks }: PlanOptions,
+): HelmReleaseReader {
+  if (readCallbacks === undefined) return { renderContext: {}, loadLastReleaseManifests: async () => undefined };
   const handledReleaseNames = new Set<string>();
   let valuesReadPromise: Promise<ReleaseReadResult | undefined> | undefined;
 
   const readLastRelease: NonNullable<RenderContext["readLastRelease"]> = async (release) => {
-    valuesReadPromise ??= reader.readLastRelease(unit, release, (name) => report.onRead(name, "manifest and values"));
+    valuesReadPromise ??= reader.readLastRelease(unit, release, (name) => readCallbacks.onRead(name, "manifest and values"));
     const answer = (await valuesReadPromise)?.answer;
-    // Ignore a read error here: `readManifests` reports it, and only if the release has objects.
+    // Ignore a read error here: `loadLastReleaseManifests` reports it, and only if the release has objects.
     return answer === undefined || "problem" in answer ? undefined : answer;
   };
 
   return {
     // Only the helm command reuses stored values: Flux, Argo CD and helmfile send all of theirs.
     renderContext: unit.tool === "helm" ? { readLastRelease } : {},
-    async readManifests(session, uris) {
-      const valuesRead = await valuesReadPromise;
+    async loadLastReleaseManifests(session, uris) {
+      const valuesReadResult = await valuesReadPromise;
       for (const uri of uris) {
         for (const { readableRelease: release, live } of listSentObjects([await session.planUnit(unit, [uri], {})])) {
           if (release === undefined || release.isKnown || live.state !== "live" || live.source.from !== "cluster") continue;
           const name = describeRelease(release.name, live.source.context, release.storageNamespace);
           if (handledReleaseNames.has(name)) continue;
           handledReleaseNames.add(name);
-          const knownAnswer = valuesRead?.name === name ? valuesRead.answer : undefined;
-          if (knownAnswer === undefined) report.onRead(name, "manifest");
+          const knownAnswer = valuesReadResult?.name === name ? valuesReadResult.answer : undefined;
+          if (knownAnswer === undefined) readCallbacks.onRead(name, "manifest");
           const problem = await session.readRelease(uri, release, knownAnswer);
-          if (problem !== undefined) report.onProblem(problem);
+          if (problem !== undefined) readCallbacks.onProblem(problem);
         }
       }
     },

@@ -2,7 +2,7 @@
  * Selects the Helm releases that take values, a source or a version from the input files, because a release's error may be located in such
  * a file.
  */
-import { findReleasesEditedBy } from "../catalog/configuredUnits.ts";
+import { findReleasesConfiguredByFile } from "../catalog/configuredUnits.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -11,11 +11,11 @@ import type { UnitSelection } from "./selectUnits.ts";
 
 const maxRendersAtOnce = 8;
 
-export async function selectConfiguredUnits(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
+export async function selectReleasesUsingInputs(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
   const { files, catalog, render } = planner;
-  if (files.index.listWritten().every(({ references = [] }) => references.length === 0)) return [];
-  const listPaths = ({ inputs }: UnitSelection): readonly string[] => inputs.flatMap(({ path }) => path ?? []);
-  const inputPaths = new Set(selections.flatMap(listPaths));
+  if (files.index.listUnrenderedDeclarations().every(({ references = [] }) => references.length === 0)) return [];
+  const listInputPaths = ({ inputs }: UnitSelection): readonly string[] => inputs.flatMap(({ path }) => path ?? []);
+  const inputPaths = new Set(selections.flatMap(listInputPaths));
   const selectedUnitIds = new Set(selections.map(({ unit }) => unit.id));
   // Skip a unit whose declaring file is an input, since planning that file reaches the unit anyway.
   const isNotYetSelected = ({ id, declaredAt }: ApplyUnit): boolean => !selectedUnitIds.has(id) && !inputPaths.has(declaredAt.file);
@@ -29,7 +29,7 @@ export async function selectConfiguredUnits(planner: Planner, selections: readon
    * Renders the unit to confirm that it reads one of the files. The index matches by name only, and another cluster's release may use a
    * different object with that name.
    */
-  async function keepIfFilesAreRead({
+  async function keepUnitIfItReadsFiles({
     unit,
     paths,
   }: {
@@ -43,16 +43,16 @@ export async function selectConfiguredUnits(planner: Planner, selections: readon
   /**
    * Finds the releases whose dependency on the input files shows only after a kustomize build, for example through a generated ConfigMap.
    */
-  async function findReleasesInBuild(selection: UnitSelection): Promise<readonly ApplyUnit[]> {
+  async function findReleasesViaKustomizeBuild(selection: UnitSelection): Promise<readonly ApplyUnit[]> {
     const renderedParent = await render(selection.unit, { trace: "fields" });
-    return (await Promise.all(listPaths(selection).map((file) => findReleasesEditedBy(file, renderedParent, catalog)))).flat();
+    return (await Promise.all(listInputPaths(selection).map((file) => findReleasesConfiguredByFile(file, renderedParent, catalog)))).flat();
   }
 
   const partialSelections = selections.filter(({ unit, isWhole }) => !isWhole && unit.source.kind === "kustomization");
   const configuredUnits: ApplyUnit[] = [];
-  for await (const units of mapConcurrently([...referringUnitsById.values()], maxRendersAtOnce, keepIfFilesAreRead))
+  for await (const units of mapConcurrently([...referringUnitsById.values()], maxRendersAtOnce, keepUnitIfItReadsFiles))
     configuredUnits.push(...units);
-  for await (const units of mapConcurrently(partialSelections, maxRendersAtOnce, findReleasesInBuild))
+  for await (const units of mapConcurrently(partialSelections, maxRendersAtOnce, findReleasesViaKustomizeBuild))
     configuredUnits.push(...units.filter(isNotYetSelected));
   return [...new Map(configuredUnits.map((unit) => [unit.id, unit])).values()].map((unit) => ({ unit, inputs: [], isWhole: true }));
 }

@@ -3,14 +3,14 @@ import path from "node:path";
 import { findInnerUnits, type InnerUnit } from "../catalog/innerUnits.ts";
 import type { UnitCatalog } from "../catalog/model.ts";
 import { groupBy } from "../common/groupBy.ts";
-import { type ApplyUnit, createFilesUnit, relativeName } from "../deployers/applyUnit.ts";
-import type { Files } from "../files/files.ts";
-import type { NamedText } from "../model/plan.ts";
+import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import type { InputFileText } from "../model/plan.ts";
 
 export interface UnitSelection {
   readonly unit: ApplyUnit;
   /** The named files that are inputs of the unit. */
-  readonly inputs: readonly NamedText[];
+  readonly inputs: readonly InputFileText[];
   /**
    * Whether to plan the whole unit. False if only individual manifests or patches were given: the plan then covers the objects that they
    * set.
@@ -21,21 +21,21 @@ export interface UnitSelection {
 }
 
 export interface Workspace {
-  readonly files: Files;
+  readonly files: WorkspaceFiles;
   readonly catalog: UnitCatalog;
 }
 
 /** Selects the units for the input files. With `isSingleApply`, all plain manifests form one unit; otherwise those of each folder do. */
 export async function selectUnits(
   workspace: Workspace,
-  inputs: readonly NamedText[],
+  inputs: readonly InputFileText[],
   isSingleApply: boolean,
 ): Promise<readonly UnitSelection[]> {
   // A helmfile is not applied itself: it stands for its releases.
   const listedUnitsPerInput = await Promise.all(
     inputs.map(({ name, path = name, text }) => workspace.catalog.findUnitsListedIn(path, text)),
   );
-  const selections = selectByInputs(
+  const selections = selectUnitsForInputFiles(
     workspace,
     inputs.filter((_, index) => listedUnitsPerInput[index]?.length === 0),
     isSingleApply,
@@ -47,20 +47,24 @@ export async function selectUnits(
   return [...selections, ...additionalUnits.map((unit) => ({ unit, inputs: [], isWhole: true }))];
 }
 
-function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedText[], isSingleApply: boolean): readonly UnitSelection[] {
+function selectUnitsForInputFiles(
+  { files, catalog }: Workspace,
+  inputs: readonly InputFileText[],
+  isSingleApply: boolean,
+): readonly UnitSelection[] {
   const inputPaths = new Set(inputs.map((input) => input.path));
-  const getRoleKind = (input: NamedText): string => (input.path === undefined ? "manifest" : files.getRole(input.path).kind);
+  const getRoleKind = (input: InputFileText): string => (input.path === undefined ? "manifest" : files.getRole(input.path).kind);
   const unitsPerInput = inputs.map((input) => {
     const isStandalone = input.path === undefined || ["savedLive", "rules", "misconfigured"].includes(getRoleKind(input));
     return { input, units: isStandalone ? [] : catalog.findUnitsUsing(input.path) };
   });
-  const selectsWholeUnit = (input: NamedText, unit: ApplyUnit): boolean =>
+  const selectsWholeUnit = (input: InputFileText, unit: ApplyUnit): boolean =>
     unit.source.kind !== "kustomization" || getRoleKind(input) === "kustomization" || inputPaths.has(unit.declaredAt.file);
   const wholeUnitIds = new Set(
     unitsPerInput.flatMap(({ input, units }) => units.filter((unit) => selectsWholeUnit(input, unit)).map(({ id }) => id)),
   );
 
-  const groupsByUnitKey = new Map<string, { readonly unit: ApplyUnit | string; readonly inputs: NamedText[] }>();
+  const groupsByUnitKey = new Map<string, { readonly unit: ApplyUnit | string; readonly inputs: InputFileText[] }>();
   for (const { input, units } of unitsPerInput) {
     // A plain manifest needs no rendering, unless its only unit has a deployer, which affects the apply.
     const needsRendering = (unit: ApplyUnit): boolean =>
@@ -76,7 +80,7 @@ function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedTex
   }
   const selections = [...groupsByUnitKey.values()].map(({ unit, inputs }) =>
     typeof unit === "string"
-      ? { unit: createPlainUnit(inputs, files.getScope().repositoryRoots), inputs, isWhole: true }
+      ? { unit: createPlainManifestUnit(inputs, files.getWorkspaceScope().repositoryRoots), inputs, isWhole: true }
       : { unit, inputs, isWhole: wholeUnitIds.has(unit.id) },
   );
   const innerUsages = unitsPerInput.flatMap(({ input, units }) =>
@@ -91,11 +95,11 @@ function selectByInputs({ files, catalog }: Workspace, inputs: readonly NamedTex
 }
 
 /** Creates a unit of plain manifests, named after its only file, or else after the folder of its first file. */
-function createPlainUnit(inputs: readonly NamedText[], repositoryRoots: readonly string[]): ApplyUnit {
+function createPlainManifestUnit(inputs: readonly InputFileText[], repositoryRoots: readonly string[]): ApplyUnit {
   const paths = inputs.map((input) => input.path ?? input.name);
   const [firstPath = ""] = paths;
   const name = path.isAbsolute(firstPath)
-    ? relativeName(paths.length === 1 ? firstPath : path.dirname(firstPath), repositoryRoots)
+    ? getRepositoryRelativeName(paths.length === 1 ? firstPath : path.dirname(firstPath), repositoryRoots)
     : firstPath;
   return createFilesUnit(paths, name);
 }

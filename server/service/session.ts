@@ -5,35 +5,35 @@
  */
 
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { createAnalysis } from "../analysis/analysis.ts";
+import { createFileAnalyzer } from "../analysis/analysis.ts";
 import { createApplierResolver } from "../analysis/appliers.ts";
 import { createChangeEvents } from "../analysis/changeEvents.ts";
-import { createPruning } from "../analysis/pruning.ts";
+import { createPruneAnalyzer } from "../analysis/pruning.ts";
 import { createGraph, isSameJson } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import { createDocumentCache } from "../documents/documentCache.ts";
 import { createObjectHistory } from "../documents/history.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { createOpenFiles } from "../documents/openFiles.ts";
-import { createTargetResolver, getTargetedObjectId, getTargetId, type SessionConfig } from "../documents/targets.ts";
+import { createTargetResolver, getClusterObjectId, getTargetId, type SessionConfig } from "../documents/targets.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
-import { createClusters } from "../live/clusters.ts";
+import { createClusterAccess } from "../live/clusters.ts";
 import { createCrdLookup } from "../live/crds.ts";
-import { createInventories } from "../live/inventories.ts";
-import { createKinds } from "../live/kinds.ts";
-import { createLiveStore } from "../live/liveStore.ts";
-import { createNamespaces } from "../live/namespaces.ts";
-import { createObjectLists } from "../live/objectLists.ts";
-import { createReleases } from "../live/releases.ts";
+import { createInventoryLookup } from "../live/inventories.ts";
+import { createKindSchemaResolver } from "../live/kinds.ts";
+import { createLiveObjectStore } from "../live/liveStore.ts";
+import { createNamespaceChecker } from "../live/namespaces.ts";
+import { createLiveObjectListCache } from "../live/objectLists.ts";
+import { createHelmReleaseStore } from "../live/releases.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
 import { createQueries } from "../queries/queries.ts";
-import { createVerifications } from "../queries/verifications.ts";
-import { createBuilds, withBuilds } from "../units/builds.ts";
+import { createDryRuns } from "../queries/verifications.ts";
+import { createBuilds, extendAnalysisWithBuilds } from "../units/builds.ts";
 import { listChartCrds, listChartCrdsOfFile } from "../units/chartCrds.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
 /** The interval at which the schemas of visible kinds are revalidated. */
-const revalidateIntervalMs = 30_000;
+const schemaRevalidateIntervalMs = 30_000;
 /** The clock's granularity. It can be coarse because ages are shown in minutes. */
 const clockResolutionMs = 15_000;
 /** The age in ms above which a live object is reread on edit, on becoming visible, and on save. */
@@ -44,7 +44,7 @@ export function createSession(options: SessionOptions): Session {
     files: disk,
     now,
     flags = false,
-    together,
+    applySetMode,
     debounceMs = 300,
     diskTimeoutMs = 1_000,
     objectsPerFile = 50,
@@ -53,7 +53,7 @@ export function createSession(options: SessionOptions): Session {
     log = () => undefined,
   } = options;
   let visibleUris: ReadonlySet<string> | undefined;
-  let renderTimer: ReturnType<typeof setTimeout> | undefined;
+  let renderDebounceTimer: ReturnType<typeof setTimeout> | undefined;
 
   const graph = createGraph();
   const timeInput = graph.input(now(), (before, after) => Math.abs(after - before) < clockResolutionMs);
@@ -68,44 +68,49 @@ export function createSession(options: SessionOptions): Session {
   });
   const getConfig = (): SessionConfig => configInput.get();
 
-  const documentCache = createDocumentCache(graph, { recoversFromErrors: keepsFresh, isBatch });
+  const documentCache = createDocumentCache(graph, { recoversFromSyntaxErrors: keepsFresh, isBatch });
   const crds = createCrdLookup(graph, disk, () => diskScanner.scan([]));
   // A kind that was missing may have been installed, so reread live objects when schemas change.
-  const kinds = createKinds(graph, { custom: crds.kind, log, isBatch, onChange: () => scheduleAllReads(maxLiveAgeMs.view) });
+  const kinds = createKindSchemaResolver(graph, {
+    findWorkspaceCrdKind: crds.findCustomKind,
+    log,
+    isBatch,
+    onSchemaChange: () => scheduleAllLiveReads(maxLiveAgeMs.view),
+  });
   const targets = createTargetResolver(graph, { getSessionConfig: getConfig, isFromCliFlags: flags, clock });
   const openFiles = createOpenFiles(graph, disk, targets);
-  const clusters = createClusters(options);
-  options.renderings?.useChartTargets?.(createChartTargets({ files: disk, targets, clusters, given: options.capabilities }));
-  const liveStore = createLiveStore(graph, {
+  const clusters = createClusterAccess(options);
+  options.renderings?.setChartClusterLookup?.(createChartTargets({ files: disk, targets, clusters, given: options.capabilities }));
+  const liveStore = createLiveObjectStore(graph, {
     files: disk,
     kinds,
-    loadCluster: clusters.load,
-    configured: getConfig,
+    loadCluster: clusters.loadClient,
+    getSessionConfig: getConfig,
     now,
     clock,
     log,
   });
-  const namespaces = createNamespaces(graph, {
+  const namespaces = createNamespaceChecker(graph, {
     live: liveStore,
-    cluster: () => clusters.load?.(),
+    cluster: () => clusters.loadClient?.(),
     now,
     clock,
     log,
     scanWorkspace: crds.scanWorkspace,
   });
-  const history = createObjectHistory(documentCache);
+  const objectHistory = createObjectHistory(documentCache);
   // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an object's own namespace.
-  const namespaceFlag = flags && options.anyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
-  const releases = createReleases(graph, {
+  const namespaceFlag = flags && options.allowsAnyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
+  const releases = createHelmReleaseStore(graph, {
     given: options.released ?? "",
     upgradeFlags: options.upgradeFlags,
     live: liveStore,
     cluster: clusters.loadAllowed,
-    objects: openFiles.listObjectKeys,
+    listOpenObjects: openFiles.listObjectKeys,
   });
-  const appliers = createApplierResolver(graph, { live: liveStore, kinds, releases, documentCache });
-  const inventories = createInventories(graph, { live: liveStore, releases, cluster: clusters.loadAllowed, now });
-  const pruning = createPruning(graph, {
+  const applierResolver = createApplierResolver(graph, { live: liveStore, kinds, releases, documentCache });
+  const inventories = createInventoryLookup(graph, { live: liveStore, releases, cluster: clusters.loadAllowed, now });
+  const pruning = createPruneAnalyzer(graph, {
     live: liveStore,
     inventories,
     documentCache,
@@ -115,42 +120,42 @@ export function createSession(options: SessionOptions): Session {
     live: liveStore,
     kinds,
     documentCache,
-    appliers,
+    appliers: applierResolver,
     namespaces,
     pruning,
     crds,
-    history,
+    history: objectHistory,
     releases,
     namespaceFlag,
     clock,
   };
   // Memoized, because thousands of files may filter the same list.
   const withoutPartialBuilds = memoize((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
-  const analysis = createAnalysis(graph, {
+  const analysis = createFileAnalyzer(graph, {
     ...snapshotSources,
-    listCompanionFiles: (file) =>
-      together === undefined || builds.isPartial(file) ? [file] : withoutPartialBuilds(openFiles.listInSameCluster(file)),
-    isSingleCommand: together === "applied",
+    listFilesCheckedWith: (file) =>
+      applySetMode === undefined || builds.isPartial(file) ? [file] : withoutPartialBuilds(openFiles.listInSameCluster(file)),
+    areFilesAppliedTogether: applySetMode === "applied",
     keepsSnapshots: options.keepsSnapshots === true,
     debounceMs,
     log,
   });
   const builds = createBuilds(graph, openFiles, {
     renderings: options.renderings,
-    onOpen: (file) => scheduler.schedule(file, maxLiveAgeMs.view),
-    onRemove: appliers.removeVote,
+    onBuildUpdated: (file) => scheduler.scheduleLiveReads(file, maxLiveAgeMs.view),
+    onBuildRemoved: applierResolver.removeApplierVote,
     getLiveAnswers: ({ parts, target }) =>
       parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => liveStore.answer(target, key))),
-    deploysToOtherCluster: (file) => file.deployers.some((deployer) => appliers.appliesToOtherCluster(file, deployer)),
+    deploysToOtherCluster: (file) => file.deployers.some((deployer) => applierResolver.appliesToOtherCluster(file, deployer)),
   });
-  const isInView = ({ uri }: OpenFile): boolean => visibleUris?.has(uri) ?? true;
+  const isVisibleInEditor = ({ uri }: OpenFile): boolean => visibleUris?.has(uri) ?? true;
   const isVisible = (file: OpenFile): boolean =>
-    openFiles.get(file.uri) === file && (isInView(file) || builds.listSourceFiles(file).some(isInView));
-  const rereadDisk = async (): Promise<void> => {
-    if (await disk.refresh(openFiles.listAll().flatMap(({ path = [] }) => path))) liveStore.filesChanged();
+    openFiles.get(file.uri) === file && (isVisibleInEditor(file) || builds.listSourceFiles(file).some(isVisibleInEditor));
+  const refreshFilesFromDisk = async (): Promise<void> => {
+    if (await disk.refresh(openFiles.listAll().flatMap(({ path = [] }) => path))) liveStore.onSavedObjectsChanged();
     openFiles.onFilesChanged();
   };
-  const objectLists = createObjectLists(clusters, now, () => diskScanner.scan());
+  const objectLists = createLiveObjectListCache(clusters, now, () => diskScanner.scan());
   const discoverUnits = (): Promise<boolean> | undefined =>
     options.renderings?.discover?.({
       open: new Map(
@@ -158,19 +163,19 @@ export function createSession(options: SessionOptions): Session {
           .listAll()
           .flatMap((file) => (file.path === undefined || builds.listSourceFiles(file).length > 0 ? [] : [[file.path, file.text]])),
       ),
-      listLiveObjects: (file, resource) => objectLists.peek(targets.resolve(file, disk.getRules(file)), resource),
+      listLiveObjects: (file, resource) => objectLists.getCachedAndRefresh(targets.resolve(file, disk.getRules(file)), resource),
     });
   const diskScanner = createDiskScanner(async () => {
-    if (openFiles.listAll().some(({ path }) => path !== undefined)) await crds.scanGitOps(diskTimeoutMs / 2);
-    await rereadDisk();
-    if (await discoverUnits()) await rereadDisk();
+    if (openFiles.listAll().some(({ path }) => path !== undefined)) await crds.scanDeployerObjects(diskTimeoutMs / 2);
+    await refreshFilesFromDisk();
+    if (await discoverUnits()) await refreshFilesFromDisk();
     // A newly found kustomization may be outside the folders scanned so far.
-    if (await builds.refresh()) await rereadDisk();
-    handleTargetChange();
-    if (pruning.invalidate()) scheduleAllReads(maxLiveAgeMs.edit);
+    if (await builds.refresh()) await refreshFilesFromDisk();
+    handleClusterTargetChange();
+    if (pruning.invalidate()) scheduleAllLiveReads(maxLiveAgeMs.edit);
   });
   const waitForDiskScan = (): Promise<void> => diskScanner.whenIdleOrTimeout(diskTimeoutMs);
-  const analysisWithBuilds = withBuilds(graph, analysis, builds, (build) =>
+  const analysisWithBuilds = extendAnalysisWithBuilds(graph, analysis, builds, (build) =>
     listChartCrds(snapshotSources, build).map(({ key }) => liveStore.answer(build.file.target, key).state),
   );
   const changeEvents = createChangeEvents(graph, {
@@ -188,48 +193,48 @@ export function createSession(options: SessionOptions): Session {
     waitUntilReady: diskScanner.whenIdle,
     listOpenFiles: openFiles.listAll,
     isVisible,
-    listByPriority: builds.listByPriority,
+    listDocumentsByPriority: builds.listDocumentsByPriority,
     advanceClock,
     keepsFresh,
     isBatch,
     debounceMs,
     objectsPerFile,
   });
-  const verifications = createVerifications({
+  const verifications = createDryRuns({
     analysis,
     live: liveStore,
     cluster: clusters.loadAllowed,
-    isHeld: builds.isKeptWhileTyping,
-    maxObjects: objectsPerFile,
+    isHeld: builds.isStaleBuildKeptWhileTyping,
+    maxDryRunsPerFile: objectsPerFile,
     onChange: changeEvents.notify,
   });
 
   /** Renders once typing has paused. */
   function scheduleRender(): void {
-    clearTimeout(renderTimer);
+    clearTimeout(renderDebounceTimer);
     // Wait only half of the debounce delay, because the render itself takes at least the other half.
-    renderTimer = setTimeout(() => {
-      renderTimer = undefined;
+    renderDebounceTimer = setTimeout(() => {
+      renderDebounceTimer = undefined;
       diskScanner.scanInBackground();
     }, debounceMs / 2);
   }
 
   function renderNow(): void {
-    clearTimeout(renderTimer);
-    renderTimer = undefined;
+    clearTimeout(renderDebounceTimer);
+    renderDebounceTimer = undefined;
     diskScanner.scan([]);
   }
 
-  function scheduleAllReads(ageMs: number): void {
-    for (const file of openFiles.listAll()) scheduler.schedule(file, ageMs);
+  function scheduleAllLiveReads(ageMs: number): void {
+    for (const file of openFiles.listAll()) scheduler.scheduleLiveReads(file, ageMs);
   }
 
   /** Handles a settings or file change that points an open file at another cluster. */
-  function handleTargetChange(): void {
+  function handleClusterTargetChange(): void {
     if (!openFiles.haveTargetsChanged()) return;
     evictUnusedObjects();
     scheduleChartRender();
-    scheduleAllReads(maxLiveAgeMs.view);
+    scheduleAllLiveReads(maxLiveAgeMs.view);
   }
 
   /** Schedules a render if any chart is open, because a chart's output depends on the cluster's capabilities. */
@@ -241,11 +246,11 @@ export function createSession(options: SessionOptions): Session {
   function evictUnusedObjects(): void {
     const objects = openFiles.listObjectKeys();
     const usedObjectIds = new Set(
-      [...objects, ...openFiles.listAll().flatMap(pruning.listMissingObjects)].map(({ target, key }) => getTargetedObjectId(target, key)),
+      [...objects, ...openFiles.listAll().flatMap(pruning.listPruneCandidates)].map(({ target, key }) => getClusterObjectId(target, key)),
     );
-    namespaces.keepOnly(objects);
-    releases.keepOnly(usedObjectIds);
-    liveStore.keepOnly(usedObjectIds);
+    namespaces.evictAllExcept(objects);
+    releases.evictAllExcept(usedObjectIds);
+    liveStore.evictAllExcept(usedObjectIds);
   }
 
   /** Revalidates the schemas of visible files, since a CRD can change without any object changing. */
@@ -253,29 +258,31 @@ export function createSession(options: SessionOptions): Session {
     const visibleFiles = openFiles.listAll().filter(isVisible);
     const hasKind = ({ parts }: OpenFile, kind: string): boolean =>
       parts.some(({ summary }) => summary?.objects.some(({ key }) => key.kind === kind));
-    kinds.revalidate((target, kind) =>
+    kinds.refetchSchemasInUse((target, kind) =>
       visibleFiles.some((file) => getTargetId(file.target) === getTargetId(target) && hasKind(file, kind)),
     );
   }
-  const revalidateTimer = keepsFresh ? setInterval(revalidateSchemas, revalidateIntervalMs) : undefined;
+  const revalidateTimer = keepsFresh ? setInterval(revalidateSchemas, schemaRevalidateIntervalMs) : undefined;
 
   /** Allows an immediate retry of failed clusters, since the user may have signed in. */
-  async function resetBackoff(): Promise<void> {
-    (await clusters.loaded()?.catch(() => undefined))?.refresh();
+  async function resetClusterBackoff(): Promise<void> {
+    (await clusters.getClientIfLoaded()?.catch(() => undefined))?.refresh();
   }
 
   /** Discards all cluster data after the target changed or access was revoked. */
   function resetClusterData(): void {
     kinds.clear();
-    appliers.reset();
-    namespaces.keepOnly([]);
-    releases.keepOnly(new Set());
+    applierResolver.reset();
+    namespaces.evictAllExcept([]);
+    releases.evictAllExcept(new Set());
     inventories.clear();
-    liveStore.keepOnly(new Set());
+    liveStore.evictAllExcept(new Set());
     scheduleChartRender();
-    scheduleAllReads(maxLiveAgeMs.save);
+    scheduleAllLiveReads(maxLiveAgeMs.save);
   }
-  const stopWatching = keepsFresh ? clusters.watch(() => openFiles.listAll().map(({ target }) => target), resetClusterData) : undefined;
+  const stopWatchingClusters = keepsFresh
+    ? clusters.watchKubeconfigChanges(() => openFiles.listAll().map(({ target }) => target), resetClusterData)
+    : undefined;
 
   disk.configure({ liveGlobs: options.settings["live.files"], trusted: options.trusted });
   diskScanner.scan();
@@ -294,14 +301,14 @@ export function createSession(options: SessionOptions): Session {
       files: disk,
       waitUntilReady: waitForDiskScan,
       waitUntilReadyWhileTyping: async () => (diskScanner.isInBackground() ? undefined : waitForDiskScan()),
-      tick: advanceClock,
+      updateClock: advanceClock,
       isVisible,
       typingPauseMs: keepsFresh ? 2 * debounceMs : 0,
     }),
     open(source) {
       const file = openFiles.add(source);
       diskScanner.scan();
-      scheduler.schedule(file, maxLiveAgeMs.view);
+      scheduler.scheduleLiveReads(file, maxLiveAgeMs.view);
     },
     change(uri, text, version) {
       const file = openFiles.get(uri);
@@ -312,22 +319,22 @@ export function createSession(options: SessionOptions): Session {
       pruning.invalidate();
       if (builds.isBuildSource(file)) scheduleRender();
       changeEvents.onFileEdited(file);
-      scheduler.schedule(file, maxLiveAgeMs.edit);
+      scheduler.scheduleLiveReads(file, maxLiveAgeMs.edit);
     },
     save(uri) {
       const file = openFiles.get(uri);
       if (file === undefined) return;
       documentCache.onSave(file);
       file.save();
-      appliers.forgetRemovedObjects(file);
+      applierResolver.forgetRemovedObjects(file);
       if (file.role.kind === "rules") this.filesChanged([]);
       // For a source file, the rendered output is what gets applied.
       const appliedFile = builds.getBuild(file)?.file ?? file;
       if (appliedFile !== file) appliedFile.save();
       if (builds.isBuildSource(file)) renderNow();
-      scheduler.schedule(appliedFile, maxLiveAgeMs.save);
+      scheduler.scheduleLiveReads(appliedFile, maxLiveAgeMs.save);
       if (getConfig().settings["verify.onSave"])
-        void scheduler.flushReads(appliedFile).then(() => (openFiles.get(uri) === file ? verifications.runAll(appliedFile) : undefined));
+        void scheduler.flushReads(appliedFile).then(() => (openFiles.get(uri) === file ? verifications.sendAll(appliedFile) : undefined));
     },
     close(uri) {
       const file = openFiles.get(uri);
@@ -336,13 +343,13 @@ export function createSession(options: SessionOptions): Session {
       if (builds.isBuildSource(file) || !file.isSaved) scheduleRender();
       scheduler.cancel(file);
       openFiles.remove(uri);
-      appliers.onFileClosed(file, openFiles.listAll());
+      applierResolver.onFileClosed(file, openFiles.listAll());
       analysis.onFileClosed();
       evictUnusedObjects();
     },
     setVisible(uris) {
       visibleUris = new Set(uris);
-      scheduleAllReads(maxLiveAgeMs.view);
+      scheduleAllLiveReads(maxLiveAgeMs.view);
     },
     settings: () => getConfig().settings,
     configure(settings, folders = []) {
@@ -350,8 +357,8 @@ export function createSession(options: SessionOptions): Session {
       const newConfig = { ...oldConfig, settings, folders };
       if (isSameJson(oldConfig, newConfig)) return;
       configInput.set(newConfig);
-      const hasSameReadSettings = isSameJson(selectReadSettings(oldConfig), selectReadSettings(newConfig));
-      handleTargetChange();
+      const hasSameReadSettings = isSameJson(selectClusterReadSettings(oldConfig), selectClusterReadSettings(newConfig));
+      handleClusterTargetChange();
       if (hasSameReadSettings) return;
       disk.configure({ liveGlobs: settings["live.files"] });
       clusters.configure(settings, folders);
@@ -365,79 +372,79 @@ export function createSession(options: SessionOptions): Session {
     connect(identities) {
       clusters.connect(identities);
       diskScanner.scan();
-      void resetBackoff();
+      void resetClusterBackoff();
       resetClusterData();
     },
-    chooseContexts(contexts) {
+    setContextOverrides(contexts) {
       configInput.set({ ...getConfig(), contexts: new Map(Object.entries(contexts)) });
-      handleTargetChange();
+      handleClusterTargetChange();
     },
-    trust() {
+    markWorkspaceTrusted() {
       disk.configure({ trusted: true });
-      clusters.trust();
+      clusters.markWorkspaceTrusted();
       configInput.set({ ...getConfig(), trusted: true });
-      handleTargetChange();
-      inventories.expire();
+      handleClusterTargetChange();
+      inventories.expireSearches();
       this.filesChanged();
-      scheduleAllReads(maxLiveAgeMs.save);
+      scheduleAllLiveReads(maxLiveAgeMs.save);
     },
     filesChanged(changed) {
       diskScanner.scan();
-      crds.filesChanged(changed);
+      crds.onFilesChanged(changed);
     },
-    openRendered(rendered, isWanted) {
-      const { uri } = builds.pinRenderedUnit(rendered, isWanted);
+    openRenderedUnit(rendered, isWanted) {
+      const { uri } = builds.openPrerenderedBuild(rendered, isWanted);
       diskScanner.scan([]);
       return uri;
     },
-    listLiveObjects: (file, resource) => objectLists.search(targets.resolve(file, disk.getRules(file)), resource),
+    listLiveObjects: (file, resource) => objectLists.listAccessibleObjects(targets.resolve(file, disk.getRules(file)), resource),
     createService() {
       const { settings, contexts, ...remainingConfig } = getConfig();
       const { connected: _, cluster: __, renderings: ___, openService, ...inheritedOptions } = options;
       if (openService === undefined) throw new Error("Only a session from openSession can create a service");
-      const { load } = clusters;
+      const { loadClient } = clusters;
       return openService({
         ...inheritedOptions,
         ...remainingConfig,
         // This session enforces consent: the child session only gets the consent-gated cluster client.
         settings: { ...settings, "cluster.connect": settings["cluster.connect"] === "off" ? "off" : "auto" },
         contexts: Object.fromEntries(contexts),
-        ...(load && { cluster: async () => ({ ...(await load()), dispose: () => undefined }) }),
-        together: "found",
+        ...(loadClient && { cluster: async () => ({ ...(await loadClient()), dispose: () => undefined }) }),
+        applySetMode: "found",
       });
     },
-    async settled(uri) {
-      if (renderTimer !== undefined) renderNow();
+    async waitForLiveReads(uri) {
+      if (renderDebounceTimer !== undefined) renderNow();
       // In a large workspace, a file's deployer may be discovered late.
       await diskScanner.whenIdle();
-      await crds.settled();
+      await crds.whenScansFinish();
       const file = openFiles.get(uri);
       if (file !== undefined) await scheduler.flushReads(file);
       // A file's builds are known only after the disk scan and the reads above have finished.
       for (const { file: buildFile } of file === undefined ? [] : builds.listInnerBuilds(file)) await scheduler.flushReads(buildFile);
       const fileBuilds = file === undefined ? [] : (builds.getBuild(file) ?? builds.listCandidateBuilds(file));
-      for (const { file: buildFile } of [fileBuilds, file === undefined ? [] : builds.listConfiguredBuilds(file)].flat())
+      for (const { file: buildFile } of [fileBuilds, file === undefined ? [] : builds.listBuildsConfiguredBy(file)].flat())
         await scheduler.flushReads(buildFile);
-      await kinds.settled();
-      await crds.settled();
+      await kinds.whenRequestsFinish();
+      await crds.whenScansFinish();
       if (file !== undefined) await analysisWithBuilds.bringUpToDate(file);
     },
     refresh() {
-      void resetBackoff().then(revalidateSchemas);
+      void resetClusterBackoff().then(revalidateSchemas);
       this.filesChanged();
-      scheduleAllReads(maxLiveAgeMs.save);
+      scheduleAllLiveReads(maxLiveAgeMs.save);
     },
     onRefresh: changeEvents.listen,
     dispose() {
       inventories.clear();
       clearInterval(revalidateTimer);
-      clearTimeout(renderTimer);
-      stopWatching?.();
+      clearTimeout(renderDebounceTimer);
+      stopWatchingClusters?.();
       kinds.clear();
       scheduler.dispose();
       verifications.dispose();
       changeEvents.dispose();
-      namespaces.keepOnly([]);
+      namespaces.evictAllExcept([]);
       liveStore.dispose();
       openFiles.clear();
     },
@@ -445,6 +452,6 @@ export function createSession(options: SessionOptions): Session {
 }
 
 /** Strips the settings whose change requires no new cluster reads: how objects are applied, checked and displayed. */
-function selectReadSettings(config: SessionConfig): unknown {
+function selectClusterReadSettings(config: SessionConfig): unknown {
   return JSON.parse(JSON.stringify(config, (key, value: unknown) => (/^(apply|verify|rules|owners)\./.test(key) ? undefined : value)));
 }

@@ -9,23 +9,30 @@ import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { type Crd, createCustomKinds, findKindInCrds, parseCrds } from "../files/customKinds.ts";
-import type { Files } from "../files/files.ts";
-import type { NamedText } from "../model/plan.ts";
+import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds, parseCrds } from "../files/customKinds.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import type { InputFileText } from "../model/plan.ts";
 
 /**
  * Returns a factory for each unit's `Files` view. `inputs` are the files that are checked together: a Namespace in any of them counts as
  * created.
  */
-export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (rendered: RenderedUnit | undefined) => Files {
-  const listInputNamespaces = memoize((allInputs: readonly NamedText[]) =>
-    collectNamespaceNames(allInputs.flatMap(({ text }) => parseNamespaceCandidates(text))),
+export function createUnitFilesFactory(
+  files: WorkspaceFiles,
+  inputs: readonly InputFileText[],
+): (rendered: RenderedUnit | undefined) => WorkspaceFiles {
+  const listInputNamespaces = memoize((allInputs: readonly InputFileText[]) =>
+    collectNamespaceNames(allInputs.flatMap(({ text }) => parseDocsMentioningNamespace(text))),
   );
-  const scanWorkspaceCrds = memoize((workspaceFiles: Files) => workspaceFiles.refreshCustomKinds());
+  const scanWorkspaceCrds = memoize((workspaceFiles: WorkspaceFiles) => workspaceFiles.refreshCustomKinds());
   // With Flux and Argo CD, CRDs and Namespaces may come from any other unit in the repository, even one that is not being checked.
-  const repositoryKinds = createCustomKinds(() => undefined);
-  const scanRepositoryCrds = memoize((workspaceFiles: Files) =>
-    repositoryKinds.refresh(workspaceFiles.getScope().repositoryRoots, workspaceFiles.getScope().repositoryRoots, undefined),
+  const repositoryKinds = createWorkspaceCrdIndex(() => undefined);
+  const scanRepositoryCrds = memoize((workspaceFiles: WorkspaceFiles) =>
+    repositoryKinds.refresh(
+      workspaceFiles.getWorkspaceScope().repositoryRoots,
+      workspaceFiles.getWorkspaceScope().repositoryRoots,
+      undefined,
+    ),
   );
 
   return (renderedUnit) => {
@@ -36,22 +43,23 @@ export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (re
       ...files,
       configure: () => undefined,
       refresh: async () => false,
-      refreshGitOps: async () => false,
+      refreshRepositoryIndex: async () => false,
       refreshCustomKinds: async () =>
         (await Promise.all([scanWorkspaceCrds(files), hasDeployer && scanRepositoryCrds(files)])).includes(true),
       findCustomKind: async (apiVersion, kind) =>
-        (await files.findCustomKind(apiVersion, kind)) ?? (hasDeployer ? repositoryKinds.find(apiVersion, kind) : undefined),
+        (await files.findCustomKind(apiVersion, kind)) ?? (hasDeployer ? repositoryKinds.findCustomKind(apiVersion, kind) : undefined),
       hasNamespace: (name) =>
         renderedNamespaces.has(name) ||
         files.hasNamespace(name) ||
         listInputNamespaces(inputs).has(name) ||
         (hasDeployer && repositoryKinds.hasNamespace(name)),
-      findGivenKind(apiVersion, kind) {
+      findKindInExplicitCrds(apiVersion, kind) {
         const id = `${apiVersion} ${kind}`;
         if (!customKindsById.has(id))
           customKindsById.set(
             id,
-            files.findGivenKind(apiVersion, kind) ?? (renderedUnit && findKindInCrds(listCrds(renderedUnit), apiVersion, kind)),
+            files.findKindInExplicitCrds(apiVersion, kind) ??
+              (renderedUnit && findKindInCrds(listUnitCrds(renderedUnit), apiVersion, kind)),
           );
         return customKindsById.get(id);
       },
@@ -60,13 +68,13 @@ export function createUnitFiles(files: Files, inputs: readonly NamedText[]): (re
 }
 
 /** The CRDs that a unit renders, and those in a chart's crds folder. */
-const listCrds = memoize(({ rendering }: RenderedUnit): readonly Crd[] => {
+const listUnitCrds = memoize(({ rendering }: RenderedUnit): readonly CrdWithFile[] => {
   const renderedCrds = rendering.objects.filter(({ value }) => stringAt(value, "kind") === "CustomResourceDefinition");
   const crdTexts = [...renderedCrds.map(({ value }) => printJson(value)), ...(rendering.crds ?? [])];
   return crdTexts.flatMap((text) => parseCrds(text, undefined).definitions);
 });
 
-function parseNamespaceCandidates(text: string): readonly Value[] {
+function parseDocsMentioningNamespace(text: string): readonly Value[] {
   const candidates = splitDocuments(text).filter((document) => /\bNamespace\b/.test(document.text));
   return candidates.flatMap((document) => readDocumentsAsKubectl(document.text).documents);
 }

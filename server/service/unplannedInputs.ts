@@ -1,21 +1,21 @@
 /** Accounts for the units and files that yield no planned object, so that none of them goes unreported. */
 import path from "node:path";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { getEntryPath } from "../catalog/units.ts";
+import { getUnitEntryFile } from "../catalog/units.ts";
 import { locateFileStart } from "../deployers/applyUnit.ts";
-import type { Files } from "../files/files.ts";
-import type { NamedText, Plan } from "../model/plan.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import type { InputFileText, Plan } from "../model/plan.ts";
 import { assemblePlan } from "../plan/fragment.ts";
-import { describeCrash } from "../render/refusals.ts";
+import { describeUnexpectedError } from "../render/refusals.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
 /**
  * Returns an error plan if the unit's `.field-ownership.yaml` is invalid. The unit is then not rendered, since that file could name any
  * cluster or release. Plain manifests report the error themselves.
  */
-export function createConfigErrorPlan(files: Files, { unit }: UnitSelection): Plan | undefined {
+export function createConfigErrorPlan(files: WorkspaceFiles, { unit }: UnitSelection): Plan | undefined {
   if (unit.source.kind === "files") return undefined;
-  for (const file of [getEntryPath(unit), unit.declaredAt.file]) {
+  for (const file of [getUnitEntryFile(unit), unit.declaredAt.file]) {
     const reason = path.isAbsolute(file) ? files.getRules(file)?.error : undefined;
     if (reason !== undefined) return assemblePlan(unit, [{ leftOut: [{ ...locateFileStart(file), reason, broken: true }] }]);
   }
@@ -23,12 +23,12 @@ export function createConfigErrorPlan(files: Files, { unit }: UnitSelection): Pl
 }
 
 export function createCrashPlan({ unit }: UnitSelection, error: unknown): Plan {
-  const { message, nextStep, file, range } = describeCrash(error, locateFileStart(unit.declaredAt.file));
+  const { message, nextStep, file, range } = describeUnexpectedError(error, locateFileStart(unit.declaredAt.file));
   return assemblePlan(unit, [{ gaps: [{ reason: message, nextStep, file, range }] }]);
 }
 
 /** Adds to the plan the explicitly named files that a kustomization does not read, and a gap or note if it renders no objects. */
-export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, inputs: readonly NamedText[]): Plan {
+export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, inputs: readonly InputFileText[]): Plan {
   if (unit.source.kind !== "kustomization") return plan;
   const unusedInputs = inputs.flatMap(({ name, path: file = name, isNamed }) =>
     isNamed && !rendering.files.has(file)

@@ -4,7 +4,7 @@
  */
 import { FetchError } from "./fetchError.ts";
 import type { RemoteSource } from "./model.ts";
-import { isRange } from "./versionRanges.ts";
+import { isVersionRange } from "./versionRanges.ts";
 
 /** The validated address and version of a remote chart, Git repository or file. */
 export interface SourceAddress {
@@ -23,32 +23,38 @@ export interface SourceAddress {
 
 export const pinOciChartAdvice = "To have it checked, select the chart by its digest or version";
 
-export function parseAddress(source: RemoteSource): SourceAddress {
-  if (source.kind === "file") return { kind: "file", url: parseUrl(source.url, ["https:"], true), chart: "", version: "" };
+export function parseSourceAddress(source: RemoteSource): SourceAddress {
+  if (source.kind === "file") return { kind: "file", url: parseSourceUrl(source.url, ["https:"], true), chart: "", version: "" };
   if (source.kind === "git") {
     const { ref = "", rangeOf } = source;
-    if (rangeOf !== undefined && !isRange(ref)) throw new FetchError("its version range is not valid", "Correct the range");
-    const version = rangeOf === undefined ? requireMatch(ref, /^(?:\w[\w./@+-]*)?$/, "Git ref") : ref.trim().split(/\s+/).join(" ");
+    if (rangeOf !== undefined && !isVersionRange(ref)) throw new FetchError("its version range is not valid", "Correct the range");
+    const version = rangeOf === undefined ? validateAddressField(ref, /^(?:\w[\w./@+-]*)?$/, "Git ref") : ref.trim().split(/\s+/).join(" ");
     const scpForm = /^\w[\w.-]*@\w[\w.-]*:[\w~/][\w.~/-]*$/.test(source.url) && !source.url.includes("..") ? source.url : undefined;
-    const url = parseUrl(scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`, ["https:", "http:", "ssh:", "git:"]);
+    const url = parseSourceUrl(scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`, [
+      "https:",
+      "http:",
+      "ssh:",
+      "git:",
+    ]);
     return { kind: "git", url, scpForm, chart: "", version, rangeOf };
   }
   // helmfile accepts `1.2.3@sha256:…`, in which the digest takes precedence over the version.
   const rawVersion = source.version?.trim().replace(/^[\w.+-]{1,128}@(?=sha256:)/, "") ?? "";
-  const version = requireMatch(rawVersion, /^(?:sha256:[\da-f]{64}|[\w*^~<>=!][\w*^~<>=!.,|+ -]*)?$/, "chart version");
-  const url = parseUrl(source.repository, ["https:", "http:", "oci:"]);
-  if (url.protocol !== "oci:") return { kind: "repository", url, chart: requireMatch(source.chart, /^\w[\w.-]*$/, "chart name"), version };
-  if (/^\w[\w.+-]*$/.test(version) && !isRange(version))
+  const version = validateAddressField(rawVersion, /^(?:sha256:[\da-f]{64}|[\w*^~<>=!][\w*^~<>=!.,|+ -]*)?$/, "chart version");
+  const url = parseSourceUrl(source.repository, ["https:", "http:", "oci:"]);
+  if (url.protocol !== "oci:")
+    return { kind: "repository", url, chart: validateAddressField(source.chart, /^\w[\w.-]*$/, "chart name"), version };
+  if (/^\w[\w.+-]*$/.test(version) && !isVersionRange(version))
     throw new FetchError(`helm pulls only tags that are versions, and not ${version}`, pinOciChartAdvice);
-  const chart = requireMatch(source.chart, /^(?:\w(?:[\w.:@-]|\/\w)*)?$/, "chart name");
-  return { kind: "oci", url: parseUrl(`${url.href}/${chart}`, ["oci:"]), chart: "", version };
+  const chart = validateAddressField(source.chart, /^(?:\w(?:[\w.:@-]|\/\w)*)?$/, "chart name");
+  return { kind: "oci", url: parseSourceUrl(`${url.href}/${chart}`, ["oci:"]), chart: "", version };
 }
 
 /**
  * Parses and validates a source URL. Errors never quote it, since it may hold a password. Only an SSH URL keeps its user name: elsewhere
  * the name may be a token, and the user's own login is used instead. Only a file's URL keeps a query or a trailing slash.
  */
-export function parseUrl(text: string, protocols: readonly string[], isFile = false): URL {
+export function parseSourceUrl(text: string, protocols: readonly string[], isFile = false): URL {
   const isWellFormed = text.length <= 2048 && /^[a-z]+:\/\/[\w[][\w.~:/?#[\]@&+,=%-]*$/i.test(text) && URL.canParse(text);
   const url = isWellFormed ? new URL(isFile ? text : text.replace(/\/$/, "")) : undefined;
   const hasHost = url !== undefined && /^(?:\w[\w.-]*|\[[\da-f:]+\])$/i.test(url.hostname);
@@ -62,13 +68,13 @@ export function parseUrl(text: string, protocols: readonly string[], isFile = fa
   return url;
 }
 
-function requireMatch(text: string, pattern: RegExp, fieldLabel: string): string {
+function validateAddressField(text: string, pattern: RegExp, fieldLabel: string): string {
   if (text.length <= 256 && pattern.test(text) && !text.includes("..")) return text;
   throw new FetchError(`its ${fieldLabel} is not valid`, `Correct the ${fieldLabel}`);
 }
 
 /** Whether the address always means the same content, so that a cached copy never needs a refresh. */
-export function isPinned({ kind, version, rangeOf }: SourceAddress): boolean {
+export function isImmutableAddress({ kind, version, rangeOf }: SourceAddress): boolean {
   if (rangeOf !== undefined) return false;
   return kind === "git" ? /^[\da-f]{40}$/.test(version) : /^(?:v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$|sha256:)/.test(version);
 }

@@ -19,7 +19,7 @@ const maxPathLength = 1024;
 const invalidArchiveResult = { problem: "is not a valid .tgz archive" };
 
 /** Unpacks a `.tgz` into a map of files, keyed by slash-separated paths that are safe to join to a folder. */
-export async function readArchive(gzippedTar: Buffer, { maxBytes, maxFiles }: ArchiveLimits): Promise<ArchiveContents> {
+export async function unpackTgzArchive(gzippedTar: Buffer, { maxBytes, maxFiles }: ArchiveLimits): Promise<ArchiveContents> {
   let tar: Buffer;
   try {
     tar = await promisify(gunzip)(gzippedTar, { maxOutputLength: Math.max(maxBytes, 1) });
@@ -33,18 +33,18 @@ export async function readArchive(gzippedTar: Buffer, { maxBytes, maxFiles }: Ar
   for (let offset = 0; offset < tar.length; ) {
     const header = tar.subarray(offset, offset + tarBlockSize);
     if (header.every((byte) => byte === 0)) break;
-    const size = Number.parseInt(readHeaderString(header, 124, 12), 8);
+    const size = Number.parseInt(readTarHeaderString(header, 124, 12), 8);
     const content = tar.subarray(offset + tarBlockSize, offset + tarBlockSize + size);
-    if (content.length !== size || Number.parseInt(readHeaderString(header, 148, 8), 8) !== computeChecksum(header))
+    if (content.length !== size || Number.parseInt(readTarHeaderString(header, 148, 8), 8) !== computeTarChecksum(header))
       return invalidArchiveResult;
-    offset += tarBlockSize + roundUpToBlock(size);
-    const typeFlag = readHeaderString(header, 156, 1);
+    offset += tarBlockSize + roundUpToTarBlock(size);
+    const typeFlag = readTarHeaderString(header, 156, 1);
     // GNU and POSIX archives store a long path in an entry of its own, before the file.
     if (typeFlag === "L" || typeFlag === "x") {
-      longName = typeFlag === "L" ? readHeaderString(content, 0, size) : /^\d+ path=(.*)$/m.exec(content.toString())?.[1];
+      longName = typeFlag === "L" ? readTarHeaderString(content, 0, size) : /^\d+ path=(.*)$/m.exec(content.toString())?.[1];
       continue;
     }
-    const name = normalizePath(longName ?? readEntryName(header));
+    const name = toSafeRelativePath(longName ?? readTarEntryName(header));
     longName = undefined;
     if (typeFlag === "5" || typeFlag === "g") continue;
     if (typeFlag !== "0" && typeFlag !== "") return { problem: "contains a link or a special file" };
@@ -56,47 +56,47 @@ export async function readArchive(gzippedTar: Buffer, { maxBytes, maxFiles }: Ar
 }
 
 /** Writes a `.tgz` without compression, because the archive only carries files to a child process. */
-export function writeArchive(files: ReadonlyMap<string, string | Buffer>): Buffer {
+export function packTgzArchive(files: ReadonlyMap<string, string | Buffer>): Buffer {
   const blocks = [...files].flatMap(([name, content]) => [
-    ...(Buffer.byteLength(name) > 100 ? createEntry("././@LongLink", "L", Buffer.from(`${name}\0`)) : []),
-    ...createEntry(name, "0", typeof content === "string" ? Buffer.from(content) : content),
+    ...(Buffer.byteLength(name) > 100 ? createTarEntry("././@LongLink", "L", Buffer.from(`${name}\0`)) : []),
+    ...createTarEntry(name, "0", typeof content === "string" ? Buffer.from(content) : content),
   ]);
   return gzipSync(Buffer.concat([...blocks, Buffer.alloc(2 * tarBlockSize)]), { level: 0 });
 }
 
-function createEntry(name: string, type: string, content: Buffer): readonly Buffer[] {
+function createTarEntry(name: string, type: string, content: Buffer): readonly Buffer[] {
   const header = Buffer.alloc(tarBlockSize);
   header.write(name, 0, 100);
   header.write("0000644", 100);
   header.write(content.length.toString(8).padStart(11, "0"), 124);
   header.write(type, 156);
   header.write("ustar  ", 257);
-  header.write(`${computeChecksum(header).toString(8).padStart(6, "0")}\0 `, 148);
-  return [header, content, Buffer.alloc(roundUpToBlock(content.length) - content.length)];
+  header.write(`${computeTarChecksum(header).toString(8).padStart(6, "0")}\0 `, 148);
+  return [header, content, Buffer.alloc(roundUpToTarBlock(content.length) - content.length)];
 }
 
-function readEntryName(header: Buffer): string {
-  const prefix = readHeaderString(header, 257, 6) === "ustar" ? readHeaderString(header, 345, 155) : "";
-  return `${prefix === "" ? "" : `${prefix}/`}${readHeaderString(header, 0, 100)}`;
+function readTarEntryName(header: Buffer): string {
+  const prefix = readTarHeaderString(header, 257, 6) === "ustar" ? readTarHeaderString(header, 345, 155) : "";
+  return `${prefix === "" ? "" : `${prefix}/`}${readTarHeaderString(header, 0, 100)}`;
 }
 
 /** Normalizes an entry's path; undefined if it could leave the folder on any platform. */
-function normalizePath(name: string): string | undefined {
+function toSafeRelativePath(name: string): string | undefined {
   if (name.length > maxPathLength || /^(?:[\\/]|[a-z]:)/i.test(name) || name.includes("\0")) return undefined;
   const segments = name.split(/[\\/]/).filter((segment) => segment !== "" && segment !== ".");
   return segments.length === 0 || segments.some((segment) => /^[. ]+$/.test(segment)) ? undefined : segments.join("/");
 }
 
-function readHeaderString(block: Buffer, start: number, length: number): string {
+function readTarHeaderString(block: Buffer, start: number, length: number): string {
   const field = block.subarray(start, start + length);
   return field.toString("utf8", 0, field.includes(0) ? field.indexOf(0) : length);
 }
 
 /** Computes a tar header's checksum. The bytes of the checksum field itself count as spaces. */
-function computeChecksum(header: Buffer): number {
+function computeTarChecksum(header: Buffer): number {
   return header.reduce((sum, byte, index) => sum + (index >= 148 && index < 156 ? 32 : byte), 0);
 }
 
-function roundUpToBlock(size: number): number {
+function roundUpToTarBlock(size: number): number {
   return Math.ceil(size / tarBlockSize) * tarBlockSize;
 }

@@ -33,19 +33,19 @@ export interface SourceCache {
 /** An entry is not evicted this soon after its last use, since another process may be rendering it. */
 export const evictionGraceMs = 600_000;
 /** A temporary folder older than this is assumed to be left over from a killed process. */
-const abandonedAfterMs = 3_600_000;
+const maxTmpFolderAgeMs = 3_600_000;
 
 export function createSourceCache(folder: string, maxBytes: number): SourceCache {
   const [refsFolder, entriesFolder, tmpFolder] = [path.join(folder, "refs"), path.join(folder, "entries"), path.join(folder, "tmp")];
   const publishLock = createSemaphore(1);
-  const getRefPath = ({ kind, url, chart, version, rangeOf }: SourceAddress): string =>
+  const getAddressRefFile = ({ kind, url, chart, version, rangeOf }: SourceAddress): string =>
     path.join(refsFolder, sha256(JSON.stringify([kind, url, chart, version, ...(rangeOf ? [rangeOf] : [])])));
   // Errors are ignored so that a read-only cache, such as one in a CI image, is still usable.
   const markEntryUsed = (entryName: string): Promise<void> =>
     utimes(path.join(entriesFolder, entryName), new Date(), new Date()).catch(() => undefined);
 
   async function readCachedSource(address: SourceAddress): Promise<CachedSource | undefined> {
-    const text = await readRegularFile(getRefPath(address), 4096).then(String, () => "");
+    const text = await readRegularFile(getAddressRefFile(address), 4096).then(String, () => "");
     const [, entry, name = "", resolved = "", fetchedAt] = /^(\w+-\d+)\/(\w[\w.-]*) (\S+) (\d{1,15})\n$/.exec(text) ?? [];
     if (entry === undefined) return undefined;
     await markEntryUsed(entry);
@@ -55,20 +55,20 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
 
   /** Evicts the least recently used entries by moving them into `trashFolder`. */
   async function evictToFit(neededBytes: number, trashFolder: string): Promise<void> {
-    const parseSize = (name: string): number => Number(name.split("-")[1]) || 0;
-    const existingEntries = await listOldestFirst(entriesFolder);
-    let totalBytes = existingEntries.reduce((sum, { name }) => sum + parseSize(name), neededBytes);
+    const parseEntryBytes = (name: string): number => Number(name.split("-")[1]) || 0;
+    const existingEntries = await listEntriesOldestFirst(entriesFolder);
+    let totalBytes = existingEntries.reduce((sum, { name }) => sum + parseEntryBytes(name), neededBytes);
     for (const { name, ageMs } of existingEntries) {
       if (totalBytes <= maxBytes || ageMs < evictionGraceMs) break;
       // Another process may have evicted it first.
       await rename(path.join(entriesFolder, name), path.join(trashFolder, name)).catch(() => undefined);
-      totalBytes -= parseSize(name);
+      totalBytes -= parseEntryBytes(name);
     }
     if (totalBytes > maxBytes)
       throw new FetchError("the cache is full of sources that are in use", `Check fewer units at once, or delete ${folder}`);
   }
 
-  async function publishEntry(stagingFolder: string, entryName: string, { name, bytes }: FetchResult): Promise<void> {
+  async function moveEntryIntoCache(stagingFolder: string, entryName: string, { name, bytes }: FetchResult): Promise<void> {
     const entryFolder = path.join(entriesFolder, entryName);
     if (await exists(path.join(entryFolder, name))) return markEntryUsed(entryName);
     await evictToFit(bytes, path.dirname(stagingFolder));
@@ -80,8 +80,8 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
 
   async function prepareCacheFolders(): Promise<void> {
     for (const subfolder of [refsFolder, entriesFolder, tmpFolder]) await mkdir(subfolder, { recursive: true, mode: 0o700 });
-    for (const { name, ageMs } of await listOldestFirst(tmpFolder)) {
-      if (ageMs > abandonedAfterMs) await rm(path.join(tmpFolder, name), { recursive: true, force: true }).catch(() => undefined);
+    for (const { name, ageMs } of await listEntriesOldestFirst(tmpFolder)) {
+      if (ageMs > maxTmpFolderAgeMs) await rm(path.join(tmpFolder, name), { recursive: true, force: true }).catch(() => undefined);
     }
   }
 
@@ -97,10 +97,10 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
         const fetchResult = await withTemporaryFolder((scratch) => fetch({ scratch, destination }));
         const { name, digest, resolved, bytes } = fetchResult;
         const entryName = `${sha256(`${address.url.href} ${name} ${digest}`).slice(0, 24)}-${bytes}`;
-        await publishLock.run(() => publishEntry(destination, entryName, fetchResult));
+        await publishLock.run(() => moveEntryIntoCache(destination, entryName, fetchResult));
         const fetchedAt = Date.now();
         await writeFile(path.join(workFolder, "ref"), `${entryName}/${name} ${resolved} ${fetchedAt}\n`);
-        await rename(path.join(workFolder, "ref"), getRefPath(address));
+        await rename(path.join(workFolder, "ref"), getAddressRefFile(address));
         return { path: path.join(entriesFolder, entryName, name), resolved, fetchedAt };
       }, tmpFolder);
     },
@@ -114,7 +114,7 @@ function exists(file: string): Promise<boolean> {
   );
 }
 
-async function listOldestFirst(folder: string): Promise<readonly { readonly name: string; readonly ageMs: number }[]> {
+async function listEntriesOldestFirst(folder: string): Promise<readonly { readonly name: string; readonly ageMs: number }[]> {
   const names = await readdir(folder);
   const entryAges = await Promise.all(
     names.map((name) =>

@@ -9,30 +9,34 @@ import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import type { ProgramResult } from "../files/runProgram.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import type { SourceAddress } from "./address.ts";
-import { readArchive } from "./archive.ts";
-import { FetchError, parseToolError, vendorAdvice } from "./fetchError.ts";
+import { unpackTgzArchive } from "./archive.ts";
+import { FetchError, parseFetchToolError, vendorSourceAdvice } from "./fetchError.ts";
 import {
   createTooLargeError,
   type FetchContext,
   type FetchResult,
-  readOnlyMode,
+  readOnlyFileMode,
   runFetchProgram,
   sha256,
   sumDiskUsage,
 } from "./fetcher.ts";
 
 /** The URLs of the repositories that the user added with `helm repo add`, by name. */
-export type HelmRepositories = ReadonlyMap<string, string>;
+export type HelmRepositoryUrlsByName = ReadonlyMap<string, string>;
 
-type HelmContext = Omit<FetchContext, "destination">;
+type HelmRunContext = Omit<FetchContext, "destination">;
 
 /** Lists the user's Helm repositories from Helm's local configuration, without network access. */
-export async function listHelmRepositories(context: HelmContext): Promise<HelmRepositories> {
+export async function listHelmRepositories(context: HelmRunContext): Promise<HelmRepositoryUrlsByName> {
   const { value } = parseJson((await runHelm(["repo", "list", "--output=json"], context)).output.toString());
   return new Map((isList(value) ? value : []).map((entry) => [stringAt(entry, "name") ?? "", stringAt(entry, "url") ?? ""]));
 }
 
-export async function fetchChart(address: SourceAddress, repositories: HelmRepositories, context: FetchContext): Promise<FetchResult> {
+export async function fetchChart(
+  address: SourceAddress,
+  repositories: HelmRepositoryUrlsByName,
+  context: FetchContext,
+): Promise<FetchResult> {
   const downloadFolder = path.join(context.scratch, "downloads");
   await mkdir(downloadFolder);
   const { kind, url, version } = address;
@@ -47,13 +51,13 @@ export async function fetchChart(address: SourceAddress, repositories: HelmRepos
   const [archiveName] = await readdir(downloadFolder);
   if (result.exitCode === 0 && archiveName !== undefined) return unpackChart(path.join(downloadFolder, archiveName), context);
   const loginCommand = kind === "oci" ? `helm registry login ${url.host}` : `helm repo add NAME ${url.href} --username USER`;
-  throw parseToolError(result.stderr.replaceAll(context.scratch, ""), `Log in with "${loginCommand}"`);
+  throw parseFetchToolError(result.stderr.replaceAll(context.scratch, ""), `Log in with "${loginCommand}"`);
 }
 
 async function pullFromRegistry(
   { url, version }: SourceAddress,
   pullArgs: readonly string[],
-  context: HelmContext,
+  context: HelmRunContext,
 ): Promise<ProgramResult> {
   const reference = `oci://${url.host}${url.pathname}${version.startsWith("sha256:") ? `@${version}` : ""}`;
   // Only a mirror can have the scheme http. As in Docker, a registry on loopback needs no TLS either.
@@ -69,12 +73,12 @@ async function pullFromRegistry(
 async function pullFromRepository(
   { url, chart, version }: SourceAddress,
   pullArgs: readonly string[],
-  repositories: HelmRepositories,
-  context: HelmContext,
+  repositories: HelmRepositoryUrlsByName,
+  context: HelmRunContext,
 ): Promise<ProgramResult> {
   if (version.startsWith("sha256:")) throw new FetchError("only OCI charts have digests", "Use a version");
-  const repositoryUrl = normalizeRepository(url.href);
-  const [repositoryName] = [...repositories].find(([, candidate]) => normalizeRepository(candidate) === repositoryUrl) ?? [];
+  const repositoryUrl = normalizeRepositoryUrl(url.href);
+  const [repositoryName] = [...repositories].find(([, candidate]) => normalizeRepositoryUrl(candidate) === repositoryUrl) ?? [];
   if (repositoryName === undefined)
     return runHelm([...pullArgs, "--repository-config=none.yaml", `--repo=${repositoryUrl}`, "--", chart], context);
   const updateResult = await runHelm(["repo", "update", "--", repositoryName], context);
@@ -85,13 +89,13 @@ async function pullFromRepository(
 }
 
 /** Strips a trailing slash and any credentials from a repository URL. */
-export function normalizeRepository(address: string): string {
+export function normalizeRepositoryUrl(address: string): string {
   if (!URL.canParse(address)) return address;
   const { protocol, host, pathname } = new URL(address);
   return `${protocol}//${host}${pathname.replace(/\/$/, "")}`;
 }
 
-async function runHelm(args: readonly string[], context: HelmContext): Promise<ProgramResult> {
+async function runHelm(args: readonly string[], context: HelmRunContext): Promise<ProgramResult> {
   const helm = await findTool("helm", context);
   if ("problem" in helm) throw new FetchError(helm.problem, "Install Helm");
   const helmCacheFolder = path.join(context.scratch, "helm-cache");
@@ -111,15 +115,15 @@ async function unpackChart(file: string, { destination, limits }: FetchContext):
   const archiveBytes = await readRegularFile(file, limits.chart.maxBytes).catch((error: unknown) => {
     throw getErrorCode(error) === "EFBIG" ? createTooLargeError(limits.chart.maxBytes) : error;
   });
-  const archive = await readArchive(archiveBytes, limits.chart);
-  if ("problem" in archive) throw new FetchError(`its archive ${archive.problem}`, vendorAdvice);
+  const archive = await unpackTgzArchive(archiveBytes, limits.chart);
+  if ("problem" in archive) throw new FetchError(`its archive ${archive.problem}`, vendorSourceAdvice);
   // Like Helm, ignore the name of the archive's top folder.
   const files = new Map([...archive.files].map(([name, content]) => [name.slice(name.indexOf("/") + 1), content]));
   const [metadata] = readDocumentsAsKubectl(files.get("Chart.yaml")?.toString("utf8", 0, 2 ** 20) ?? "").documents;
   const name = stringAt(metadata, "name") ?? "";
   if (!/^\w[\w.-]{0,199}$/.test(name))
     throw new FetchError("its archive has no valid Chart.yaml", "Check that the address names a Helm chart");
-  await writeFiles(files, path.join(destination, name), readOnlyMode);
+  await writeFiles(files, path.join(destination, name), readOnlyFileMode);
   const digest = sha256(archiveBytes);
   const resolvedVersion = /^[\w.+-]{1,128}$/.exec(stringAt(metadata, "version") ?? "")?.[0] ?? digest.slice(0, 12);
   return { name, digest, resolved: resolvedVersion, bytes: sumDiskUsage([...files.values()].map(({ length }) => length)) };

@@ -11,7 +11,7 @@ export class FetchError extends Error {
 }
 
 /** Thrown when a fetch needs a host that the user has not allowed. */
-export class ConsentError extends Error {
+export class HostNotAllowedError extends Error {
   readonly host: string;
 
   constructor(host: string) {
@@ -21,7 +21,7 @@ export class ConsentError extends Error {
 }
 
 export const networkAdvice = "Check the address, your network and your proxy, or configure a mirror";
-export const vendorAdvice = "If you trust this source, copy what you need into the repository";
+export const vendorSourceAdvice = "If you trust this source, copy what you need into the repository";
 
 const loginFailurePattern =
   /\b40[13] |: 40[13]\b|unauthorized|denied|authenticat|authoriz|credential|could not read (?:username|password)|host key/i;
@@ -29,7 +29,7 @@ const missingVersionPattern =
   /not found|\b404\b|no chart (?:version|name)|could not locate|couldn't find remote ref|not our ref|constraint|unable to locate/i;
 
 /** Classifies the error output of helm or git. */
-export function parseToolError(stderr: string, loginAdvice: string): FetchError {
+export function parseFetchToolError(stderr: string, loginAdvice: string): FetchError {
   const lines = stripVTControlCharacters(stderr).trim().split("\n");
   const errorLine =
     lines.find((candidate) => /^(?:error|fatal|ssh):|Permission denied|^Host key|^\t\S/i.test(candidate)) ?? lines.at(-1) ?? "";

@@ -2,9 +2,17 @@
 import type { IncomingMessage } from "node:http";
 import { getErrorCode } from "../files/regularFile.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
-import { parseAddress, type SourceAddress } from "./address.ts";
-import { ConsentError, FetchError, networkAdvice, vendorAdvice } from "./fetchError.ts";
-import { createTooLargeError, type FetchContext, type FetchResult, readOnlyMode, sha256, sumDiskUsage, toFileName } from "./fetcher.ts";
+import { parseSourceAddress, type SourceAddress } from "./address.ts";
+import { FetchError, HostNotAllowedError, networkAdvice, vendorSourceAdvice } from "./fetchError.ts";
+import {
+  createTooLargeError,
+  type FetchContext,
+  type FetchResult,
+  readOnlyFileMode,
+  sha256,
+  sumDiskUsage,
+  toSafeFileName,
+} from "./fetcher.ts";
 import { authorizeAddress } from "./policy.ts";
 
 const maxRedirects = 5;
@@ -12,14 +20,14 @@ const maxRedirects = 5;
 export async function fetchFile({ url }: SourceAddress, context: FetchContext): Promise<FetchResult> {
   const timeoutSignal = AbortSignal.timeout(context.limits.maxMs);
   const content = await download(url, { ...context, signal: AbortSignal.any([context.signal, timeoutSignal]) }).catch((error: unknown) => {
-    if (error instanceof FetchError || error instanceof ConsentError) throw error;
+    if (error instanceof FetchError || error instanceof HostNotAllowedError) throw error;
     throw new FetchError(
       `the download from ${url.host} failed (${timeoutSignal.aborted ? "timeout" : getErrorCode(error)})`,
       networkAdvice,
     );
   });
-  const name = toFileName(url);
-  await writeFiles(new Map([[name, content]]), context.destination, readOnlyMode);
+  const name = toSafeFileName(url);
+  await writeFiles(new Map([[name, content]]), context.destination, readOnlyFileMode);
   const digest = sha256(content);
   return { name, digest, resolved: `sha256:${digest.slice(0, 12)}`, bytes: sumDiskUsage([content.length]) };
 }
@@ -34,13 +42,13 @@ async function download(url: URL, context: FetchContext, redirectCount = 0): Pro
   if (statusCode < 300 || statusCode >= 400 || headers.location === undefined || redirectCount >= maxRedirects)
     throw new FetchError(
       `${url.host} answered HTTP ${statusCode}`,
-      statusCode === 401 || statusCode === 403 ? vendorAdvice : networkAdvice,
+      statusCode === 401 || statusCode === 403 ? vendorSourceAdvice : networkAdvice,
     );
   const redirectUrl = new URL(headers.location, url);
   const authorizedUrl =
     redirectUrl.origin === url.origin
       ? redirectUrl
-      : authorizeAddress(context.policy, parseAddress({ kind: "file", url: redirectUrl.href })).url;
+      : authorizeAddress(context.policy, parseSourceAddress({ kind: "file", url: redirectUrl.href })).url;
   return download(authorizedUrl, context, redirectCount + 1);
 }
 

@@ -1,15 +1,15 @@
 /** Fetches one commit with the user's own git into a bare repository. Nothing is checked out, so no hook, filter or submodule runs. */
 import os from "node:os";
 import path from "node:path";
-import { filterSearchPath, findProgramOutside } from "../files/findProgram.ts";
+import { findProgramOutsideRoots, removeWorkspaceFromPath } from "../files/findProgram.ts";
 import type { SourceAddress } from "./address.ts";
-import { FetchError, parseToolError } from "./fetchError.ts";
-import { type FetchContext, type FetchResult, runFetchProgram, toFileName } from "./fetcher.ts";
+import { FetchError, parseFetchToolError } from "./fetchError.ts";
+import { type FetchContext, type FetchResult, runFetchProgram, toSafeFileName } from "./fetcher.ts";
 import { findTagInRange } from "./gitTags.ts";
-import { exportTree, type GitRunner } from "./gitTree.ts";
+import { type GitRunner, writeCommitFiles } from "./gitTree.ts";
 
 /** Environment variables that Git sets for its hooks. If inherited, they would point the fetch at the user's own repository. */
-const repositoryEnvPattern =
+const gitHookEnvVarPattern =
   /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|NAMESPACE|PREFIX|SHALLOW_FILE|GRAFT_FILE|QUARANTINE_PATH|OBJECT_DIRECTORY|ALTERNATE_OBJECT_DIRECTORIES)$/;
 /** Git settings for every command. `fetch.unpackLimit=1` keeps the download in one pack file, so that the file size limit applies to it. */
 const gitConfigOverrides = [
@@ -34,8 +34,8 @@ export async function fetchGit(address: SourceAddress, context: FetchContext): P
     (output) => output.toString().trim(),
     () => Promise.reject(new FetchError("the repository has no such commit", "Correct the ref")),
   );
-  const name = toFileName(address.url);
-  const bytes = await exportTree(git, commit, path.join(context.destination, name), context.limits.git);
+  const name = toSafeFileName(address.url);
+  const bytes = await writeCommitFiles(git, commit, path.join(context.destination, name), context.limits.git);
   return { name, digest: commit, resolved: tag ?? commit, bytes };
 }
 
@@ -58,11 +58,11 @@ async function fetchRevision(git: GitRunner, remote: string, ref: string): Promi
 }
 
 function createGitRunner(remote: string, context: FetchContext): GitRunner {
-  const gitPath = findProgramOutside("git", context.roots, context.env);
+  const gitPath = findProgramOutsideRoots("git", context.roots, context.env);
   if (gitPath === undefined) throw new FetchError("git was not found in PATH", "Install Git");
   const env = {
-    ...Object.fromEntries(Object.entries(context.env).filter(([name]) => !repositoryEnvPattern.test(name))),
-    PATH: filterSearchPath(context.roots, context.env),
+    ...Object.fromEntries(Object.entries(context.env).filter(([name]) => !gitHookEnvVarPattern.test(name))),
+    PATH: removeWorkspaceFromPath(context.roots, context.env),
     GIT_DIR: path.join(context.scratch, "repository"),
     GIT_ALLOW_PROTOCOL: "https:http:ssh:git",
     GIT_TERMINAL_PROMPT: "0",
@@ -75,6 +75,6 @@ function createGitRunner(remote: string, context: FetchContext): GitRunner {
       ...options,
     });
     if (result.exitCode === 0) return result.output;
-    throw parseToolError(result.stderr, `Log in so that "git ls-remote ${remote}" works without a prompt`);
+    throw parseFetchToolError(result.stderr, `Log in so that "git ls-remote ${remote}" works without a prompt`);
   };
 }

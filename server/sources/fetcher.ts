@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { type ProgramOptions, type ProgramResult, runProgram } from "../files/runProgram.ts";
 import type { ArchiveLimits } from "./archive.ts";
-import { FetchError, networkAdvice, vendorAdvice } from "./fetchError.ts";
+import { FetchError, networkAdvice, vendorSourceAdvice } from "./fetchError.ts";
 import type { FetchPolicy } from "./policy.ts";
 
 export interface FetchLimits {
@@ -48,7 +48,7 @@ export interface FetchResult {
   readonly bytes: number;
 }
 
-export const readOnlyMode = 0o444;
+export const readOnlyFileMode = 0o444;
 
 /** Estimates the disk usage of files with these sizes, counting at least one 4 KiB block for each. */
 export function sumDiskUsage(sizes: readonly number[]): number {
@@ -56,7 +56,7 @@ export function sumDiskUsage(sizes: readonly number[]): number {
 }
 
 export function createTooLargeError(maxBytes: number): FetchError {
-  return new FetchError(`it is larger than ${Math.ceil(maxBytes / mebibyte)} MiB`, vendorAdvice);
+  return new FetchError(`it is larger than ${Math.ceil(maxBytes / mebibyte)} MiB`, vendorSourceAdvice);
 }
 
 /** Neither helm nor git limits a download, so the shell caps each file (1 GiB at most) and, where it can, the heap (2 GiB). */
@@ -76,10 +76,11 @@ export async function runFetchProgram(
   const result = await (process.platform === "win32"
     ? runProgram(program, args, runOptions)
     : runProgram("/bin/sh", ["-c", ulimitScript, program, ...args], runOptions));
-  if (result.failure === undefined) return result;
-  if (result.failure === "ETIMEDOUT") throw new FetchError(`the download did not finish within ${limits.maxMs / 1000} s`, networkAdvice);
-  if (result.failure === "EFBIG" || result.failure === "SIGXFSZ") throw new FetchError("it is too large", vendorAdvice);
-  throw new FetchError(`${program} did not finish (${result.failure})`, "Try again");
+  if (result.failureCode === undefined) return result;
+  if (result.failureCode === "ETIMEDOUT")
+    throw new FetchError(`the download did not finish within ${limits.maxMs / 1000} s`, networkAdvice);
+  if (result.failureCode === "EFBIG" || result.failureCode === "SIGXFSZ") throw new FetchError("it is too large", vendorSourceAdvice);
+  throw new FetchError(`${program} did not finish (${result.failureCode})`, "Try again");
 }
 
 export function sha256(content: string | Buffer): string {
@@ -87,6 +88,6 @@ export function sha256(content: string | Buffer): string {
 }
 
 /** A file name that is safe on every platform, from the last segment of an address. */
-export function toFileName({ pathname }: URL): string {
+export function toSafeFileName({ pathname }: URL): string {
   return /^\w[\w.-]{0,99}$/.exec(pathname.split("/").at(-1) ?? "")?.[0].replace(/\.git$/, "") ?? "source";
 }

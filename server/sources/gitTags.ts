@@ -2,7 +2,7 @@
 import type { SourceAddress } from "./address.ts";
 import { FetchError } from "./fetchError.ts";
 import type { GitRunner } from "./gitTree.ts";
-import { listHighestInRange } from "./versionRanges.ts";
+import { listHighestVersionsInRange } from "./versionRanges.ts";
 
 /** Finds the remote's highest tag in the version range; undefined if no tag is in the range. */
 export async function findTagInRange(
@@ -10,7 +10,7 @@ export async function findTagInRange(
   remote: string,
   { version: range, rangeOf }: SourceAddress,
 ): Promise<string | undefined> {
-  const listing = (await git(["ls-remote", "--tags", "--", remote], { maxBytes: maxListingBytes })).toString();
+  const listing = (await git(["ls-remote", "--tags", "--", remote], { maxBytes: maxTagListingBytes })).toString();
   // `git ls-remote` lists an annotated tag twice. The second line has its commit and overwrites the first in the map.
   const commitsByTag = new Map(
     [...listing.matchAll(/^(\w+)\trefs\/tags\/([\w.+-]+)(?:\^\{\})?$/gm)].map(([, commit, tag = ""]) => [tag, commit]),
@@ -19,11 +19,11 @@ export async function findTagInRange(
   const tags = [...commitsByTag.keys()].filter(
     (tag) => rangeOf !== "flux" || /^v?(?:(?:0|[1-9]\d*)\.){2}(?:0|[1-9]\d*)(?:$|[-+])/.test(tag),
   );
-  const [tag, ...equivalentTags] = listHighestInRange(tags, range);
+  const [tag, ...equivalentTags] = listHighestVersionsInRange(tags, range);
   const conflictingTag = equivalentTags.find((otherTag) => commitsByTag.get(otherTag) !== commitsByTag.get(tag ?? ""));
   if (conflictingTag !== undefined)
     throw new FetchError(`the tags ${tag} and ${conflictingTag} have the same version`, "Name one of them to have it checked");
   return tag;
 }
 
-const maxListingBytes = 8 * 2 ** 20;
+const maxTagListingBytes = 8 * 2 ** 20;

@@ -3,13 +3,13 @@ import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import type { ArchiveLimits } from "./archive.ts";
-import { FetchError, vendorAdvice } from "./fetchError.ts";
-import { createTooLargeError, readOnlyMode, sumDiskUsage } from "./fetcher.ts";
+import { FetchError, vendorSourceAdvice } from "./fetchError.ts";
+import { createTooLargeError, readOnlyFileMode, sumDiskUsage } from "./fetcher.ts";
 
 /** Runs git and returns its output. Throws a `FetchError` if it fails. */
 export type GitRunner = (args: readonly string[], options?: { readonly input?: string; readonly maxBytes: number }) => Promise<Buffer>;
 
-interface TreeEntry {
+interface GitTreeEntry {
   readonly name: string;
   readonly blobId: string;
   readonly size: number;
@@ -17,28 +17,28 @@ interface TreeEntry {
 }
 
 const blobBatchBytes = 16 * 2 ** 20;
-const maxLinks = 2_000;
+const maxSymlinks = 2_000;
 
 /** Writes a commit's files into `folder`, and returns their disk usage in bytes. */
-export async function exportTree(git: GitRunner, commit: string, folder: string, limits: ArchiveLimits): Promise<number> {
-  const entries = parseTree(await git(["ls-tree", "-r", "-l", "-z", commit]));
-  enforceLimits(entries, limits);
+export async function writeCommitFiles(git: GitRunner, commit: string, folder: string, limits: ArchiveLimits): Promise<number> {
+  const entries = parseLsTreeOutput(await git(["ls-tree", "-r", "-l", "-z", commit]));
+  enforceTreeSizeLimits(entries, limits);
   const files = await replaceLinksWithCopies(git, entries, limits);
   await mkdir(folder);
-  let batch: TreeEntry[] = [];
+  let batch: GitTreeEntry[] = [];
   let batchSize = 0;
   for (const file of files) {
     batch.push(file);
     batchSize += file.size;
     if (batchSize < blobBatchBytes && file !== files.at(-1)) continue;
-    await writeFiles(await readBlobs(git, batch), folder, readOnlyMode);
+    await writeFiles(await readBlobs(git, batch), folder, readOnlyFileMode);
     [batch, batchSize] = [[], 0];
   }
   return sumDiskUsage(files.map((file) => file.size));
 }
 
 /** Parses the output of `git ls-tree`. Only blobs are kept, so submodules are skipped. */
-function parseTree(listing: Buffer): readonly TreeEntry[] {
+function parseLsTreeOutput(listing: Buffer): readonly GitTreeEntry[] {
   return listing
     .toString()
     .split("\0")
@@ -46,21 +46,25 @@ function parseTree(listing: Buffer): readonly TreeEntry[] {
       const [, mode, id = "", size, name] = /^(\d+) blob (\w+) +(\d+)\t(.*)$/s.exec(line) ?? [];
       if (name === undefined) return [];
       if (name.split(/[\\/]/).some((segment) => /^(?:\.git)?[. ]*$/i.test(segment)))
-        throw new FetchError("it contains a path that Git would refuse to check out", vendorAdvice);
+        throw new FetchError("it contains a path that Git would refuse to check out", vendorSourceAdvice);
       return [{ name, blobId: id, size: Number(size), isLink: mode === "120000" }];
     });
 }
 
-function enforceLimits(entries: readonly TreeEntry[], { maxBytes, maxFiles }: ArchiveLimits): void {
-  if (entries.length > maxFiles) throw new FetchError(`it has more than ${maxFiles} files`, vendorAdvice);
+function enforceTreeSizeLimits(entries: readonly GitTreeEntry[], { maxBytes, maxFiles }: ArchiveLimits): void {
+  if (entries.length > maxFiles) throw new FetchError(`it has more than ${maxFiles} files`, vendorSourceAdvice);
   if (entries.reduce((sum, { size }) => sum + size, 0) > maxBytes) throw createTooLargeError(maxBytes);
 }
 
 /** A link to a file or folder of the same commit becomes a copy. Any other link is dropped. */
-async function replaceLinksWithCopies(git: GitRunner, entries: readonly TreeEntry[], limits: ArchiveLimits): Promise<readonly TreeEntry[]> {
+async function replaceLinksWithCopies(
+  git: GitRunner,
+  entries: readonly GitTreeEntry[],
+  limits: ArchiveLimits,
+): Promise<readonly GitTreeEntry[]> {
   const regularFiles = entries.filter(({ isLink }) => !isLink);
   const links = entries.filter(({ isLink, size }) => isLink && size <= 4096);
-  if (links.length > maxLinks) throw new FetchError(`it has more than ${maxLinks} symbolic links`, vendorAdvice);
+  if (links.length > maxSymlinks) throw new FetchError(`it has more than ${maxSymlinks} symbolic links`, vendorSourceAdvice);
   const files = [...regularFiles];
   for (const [link, content] of await readBlobs(git, links)) {
     if (content.toString().startsWith("/")) continue;
@@ -69,12 +73,12 @@ async function replaceLinksWithCopies(git: GitRunner, entries: readonly TreeEntr
     for (const file of regularFiles) {
       if (file.name === target || file.name.startsWith(prefix)) files.push({ ...file, name: link + file.name.slice(target.length) });
     }
-    enforceLimits(files, limits);
+    enforceTreeSizeLimits(files, limits);
   }
   return files;
 }
 
-async function readBlobs(git: GitRunner, entries: readonly TreeEntry[]): Promise<ReadonlyMap<string, Buffer>> {
+async function readBlobs(git: GitRunner, entries: readonly GitTreeEntry[]): Promise<ReadonlyMap<string, Buffer>> {
   const contentsByPath = new Map<string, Buffer>();
   if (entries.length === 0) return contentsByPath;
   const input = entries.map(({ blobId }) => `${blobId}\n`).join("");

@@ -10,7 +10,7 @@ export type RemoteSource =
   | { readonly kind: "git"; readonly url: string; readonly ref?: string; readonly rangeOf?: "flux" | "argo" }
   | { readonly kind: "file"; readonly url: string };
 
-export type SourceLookup =
+export type SourceLookupResult =
   /** `path`: the unpacked chart, the checkout or the file, read-only. `resolved`: the version, commit or selected tag. */
   | {
       readonly state: "cached";
@@ -24,7 +24,7 @@ export type SourceLookup =
   | { readonly state: "missing"; readonly reason: string; readonly nextStep: string };
 
 /** The cache interface for renderers and deployers. */
-export interface SourceResolver {
+export interface RemoteSourceResolver {
   /** Looks up a source in the cache. If it needs fetching and the user has allowed its host, waits for the fetch first. */
-  resolve(source: RemoteSource, signal?: AbortSignal): Promise<SourceLookup>;
+  resolve(source: RemoteSource, signal?: AbortSignal): Promise<SourceLookupResult>;
 }

@@ -1,6 +1,6 @@
 /** The user's fetch policy: the allowed hosts and the mirrors. Files in a workspace cannot change it. */
-import { parseUrl, type SourceAddress } from "./address.ts";
-import { ConsentError, FetchError } from "./fetchError.ts";
+import { parseSourceUrl, type SourceAddress } from "./address.ts";
+import { FetchError, HostNotAllowedError } from "./fetchError.ts";
 
 export interface FetchPolicy {
   /** The hosts that may be contacted. A host without a port allows all its ports. */
@@ -9,21 +9,21 @@ export interface FetchPolicy {
   readonly mirrors: Readonly<Record<string, string>>;
 }
 
-/** The address to contact. Throws a `ConsentError` unless the user has allowed the source's host or its mirror's. */
+/** The address to contact. Throws a `HostNotAllowedError` unless the user has allowed the source's host or its mirror's. */
 export function authorizeAddress(policy: FetchPolicy, address: SourceAddress): SourceAddress {
   const mirroredAddress = applyMirror(policy, address);
-  if (isAllowed(policy, mirroredAddress.url) || isAllowed(policy, address.url)) return mirroredAddress;
-  throw new ConsentError(mirroredAddress.url.host);
+  if (isHostAllowed(policy, mirroredAddress.url) || isHostAllowed(policy, address.url)) return mirroredAddress;
+  throw new HostNotAllowedError(mirroredAddress.url.host);
 }
 
-function isAllowed({ allowedHosts }: FetchPolicy, { host, hostname }: URL): boolean {
+function isHostAllowed({ allowedHosts }: FetchPolicy, { host, hostname }: URL): boolean {
   return (
     allowedHosts === "all" ||
     allowedHosts.some((allowedHost) => [host.toLowerCase(), hostname.toLowerCase()].includes(allowedHost.toLowerCase()))
   );
 }
 
-const mirrorProtocols: Readonly<Record<SourceAddress["kind"], readonly string[]>> = {
+const mirrorProtocolsByKind: Readonly<Record<SourceAddress["kind"], readonly string[]>> = {
   repository: ["https:", "http:", "oci:"],
   oci: ["oci:", "https:", "http:"],
   git: ["https:", "http:", "ssh:", "git:"],
@@ -47,7 +47,7 @@ function applyMirror({ mirrors }: FetchPolicy, address: SourceAddress): SourceAd
   // Appending `.git` to a bare host would name another host.
   const pathSuffix = match.rest === ".git" && (mirrorBaseUrl.endsWith(".git") || mirrorBaseUrl.split("/").length === 3) ? "" : match.rest;
   try {
-    const url = parseUrl(mirrorBaseUrl + pathSuffix, mirrorProtocols[address.kind], address.kind === "file");
+    const url = parseSourceUrl(mirrorBaseUrl + pathSuffix, mirrorProtocolsByKind[address.kind], address.kind === "file");
     if (address.kind !== "repository" || url.protocol !== "oci:") return { ...address, url, scpForm: undefined };
     return { ...address, kind: "oci", url: new URL(`${url.href}/${address.chart}`), chart: "" };
   } catch (error) {

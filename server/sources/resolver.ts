@@ -7,17 +7,17 @@ import { createSemaphore } from "../common/semaphore.ts";
 import { findCacheFolder } from "../files/cacheFolder.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
-import { describeAddress, isPinned, parseAddress, type SourceAddress } from "./address.ts";
+import { describeAddress, isImmutableAddress, parseSourceAddress, type SourceAddress } from "./address.ts";
 import { type CachedSource, createSourceCache, evictionGraceMs } from "./cache.ts";
-import { fetchChart, type HelmRepositories, listHelmRepositories, normalizeRepository } from "./fetchChart.ts";
-import { ConsentError, FetchError } from "./fetchError.ts";
+import { fetchChart, type HelmRepositoryUrlsByName, listHelmRepositories, normalizeRepositoryUrl } from "./fetchChart.ts";
+import { FetchError, HostNotAllowedError } from "./fetchError.ts";
 import { defaultFetchLimits, type FetchLimits } from "./fetcher.ts";
 import { fetchFile } from "./fetchFile.ts";
 import { fetchGit } from "./fetchGit.ts";
-import type { RemoteSource, SourceLookup, SourceResolver } from "./model.ts";
+import type { RemoteSource, RemoteSourceResolver, SourceLookupResult } from "./model.ts";
 import { authorizeAddress, type FetchPolicy } from "./policy.ts";
 
-export interface ResolverOptions {
+export interface SourceResolverOptions {
   readonly policy: FetchPolicy;
   /** The workspace's root folders. Programs inside them are never run. */
   readonly roots: readonly string[];
@@ -31,38 +31,38 @@ export interface ResolverOptions {
   readonly limits?: Partial<FetchLimits>;
 }
 
-export interface FetchingResolver extends SourceResolver {
+export interface FetchingSourceResolver extends RemoteSourceResolver {
   /** Does not wait for a download. If one is running, the answer is provisional and `onFetched` is called when it ends. */
-  resolveInBackground(source: RemoteSource, onFetched: () => void): Promise<SourceLookup>;
+  resolveInBackground(source: RemoteSource, onFetched: () => void): Promise<SourceLookupResult>;
 }
 
-interface LookupState {
+interface SourceLookupState {
   /** The result that is available now, without waiting for the network. */
-  current: SourceLookup;
+  current: SourceLookupResult;
   /** The result of the running download, if there is one. */
-  pending?: Promise<SourceLookup> | undefined;
+  pending?: Promise<SourceLookupResult> | undefined;
 }
 
 const maxParallelFetches = 4;
-const cancelledLookup: SourceLookup = { state: "missing", reason: "the check was cancelled", nextStep: "Try again" };
+const cancelledLookup: SourceLookupResult = { state: "missing", reason: "the check was cancelled", nextStep: "Try again" };
 
 export function getSourceCacheFolder(env: NodeJS.ProcessEnv): string {
   const configuredFolder = env.KUBECTL_OWNERSHIP_CACHE;
   return path.join(configuredFolder && path.isAbsolute(configuredFolder) ? configuredFolder : findCacheFolder(env), "sources");
 }
 
-export function createSourceResolver(options: ResolverOptions): FetchingResolver {
+export function createSourceResolver(options: SourceResolverOptions): FetchingSourceResolver {
   const { policy, roots, env, maxAgeMs, signal = new AbortController().signal } = options;
   setMaxListeners(0, signal);
   const context = { policy, roots, env, signal, limits: { ...defaultFetchLimits, ...options.limits } };
   const cacheFolder = getSourceCacheFolder(env);
   const cache = createSourceCache(cacheFolder, context.limits.maxCacheBytes);
-  const fetchSlots = createSemaphore(maxParallelFetches);
-  const lookupsByAddress = createLruCache<string, { readonly lookup: Promise<LookupState>; readonly expiresAt: number }>(4096);
+  const fetchSemaphore = createSemaphore(maxParallelFetches);
+  const lookupsByAddress = createLruCache<string, { readonly lookup: Promise<SourceLookupState>; readonly expiresAt: number }>(4096);
   const createdAt = Date.now();
-  let helmRepositoriesPromise: Promise<HelmRepositories> | undefined;
+  let helmRepositoriesPromise: Promise<HelmRepositoryUrlsByName> | undefined;
 
-  function listRepositories(): Promise<HelmRepositories> {
+  function getHelmRepositories(): Promise<HelmRepositoryUrlsByName> {
     helmRepositoriesPromise ??= withTemporaryFolder((scratch) => listHelmRepositories({ ...context, scratch }));
     return helmRepositoriesPromise;
   }
@@ -72,39 +72,39 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
     if (source.kind !== "chart") return source;
     const [, name] = /^(?:@|alias:)?(\w[\w.-]{0,99})$/.exec(source.repository) ?? [];
     if (name === undefined) return source;
-    const repository = (await listRepositories()).get(name);
+    const repository = (await getHelmRepositories()).get(name);
     if (repository === undefined) throw new FetchError(`Helm has no repository named ${name}`, `Run "helm repo add ${name} URL"`);
-    return { ...source, repository: normalizeRepository(repository) };
+    return { ...source, repository: normalizeRepositoryUrl(repository) };
   }
 
-  /** Starts a download. Throws a `ConsentError` synchronously if the host is not allowed. */
+  /** Starts a download. Throws a `HostNotAllowedError` synchronously if the host is not allowed. */
   function fetchIntoCache(address: SourceAddress): Promise<CachedSource> {
     const authorizedAddress = authorizeAddress(policy, address);
-    return fetchSlots.run(() =>
+    return fetchSemaphore.run(() =>
       cache.store(address, async (folders) => {
         if (authorizedAddress.kind === "git") return fetchGit(authorizedAddress, { ...context, ...folders });
         if (authorizedAddress.kind === "file") return fetchFile(authorizedAddress, { ...context, ...folders });
-        return fetchChart(authorizedAddress, await listRepositories(), { ...context, ...folders });
+        return fetchChart(authorizedAddress, await getHelmRepositories(), { ...context, ...folders });
       }),
     );
   }
 
-  async function lookUpOrFetch(address: SourceAddress): Promise<LookupState> {
+  async function lookUpOrFetch(address: SourceAddress): Promise<SourceLookupState> {
     const cachedSource = await cache.read(address);
     const freshnessCutoff = maxAgeMs === undefined ? createdAt : Date.now() - maxAgeMs;
-    if (cachedSource !== undefined && (isPinned(address) || cachedSource.fetchedAt > freshnessCutoff))
+    if (cachedSource !== undefined && (isImmutableAddress(address) || cachedSource.fetchedAt > freshnessCutoff))
       return { current: toCachedLookup(address, cachedSource) };
-    const fallBackToCache = (error: unknown): SourceLookup => {
+    const fallBackToCache = (error: unknown): SourceLookupResult => {
       if (cachedSource === undefined) return toMissingLookup(describeAddress(address), error);
       return toCachedLookup(
         address,
         cachedSource,
-        error instanceof ConsentError ? "" : `; refreshing it failed: ${toFetchError(error).message}`,
+        error instanceof HostNotAllowedError ? "" : `; refreshing it failed: ${toFetchError(error).message}`,
       );
     };
     try {
       const pending = fetchIntoCache(address).then((fetchedSource) => toCachedLookup(address, fetchedSource), fallBackToCache);
-      const inProgressLookup: SourceLookup = {
+      const inProgressLookup: SourceLookupResult = {
         state: "missing",
         reason: `${describeAddress(address)} is being fetched`,
         nextStep: "Wait a moment",
@@ -117,8 +117,8 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
     }
   }
 
-  function toMissingLookup(sourceLabel: string, error: unknown): SourceLookup {
-    if (error instanceof ConsentError)
+  function toMissingLookup(sourceLabel: string, error: unknown): SourceLookupResult {
+    if (error instanceof HostNotAllowedError)
       return { state: "missing", reason: `${sourceLabel} has not been fetched`, nextStep: options.onConsentNeeded(error.host) };
     const { message, nextStep } = toFetchError(error);
     return { state: "missing", reason: `${sourceLabel} cannot be fetched: ${message}`, nextStep };
@@ -133,7 +133,7 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
    * Returns the lookup that all callers share for an address, even a failed one. It expires early enough to mark the cache entry as used
    * again before it can be evicted.
    */
-  function getSharedLookup(address: SourceAddress): Promise<LookupState> {
+  function getSharedLookup(address: SourceAddress): Promise<SourceLookupState> {
     const key = JSON.stringify(address);
     const cachedLookup = lookupsByAddress.get(key);
     if (cachedLookup !== undefined && cachedLookup.expiresAt > Date.now()) return cachedLookup.lookup;
@@ -142,9 +142,9 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
     return lookup;
   }
 
-  async function startLookup(source: RemoteSource): Promise<LookupState> {
+  async function startLookup(source: RemoteSource): Promise<SourceLookupState> {
     try {
-      return await getSharedLookup(parseAddress(await expandRepositoryAlias(source)));
+      return await getSharedLookup(parseSourceAddress(await expandRepositoryAlias(source)));
     } catch (error) {
       return { current: toMissingLookup(`the remote ${source.kind === "git" ? "repository" : source.kind}`, error) };
     }
@@ -164,8 +164,8 @@ export function createSourceResolver(options: ResolverOptions): FetchingResolver
   };
 }
 
-function toCachedLookup(address: SourceAddress, cachedSource: CachedSource, caveat = ""): SourceLookup {
-  if (isPinned(address)) return { state: "cached", ...cachedSource };
+function toCachedLookup(address: SourceAddress, cachedSource: CachedSource, caveat = ""): SourceLookupResult {
+  if (isImmutableAddress(address)) return { state: "cached", ...cachedSource };
   const fetchTimeText = `${new Date(cachedSource.fetchedAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
   return {
     state: "cached",

@@ -14,30 +14,31 @@ interface VersionConstraint {
   readonly prerelease: string;
 }
 
-const maxInputLength = 256;
-const npmOperators: Readonly<Record<string, string>> = { "=>": ">=", "=<": "<=", "~>": "~", "": "=" };
+const maxVersionTextLength = 256;
+const npmOperatorsByAlias: Readonly<Record<string, string>> = { "=>": ">=", "=<": "<=", "~>": "~", "": "=" };
 
 /** Completes a version such as `v1.2` to `1.2.0`, without build metadata. Undefined if the text is not a version. */
 export function normalizeVersion(text: string): string | undefined {
-  const match = text.length > maxInputLength ? null : /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(-[\da-zA-Z.-]+)?(?:\+[\da-zA-Z.-]+)?$/.exec(text);
+  const match =
+    text.length > maxVersionTextLength ? null : /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(-[\da-zA-Z.-]+)?(?:\+[\da-zA-Z.-]+)?$/.exec(text);
   if (match === null) return undefined;
   const [, major, minor = 0, patch = 0, prerelease = ""] = match;
   return valid(`${Number(major)}.${Number(minor)}.${Number(patch)}${prerelease}`) ?? undefined;
 }
 
 /** Whether the text is a valid version range. A single version counts as a range. */
-export function isRange(text: string): boolean {
-  return parseRange(text) !== undefined;
+export function isVersionRange(text: string): boolean {
+  return parseVersionRange(text) !== undefined;
 }
 
 /** Whether the version is in the range. False if either is invalid. */
-export function isInRange(version: string, range: string): boolean {
-  return listHighestInRange([version], range).length > 0;
+export function isVersionInRange(version: string, range: string): boolean {
+  return listHighestVersionsInRange([version], range).length > 0;
 }
 
 /** Returns the highest version in the range. Returns several if they differ only in spelling or build metadata. */
-export function listHighestInRange(versions: readonly string[], range: string): readonly string[] {
-  const alternatives = parseRange(range) ?? [];
+export function listHighestVersionsInRange(versions: readonly string[], range: string): readonly string[] {
+  const alternatives = parseVersionRange(range) ?? [];
   let highestMatch: { readonly version: string; readonly spellings: string[] } | undefined;
   for (const rawVersion of versions) {
     const version = normalizeVersion(rawVersion);
@@ -50,8 +51,8 @@ export function listHighestInRange(versions: readonly string[], range: string): 
   return highestMatch?.spellings ?? [];
 }
 
-function parseRange(text: string): readonly (readonly VersionConstraint[])[] | undefined {
-  if (text.length > maxInputLength) return undefined;
+function parseVersionRange(text: string): readonly (readonly VersionConstraint[])[] | undefined {
+  if (text.length > maxVersionTextLength) return undefined;
   const alternatives = text.split("||").map((alternative) => {
     const words = alternative
       .trim()
@@ -74,7 +75,7 @@ function parseConstraint(word: string): VersionConstraint | undefined {
   const [, operator = "", versionCore = "", prerelease = ""] = match;
   const versionNumbers = [...versionCore.split(".").map(Number), Number.NaN];
   return {
-    operator: npmOperators[operator] ?? operator,
+    operator: npmOperatorsByAlias[operator] ?? operator,
     numbers: versionNumbers.slice(0, versionNumbers.findIndex(Number.isNaN)),
     prerelease,
   };

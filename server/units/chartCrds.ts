@@ -4,14 +4,14 @@
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
-import type { SnapshotSources } from "../analysis/snapshots.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { parseCrds } from "../files/customKinds.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import { installsCrds } from "../render/helm/release.ts";
-import type { Build, Builds } from "./builds.ts";
+import type { UnitBuild, UnitBuilds } from "./builds.ts";
 
 export interface ChartCrd {
   readonly key: ObjectKey;
@@ -20,15 +20,15 @@ export interface ChartCrd {
   readonly dependents: readonly ObjectKey[];
 }
 
-type ChartCrdSources = Pick<SnapshotSources, "live" | "documentCache" | "pruning">;
+type ChartCrdDependencies = Pick<SnapshotDependencies, "live" | "documentCache" | "pruning">;
 
 /**
  * Lists the chart's CRDs that the apply may create. For an upgrade by Flux, lists only those whose kinds the release needs and the cluster
  * lacks, so that checking an installed release normally reads and parses no CRDs.
  */
-export function listChartCrds({ live, documentCache, pruning }: ChartCrdSources, build: Build): readonly ChartCrd[] {
-  const { file, release, rendering, omittedObjects } = build;
-  if (release === undefined || rendering.crds === undefined || omittedObjects) return [];
+export function listChartCrds({ live, documentCache, pruning }: ChartCrdDependencies, build: UnitBuild): readonly ChartCrd[] {
+  const { file, release, rendering, omittedObjectCount } = build;
+  if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
   const objects = file.parts.flatMap((document) =>
     documentCache.summary(document).objects.filter((object) => isComparedWithLive(object, file.role)),
   );
@@ -49,11 +49,11 @@ export function listChartCrds({ live, documentCache, pruning }: ChartCrdSources,
 }
 
 /** Lists the chart CRDs whose live state is needed to plan a build's rendered file. */
-export function listChartCrdsOfFile(sources: ChartCrdSources, builds: Builds, file: OpenFile): readonly ChartCrd[] {
+export function listChartCrdsOfFile(sources: ChartCrdDependencies, builds: UnitBuilds, file: OpenFile): readonly ChartCrd[] {
   const sourceFileBuilds = builds
     .listSourceFiles(file)
-    .flatMap((sourceFile) => [builds.getBuild(sourceFile), ...builds.listConfiguredBuilds(sourceFile)]);
-  const build = [builds.getPinnedBuild(file), ...sourceFileBuilds].find((candidate) => candidate?.file === file);
+    .flatMap((sourceFile) => [builds.getBuild(sourceFile), ...builds.listBuildsConfiguredBy(sourceFile)]);
+  const build = [builds.getPrerenderedBuild(file), ...sourceFileBuilds].find((candidate) => candidate?.file === file);
   return build === undefined ? [] : listChartCrds(sources, build);
 }
 

@@ -1,42 +1,42 @@
 /** Rewords the findings that stand at the line that names a remote or packed chart, since the user has no file with their field. */
-import { compareCollections, explainEquivalence } from "../../shared/ownership/changeText.ts";
-import { shortenPair } from "../../shared/ownership/differingText.ts";
+import { compareCollections, explainEquivalentValues } from "../../shared/ownership/changeText.ts";
+import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
 import type { Advice, Finding, FindingStatement } from "../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { findUnknownInput } from "../../shared/ownership/unknownInputs.ts";
-import { nameOwners, shortenPath } from "../../shared/ownership/words.ts";
-import type { RenderedObject, Source } from "../render/model.ts";
-import { adviseOptOut } from "../rules/advice/platforms.ts";
-import { adviseSafeResolution, applyConflict, describeConflict, findLastingForceOption } from "../rules/applyConflict.ts";
+import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
+import type { FieldSource, RenderedObject } from "../render/model.ts";
+import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
+import { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "../rules/applyConflict.ts";
 import { editedByHand } from "../rules/editedByHand.ts";
 import { replacesList } from "../rules/replacesList.ts";
 import { takesOver } from "../rules/takesOver.ts";
-import type { Build } from "./builds.ts";
+import type { UnitBuild } from "./builds.ts";
 
 type ChartFinding = Pick<Finding, "code" | "path" | "removalResult">;
 
 /** Returns the parts of a finding's statement to replace; none unless its source is the chart's line. */
 export function rewordChartFinding(
-  build: Build,
+  build: UnitBuild,
   object: RenderedObject,
-  source: Source,
+  source: FieldSource,
   snapshot: Snapshot,
   finding: ChartFinding,
 ): Partial<FindingStatement> {
-  if (!isSetByChart(build, object, source)) return {};
+  if (!isSetByRemoteOrPackedChart(build, object, source)) return {};
   const conflict = findContestedField(snapshot, finding.path)?.conflict;
   const detail = conflict && describeChartConflict(snapshot, finding, conflict);
   return {
     ...(detail !== undefined && { detail }),
-    ...(isHardCoded(build, object, source) && adviseOnHardCodedField(build, object, snapshot, finding, conflict)),
+    ...(isHardCodedInChart(build, object, source) && adviseOnHardCodedField(build, object, snapshot, finding, conflict)),
   };
 }
 
 /** Whether the template of a remote or packed chart sets a field, and no chart value is known to set any part of it. */
-export function isHardCoded(build: Build, object: RenderedObject, source: Source): boolean {
-  if (!isSetByChart(build, object, source)) return false;
+export function isHardCodedInChart(build: UnitBuild, object: RenderedObject, source: FieldSource): boolean {
+  if (!isSetByRemoteOrPackedChart(build, object, source)) return false;
   const sources = [...object.sources];
   const [fieldPointer = ""] = sources.find(([, candidate]) => candidate === source) ?? [];
   return sources.every(
@@ -46,7 +46,11 @@ export function isHardCoded(build: Build, object: RenderedObject, source: Source
 }
 
 /** Whether a field comes from the template or the defaults of a remote or packed chart. */
-function isSetByChart({ release, rendering }: Build, { sources, chartEntry }: RenderedObject, source: Source): boolean {
+function isSetByRemoteOrPackedChart(
+  { release, rendering }: UnitBuild,
+  { sources, chartEntry }: RenderedObject,
+  source: FieldSource,
+): boolean {
   const origin = sources.get("");
   if ((release === undefined && chartEntry === undefined) || chartEntry?.isFetched) return false;
   if (!origin?.isDeclaration || !source.isDeclaration || origin.file !== source.file || origin.value.start !== source.value.start)
@@ -65,44 +69,45 @@ function describeChartConflict(snapshot: Snapshot, { code }: ChartFinding, confl
   const { path, live, sent, managers } = conflict;
   // The rule's own detail says more about these than two values can.
   if (live === undefined || sent === undefined || compareCollections(live, sent) !== undefined) return undefined;
-  if (explainEquivalence(snapshot, conflict) !== undefined || findUnknownInput(snapshot, path) !== undefined) return undefined;
-  const [liveText, chartText] = shortenPair(live, sent);
-  const fieldName = `${shortenPath(path)} of ${snapshot.object.kind} ${snapshot.object.name}`;
+  if (explainEquivalentValues(snapshot, conflict) !== undefined || findUnknownInputAffecting(snapshot, path) !== undefined)
+    return undefined;
+  const [liveText, chartText] = shortenDifferingValues(live, sent);
+  const fieldName = `${formatShortFieldPath(path)} of ${snapshot.object.kind} ${snapshot.object.name}`;
   const valuesText = `live ${liveText}, chart ${chartText}`;
   if (code === applyConflict.code) return describeConflict(snapshot, conflict, fieldName, valuesText);
   if (code !== takesOver.code && code !== editedByHand.code) return undefined;
-  return `overwrite ${fieldName}, which ${nameOwners(snapshot, managers)} set (${valuesText})`;
+  return `overwrite ${fieldName}, which ${formatOwnerNames(snapshot, managers)} set (${valuesText})`;
 }
 
 /** Replaces advice to edit the field's line with the way in which the unit's tool changes a chart's output. */
 function adviseOnHardCodedField(
-  build: Build,
+  build: UnitBuild,
   object: RenderedObject,
   snapshot: Snapshot,
   { code, removalResult }: ChartFinding,
   conflict: FieldConflict | undefined,
 ): Advice {
-  const patchMethod = describePatchMethod(build, object);
+  const patchMethod = describeHowToPatchChart(build, object);
   const method = patchMethod ?? "in a local copy of the chart";
   const ignoreFieldAdvice = patchMethod === undefined ? snapshot.policy?.advice?.ignoreField : undefined;
   if (removalResult !== undefined) return { advice: (conflict && ignoreFieldAdvice) ?? `Remove the field ${method}${removalResult}` };
-  if (conflict === undefined || !advisesLiveValue(snapshot, code, conflict)) return {};
+  if (conflict === undefined || !advisesWritingLiveValue(snapshot, code, conflict)) return {};
   const keepAdvice = ignoreFieldAdvice ?? `To keep the live value, set it ${method}`;
-  const forceOption = code === applyConflict.code ? findLastingForceOption(snapshot, conflict) : undefined;
+  const forceOption = code === applyConflict.code ? getForceOptionUnlessAutoscaled(snapshot, conflict) : undefined;
   return { advice: forceOption === undefined ? keepAdvice : `${keepAdvice}. To overwrite it, use ${forceOption}` };
 }
 
 /** Helm's own post-renderers are not advised: they are not modelled, so the finding would stay. */
-function describePatchMethod({ unit }: Build, { chartEntry }: RenderedObject): string | undefined {
+function describeHowToPatchChart({ unit }: UnitBuild, { chartEntry }: RenderedObject): string | undefined {
   if (chartEntry !== undefined) return "with a patch in the kustomization";
   return unit.tool === "flux" ? "with a patch in postRenderers of the HelmRelease" : undefined;
 }
 
 /** Whether the rule has no better advice for this conflict than to write the live value. */
-function advisesLiveValue(snapshot: Snapshot, code: string, conflict: FieldConflict): boolean {
+function advisesWritingLiveValue(snapshot: Snapshot, code: string, conflict: FieldConflict): boolean {
   const { live, managers } = conflict;
   if (live === undefined) return false;
   if (code === applyConflict.code) return adviseSafeResolution(snapshot, conflict) === undefined;
   if (code !== takesOver.code && code !== replacesList.code) return false;
-  return adviseOptOut(snapshot, managers) === undefined && !managers.every((owner) => findKnownManager(owner)?.kind === "deployer");
+  return advisePlatformOptOut(snapshot, managers) === undefined && !managers.every((owner) => findKnownManager(owner)?.kind === "deployer");
 }

@@ -22,7 +22,7 @@ export function collectRenderFacts(
       ...(crdKindsAndGroups.has(stringAt(value, "kind")) &&
         crdKindsAndGroups.has(stringAt(value, "apiVersion")?.split("/")[0]) && {
           crdOnUpgrade: release?.upgradesCrds ?? "skip",
-          ...(release && installsCrds(release) && { isCrdInstalled: true }),
+          ...(release && installsCrds(release) && { isCrdInstalledByChart: true }),
         }),
     };
     const [apiVersion = "", kind = "", name = "", namespace] = [

@@ -5,23 +5,29 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, stringAt } from "../../shared/fieldpath/value.ts";
-import { findFieldLocations, pathAt } from "../../shared/manifest/locate.ts";
+import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { shortenValue } from "../../shared/ownership/words.ts";
+import { formatShortValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import type { Analysis } from "../analysis/analysis.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { rangesTouch, shiftRange } from "../analysis/locations.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
 import type { LocatedHover } from "../model/session.ts";
-import { findFieldSource, isSetIn, type RenderedObject, type Source } from "../render/model.ts";
-import type { Build } from "./builds.ts";
-import { formatSourceLine, isInObjectsFile, listFindingsFromFile, listRenderedIndexes, toFieldPath } from "./sourceLocations.ts";
+import { type FieldSource, findFieldSource, hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
+import type { UnitBuild } from "./builds.ts";
+import {
+  formatSourceLine,
+  isInFileDeclaringObject,
+  jsonPointerToFieldPath,
+  listFindingsFromFile,
+  listRenderedObjectIndexes,
+} from "./sourceLocations.ts";
 
 /** The rendered field that corresponds to an offset in a source file. */
-export interface RenderedPosition {
+export interface RenderedFieldPosition {
   readonly object: LocatedObject;
   /** The offset in the rendered text. */
   readonly offset: number;
@@ -36,27 +42,34 @@ export interface RenderedPosition {
 }
 
 /** Finds the innermost rendered field at an offset. If one line sets several, prefers one with a finding. */
-export function findRenderedFieldAt(analysis: Analysis, build: Build, file: OpenFile, offset: number): RenderedPosition | undefined {
+export function findRenderedFieldAt(
+  analysis: FileAnalyzer,
+  build: UnitBuild,
+  file: OpenFile,
+  offset: number,
+): RenderedFieldPosition | undefined {
   const findingsAtOffset = listFindingsFromFile(analysis, build, file).filter(({ range }) =>
     rangesTouch(range, { start: offset, end: offset }),
   );
   const documentsWithFindings = new Set(findingsAtOffset.map(({ document }) => document));
-  let innermostField: { readonly index: number; readonly at: string; readonly source: Source; readonly word: Range } | undefined;
+  let innermostField:
+    | { readonly index: number; readonly pointer: string; readonly source: FieldSource; readonly sourceRange: Range }
+    | undefined;
   let smallestSize = Number.POSITIVE_INFINITY;
   for (const [index, { sources }] of build.rendering.objects.entries()) {
-    for (const [at, source] of sources) {
+    for (const [pointer, source] of sources) {
       const location = source.file === file.path ? source : source.writtenBy;
       if (location === undefined || location.file !== file.path) continue;
       const range = { start: location.key?.start ?? location.value.start, end: location.value.end };
       if (offset < range.start || offset > range.end) continue;
       const size = range.end - range.start + (documentsWithFindings.has(index) ? 0 : 0.5);
-      if (size < smallestSize) [innermostField, smallestSize] = [{ index, at, source, word: location.key ?? range }, size];
+      if (size < smallestSize) [innermostField, smallestSize] = [{ index, pointer, source, sourceRange: location.key ?? range }, size];
     }
   }
   // In a chart, most lines belong to no single object, so don't fall back to one.
   if (innermostField === undefined && build.release !== undefined) return undefined;
   // Patch lines that only identify the target, such as its name, map to the object rather than to a field.
-  const index = innermostField?.index ?? listRenderedIndexes(build, file, findDocumentAt(file, offset))[0] ?? -1;
+  const index = innermostField?.index ?? listRenderedObjectIndexes(build, file, findDocumentAt(file, offset))[0] ?? -1;
   const [part, renderedObject] = [build.file.parts[index], build.rendering.objects[index]];
   const object = part && analysis.listObjects(build.file, part)[0];
   const snapshot = part && analysis.getSnapshots(build.file, part)[0];
@@ -72,30 +85,31 @@ export function findRenderedFieldAt(analysis: Analysis, build: Build, file: Open
     };
   const location = findFieldLocations(
     snapshot.object,
-    toFieldPath(snapshot.object.value, innermostField.at, snapshot.kind.type),
+    jsonPointerToFieldPath(snapshot.object.value, innermostField.pointer, snapshot.kind.type),
     snapshot.kind.type,
   )[0];
   return {
     object,
     offset: part.start + (location?.key?.start ?? location?.value.start ?? 0),
-    range: innermostField.word,
-    isInDeclaringFile: isInObjectsFile(renderedObject, innermostField.source),
+    range: innermostField.sourceRange,
+    isInDeclaringFile: isInFileDeclaringObject(renderedObject, innermostField.source),
     isDeclaration: innermostField.source.file === file.path && innermostField.source.isDeclaration === true,
     hasFinding: documentsWithFindings.has(innermostField.index),
   };
 }
 
 /** Whether the build takes the file's whole text as the value of a field. */
-export function isGeneratorInput({ rendering }: Build, { path = "" }: OpenFile): boolean {
-  const isWholeFile = ({ file, isText, key, value }: Source): boolean => file === path && isText && key === undefined && value.start === 0;
-  return rendering.objects.some((object) => isSetIn(object, path) && [...object.sources.values()].some(isWholeFile));
+export function isFileEmbeddedAsValue({ rendering }: UnitBuild, { path = "" }: OpenFile): boolean {
+  const isWholeFile = ({ file, isText, key, value }: FieldSource): boolean =>
+    file === path && isText && key === undefined && value.start === 0;
+  return rendering.objects.some((object) => hasFieldSetInFile(object, path) && [...object.sources.values()].some(isWholeFile));
 }
 
 /** Adapts a build's hover to the source file. `fixes`: the fixes for findings at that position. */
 export function adaptHoverToSource(
   renderedHover: LocatedHover,
-  { object, range, isDeclaration, hasFinding }: RenderedPosition,
-  { name }: Build,
+  { object, range, isDeclaration, hasFinding }: RenderedFieldPosition,
+  { name }: UnitBuild,
   fixes: LocatedHover["fixes"],
 ): LocatedHover {
   const { key } = object.summary;
@@ -105,15 +119,15 @@ export function adaptHoverToSource(
     markdown: hasFinding ? markdown : `${markdown} · in ${escapeMarkdown(name)}`,
     range,
     fixes,
-    linksAt: range.start,
+    fixLinksOffset: range.start,
   };
 }
 
 /** Builds a hover that says that the value at an offset in an object's source file is overridden or removed during rendering. */
-export function describeOverriddenValue(
-  analysis: Analysis,
+export function buildOverriddenValueHover(
+  analysis: FileAnalyzer,
   documentCache: Pick<DocumentCache, "document">,
-  build: Build,
+  build: UnitBuild,
   file: OpenFile,
   offset: number,
 ): LocatedHover | undefined {
@@ -133,26 +147,32 @@ export function describeOverriddenValue(
   const [object, renderedDocument] = [build.rendering.objects[index], build.file.parts[index]];
   const snapshot = renderedDocument && analysis.getSnapshots(build.file, renderedDocument)[0];
   const type = snapshot?.kind.type;
-  const path = type && pathAt(sourceObject, offsetInDocument, type)?.path;
+  const path = type && fieldPathAtOffset(sourceObject, offsetInDocument, type)?.path;
   if (object === undefined || snapshot === undefined || type === undefined || path === undefined) return undefined;
   const sourceValue = valueAtPath(sourceObject.value, path, type);
   if (sourceValue === undefined || isMap(sourceValue) || isList(sourceValue)) return undefined;
   const overrideText = equalValues(sourceValue, valueAtPath(snapshot.object.value, path, type) ?? null)
     ? undefined
-    : describeOverride(snapshot, object, path, build, file);
+    : describeValueAfterRendering(snapshot, object, path, build, file);
   const location = findFieldLocations(sourceObject, path, type)[0];
   if (overrideText === undefined || location === undefined) return undefined;
   const range = shiftRange(location.key ?? location.value, document.start);
-  return { markdown: escapeMarkdown(overrideText), actions: [], range, fixes: [], linksAt: range.start };
+  return { markdown: escapeMarkdown(overrideText), actions: [], range, fixes: [], fixLinksOffset: range.start };
 }
 
 /** Describes an override, such as "overlays/prod sets 6 instead (bigger.yaml, line 6)". */
-function describeOverride(snapshot: Snapshot, object: RenderedObject, path: FieldPath, build: Build, file: OpenFile): string | undefined {
+function describeValueAfterRendering(
+  snapshot: Snapshot,
+  object: RenderedObject,
+  path: FieldPath,
+  build: UnitBuild,
+  file: OpenFile,
+): string | undefined {
   const { type } = snapshot.kind;
   const value = valueAtPath(snapshot.object.value, path, type);
   if (value === undefined) return `${build.name} leaves it out`;
   const source = findFieldSource(object, path, type);
   const sourceText = source && build.rendering.files.get(source.file);
   if (source === undefined || sourceText === undefined || source.file === file.path) return undefined;
-  return `${build.name} sets ${shortenValue(value, 40)} instead (${formatSourceLine(source, sourceText)})`;
+  return `${build.name} sets ${formatShortValue(value, 40)} instead (${formatSourceLine(source, sourceText)})`;
 }

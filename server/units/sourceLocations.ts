@@ -5,26 +5,26 @@ import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { type Advice, withStatement } from "../../shared/ownership/finding.ts";
+import { type Advice, rewordFinding } from "../../shared/ownership/finding.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren, valueAtPath } from "../../shared/typed/atPath.ts";
-import type { Analysis } from "../analysis/analysis.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { locateChartLine } from "../analysis/chartLines.ts";
 import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
-import { locateTopKey } from "../analysis/removalFindings.ts";
+import { locateFileAnchorKey } from "../analysis/removalFindings.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import { findDocumentAt, type OpenFile, type YamlDocument } from "../documents/openFile.ts";
 import type { PlannedFinding } from "../model/plan.ts";
-import type { LocatedFinding, LocatedLens, LocatedNote, SkippedDocument } from "../model/session.ts";
-import { findFieldSource, isSetIn, type RenderedObject, type Source } from "../render/model.ts";
+import type { LocatedFinding, LocatedLens, RelatedLocation, SkippedDocument } from "../model/session.ts";
+import { type FieldSource, findFieldSource, hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import { invalidValues } from "../rules/invalidValues.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
-import type { Build } from "./builds.ts";
-import { isHardCoded, rewordChartFinding } from "./chartFindings.ts";
+import type { UnitBuild } from "./builds.ts";
+import { isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
 
 /** Returns the build's findings that originate in this file. */
-export function listFindingsFromFile(analysis: Analysis, build: Build, file: OpenFile): readonly LocatedFinding[] {
+export function listFindingsFromFile(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly LocatedFinding[] {
   return pairFindingsWithSources(analysis, build, file).map(({ sourceFinding }) => sourceFinding);
 }
 
@@ -34,25 +34,29 @@ interface SourceMappedFinding {
   readonly sourceFinding: LocatedFinding;
 }
 
-export function pairFindingsWithSources(analysis: Analysis, build: Build, file: OpenFile): readonly SourceMappedFinding[] {
+export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly SourceMappedFinding[] {
   return build.file.parts.flatMap((document, index) => {
     const object = build.rendering.objects[index];
     const hasValuesErrors = index === 0 && build.rendering.errors !== undefined;
-    const showsObjectFindings = (path: string): boolean => isSetIn(object, path) || locateOrigin(build, index).file === path;
-    if (object === undefined || !(hasValuesErrors || [file.path ?? [], build.closedConfigPath ?? []].flat().some(showsObjectFindings)))
+    const showsObjectFindings = (path: string): boolean =>
+      hasFieldSetInFile(object, path) || locateObjectSource(build, index).file === path;
+    if (
+      object === undefined ||
+      !(hasValuesErrors || [file.path ?? [], build.unopenedProjectConfigPath ?? []].flat().some(showsObjectFindings))
+    )
       return [];
     return locateDocumentFindings(analysis.getDocumentAnalysis(build.file, document), document, index).flatMap((finding) => {
-      if (finding.code === namespaceMissing.code && isForOtherCluster(analysis, build)) return [];
-      const { file: path, related, ...locatedFinding } = locateFinding(analysis, build, finding);
+      if (finding.code === namespaceMissing.code && areAllObjectsAbsent(analysis, build)) return [];
+      const { file: path, related, ...locatedFinding } = mapFindingToSource(analysis, build, finding);
       const type = analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
       const rangeInFile = path === file.path ? locatedFinding.range : type && locateDeletedField(file, object, finding.path, type);
-      const range = rangeInFile ?? (path === build.closedConfigPath ? locateTopKey(file) : undefined);
+      const range = rangeInFile ?? (path === build.unopenedProjectConfigPath ? locateFileAnchorKey(file) : undefined);
       if (range === undefined) return [];
-      const notes = [...(rangeInFile === undefined ? listChartNotes(build) : []), ...related.map((note) => toNote(build, note))];
+      const notes = [...(rangeInFile === undefined ? listChartLineNotes(build) : []), ...related.map((note) => toLocatedNote(build, note))];
       return [
         {
           renderedFinding: finding,
-          sourceFinding: { ...finding, ...locatedFinding, range: locateFirstLine(file.text, range), related: notes },
+          sourceFinding: { ...finding, ...locatedFinding, range: clipRangeToFirstLine(file.text, range), related: notes },
         },
       ];
     });
@@ -63,54 +67,54 @@ export function pairFindingsWithSources(analysis: Analysis, build: Build, file: 
  * Returns a related note for a finding that is shown in a values file. It points to the chart's line in the unopened
  * `.field-ownership.yaml`, where the finding belongs.
  */
-export function listChartNotes(build: Build): readonly LocatedNote[] {
+export function listChartLineNotes(build: UnitBuild): readonly RelatedLocation[] {
   const chartLine = build.release && locateChartLine(build.release, build.rendering.files);
-  return chartLine === undefined ? [] : [toNote(build, { ...chartLine, message: "the chart decides this, and is set here" })];
+  return chartLine === undefined ? [] : [toLocatedNote(build, { ...chartLine, message: "the chart decides this, and is set here" })];
 }
 
-function toNote({ findUri, rendering }: Build, { file, ...note }: PlannedFinding["related"][number]): LocatedNote {
-  const uri = findUri(file);
-  return uri === undefined ? { ...note, uri: pathToFileURL(file).href, closedText: rendering.files.get(file) ?? "" } : { ...note, uri };
+function toLocatedNote({ findOpenFileUri, rendering }: UnitBuild, { file, ...note }: PlannedFinding["related"][number]): RelatedLocation {
+  const uri = findOpenFileUri(file);
+  return uri === undefined ? { ...note, uri: pathToFileURL(file).href, closedFileText: rendering.files.get(file) ?? "" } : { ...note, uri };
 }
 
 /** Maps a finding from the rendered text to the user's files. A finding without a source is shown where the unit is declared. */
-export function locateFinding(analysis: Analysis, build: Build, finding: LocatedFinding): PlannedFinding {
+export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, finding: LocatedFinding): PlannedFinding {
   const valuesError = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
   if (valuesError !== undefined)
-    return { ...withStatement(finding, { unitName: build.name }), file: valuesError.file, range: valuesError.range, related: [] };
+    return { ...rewordFinding(finding, { unitName: build.name }), file: valuesError.file, range: valuesError.range, related: [] };
   const [document, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
   const snapshot = document && analysis.getSnapshots(build.file, document)[finding.item];
   const type = snapshot?.kind.type;
   const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
   const displayedSource =
-    source && type && (isInOutsideFile(build, source) ? findFallbackLocation(build, object, finding.path, type) : source);
-  const { file, range } = displayedSource ? toLocation(displayedSource) : locateOrigin(build, finding.document);
-  const notes = [...(source ? describeOutsideSource(build, source) : []), ...describeOtherUnits(build, file)];
-  const templateSource = source && !isInOutsideFile(build, source) ? source.writtenBy : undefined;
+    source && type && (isInFileOutsideUnit(build, source) ? findNearestSourceInUnit(build, object, finding.path, type) : source);
+  const { file, range } = displayedSource ? toLocation(displayedSource) : locateObjectSource(build, finding.document);
+  const notes = [...(source ? describeSourceOutsideUnit(build, source) : []), ...describeOtherUnitsUsingFile(build, file)];
+  const templateSource = source && !isInFileOutsideUnit(build, source) ? source.writtenBy : undefined;
   const wording = source && {
     ...adaptRemovalAdvice(finding, object, source),
     ...rewordChartFinding(build, object, source, snapshot, finding),
   };
-  const templateVerb = source && isHardCoded(build, object, source) ? "sets" : "uses";
+  const templateVerb = source && isHardCodedInChart(build, object, source) ? "sets" : "uses";
   return {
-    ...withStatement(finding, { unitName: build.name, notes, ...wording }),
+    ...rewordFinding(finding, { unitName: build.name, notes, ...wording }),
     file,
-    range: locateFirstLine(build.rendering.files.get(file) ?? "", range),
+    range: clipRangeToFirstLine(build.rendering.files.get(file) ?? "", range),
     related: templateSource === undefined ? [] : [{ message: `the template ${templateVerb} it here`, ...toLocation(templateSource) }],
   };
 }
 
 /** Locates the source of the rendered object with this index, or else the unit's declaration. */
-export function locateOrigin({ rendering, unit }: Build, index: number): SourceLocation {
+export function locateObjectSource({ rendering, unit }: UnitBuild, index: number): SourceLocation {
   const source = rendering.objects[index]?.sources.get("");
   return source === undefined ? unit.declaredAt : { file: source.file, range: source.value };
 }
 
-function toLocation({ file, key, value }: Pick<Source, "file" | "key" | "value">): SourceLocation {
+function toLocation({ file, key, value }: Pick<FieldSource, "file" | "key" | "value">): SourceLocation {
   return { file, range: key ?? value };
 }
 
-function locateFirstLine(text: string, { start, end }: Range): Range {
+function clipRangeToFirstLine(text: string, { start, end }: Range): Range {
   return { start, end: start + text.slice(start, end).search(/\r?\n|$/) };
 }
 
@@ -121,7 +125,7 @@ function locateFirstLine(text: string, { start, end }: Range): Range {
 function locateDeletedField(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): Range | undefined {
   const [documentsAtOpen = []] = file.earlierParts;
   if (documentsAtOpen === file.parts || valueAtPath(object.value, path, type) !== undefined) return undefined;
-  const { written, part } = findDeclarationInFile(file, object) ?? {};
+  const { written, part } = findObjectOrPatchInFile(file, object) ?? {};
   if (written === undefined || part === undefined) return undefined;
   const originalObjects = documentsAtOpen
     .filter((oldDocument) => !file.parts.includes(oldDocument))
@@ -132,7 +136,7 @@ function locateDeletedField(file: OpenFile, object: RenderedObject, path: FieldP
 }
 
 /** Finds the object's declaration in a file, or a patch of the same kind. */
-export function findDeclarationInFile(
+export function findObjectOrPatchInFile(
   file: OpenFile,
   { value, sources }: RenderedObject,
 ): { readonly written: ManifestObject; readonly part: YamlDocument } | undefined {
@@ -146,23 +150,27 @@ export function findDeclarationInFile(
  * Whether none of the overlay's objects exists in the cluster. It then probably targets another cluster, so its missing namespace is not
  * reported.
  */
-function isForOtherCluster(analysis: Analysis, { file }: Build): boolean {
+function areAllObjectsAbsent(analysis: FileAnalyzer, { file }: UnitBuild): boolean {
   return analysis.getFileAnalysis(file).every(({ isAbsent }) => isAbsent);
 }
 
 /** Whether a source is in the file that declares the object, so that deleting the line removes the field. */
-export function isInObjectsFile({ sources }: RenderedObject, { file }: Source): boolean {
+export function isInFileDeclaringObject({ sources }: RenderedObject, { file }: FieldSource): boolean {
   const origin = sources.get("");
   return origin?.file === file && !origin.isDeclaration;
 }
 
 /** Lists the rendered documents that a file contributes to, so that a large build is not parsed in full for each file. */
-export function listDocumentsFromFile({ file: buildFile, rendering }: Build, { path = "" }: OpenFile): readonly YamlDocument[] {
-  return buildFile.parts.filter((_, index) => isSetIn(rendering.objects[index], path));
+export function listDocumentsFromFile({ file: buildFile, rendering }: UnitBuild, { path = "" }: OpenFile): readonly YamlDocument[] {
+  return buildFile.parts.filter((_, index) => hasFieldSetInFile(rendering.objects[index], path));
 }
 
 /** Keeps the items for objects declared in this file and maps their ranges to it. */
-export function mapRangesToSource<T extends { readonly range: Range }>(build: Build, file: OpenFile, items: readonly T[]): readonly T[] {
+export function mapRangesToSource<T extends { readonly range: Range }>(
+  build: UnitBuild,
+  file: OpenFile,
+  items: readonly T[],
+): readonly T[] {
   return items.flatMap((item) => {
     const document = findDocumentAt(build.file, item.range.start);
     const source = document && build.rendering.objects[build.file.parts.indexOf(document)]?.sources.get("");
@@ -172,15 +180,15 @@ export function mapRangesToSource<T extends { readonly range: Range }>(build: Bu
 }
 
 /** Lists the file's content that the build omits, with reasons. */
-export function listOmittedContent({ rendering }: Build, file: OpenFile): readonly SkippedDocument[] {
+export function listOmittedContent({ rendering }: UnitBuild, file: OpenFile): readonly SkippedDocument[] {
   const omissionsInFile = (rendering.leftOut ?? []).filter((omission) => omission.file === file.path);
   return omissionsInFile.map((omission) => ({ range: omission.range, reason: omission.message, broken: false, isApplied: true }));
 }
 
 /** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */
-export function relocateLenses(
+export function mapLensesToSourceFile(
   documentCache: Pick<DocumentCache, "summary">,
-  build: Build,
+  build: UnitBuild,
   file: OpenFile,
   lenses: readonly LocatedLens[],
 ): readonly LocatedLens[] {
@@ -197,9 +205,9 @@ export function relocateLenses(
 }
 
 /** Returns the indexes of the rendered objects that a source document contributes to. */
-export function listRenderedIndexes({ rendering }: Build, file: OpenFile, document: YamlDocument | undefined): readonly number[] {
+export function listRenderedObjectIndexes({ rendering }: UnitBuild, file: OpenFile, document: YamlDocument | undefined): readonly number[] {
   if (document === undefined) return [];
-  const isInDocument = (source: Source): boolean => source.file === file.path && findDocumentAt(file, source.value.start) === document;
+  const isInDocument = (source: FieldSource): boolean => source.file === file.path && findDocumentAt(file, source.value.start) === document;
   return rendering.objects.flatMap(({ sources }, index) => ([...sources.values()].some(isInDocument) ? [index] : []));
 }
 
@@ -211,13 +219,13 @@ function locateObjectInFile(documentCache: Pick<DocumentCache, "summary">, file:
   if (origin?.file === file.path) return origin?.value;
   const sourceInFile = [...sources.values()].find((source) => source.file === file.path);
   const document = sourceInFile && findDocumentAt(file, sourceInFile.value.start);
-  const range = document && documentCache.summary(document).ranges[0];
+  const range = document && documentCache.summary(document).objectRanges[0];
   return range ? shiftRange(range, document.start) : sourceInFile?.value;
 }
 
 /** Names the other units that an edit of this file affects. */
-function describeOtherUnits(build: Build, file: string): readonly string[] {
-  const otherUnitNames = build.findOtherUnits(file);
+function describeOtherUnitsUsingFile(build: UnitBuild, file: string): readonly string[] {
+  const otherUnitNames = build.listOtherUnitNamesUsing(file);
   const overflowText = otherUnitNames.length > 5 ? ` and ${otherUnitNames.length - 5} more` : "";
   return otherUnitNames.length === 0 ? [] : [`This file also serves ${otherUnitNames.slice(0, 5).join(", ")}${overflowText}`];
 }
@@ -226,8 +234,8 @@ function describeOtherUnits(build: Build, file: string): readonly string[] {
  * Adapts advice to remove a field if its source is a patch, a values file or the line that names a remote source, where deleting the line
  * would not remove just that field.
  */
-function adaptRemovalAdvice({ removalResult }: Advice, object: RenderedObject, source: Source): Advice {
-  if (removalResult === undefined || isInObjectsFile(object, source)) return {};
+function adaptRemovalAdvice({ removalResult }: Advice, object: RenderedObject, source: FieldSource): Advice {
+  if (removalResult === undefined || isInFileDeclaringObject(object, source)) return {};
   return { advice: source.isMerged ? `Write null instead${removalResult}` : `Stop rendering the field${removalResult}` };
 }
 
@@ -235,33 +243,33 @@ function adaptRemovalAdvice({ removalResult }: Advice, object: RenderedObject, s
  * Whether the source is in a file that sets values without belonging to the unit, such as a variables ConfigMap. The build's findings are
  * not shown in such files.
  */
-function isInOutsideFile({ rendering }: Build, { file }: Source): boolean {
+function isInFileOutsideUnit({ rendering }: UnitBuild, { file }: FieldSource): boolean {
   return rendering.outside?.has(file) === true;
 }
 
 /** Finds where to show a field that is set in a file outside the unit: at its variable reference or its nearest ancestor. */
-function findFallbackLocation(build: Build, object: RenderedObject, path: FieldPath, type: SchemaType): Source["writtenBy"] {
+function findNearestSourceInUnit(build: UnitBuild, object: RenderedObject, path: FieldPath, type: SchemaType): FieldSource["writtenBy"] {
   for (let length = path.length; length > 0; length--) {
     const source = findFieldSource(object, path.slice(0, length), type);
-    if (source !== undefined && !isInOutsideFile(build, source)) return source;
+    if (source !== undefined && !isInFileOutsideUnit(build, source)) return source;
     if (source?.writtenBy !== undefined) return source.writtenBy;
   }
   return object.sources.get("");
 }
 
 /** Returns a note such as "Set in cluster-settings.yaml, line 6" if the source is in a file outside the unit. */
-function describeOutsideSource(build: Build, source: Source): readonly string[] {
-  const text = isInOutsideFile(build, source) ? build.rendering.files.get(source.file) : undefined;
+function describeSourceOutsideUnit(build: UnitBuild, source: FieldSource): readonly string[] {
+  const text = isInFileOutsideUnit(build, source) ? build.rendering.files.get(source.file) : undefined;
   return text === undefined ? [] : [`Set in ${formatSourceLine(source, text)}`];
 }
 
 /** Formats a source location, such as "bigger.yaml, line 6". */
-export function formatSourceLine({ file, value: { start } }: Source, text: string): string {
+export function formatSourceLine({ file, value: { start } }: FieldSource, text: string): string {
   return `${file.replace(/^.*[\\/]/, "")}, line ${createLineIndex(text).positionAt(start).line + 1}`;
 }
 
 /** Returns the source of a field, or else of its nearest ancestor. */
-function findNearestSource(object: RenderedObject, path: FieldPath, type: SchemaType): Source | undefined {
+function findNearestSource(object: RenderedObject, path: FieldPath, type: SchemaType): FieldSource | undefined {
   for (let length = path.length; length > 0; length--) {
     const source = findFieldSource(object, path.slice(0, length), type);
     if (source !== undefined) return source;
@@ -270,7 +278,7 @@ function findNearestSource(object: RenderedObject, path: FieldPath, type: Schema
 }
 
 /** The field path of a JSON pointer. */
-export function toFieldPath(object: Value, pointer: string, type: SchemaType): FieldPath {
+export function jsonPointerToFieldPath(object: Value, pointer: string, type: SchemaType): FieldPath {
   const path: FieldPath[number][] = [];
   let [currentValue, currentType]: [Value, SchemaType | undefined] = [object, type];
   for (const segment of pointer.split("/").slice(1)) {

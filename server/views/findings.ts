@@ -1,12 +1,12 @@
 /** The findings of a plan that the editor lists. They match the diagnostics that its files have when they are open. */
-import { foldFindings } from "../features/foldFindings.ts";
+import { limitInformationFindings } from "../features/foldFindings.ts";
 import type { Plan, PlannedFinding } from "../model/plan.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 
-export function listShownFindings({ unit, objects }: Plan): readonly PlannedFinding[] {
+export function listFindingsForEditor({ unit, objects }: Plan): readonly PlannedFinding[] {
   // If none of an overlay's objects exists, it probably targets another cluster, so its missing namespace is not reported.
   const isForOtherCluster = unit.source.kind !== "files" && objects.every(({ live }) => live?.state === "absent");
   return objects
-    .flatMap(({ findings }) => foldFindings(findings))
+    .flatMap(({ findings }) => limitInformationFindings(findings))
     .filter(({ code }) => !isForOtherCluster || code !== namespaceMissing.code);
 }

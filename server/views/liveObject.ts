@@ -1,28 +1,28 @@
 /** Formats a live object for the editor: either in full with its field managers, or as a manifest of one manager's fields. */
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { LiveObjectResponse } from "../../shared/messages.ts";
-import { toOneLine } from "../../shared/ownership/words.ts";
-import { extractManifest, listExtractableManagers } from "../features/extractManifest.ts";
-import { type DescribedLiveObject, printLiveDocument } from "../features/liveObject.ts";
+import { toSanitizedLine } from "../../shared/ownership/words.ts";
+import { extractManifestOfManager, listExtractableManagers } from "../features/extractManifest.ts";
+import { type LiveObjectWithSchema, printLiveObjectWithOwners } from "../features/liveObject.ts";
 
 /**
  * Prints the live object or, given `manager`, only that manager's fields. `manager` is one of the names in `managers` of an earlier
  * response.
  */
-export function presentLiveObject(
-  liveObject: DescribedLiveObject,
+export function buildLiveObjectResponse(
+  liveObject: LiveObjectWithSchema,
   id: string,
   path: FieldPath,
   manager: string | undefined,
 ): LiveObjectResponse {
-  const title = toOneLine(`${liveObject.object.kind} ${liveObject.object.name}`);
+  const title = toSanitizedLine(`${liveObject.object.kind} ${liveObject.object.name}`);
   const managerNames = listExtractableManagers(liveObject);
   const printedDocument =
     manager === undefined
-      ? printLiveDocument(liveObject, path)
-      : extractManifest(liveObject, managerNames.find((name) => toOneLine(name) === manager) ?? manager);
+      ? printLiveObjectWithOwners(liveObject, path)
+      : extractManifestOfManager(liveObject, managerNames.find((name) => toSanitizedLine(name) === manager) ?? manager);
   if (printedDocument === undefined) return { problem: `${title} is too large to show: read it with kubectl get` };
   return "problem" in printedDocument
     ? printedDocument
-    : { id, title, managers: managerNames.map(toOneLine), line: 0, folded: [], ...printedDocument };
+    : { id, title, managers: managerNames.map(toSanitizedLine), line: 0, folded: [], ...printedDocument };
 }

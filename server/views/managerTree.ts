@@ -6,20 +6,20 @@ import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { nameManager } from "../../shared/ownership/managers.ts";
-import { isOwnEntry } from "../../shared/ownership/owners.ts";
-import { formatCount, shortenPath, shortenValue, toOneLine } from "../../shared/ownership/words.ts";
+import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
+import { isEntryOfApplier } from "../../shared/ownership/owners.ts";
+import { formatCount, formatShortFieldPath, formatShortValue, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../shared/protocol/preview.ts";
-import type { TreeNode } from "../../shared/protocol/units.ts";
+import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 import { listFieldOwners, type OwnedField } from "../features/fieldOwners.ts";
-import { isTooLargeToPrint, replaceMaskTokens } from "../features/liveObject.ts";
+import { isTooLargeToPrint, replaceMaskedSecretValues } from "../features/liveObject.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import { makeIdsUnique, toFileLocation } from "./identity.ts";
 
 const maxFieldsPerManager = 500;
 const lastAppliedPath = fieldPath("metadata", "annotations", lastAppliedAnnotation);
 
-export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, target: PreviewTarget): readonly TreeNode[] {
+export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, target: PreviewTarget): readonly OwnershipTreeNode[] {
   const { states, applier } = plannedObject;
   if (states?.before === undefined) return [createNoteNode("The live object is not available")];
   if (isTooLargeToPrint(states.before.object)) return [createNoteNode("The live object is too large to list")];
@@ -27,9 +27,11 @@ export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, targe
   for (const ownedField of listFieldOwners(states.before, states.type)) {
     for (const entry of ownedField.managers) fieldsByManager.get(entry)?.push(ownedField);
   }
-  const managerNodes = [...fieldsByManager].map(([entry, fields]): TreeNode => {
-    const isApplier = applier !== undefined && isOwnEntry({ applier, names: states.names }, entry);
-    const managerId = toOneLine(`${entry.manager} (${[entry.operation, entry.subresource].filter((part) => part !== "").join(", ")})`);
+  const managerNodes = [...fieldsByManager].map(([entry, fields]): OwnershipTreeNode => {
+    const isApplier = applier !== undefined && isEntryOfApplier({ applier, names: states.names }, entry);
+    const managerId = toSanitizedLine(
+      `${entry.manager} (${[entry.operation, entry.subresource].filter((part) => part !== "").join(", ")})`,
+    );
     const children = fields.slice(0, maxFieldsPerManager).map((ownedField) => buildFieldNode(plan, plannedObject, ownedField, target));
     if (fields.length > maxFieldsPerManager)
       children.push({ ...createNoteNode(`${fields.length - maxFieldsPerManager} more in the live object`), target, livePath: [] });
@@ -37,7 +39,7 @@ export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, targe
     return {
       id: managerId,
       kind: "manager",
-      label: toOneLine(nameManager(entry, states.names)),
+      label: toSanitizedLine(getManagerDisplayName(entry, states.names)),
       description: [
         isApplier ? "applies this" : [],
         errorCount > 0 ? formatCount(errorCount, "error") : [],
@@ -58,24 +60,24 @@ function buildFieldNode(
   { states, findings, object }: PlannedObject,
   { path, value }: OwnedField,
   target: PreviewTarget,
-): TreeNode {
+): OwnershipTreeNode {
   const error = findings.find((finding) => finding.severity === "error" && equalPaths(finding.path, path));
   const isSecretData = object.kind === "Secret" && isAtOrBelow(path, fieldPath("data"));
   const sourceLocation =
     states?.locate(path) ?? (isSecretData ? states?.locate([field("stringData"), ...path.slice(1)]) : undefined) ?? error;
-  const valueText = equalPaths(path, lastAppliedPath) ? "{…}" : toOneLine(shortenValue(replaceMaskTokens(value), 60));
-  const fullPath = toOneLine(printPath(path));
+  const valueText = equalPaths(path, lastAppliedPath) ? "{…}" : toSanitizedLine(formatShortValue(replaceMaskedSecretValues(value), 60));
+  const fullPath = toSanitizedLine(printPath(path));
   return {
     id: fullPath,
     kind: "field",
-    label: toOneLine(shortenPath(path)),
+    label: toSanitizedLine(formatShortFieldPath(path)),
     description: sourceLocation === undefined ? `not in the file · ${valueText}` : valueText,
-    tooltip: [`${fullPath}: live ${valueText}`, ...(error === undefined ? [] : [toOneLine(error.message)])].join("\n"),
+    tooltip: [`${fullPath}: live ${valueText}`, ...(error === undefined ? [] : [toSanitizedLine(error.message)])].join("\n"),
     ...(error && { outcome: "fail" }),
     ...(sourceLocation === undefined ? { target, livePath: serializePath(path) } : { source: toFileLocation(plan, sourceLocation) }),
   };
 }
 
-function createNoteNode(label: string): TreeNode {
+function createNoteNode(label: string): OwnershipTreeNode {
   return { id: "note", kind: "note", label, description: "" };
 }

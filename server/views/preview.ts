@@ -1,20 +1,20 @@
 /** Preview Apply: turns plans into one diff per object, with the choices for each conflict. */
-import type { NoLiveObject } from "../../shared/messages.ts";
+import type { LiveObjectUnavailable } from "../../shared/messages.ts";
 import { composeShortHeadline } from "../../shared/ownership/finding.ts";
-import { nameManager } from "../../shared/ownership/managers.ts";
-import { formatCount, formatList, toOneLine } from "../../shared/ownership/words.ts";
+import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
+import { formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../shared/protocol/preview.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import { composeDiff } from "../features/diffDocuments.ts";
 import { describeObjectStatus, describeVerdict } from "../features/objectStatus.ts";
-import type { StatePair } from "../features/stateDiff.ts";
+import type { ObjectBeforeAndAfter } from "../features/stateDiff.ts";
 import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
-import { countActions, describeActions } from "../plan/summary.ts";
+import { countActions, formatActionCounts } from "../plan/summary.ts";
 import { applyConflict } from "../rules/applyConflict.ts";
 import { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation } from "./identity.ts";
 
 /** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */
-const maxDiffs = 100;
+const maxPreviewDiffs = 100;
 const maxProblemsPerDiff = 100;
 
 export interface PreviewedObject {
@@ -28,7 +28,7 @@ export function selectPreviewObjects(plans: readonly Plan[], { object, shown = [
   const allObjects = makeIdsUnique(
     plans.flatMap((plan) => plan.objects.map((planned) => ({ id: `${plan.unit.id} ${getViewObjectId(planned.object)}`, plan, planned }))),
   );
-  if (object !== undefined) return allObjects.filter(({ planned }) => getViewObjectId(planned.object) === object).slice(0, maxDiffs);
+  if (object !== undefined) return allObjects.filter(({ planned }) => getViewObjectId(planned.object) === object).slice(0, maxPreviewDiffs);
   const selectedObjects = allObjects.filter(
     ({ id, planned: { action } }) => (action !== "unchanged" && action !== "notChecked") || shown.includes(id),
   );
@@ -36,36 +36,36 @@ export function selectPreviewObjects(plans: readonly Plan[], { object, shown = [
   // Objects that are already shown keep their order and come first.
   const getSortRank = ({ id, planned }: PreviewedObject): number =>
     shown.includes(id) ? shown.indexOf(id) - shown.length : Number(planned.action !== "fail") + Number(planned.action !== "delete") / 2;
-  return selectedObjects.sort((a, b) => getSortRank(a) - getSortRank(b)).slice(0, maxDiffs);
+  return selectedObjects.sort((a, b) => getSortRank(a) - getSortRank(b)).slice(0, maxPreviewDiffs);
 }
 
 /** Returns plan options that compute the expensive details (states, fixes, snapshots) for these objects only. */
-export function createDetailOptions(objectIds: readonly string[]): PlanOptions {
+export function createDetailedPlanOptions(objectIds: readonly string[]): PlanOptions {
   const wantedIds = new Set(objectIds);
   return { states: true, fixes: true, snapshots: true, detailsFor: ({ object }) => wantedIds.has(getViewObjectId(object)) };
 }
 
-export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams): ApplyPreview | NoLiveObject {
+export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams): ApplyPreview | LiveObjectUnavailable {
   const { shown: _shown, position: _position, ...target } = params;
   const selectedObjects = selectPreviewObjects(plans, params);
   const [firstObject] = selectedObjects;
   if (firstObject === undefined) return explainEmptyPreview(plans, target.object !== undefined);
   const unitNames = [...new Set(plans.map(({ unit }) => unit.name))].join(", ");
-  const overview = target.object === undefined ? describeUnits(plans, unitNames, selectedObjects.length) : [];
-  const diffs = selectedObjects.map((previewedObject) => buildDiff(previewedObject, previewedObject === firstObject ? overview : []));
-  return { title: toOneLine(target.object === undefined ? unitNames : formatTitle(firstObject.planned)), target, diffs };
+  const overview = target.object === undefined ? summarizeUnitActions(plans, unitNames, selectedObjects.length) : [];
+  const diffs = selectedObjects.map((previewedObject) => buildObjectDiff(previewedObject, previewedObject === firstObject ? overview : []));
+  return { title: toSanitizedLine(target.object === undefined ? unitNames : formatObjectTitle(firstObject.planned)), target, diffs };
 }
 
-function explainEmptyPreview(plans: readonly Plan[], isForSingleObject: boolean): NoLiveObject {
+function explainEmptyPreview(plans: readonly Plan[], isForSingleObject: boolean): LiveObjectUnavailable {
   const objects = isForSingleObject ? [] : plans.flatMap((plan) => plan.objects);
   if (objects.some(({ live }) => live?.state === "off" && live.connect !== undefined))
     return { problem: "Connect to the cluster to preview the apply", next: "connect" };
   const reason = (objects[0]?.notChecked ?? plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut])[0])?.reason;
-  if (reason !== undefined) return { problem: toOneLine(`Not checked: ${reason}`) };
+  if (reason !== undefined) return { problem: toSanitizedLine(`Not checked: ${reason}`) };
   return { problem: isForSingleObject ? "This object is no longer in the source" : "There is no Kubernetes object to preview here" };
 }
 
-function describeUnits(plans: readonly Plan[], unitNames: string, shownCount: number): readonly string[] {
+function summarizeUnitActions(plans: readonly Plan[], unitNames: string, shownCount: number): readonly string[] {
   const countsByAction = countActions(plans);
   const totalCount = Object.values(countsByAction).reduce((sum, count) => sum + count, 0);
   const omittedCount = totalCount - countsByAction.unchanged - countsByAction.notChecked - shownCount;
@@ -73,16 +73,16 @@ function describeUnits(plans: readonly Plan[], unitNames: string, shownCount: nu
   const scopeLabel = plans.some(({ isPartial }) => isPartial) ? `${unitNames} (this file's objects)` : unitNames;
   if (totalCount === 1) return [];
   return [
-    `${scopeLabel}: ${describeActions(countsByAction)}${gap === undefined ? "" : ` (${gap.reason})`}`,
+    `${scopeLabel}: ${formatActionCounts(countsByAction)}${gap === undefined ? "" : ` (${gap.reason})`}`,
     ...(omittedCount > 0 ? [`Not shown: ${formatCount(omittedCount, "more object")}. Preview them from the Field Ownership view`] : []),
   ];
 }
 
-function formatTitle({ object }: PlannedObject): string {
-  return toOneLine(`${object.kind} ${object.name}`);
+function formatObjectTitle({ object }: PlannedObject): string {
+  return toSanitizedLine(`${object.kind} ${object.name}`);
 }
 
-function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly string[]): ObjectDiff {
+function buildObjectDiff({ id, plan, planned }: PreviewedObject, overview: readonly string[]): ObjectDiff {
   const findings = planned.findings.filter(({ severity }) => severity === "error" || severity === "warning").slice(0, maxProblemsPerDiff);
   const status = planned.snapshot && describeObjectStatus(planned.snapshot);
   const unitName = plan.unit.source.kind === "files" ? undefined : plan.unit.name;
@@ -100,18 +100,18 @@ function buildDiff({ id, plan, planned }: PreviewedObject, overview: readonly st
         : [...splitServerMessage(verified.summary), ...(verified.object === undefined ? verified.details : [])]),
     ],
     captions: [`${isAbsent ? "Does not exist yet" : "Live"}${status?.place ? ` (${status.place})` : ""}`, caption],
-    comments: findings.map((finding) => ({ path: finding.path, text: describeFinding(finding, planned) })),
+    comments: findings.map((finding) => ({ path: finding.path, text: formatFindingAsDiffComment(finding, planned) })),
   });
   const problems = findings.map(
     (finding, index): PreviewProblem => ({
       id: getViewFindingId(finding),
       line: commentLines[index] ?? 0,
-      message: toOneLine(finding.message),
+      message: toSanitizedLine(finding.message),
       source: toFileLocation(plan, finding),
-      choices: toChoices(finding.fixes ?? [], unitName !== undefined),
+      choices: toPreviewFixChoices(finding.fixes ?? [], unitName !== undefined),
     }),
   );
-  return { id, title: formatTitle(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
+  return { id, title: formatObjectTitle(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
 }
 
 /** Splits a text that ends in the API server's message. The server lists a manager's conflicts as `- .path`, and they stay on its line. */
@@ -129,10 +129,10 @@ function reconcileWithDryRun(predictedText: string, { action, verdict, verified 
 }
 
 /** The diff comment for a finding. A conflict names only the managers, because the diff already shows the field and both values. */
-function describeFinding(finding: PlannedFinding, { states }: PlannedObject): string {
+function formatFindingAsDiffComment(finding: PlannedFinding, { states }: PlannedObject): string {
   if (finding.code !== applyConflict.code || finding.managers.length === 0 || states?.after === undefined)
     return `${finding.severity === "error" ? "✖ Error:" : "⚠"} ${composeShortHeadline(finding)}`;
-  return `✖ Conflict with ${formatList([...new Set(finding.managers.map((manager) => nameManager(manager, states.names)))])}`;
+  return `✖ Conflict with ${formatList([...new Set(finding.managers.map((manager) => getManagerDisplayName(manager, states.names)))])}`;
 }
 
 /** Describes a create, delete, replace or unchecked object. Returns undefined for other actions, which use the code lens's wording. */
@@ -144,10 +144,10 @@ function describeAction({ action, notChecked }: PlannedObject): string | undefin
 }
 
 function chooseDiffRightSide({ action, verdict, verified, states: plannedStates }: PlannedObject): {
-  readonly states: StatePair;
+  readonly states: ObjectBeforeAndAfter;
   readonly caption: string;
 } {
-  const states: StatePair = plannedStates ?? { before: undefined, after: undefined, type: deducedType };
+  const states: ObjectBeforeAndAfter = plannedStates ?? { before: undefined, after: undefined, type: deducedType };
   const { before, type } = states;
   if (verified?.object !== undefined)
     return { states: { before, after: { object: verified.object }, type }, caption: "After the apply, as the dry run returned it" };
@@ -173,11 +173,11 @@ const maxChoiceRowLength = 56;
  * Converts fixes to the choices shown in the preview. In a rendered unit an edit keeps its full title, which names the file and the other
  * overlays that it affects.
  */
-function toChoices(fixes: readonly PlannedFix[], isRendered: boolean): PreviewProblem["choices"] {
+function toPreviewFixChoices(fixes: readonly PlannedFix[], isRenderedUnit: boolean): PreviewProblem["choices"] {
   const labels: string[] = [];
   return fixes.map(({ id, title: fullTitle, copies }) => {
-    const title = toOneLine(fullTitle);
-    const editLabel = isRendered ? title : editLabelsByFixId[id];
+    const title = toSanitizedLine(fullTitle);
+    const editLabel = isRenderedUnit ? title : editLabelsByFixId[id];
     const standardLabel = copies?.includes("--force-conflicts") ? "Force (copy command)" : editLabel;
     const label = standardLabel ?? title;
     const fitsInRow = standardLabel !== undefined && !labels.includes(label) && [...labels, label].join(" | ").length <= maxChoiceRowLength;

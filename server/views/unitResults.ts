@@ -3,12 +3,12 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan } from "../model/plan.ts";
 import { getViewObjectId } from "./identity.ts";
 
-export interface UnitResult {
+export interface UnitWithPlans {
   readonly unit: ApplyUnit;
-  readonly sourcedPlans: readonly SourcedPlan[];
+  readonly sourcedPlans: readonly PlanWithOrigin[];
 }
 
-export interface SourcedPlan {
+export interface PlanWithOrigin {
   readonly plan: Plan;
   /** The URI of the open file that the plan was made for; absent for a plan from the workspace check. */
   readonly uri?: string;
@@ -18,20 +18,21 @@ export interface SourcedPlan {
  * Merges the workspace check's plans with those of open files. `isCurrent` tells whether none of a plan's files has been edited since the
  * check.
  */
-export function mergeResults(
+export function mergeWorkspaceAndOpenFilePlans(
   workspacePlans: readonly Plan[],
-  openFilePlans: readonly SourcedPlan[],
+  openFilePlans: readonly PlanWithOrigin[],
   isCurrent: (plan: Plan) => boolean,
-): readonly UnitResult[] {
-  const resultsByUnitId = new Map<string, UnitResult>(
+): readonly UnitWithPlans[] {
+  const resultsByUnitId = new Map<string, UnitWithPlans>(
     workspacePlans.map((plan) => [plan.unit.id, { unit: plan.unit, sourcedPlans: [{ plan }] }]),
   );
   const renderedUnitPlans = openFilePlans.filter(({ plan }) => plan.unit.source.kind !== "files");
   for (const openFilePlan of openFilePlans) {
     const { plan } = openFilePlan;
-    if (renderedUnitPlans.some((renderedPlan) => coversFile(renderedPlan.plan, plan))) continue;
+    if (renderedUnitPlans.some((renderedPlan) => planIncludesManifestFile(renderedPlan.plan, plan))) continue;
     const workspacePlan =
-      workspacePlans.find(({ unit }) => unit.id === plan.unit.id) ?? workspacePlans.find((candidate) => coversFile(candidate, plan));
+      workspacePlans.find(({ unit }) => unit.id === plan.unit.id) ??
+      workspacePlans.find((candidate) => planIncludesManifestFile(candidate, plan));
     // The editor reads only some live objects of a large or hidden file, and does not render units that a file merely declares.
     const isIncomplete = plan.objects.length === 0 || plan.objects.some(({ live }) => live?.state === "pending");
     if (workspacePlan !== undefined && isIncomplete && isCurrent(workspacePlan)) continue;
@@ -41,7 +42,7 @@ export function mergeResults(
     const replacesUnit = unit.id === plan.unit.id && plan.unit.source.kind !== "files" && !plan.isPartial;
     const keptPlans = replacesUnit
       ? []
-      : existingPlans.map((existingPlan) => ({ ...existingPlan, plan: removeSuperseded(existingPlan.plan, plan) }));
+      : existingPlans.map((existingPlan) => ({ ...existingPlan, plan: removeSupersededPlanEntries(existingPlan.plan, plan) }));
     const gaps = plan.gaps.filter(({ isOutsideOpenFile }) => !isOutsideOpenFile || workspacePlan === undefined || replacesUnit);
     resultsByUnitId.set(unit.id, {
       unit,
@@ -55,11 +56,11 @@ export function mergeResults(
  * Whether `coveringPlan` includes the plain manifest of the second plan. The editor plans such a file by itself, whereas a workspace check
  * plans it with its folder or its deployer.
  */
-export function coversFile(coveringPlan: Plan, { unit }: Plan): boolean {
+export function planIncludesManifestFile(coveringPlan: Plan, { unit }: Plan): boolean {
   return unit.source.kind === "files" && coveringPlan.objects.some(({ file }) => file === unit.declaredAt.file);
 }
 
-function removeSuperseded(olderPlan: Plan, newerPlan: Plan): Plan {
+function removeSupersededPlanEntries(olderPlan: Plan, newerPlan: Plan): Plan {
   const file = newerPlan.unit.source.kind === "files" ? newerPlan.unit.declaredAt.file : undefined;
   const supersedingObjects = file === undefined ? newerPlan.objects : newerPlan.objects.filter(({ action }) => action === "delete");
   const supersededIds = new Set(supersedingObjects.map(({ object }) => getViewObjectId(object)));

@@ -1,13 +1,13 @@
 /** The upper levels of the Field Ownership view: units, and their objects with what the apply does to each. */
-import { formatCount, formatObjectKey, toOneLine } from "../../shared/ownership/words.ts";
-import type { TreeNode } from "../../shared/protocol/units.ts";
+import { formatCount, formatObjectKey, toSanitizedLine } from "../../shared/ownership/words.ts";
+import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 import type { Plan, PlanAction, PlannedObject } from "../model/plan.ts";
-import { countActions, describeActions } from "../plan/summary.ts";
+import { countActions, formatActionCounts } from "../plan/summary.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "./identity.ts";
-import type { UnitResult } from "./unitResults.ts";
+import type { UnitWithPlans } from "./unitResults.ts";
 
 /** The label of each plan action, most urgent first. A unit is "unchanged" only if all of it was checked. */
-const outcomeLabels: Readonly<Record<PlanAction, string>> = {
+const labelsByPlanAction: Readonly<Record<PlanAction, string>> = {
   fail: "will fail",
   delete: "to delete",
   replace: "to replace",
@@ -16,44 +16,44 @@ const outcomeLabels: Readonly<Record<PlanAction, string>> = {
   notChecked: "not checked",
   unchanged: "unchanged",
 };
-const outcomesByUrgency = Object.keys(outcomeLabels) as PlanAction[];
+const planActionsByUrgency = Object.keys(labelsByPlanAction) as PlanAction[];
 
-export function buildUnitTree(results: readonly UnitResult[]): readonly TreeNode[] {
+export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {
   const unitNodes = results.map(buildUnitNode).filter(({ children = [] }) => children.length > 0);
-  return sortByOutcome(unitNodes.sort((a, b) => a.label.localeCompare(b.label)));
+  return sortNodesByUrgency(unitNodes.sort((a, b) => a.label.localeCompare(b.label)));
 }
 
-function buildUnitNode({ unit, sourcedPlans }: UnitResult): TreeNode {
+function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans): OwnershipTreeNode {
   const plans = sourcedPlans.map(({ plan }) => plan);
   const countsByAction = countActions(plans);
   const children = sourcedPlans.flatMap(({ plan, uri }) => [
     ...plan.objects.map((plannedObject) => buildObjectNode(plan, plannedObject, uri)),
-    ...buildGapNodes(plan),
+    ...buildNotCheckedNodes(plan),
   ]);
   return {
     id: unit.id,
     kind: "unit",
-    label: toOneLine(unit.name),
-    description: describeActions(countsByAction) + (plans.every(({ isPartial }) => isPartial) ? " (open files only)" : ""),
-    outcome: outcomesByUrgency.find((outcome) => countsByAction[outcome] > 0) ?? "notChecked",
+    label: toSanitizedLine(unit.name),
+    description: formatActionCounts(countsByAction) + (plans.every(({ isPartial }) => isPartial) ? " (open files only)" : ""),
+    outcome: planActionsByUrgency.find((outcome) => countsByAction[outcome] > 0) ?? "notChecked",
     target: { uri: sourcedPlans[0]?.uri ?? toUri(unit.declaredAt.file), unit: unit.id },
-    children: sortByOutcome(children),
+    children: sortNodesByUrgency(children),
   };
 }
 
-function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: string | undefined): TreeNode {
+function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: string | undefined): OwnershipTreeNode {
   const { object, action, findings, notChecked, live } = plannedObject;
   const id = getViewObjectId(object);
   const errors = findings.filter(({ severity }) => severity === "error");
   const source = toFileLocation(plan, errors[0] ?? plannedObject);
-  const outcomeText = outcomeLabels[action] + (errors.length === 0 ? "" : ` (${formatCount(errors.length, "error")})`);
+  const outcomeText = labelsByPlanAction[action] + (errors.length === 0 ? "" : ` (${formatCount(errors.length, "error")})`);
   const details = [notChecked?.reason ?? [], notChecked?.nextStep ?? [], errors.slice(0, 5).map(({ message }) => message)].flat();
   return {
     id,
     kind: "object",
-    label: toOneLine(`${object.kind} ${object.name}`),
-    description: toOneLine(notChecked === undefined ? outcomeText : `${outcomeText}: ${notChecked.reason}`),
-    tooltip: [`${formatObjectKey(object)}: ${outcomeText}`, ...details].map(toOneLine).join("\n"),
+    label: toSanitizedLine(`${object.kind} ${object.name}`),
+    description: toSanitizedLine(notChecked === undefined ? outcomeText : `${outcomeText}: ${notChecked.reason}`),
+    tooltip: [`${formatObjectKey(object)}: ${outcomeText}`, ...details].map(toSanitizedLine).join("\n"),
     outcome: action,
     source,
     target: { uri: openUri ?? source.uri, unit: plan.unit.id, object: id },
@@ -61,20 +61,20 @@ function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: stri
   };
 }
 
-function buildGapNodes(plan: Plan): readonly TreeNode[] {
+function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
   const gaps: Plan["gaps"] = [...plan.gaps, ...plan.leftOut.filter(({ broken }) => broken)];
   return gaps.map((gap) => ({
     id: "gap",
     kind: "note",
     label: "Not checked",
-    description: toOneLine(gap.reason),
-    tooltip: [gap.reason, gap.nextStep ?? []].flat().map(toOneLine).join("\n"),
+    description: toSanitizedLine(gap.reason),
+    tooltip: [gap.reason, gap.nextStep ?? []].flat().map(toSanitizedLine).join("\n"),
     outcome: "notChecked",
     source: toFileLocation(plan, gap),
   }));
 }
 
-function sortByOutcome(nodes: readonly TreeNode[]): readonly TreeNode[] {
-  const getUrgencyRank = ({ outcome = "unchanged" }: TreeNode): number => outcomesByUrgency.indexOf(outcome);
+function sortNodesByUrgency(nodes: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
+  const getUrgencyRank = ({ outcome = "unchanged" }: OwnershipTreeNode): number => planActionsByUrgency.indexOf(outcome);
   return makeIdsUnique(nodes).toSorted((a, b) => getUrgencyRank(a) - getUrgencyRank(b));
 }

@@ -7,25 +7,26 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { createFieldSet, equalSets, type FieldSet, intersection, isEmpty, union } from "../fieldpath/set.ts";
-import { normalizeAsStored, normalizeStoredMetadata } from "./asStored.ts";
-import { serializeIdentity } from "./identity.ts";
-import { kubectlManager, updateLastApplied } from "./lastApplied.ts";
+import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "./asStored.ts";
+import { serializeManagerIdentity } from "./identity.ts";
+import { kubectlManager, updateLastAppliedAnnotation } from "./lastApplied.ts";
 import { restoreResetFields } from "./liveObject.ts";
-import { sortEntries } from "./managedFields.ts";
+import { sortManagedFieldsEntries } from "./managedFields.ts";
 import type { ApplyOutcome, ApplyRequest, ManagedFieldsEntry } from "./model.ts";
 import type { PreparedApply } from "./prepareApply.ts";
-import { withServerFields } from "./serverFields.ts";
+import { withServerSetFields } from "./serverFields.ts";
 import { stripMeta } from "./stripMeta.ts";
-import type { OwnedSetsByManager, WriteResult } from "./updater.ts";
+import type { OwnedSetsByManager, SuccessfulWrite } from "./updater.ts";
 
 /** Builds the result that the server stores. */
 export function buildAcceptedOutcome(
   request: ApplyRequest,
   preparedApply: PreparedApply,
-  writeResult: WriteResult,
+  writeResult: SuccessfulWrite,
 ): Extract<ApplyOutcome, { verdict: "accepted" }> {
-  const { live, type } = preparedApply.write;
-  const annotatedObject = request.manager === kubectlManager ? updateLastApplied(writeResult.object, request.config) : writeResult.object;
+  const { live, type } = preparedApply.writeRequest;
+  const annotatedObject =
+    request.manager === kubectlManager ? updateLastAppliedAnnotation(writeResult.object, request.config) : writeResult.object;
   // When an object is created, only its status and server-set metadata are reset, not its other reset fields. On update the namespace is
   // reset too, so a cluster-scoped object gets none.
   const resetFields =
@@ -34,11 +35,11 @@ export function buildAcceptedOutcome(
       : union(union(serverSetMetadata, namespaceFieldSet), request.resetFields);
   const restoredObject = restoreResetFields(annotatedObject, live, resetFields);
   const object = preparedApply.isBuiltIn
-    ? withServerFields(normalizeAsStored(restoredObject, live, type), live)
-    : normalizeStoredMetadata(restoredObject, live, type);
+    ? withServerSetFields(normalizeAsServerStores(restoredObject, live, type), live)
+    : normalizeCustomResourceMetadata(restoredObject, live, type);
   const entries = buildManagedFields(request, preparedApply, writeResult.owners, writeResult.unchanged);
   if (request.live === undefined)
-    return { verdict: "accepted", created: true, unchanged: false, object, managedFields: sortEntries(entries) };
+    return { verdict: "accepted", created: true, unchanged: false, object, managedFields: sortManagedFieldsEntries(entries) };
   // The server skips the write if only timestamps would differ.
   const liveEntries = request.live.managedFields;
   const isUnchanged = equalValues(object, live) && equalManagedFields(entries, liveEntries);
@@ -47,7 +48,7 @@ export function buildAcceptedOutcome(
     created: false,
     unchanged: isUnchanged,
     object,
-    managedFields: sortEntries(isUnchanged ? liveEntries : entries),
+    managedFields: sortManagedFieldsEntries(isUnchanged ? liveEntries : entries),
   };
 }
 
@@ -65,14 +66,14 @@ export const serverSetMetadata: FieldSet = createFieldSet(
 /** The new managedFields. Only the applier's timestamp is updated, and only if the object changed. */
 function buildManagedFields(
   request: ApplyRequest,
-  { write, applierIdentity, entries }: PreparedApply,
+  { writeRequest, applierIdentity, entries }: PreparedApply,
   owners: OwnedSetsByManager,
   isUnchanged: boolean,
 ): readonly ManagedFieldsEntry[] {
   const updatedEntries: ManagedFieldsEntry[] = [];
   for (const [key, ownedFields] of owners) {
     const liveEntry = entries.get(key);
-    if (key !== write.self) {
+    if (key !== writeRequest.self) {
       if (liveEntry !== undefined)
         updatedEntries.push(ownedFields.set === liveEntry.fields ? liveEntry : { ...liveEntry, fields: ownedFields.set });
       continue;
@@ -87,9 +88,9 @@ function buildManagedFields(
 /** Whether two managedFields lists are equal, ignoring timestamps. */
 export function equalManagedFields(newEntries: readonly ManagedFieldsEntry[], oldEntries: readonly ManagedFieldsEntry[]): boolean {
   if (newEntries.length !== oldEntries.length) return false;
-  const previousById = new Map(oldEntries.map((entry) => [serializeIdentity(entry), entry]));
+  const previousById = new Map(oldEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
   return newEntries.every((entry) => {
-    const previousEntry = previousById.get(serializeIdentity(entry));
+    const previousEntry = previousById.get(serializeManagerIdentity(entry));
     return previousEntry !== undefined && previousEntry.apiVersion === entry.apiVersion && equalSets(previousEntry.fields, entry.fields);
   });
 }

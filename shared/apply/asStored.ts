@@ -5,11 +5,11 @@
  * Counterpart in Go: runtime `DefaultUnstructuredConverter` and the `json` tags of k8s.io/api.
  */
 import { type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { isBase64 } from "../schema/base64Fields.ts";
-import { type GoFields, getGoFields } from "../schema/goFields.ts";
+import { isBase64SchemaField } from "../schema/base64Fields.ts";
+import { type GoSerializationRules, getGoSerializationRules } from "../schema/goFields.ts";
 import type { MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef } from "../schema/resolve.ts";
-import { listValueChildren, valueBelow } from "../typed/atPath.ts";
+import { findValueTypeForKey, resolveTypeRef } from "../schema/resolve.ts";
+import { getChildValue, listValueChildren } from "../typed/atPath.ts";
 import { isSameQuantity, roundUpToThousandths, toCanonicalQuantity } from "./quantity.ts";
 
 interface NormalizationContext {
@@ -19,17 +19,17 @@ interface NormalizationContext {
 }
 
 /** Normalizes a built-in object to the form in which the API server stores it. */
-export function normalizeAsStored(object: Value, live: Value, { schema, type }: SchemaType): Value {
+export function normalizeAsServerStores(object: Value, live: Value, { schema, type }: SchemaType): Value {
   return normalizeValue(object, live, type, { schema, roundsResourceLists: true });
 }
 
 /** Normalizes a built-in object as a client does that passes it through its Go type before sending it. */
-export function normalizeAsSent(object: Value, { schema, type }: SchemaType): Value {
+export function normalizeAsGoClientSends(object: Value, { schema, type }: SchemaType): Value {
   return normalizeValue(object, null, type, { schema, roundsResourceLists: false });
 }
 
 /** Normalizes a custom resource. Only its metadata and that of embedded resources pass through Go types. */
-export function normalizeStoredMetadata(object: Value, live: Value, { schema, type }: SchemaType): Value {
+export function normalizeCustomResourceMetadata(object: Value, live: Value, { schema, type }: SchemaType): Value {
   return normalizeEmbeddedMetadata(object, live, type, schema);
 }
 
@@ -37,12 +37,12 @@ function normalizeEmbeddedMetadata(value: Value, live: Value | undefined, ref: T
   if (value === live) return value;
   if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")
     return normalizeValue(value, live, ref, { schema, roundsResourceLists: false });
-  const atom = resolveRef(schema, ref);
+  const atom = resolveTypeRef(schema, ref);
   if (value instanceof Map && atom?.map !== undefined) {
     const { map } = atom;
     const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
     return mapValues(value, (child, key) => {
-      const type = findKeyType(map, key);
+      const type = findValueTypeForKey(map, key);
       return type === undefined ? child : normalizeEmbeddedMetadata(child, liveMap?.get(key), type, schema);
     });
   }
@@ -74,7 +74,7 @@ function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, con
   const innerTypeName = value instanceof Map && ref.named !== undefined ? schemaUnionTypePattern.exec(ref.named)?.[1] : undefined;
   if (innerTypeName !== undefined)
     return normalizeValue(dropUnknownFields(value, live, { named: innerTypeName }, schema), live, { named: innerTypeName }, context);
-  const atom = resolveRef(schema, ref);
+  const atom = resolveTypeRef(schema, ref);
   // A type that also allows a scalar is raw content, which the server stores unchanged.
   if (atom === undefined || atom.scalar !== undefined) return value;
   if (value instanceof Map && atom.map !== undefined)
@@ -85,7 +85,7 @@ function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, con
   const items = listValueChildren(value, type);
   // Pair each item with the live item that it merged with or replaces.
   const normalizedItems = items.map((item) =>
-    normalizeValue(item.value, live && valueBelow(live, item.element, type), list.element, context),
+    normalizeValue(item.value, live && getChildValue(live, item.element, type), list.element, context),
   );
   return normalizedItems.every((item, index) => item === items[index]?.value) ? value : normalizedItems;
 }
@@ -95,7 +95,7 @@ const schemaUnionTypePattern = /^(.*\.JSONSchemaProps)Or(?:Array|Bool)$/;
 
 /** The server decodes nested schemas separately and silently drops their unknown fields. */
 function dropUnknownFields(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
-  const atom = resolveRef(schema, ref);
+  const atom = resolveTypeRef(schema, ref);
   if (Array.isArray(value) && atom?.list !== undefined) {
     const { element } = atom.list;
     return value.map((item: Value) => dropUnknownFields(item, undefined, element, schema));
@@ -104,7 +104,7 @@ function dropUnknownFields(value: Value, live: Value | undefined, ref: TypeRef, 
   const { map } = atom;
   const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
   return mapValues(value, (child, key) => {
-    const type = findKeyType(map, key);
+    const type = findValueTypeForKey(map, key);
     // A field in the live object is known to the server, even if this schema lacks it.
     if (type === undefined) return liveMap?.has(key) ? child : undefined;
     return dropUnknownFields(child, liveMap?.get(key), type, schema);
@@ -112,18 +112,18 @@ function dropUnknownFields(value: Value, live: Value | undefined, ref: TypeRef, 
 }
 
 /** Legacy annotations, since replaced by fields, that the server drops. Listed by the type that carries them. */
-const droppedAnnotations: readonly { readonly types: RegExp; readonly keys: RegExp }[] = [
-  { types: /\.core\.v1\.(Pod|PodTemplateSpec)$/, keys: /^pod\.(alpha|beta)\.kubernetes\.io\/init-container(s|-statuses)$/ },
+const droppedLegacyAnnotations: readonly { readonly types: RegExp; readonly keyPattern: RegExp }[] = [
+  { types: /\.core\.v1\.(Pod|PodTemplateSpec)$/, keyPattern: /^pod\.(alpha|beta)\.kubernetes\.io\/init-container(s|-statuses)$/ },
   {
     types: /\.autoscaling\.v\d\.HorizontalPodAutoscaler$/,
-    keys: /^autoscaling\.alpha\.kubernetes\.io\/(behavior|conditions|current-metrics|metrics)$/,
+    keyPattern: /^autoscaling\.alpha\.kubernetes\.io\/(behavior|conditions|current-metrics|metrics)$/,
   },
 ];
 
 function dropLegacyAnnotations(object: ValueMap, { named = "" }: TypeRef): ValueMap {
   const [metadata, annotations] = [object.get("metadata"), valueAt(object, "metadata", "annotations")];
   if (!(metadata instanceof Map && annotations instanceof Map)) return object;
-  const droppedKeyPattern = droppedAnnotations.find(({ types }) => types.test(named))?.keys;
+  const droppedKeyPattern = droppedLegacyAnnotations.find(({ types }) => types.test(named))?.keyPattern;
   const keptAnnotations = [...annotations].filter(([key]) => droppedKeyPattern?.test(key) !== true);
   return keptAnnotations.length === annotations.size
     ? object
@@ -145,21 +145,21 @@ function canonicalizeQuantity(value: Value, live: Value | undefined): Value {
 }
 
 /** Normalizes a base64 string or a map of them, omitting an empty field if the Go type does. */
-function normalizeBytes(value: Value, field: GoFieldEncoding | undefined): Value | undefined {
+function normalizeBase64Field(value: Value, field: GoFieldEncoding | undefined): Value | undefined {
   const isEmpty = value === "" || (value instanceof Map && value.size === 0);
   if (isEmpty && field !== undefined && field.valueIfUnset === undefined) return undefined;
   if (typeof value === "string") return value.replace(/[\r\n]/g, "");
-  return value instanceof Map ? mapValues(value as ValueMap, (entry) => normalizeBytes(entry, undefined)) : value;
+  return value instanceof Map ? mapValues(value as ValueMap, (entry) => normalizeBase64Field(entry, undefined)) : value;
 }
 
 function normalizeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, map: MapType, context: NormalizationContext): ValueMap {
   const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
-  const goFields = getGoFields(ref);
+  const goFields = getGoSerializationRules(ref);
   return mapValues(value, (child, key) => {
-    const type = findKeyType(map, key);
+    const type = findValueTypeForKey(map, key);
     if (type === undefined) return child;
-    const field = map.fields.has(key) ? getGoField(goFields, key) : undefined;
-    if (isBase64(ref.named, key) && child !== null) return normalizeBytes(child, field);
+    const field = map.fields.has(key) ? getGoFieldEncoding(goFields, key) : undefined;
+    if (isBase64SchemaField(ref.named, key) && child !== null) return normalizeBase64Field(child, field);
     const isRounded = context.roundsResourceLists && isResourceList(ref, type);
     return normalizeMapEntry(isRounded ? roundResourceList(child) : child, liveMap?.get(key), type, context, field);
   });
@@ -180,11 +180,11 @@ function roundResourceList(list: Value): Value {
 /** How Go serializes a struct field. `valueIfUnset` is the value written for an unset field, or undefined if the field is omitted. */
 interface GoFieldEncoding {
   readonly valueIfUnset: Value | undefined;
-  readonly omitsZero: boolean;
+  readonly omitsZeroValue: boolean;
 }
 
-function getGoField({ zeroValuesByField, omitEmptyFields }: GoFields, name: string): GoFieldEncoding {
-  return { valueIfUnset: zeroValuesByField.get(name), omitsZero: omitEmptyFields.has(name) };
+function getGoFieldEncoding({ zeroValuesByField, omitEmptyFields }: GoSerializationRules, name: string): GoFieldEncoding {
+  return { valueIfUnset: zeroValuesByField.get(name), omitsZeroValue: omitEmptyFields.has(name) };
 }
 
 /** Normalizes a struct field or, without `field`, an entry of a free-form map. */
@@ -195,11 +195,11 @@ function normalizeMapEntry(
   context: NormalizationContext,
   field: GoFieldEncoding | undefined,
 ): Value | undefined {
-  const atom = resolveRef(context.schema, type);
+  const atom = resolveTypeRef(context.schema, type);
   if (field === undefined) return child === null && atom?.scalar === "string" ? "" : normalizeValue(child, live, type, context);
   if (child === null) return field.valueIfUnset;
   const normalizedValue = normalizeValue(child, live, type, context);
-  if (field.omitsZero && isGoZeroValue(normalizedValue)) return undefined;
+  if (field.omitsZeroValue && isGoZeroValue(normalizedValue)) return undefined;
   return atom?.scalar === undefined && isEmptyCollection(normalizedValue, type, atom?.map) ? field.valueIfUnset : normalizedValue;
 }
 

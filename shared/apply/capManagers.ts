@@ -4,21 +4,21 @@
  * oldest entry, and is itself deleted when the loop reaches it.
  * Counterpart in Go: managedfields/internal capmanagers.go.
  */
-import { compareNames } from "../fieldpath/compare.ts";
+import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { emptySet, union } from "../fieldpath/set.ts";
-import { serializeIdentity } from "./identity.ts";
-import { compareAge } from "./managedFields.ts";
+import { serializeManagerIdentity } from "./identity.ts";
+import { compareEntriesOldestFirst } from "./managedFields.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 
 const maxUpdateEntries = 10;
-const bucketManager = "ancient-changes";
+const ancientChangesManager = "ancient-changes";
 
 /** Merges the oldest Update entries to respect the limit. */
 export function capManagers(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
-  const entriesByIdentity = new Map(entries.map((entry) => [serializeIdentity(entry), entry]));
+  const entriesByIdentity = new Map(entries.map((entry) => [serializeManagerIdentity(entry), entry]));
   const updatesOldestFirst = entries
     .filter((entry) => entry.operation === "Update")
-    .sort((a, b) => compareAge(a, b) || compareNames(serializeIdentity(a), serializeIdentity(b)));
+    .sort((a, b) => compareEntriesOldestFirst(a, b) || compareUtf8Strings(serializeManagerIdentity(a), serializeManagerIdentity(b)));
   let updateCount = updatesOldestFirst.length;
   /**
    * The identity of the oldest entry of each API version. That entry becomes the bucket when a second entry must be merged, unless a bucket
@@ -27,14 +27,14 @@ export function capManagers(entries: readonly ManagedFieldsEntry[]): readonly Ma
   const firstKeyByVersion = new Map<string, string>();
   for (const { apiVersion, time, ...entry } of updatesOldestFirst) {
     if (updateCount <= maxUpdateEntries) break;
-    const key = serializeIdentity({ apiVersion, ...entry });
+    const key = serializeManagerIdentity({ apiVersion, ...entry });
     const firstKey = firstKeyByVersion.get(apiVersion);
     if (firstKey === undefined) {
       firstKeyByVersion.set(apiVersion, key);
       continue;
     }
-    const bucket: ManagerIdentity = { manager: bucketManager, operation: "Update", apiVersion, subresource: "" };
-    const bucketKey = serializeIdentity(bucket);
+    const bucket: ManagerIdentity = { manager: ancientChangesManager, operation: "Update", apiVersion, subresource: "" };
+    const bucketKey = serializeManagerIdentity(bucket);
     const mergeSourceKey = entriesByIdentity.has(bucketKey) ? bucketKey : firstKey;
     const fields = union(entry.fields, entriesByIdentity.get(mergeSourceKey)?.fields ?? emptySet);
     entriesByIdentity.delete(mergeSourceKey);

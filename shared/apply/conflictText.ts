@@ -4,20 +4,23 @@
  * Counterpart in Go: managedfields/internal conflict.go, kubectl's apply command.
  */
 import { printPath, quoteAsGo } from "../fieldpath/printPath.ts";
-import { serializeIdentity } from "./identity.ts";
+import { serializeManagerIdentity } from "./identity.ts";
 import type { Conflict, ManagerIdentity } from "./model.ts";
 
 /** Formats the message of the API server's 409 Conflict response. The conflicts must be in the server's order. */
 export function formatConflictMessage(conflicts: readonly Conflict[]): string {
   if (conflicts.length === 1) {
     const [{ manager, path }] = conflicts as [Conflict];
-    return `Apply failed with 1 conflict: conflict with ${formatManager(manager)}: ${printPath(path)}`;
+    return `Apply failed with 1 conflict: conflict with ${formatConflictingManager(manager)}: ${printPath(path)}`;
   }
   const lines: string[] = [];
   let previousManager: ManagerIdentity | undefined;
   for (const { manager, path } of conflicts) {
-    if (previousManager === undefined || (previousManager !== manager && serializeIdentity(previousManager) !== serializeIdentity(manager)))
-      lines.push(`conflicts with ${formatManager(manager)}:`);
+    if (
+      previousManager === undefined ||
+      (previousManager !== manager && serializeManagerIdentity(previousManager) !== serializeManagerIdentity(manager))
+    )
+      lines.push(`conflicts with ${formatConflictingManager(manager)}:`);
     lines.push(`- ${printPath(path)}`);
     previousManager = manager;
   }
@@ -26,11 +29,11 @@ export function formatConflictMessage(conflicts: readonly Conflict[]): string {
 
 /** Formats one entry of `details.causes` in the 409 Conflict response. */
 export function formatConflictCause({ manager, path }: Conflict): { readonly message: string; readonly field: string } {
-  return { message: `conflict with ${formatManager(manager)}`, field: printPath(path) };
+  return { message: `conflict with ${formatConflictingManager(manager)}`, field: printPath(path) };
 }
 
 /** A manager as conflicts name it: `"hpa" with subresource "scale" using apps/v1`. */
-export function formatManager({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
+export function formatConflictingManager({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
   const subresourceClause = subresource === "" ? "" : ` with subresource ${quoteAsGo(subresource)}`;
   return `${quoteAsGo(manager)}${subresourceClause}${operation === "Update" ? ` using ${apiVersion}` : ""}`;
 }

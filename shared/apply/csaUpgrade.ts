@@ -4,7 +4,7 @@
  * As in Go, of a manager's several Update entries only the one at the applier's version is kept.
  * Counterpart in Go: client-go csaupgrade `UpgradeManagedFields`, `FindFieldsOwners`; Unstructured `GetManagedFields`.
  */
-import { printFieldsV1, readFieldsV1 } from "../fieldpath/fieldsV1.ts";
+import { printFieldsV1, readFieldsV1FromValue } from "../fieldpath/fieldsV1.ts";
 import { parseJson } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { emptySet, type FieldSet, has, union } from "../fieldpath/set.ts";
@@ -23,12 +23,12 @@ export function upgradeManagedFields(
   managedFields: Value | undefined,
   { clientSideManagers, serverSideManager, subresource }: CsaUpgradeOptions,
 ): { readonly entries?: readonly ValueMap[]; readonly problem?: string } {
-  const entries = decodeEntryList(managedFields);
+  const entries = roundTripManagedFields(managedFields);
   if (entries === undefined) return {};
   let upgradedEntries = entries;
   for (const name of clientSideManagers) {
-    const isUpdate = (entry: ValueMap): boolean => matchesIdentity(entry, name, "Update", subresource);
-    const applyIndex = upgradedEntries.findIndex((entry) => matchesIdentity(entry, serverSideManager, "Apply", subresource));
+    const isUpdate = (entry: ValueMap): boolean => matchesManagerIdentity(entry, name, "Update", subresource);
+    const applyIndex = upgradedEntries.findIndex((entry) => matchesManagerIdentity(entry, serverSideManager, "Apply", subresource));
     const targetIndex = applyIndex >= 0 ? applyIndex : upgradedEntries.findIndex(isUpdate);
     const targetEntry = upgradedEntries[targetIndex];
     if (targetEntry === undefined) continue;
@@ -44,7 +44,7 @@ export function upgradeManagedFields(
 }
 
 /** Finds the managedFields entries with this operation that own all of the paths. */
-export function findOwnersOfAll(
+export function findEntriesOwningAllPaths(
   entries: readonly ManagedFieldsEntry[],
   operation: "Apply" | "Update",
   paths: readonly FieldPath[],
@@ -52,17 +52,17 @@ export function findOwnersOfAll(
   return entries.filter((entry) => entry.operation === operation && paths.every((path) => has(entry.fields, path)));
 }
 
-function decodeEntryList(list: Value | undefined): readonly ValueMap[] | undefined {
+function roundTripManagedFields(list: Value | undefined): readonly ValueMap[] | undefined {
   if (!isList(list)) return undefined;
-  const entries = list.map(decodeEntry);
+  const entries = list.map(roundTripManagedFieldsEntry);
   return entries.every((entry) => entry !== undefined) ? entries : undefined;
 }
 
 /** Round-trips an entry through its Go type; undefined if that type cannot decode it. */
-function decodeEntry(item: Value): ValueMap | undefined {
+function roundTripManagedFieldsEntry(item: Value): ValueMap | undefined {
   if (!isMap(item)) return undefined;
   let entry = new Map<string, Value>();
-  for (const name of stringFieldNames) {
+  for (const name of entryStringFieldNames) {
     const text = item.get(name) ?? "";
     if (typeof text !== "string") return undefined;
     entry = setStringField(entry, name, text);
@@ -73,7 +73,7 @@ function decodeEntry(item: Value): ValueMap | undefined {
   return fields === null ? setStringField(entry, "time", time) : setStringField(entry, "time", time).set("fieldsV1", fields);
 }
 
-const stringFieldNames = ["manager", "operation", "apiVersion", "fieldsType", "subresource"];
+const entryStringFieldNames = ["manager", "operation", "apiVersion", "fieldsType", "subresource"];
 
 /** Sets a string field, or removes it if the string is empty. */
 function setStringField(entry: ValueMap, name: string, text: string): Map<string, Value> {
@@ -86,7 +86,7 @@ function setStringField(entry: ValueMap, name: string, text: string): Map<string
 /** Normalizes a timestamp to whole seconds in UTC. Returns "" for null or the zero time, and undefined if it is malformed. */
 function normalizeTime(time: Value): string | undefined {
   if (time === null) return "";
-  const match = typeof time === "string" ? timePattern.exec(time) : null;
+  const match = typeof time === "string" ? rfc3339Pattern.exec(time) : null;
   if (match === null) return undefined;
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, offsetHours = 0, offsetMinutes = 0] = match
     .slice(1)
@@ -103,24 +103,24 @@ function normalizeTime(time: Value): string | undefined {
 }
 
 /** RFC 3339 as Go reads it: the hour may have one digit. */
-const timePattern = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,]\d+)?(?:Z|([+-]\d\d):(\d\d))$/;
+const rfc3339Pattern = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,]\d+)?(?:Z|([+-]\d\d):(\d\d))$/;
 
-function matchesIdentity(entry: ValueMap, manager: string, operation: string, subresource: string): boolean {
+function matchesManagerIdentity(entry: ValueMap, manager: string, operation: string, subresource: string): boolean {
   const readText = (name: string): string => stringAt(entry, name) ?? "";
   return readText("manager") === manager && readText("operation") === operation && readText("subresource") === subresource;
 }
 
 /** Merges the fields of two entries. The target is re-encoded even if nothing is added. */
 function mergeEntryFields(target: ValueMap, source: ValueMap | undefined): ValueMap | undefined {
-  const targetFields = decodeFields(target);
-  const sourceFields = source === undefined ? emptySet : decodeFields(source);
+  const targetFields = decodeEntryFieldSet(target);
+  const sourceFields = source === undefined ? emptySet : decodeEntryFieldSet(source);
   if (targetFields === undefined || sourceFields === undefined) return undefined;
   return new Map(target).set("fieldsV1", parseJson(printFieldsV1(union(targetFields, sourceFields))).value);
 }
 
-function decodeFields(entry: ValueMap): FieldSet | undefined {
+function decodeEntryFieldSet(entry: ValueMap): FieldSet | undefined {
   const fields = entry.get("fieldsV1");
   if (fields === undefined) return undefined;
-  const { set, problem } = readFieldsV1(fields);
+  const { set, problem } = readFieldsV1FromValue(fields);
   return problem === undefined ? set : undefined;
 }

@@ -7,22 +7,22 @@
 import { leaves } from "../fieldpath/set.ts";
 import { isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import type { Problem } from "../typed/problem.ts";
+import type { ValidationProblem } from "../typed/problem.ts";
 import { extractItems } from "../typed/remove.ts";
 import { validate } from "../typed/validate.ts";
 import { withoutManagedFields } from "./liveObject.ts";
-import type { DecodedObject } from "./model.ts";
+import type { ObjectWithManagedFields } from "./model.ts";
 
 /**
  * Extracts the configuration that the manager applied to `subresource`. `value` is undefined if the manager has no Apply entry or the live
  * object is invalid.
  */
-export function extractApplied(
-  live: DecodedObject,
+export function extractAppliedConfiguration(
+  live: ObjectWithManagedFields,
   manager: string,
   subresource: string,
   type: SchemaType,
-): { readonly value: Value | undefined; readonly problems: readonly Problem[] } {
+): { readonly value: Value | undefined; readonly problems: readonly ValidationProblem[] } {
   const entry = live.managedFields.find(
     (candidate) => candidate.operation === "Apply" && candidate.manager === manager && candidate.subresource === subresource,
   );
@@ -35,9 +35,9 @@ export function extractApplied(
 
 function addIdentityFields(extractedFields: Value, object: Value): Value {
   const result = new Map<string, Value>();
-  for (const key of ["apiVersion", "kind"]) copyEntry(object, key, result);
+  for (const key of ["apiVersion", "kind"]) copyMapEntry(object, key, result);
   const metadata = new Map<string, Value>();
-  for (const key of ["name", "namespace"]) copyEntry(valueAt(object, "metadata"), key, metadata);
+  for (const key of ["name", "namespace"]) copyMapEntry(valueAt(object, "metadata"), key, metadata);
   const fields = isMap(extractedFields) ? extractedFields : new Map<string, Value>();
   const extractedMetadata = fields.get("metadata");
   result.set("metadata", new Map([...metadata, ...(isMap(extractedMetadata) ? extractedMetadata : [])]));
@@ -45,7 +45,7 @@ function addIdentityFields(extractedFields: Value, object: Value): Value {
   return result;
 }
 
-function copyEntry(from: Value | undefined, key: string, to: Map<string, Value>): void {
+function copyMapEntry(from: Value | undefined, key: string, to: Map<string, Value>): void {
   const value = valueAt(from, key);
   if (value !== undefined) to.set(key, value);
 }

@@ -8,7 +8,7 @@ import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import type { Value, ValueMap } from "../fieldpath/value.ts";
 import type { Atom, Schema, SchemaType, StructField, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef } from "../schema/resolve.ts";
+import { findValueTypeForKey, resolveTypeRef } from "../schema/resolve.ts";
 import type { ApplyOutcome } from "./model.ts";
 import { formatInvalidObjectError } from "./refusals.ts";
 
@@ -27,7 +27,7 @@ export function refuseForbiddenNull(
     code: 422,
     message: formatInvalidObjectError(object, `${pathText}: ${reason}`),
     path: forbiddenNull.path,
-    isNull: true,
+    isForbiddenNull: true,
   };
 }
 
@@ -44,15 +44,15 @@ function findForbiddenNull(
   schema: Schema,
   path: FieldPath,
 ): ForbiddenNull | undefined {
-  const map = resolveRef(schema, ref)?.map;
+  const map = resolveTypeRef(schema, ref)?.map;
   if (value === live || !(value instanceof Map) || map === undefined) return undefined;
   const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
   for (const [key, child] of value as ValueMap) {
-    const type = findKeyType(map, key);
+    const type = findValueTypeForKey(map, key);
     if (type === undefined || (path.length === 0 && key === "metadata")) continue;
     const childPath = [...path, field(key)];
     if (child === null && liveMap?.get(key) !== null) {
-      const expectedType = findRequiredType(type, map.fields.get(key), resolveRef(schema, type));
+      const expectedType = findNonNullableTypeName(type, map.fields.get(key), resolveTypeRef(schema, type));
       if (expectedType !== undefined) return { path: childPath, expectedType };
     }
     const nestedNull = findForbiddenNull(child, liveMap?.get(key), type, schema, childPath);
@@ -62,7 +62,7 @@ function findForbiddenNull(
 }
 
 /** The type that a field must have, or undefined if null is allowed. */
-function findRequiredType(type: TypeRef, structField: StructField | undefined, atom: Atom | undefined): string | undefined {
+function findNonNullableTypeName(type: TypeRef, structField: StructField | undefined, atom: Atom | undefined): string | undefined {
   if (type.nullable === true || structField?.default !== undefined || atom === undefined) return undefined;
   if (atom.scalar === undefined && atom.list === undefined && atom.map !== undefined) return "object";
   if (atom.scalar === undefined && atom.map === undefined && atom.list !== undefined) return "array";

@@ -8,8 +8,8 @@ import { type FieldPath, field, type PathElement } from "../fieldpath/pathElemen
 import { quoteAsGo } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef } from "../schema/resolve.ts";
-import { listItemElements } from "../typed/listItem.ts";
+import { findValueTypeForKey, resolveTypeRef } from "../schema/resolve.ts";
+import { listItemPathElements } from "../typed/listItem.ts";
 
 /** An unparsable value and Go's error message. */
 export interface UnparsableValue {
@@ -23,32 +23,32 @@ export function findUnparsableValues(config: Value, { schema, type }: SchemaType
   const currentPath: PathElement[] = [];
   const visitChild = (element: PathElement, value: Value, ref: TypeRef): void => {
     currentPath.push(element);
-    visit(value, ref);
+    visitValue(value, ref);
     currentPath.pop();
   };
-  const visit = (value: Value, ref: TypeRef): void => {
+  const visitValue = (value: Value, ref: TypeRef): void => {
     if (value === null) return;
     const validator = ref.named === undefined ? undefined : validatorsByTypeName.get(ref.named);
     if (validator !== undefined) {
       // Schema validation has already reported a map or list of the wrong type.
-      const isValidationError = typeof value === "object" && resolveRef(schema, ref)?.map === undefined;
+      const isValidationError = typeof value === "object" && resolveTypeRef(schema, ref)?.map === undefined;
       const reason = isValidationError ? undefined : validator(value);
       if (reason !== undefined) unparsableValues.push({ path: [...currentPath], reason });
       return;
     }
-    const atom = resolveRef(schema, ref);
+    const atom = resolveTypeRef(schema, ref);
     if (atom === undefined || atom.scalar !== undefined) return;
     if (isMap(value) && atom.map !== undefined) {
       for (const [key, child] of value) {
-        const childType = findKeyType(atom.map, key);
+        const childType = findValueTypeForKey(atom.map, key);
         if (childType !== undefined) visitChild(field(key), child, childType);
       }
     } else if (isList(value) && atom.list !== undefined) {
-      const elements = listItemElements(value, { schema, type: ref });
+      const elements = listItemPathElements(value, { schema, type: ref });
       for (const [index, item] of value.entries()) visitChild(elements[index] as PathElement, item, atom.list.element);
     }
   };
-  visit(config, type);
+  visitValue(config, type);
   return unparsableValues;
 }
 
@@ -62,7 +62,8 @@ function validateQuantity(value: Value): string | undefined {
 
 function validateIntOrString(value: Value): string | undefined {
   if (typeof value === "string" || (typeof value === "number" && (value | 0) === value)) return undefined;
-  const valueDescription = typeof value === "number" || typeof value === "bigint" ? `number ${printJsonNumber(value)}` : getJsonKind(value);
+  const valueDescription =
+    typeof value === "number" || typeof value === "bigint" ? `number ${printJsonNumber(value)}` : getGoJsonTypeName(value);
   return `json: cannot unmarshal ${valueDescription} into Go value of type int32`;
 }
 
@@ -71,7 +72,7 @@ function createTimeValidator(fractionPart: readonly [string, RegExp]): (value: V
   const layoutParts = [...dateTimeLayoutParts, fractionPart, ["Z07:00", /^(?:Z|[+-]\d\d:\d\d)/]] as const;
   const layout = layoutParts.map(([text]) => text).join("");
   return (value) => {
-    if (typeof value !== "string") return `json: cannot unmarshal ${getJsonKind(value)} into Go value of type string`;
+    if (typeof value !== "string") return `json: cannot unmarshal ${getGoJsonTypeName(value)} into Go value of type string`;
     let remainingText = value;
     for (const [text, pattern] of layoutParts) {
       const match = pattern.exec(remainingText);
@@ -83,7 +84,7 @@ function createTimeValidator(fractionPart: readonly [string, RegExp]): (value: V
   };
 }
 
-function getJsonKind(value: Value): string {
+function getGoJsonTypeName(value: Value): string {
   if (typeof value === "boolean") return "bool";
   return typeof value === "object" ? (Array.isArray(value) ? "array" : "object") : "number";
 }

@@ -8,18 +8,18 @@ import { printJsonString } from "../fieldpath/json.ts";
 import type { ManagerIdentity } from "./model.ts";
 
 /** The JSON key under which the API server tracks a manager. Apply entries omit the API version. */
-export function serializeIdentity({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
+export function serializeManagerIdentity({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
   const version = operation === "Update" ? apiVersion : "";
   const membersJson =
-    printMember("manager", manager) +
-    printMember("operation", operation) +
-    printMember("apiVersion", version) +
-    printMember("subresource", subresource);
+    printJsonMember("manager", manager) +
+    printJsonMember("operation", operation) +
+    printJsonMember("apiVersion", version) +
+    printJsonMember("subresource", subresource);
   return `{${membersJson.slice(1)}}`;
 }
 
 /** Prints a JSON member with a leading comma, or nothing for an empty value. */
-function printMember(key: string, value: string): string {
+function printJsonMember(key: string, value: string): string {
   return value === "" ? "" : `,"${key}":${printJsonString(value, true)}`;
 }
 

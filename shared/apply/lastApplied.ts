@@ -4,7 +4,7 @@
  * is one.
  * Counterpart in Go: managedfields/internal lastappliedmanager.go, lastappliedupdater.go.
  */
-import { compareNames } from "../fieldpath/compare.ts";
+import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { parseJson, utf8Length } from "../fieldpath/json.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { difference, type FieldSet } from "../fieldpath/set.ts";
@@ -33,11 +33,11 @@ export function readLastAppliedFields(live: Value, apiVersion: string, type: Sch
 }
 
 /** Updates the last-applied annotation from the applied configuration, if the object has one. */
-export function updateLastApplied(object: Value, config: Value): Value {
+export function updateLastAppliedAnnotation(object: Value, config: Value): Value {
   const annotations = readAnnotations(object);
   if ((annotations?.get(lastAppliedAnnotation) ?? "") === "") return object;
   const updatedAnnotations = new Map(annotations).set(lastAppliedAnnotation, serializeLastApplied(config));
-  if (exceedsAnnotationLimit(updatedAnnotations)) updatedAnnotations.delete(lastAppliedAnnotation);
+  if (exceedsAnnotationSizeLimit(updatedAnnotations)) updatedAnnotations.delete(lastAppliedAnnotation);
   return withAnnotations(object, updatedAnnotations);
 }
 
@@ -45,7 +45,7 @@ export function updateLastApplied(object: Value, config: Value): Value {
 export function serializeLastApplied(object: Value): string {
   const annotations = readAnnotations(object);
   annotations?.delete(lastAppliedAnnotation);
-  return `${printStandardJson(withAnnotations(object, annotations))}\n`;
+  return `${printAsGoEncodingJson(withAnnotations(object, annotations))}\n`;
 }
 
 /** Reads annotations as Go does: null becomes "", and any other non-string value discards them all. */
@@ -83,7 +83,7 @@ export function withoutLastApplied(object: Value): Value {
 export const maxAnnotationBytes: number = 256 * 1024;
 
 /** Whether the server refuses an object for the size of its annotations. */
-export function exceedsAnnotationLimit(annotations: ReadonlyMap<string, string>): boolean {
+export function exceedsAnnotationSizeLimit(annotations: ReadonlyMap<string, string>): boolean {
   let bytes = 0;
   for (const [key, text] of annotations) bytes += utf8Length(key) + utf8Length(text);
   return bytes > maxAnnotationBytes;
@@ -93,12 +93,12 @@ export function exceedsAnnotationLimit(annotations: ReadonlyMap<string, string>)
  * JSON as Go's standard encoder prints it. Differs from `printJson` with `html` only in `1e-7` (there `1e-07`) and in the short escapes of
  * backspace and form feed.
  */
-function printStandardJson(value: Value): string {
+function printAsGoEncodingJson(value: Value): string {
   if (value instanceof Map) {
-    const entries = [...value].sort(([a], [b]) => compareNames(a, b));
-    return `{${entries.map(([key, item]) => `${printGoJsonString(key)}:${printStandardJson(item)}`).join(",")}}`;
+    const entries = [...value].sort(([a], [b]) => compareUtf8Strings(a, b));
+    return `{${entries.map(([key, item]) => `${printGoJsonString(key)}:${printAsGoEncodingJson(item)}`).join(",")}}`;
   }
-  if (Array.isArray(value)) return `[${value.map(printStandardJson).join(",")}]`;
+  if (Array.isArray(value)) return `[${value.map(printAsGoEncodingJson).join(",")}]`;
   if (typeof value === "string") return printGoJsonString(value);
   return Object.is(value, -0) ? "-0" : String(value);
 }

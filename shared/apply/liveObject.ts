@@ -7,30 +7,30 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, iteratePaths } from "../fieldpath/set.ts";
 import { isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import type { Problem } from "../typed/problem.ts";
+import type { ValidationProblem } from "../typed/problem.ts";
 import { validate } from "../typed/validate.ts";
 
 /** Returns the object without `metadata.managedFields`, which is the form that the merge works on. */
 export function withoutManagedFields(object: Value): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata) || !metadata.has("managedFields")) return object;
-  const cachedObject = strippedObjectCache.get(object);
+  const cachedObject = withoutManagedFieldsCache.get(object);
   if (cachedObject !== undefined) return cachedObject;
   const strippedMetadata = new Map(metadata);
   strippedMetadata.delete("managedFields");
   const strippedObject = new Map(object).set("metadata", strippedMetadata);
-  strippedObjectCache.set(object, strippedObject);
+  withoutManagedFieldsCache.set(object, strippedObject);
   return strippedObject;
 }
 
 /** Validates a live object against its type, allowing duplicate list keys. */
-export function validateLiveObject(object: Value, type: SchemaType): readonly Problem[] {
+export function validateLiveObject(object: Value, type: SchemaType): readonly ValidationProblem[] {
   if (!isMap(object)) return validate(object, type, { allowDuplicates: true });
-  const cachedValidation = validationCache.get(object);
+  const cachedValidation = liveValidationCache.get(object);
   if (cachedValidation !== undefined && cachedValidation.type.schema === type.schema && cachedValidation.type.type === type.type)
     return cachedValidation.problems;
   const problems = validate(object, type, { allowDuplicates: true });
-  validationCache.set(object, { type, problems });
+  liveValidationCache.set(object, { type, problems });
   return problems;
 }
 
@@ -41,8 +41,8 @@ export function restoreResetFields(object: Value, live: Value, resetFields: Fiel
   return restoredObject;
 }
 
-const strippedObjectCache = new WeakMap<ValueMap, ValueMap>();
-const validationCache = new WeakMap<ValueMap, { readonly type: SchemaType; readonly problems: readonly Problem[] }>();
+const withoutManagedFieldsCache = new WeakMap<ValueMap, ValueMap>();
+const liveValidationCache = new WeakMap<ValueMap, { readonly type: SchemaType; readonly problems: readonly ValidationProblem[] }>();
 
 function restoreFieldAt(object: Value, live: Value | undefined, path: FieldPath): Value {
   const [element, ...remainingPath] = path;

@@ -3,13 +3,13 @@
  * Invariant: undecodable entries are reported with the server's error text. If a manager has two entries, the later wins.
  * Counterpart in Go: managedfields/internal managedfields.go.
  */
-import { compareNames } from "../fieldpath/compare.ts";
-import { type PathElementCache, printFieldsV1, readFieldsV1 } from "../fieldpath/fieldsV1.ts";
+import { compareUtf8Strings } from "../fieldpath/compare.ts";
+import { type PathElementCache, printFieldsV1, readFieldsV1FromValue } from "../fieldpath/fieldsV1.ts";
 import { parseJson } from "../fieldpath/json.ts";
 import { quoteAsGo } from "../fieldpath/printPath.ts";
 import { emptySet, type FieldSet } from "../fieldpath/set.ts";
 import { isList, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { serializeIdentity } from "./identity.ts";
+import { serializeManagerIdentity } from "./identity.ts";
 import type { ManagedFieldsEntry } from "./model.ts";
 
 /** Decodes an object's managedFields. `problems` has an error message for each entry that could not be decoded. */
@@ -26,30 +26,30 @@ export function decodeManagedFields(object: Value): {
   for (const [index, rawEntry] of rawEntries.entries()) {
     const entryOrError = decodeEntry(rawEntry, index, elementCache);
     if (typeof entryOrError === "string") problems.push(entryOrError);
-    else entriesByIdentity.set(serializeIdentity(entryOrError), entryOrError);
+    else entriesByIdentity.set(serializeManagerIdentity(entryOrError), entryOrError);
   }
   return { entries: [...entriesByIdentity.values()], problems };
 }
 
 /** Encodes entries as the `metadata.managedFields` list, in the API server's order. Undefined if there are no entries. */
 export function encodeManagedFields(entries: readonly ManagedFieldsEntry[]): Value | undefined {
-  return entries.length === 0 ? undefined : sortEntries(entries).map(encodeEntry);
+  return entries.length === 0 ? undefined : sortManagedFieldsEntries(entries).map(encodeEntry);
 }
 
 /** Sorts in the server's order: Apply entries first, then by time in seconds, manager, version and subresource. */
-export function sortEntries(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
+export function sortManagedFieldsEntries(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
   return [...entries].sort(
     (a, b) =>
-      compareNames(a.operation, b.operation) ||
-      compareAge(a, b) ||
-      compareNames(a.manager, b.manager) ||
-      compareNames(a.apiVersion, b.apiVersion) ||
-      compareNames(a.subresource, b.subresource),
+      compareUtf8Strings(a.operation, b.operation) ||
+      compareEntriesOldestFirst(a, b) ||
+      compareUtf8Strings(a.manager, b.manager) ||
+      compareUtf8Strings(a.apiVersion, b.apiVersion) ||
+      compareUtf8Strings(a.subresource, b.subresource),
   );
 }
 
 /** Orders managedFields entries oldest first, in whole seconds. An entry without a timestamp counts as the Unix epoch. */
-export function compareAge(a: ManagedFieldsEntry, b: ManagedFieldsEntry): number {
+export function compareEntriesOldestFirst(a: ManagedFieldsEntry, b: ManagedFieldsEntry): number {
   return getUnixSeconds(a) - getUnixSeconds(b);
 }
 
@@ -67,7 +67,7 @@ function decodeEntry(rawEntry: Value, index: number, elementCache: PathElementCa
   if (fieldsType === "") return `missing fieldsType in managed fields entry ${index}`;
   if (fieldsType !== "FieldsV1") return `invalid fieldsType ${quoteAsGo(fieldsType)} in managed fields entry ${index}`;
   const fieldsV1 = valueAt(rawEntry, "fieldsV1");
-  const { set, problem } = fieldsV1 === undefined ? { set: emptySet, problem: undefined } : readFieldsV1(fieldsV1, elementCache);
+  const { set, problem } = fieldsV1 === undefined ? { set: emptySet, problem: undefined } : readFieldsV1FromValue(fieldsV1, elementCache);
   const manager = stringAt(rawEntry, "manager") ?? "";
   if (problem !== undefined) return `error decoding versioned set from ${manager || "an unnamed manager"}: ${problem}`;
   return {

@@ -25,7 +25,7 @@ export interface ManagedFieldsEntry extends ManagerIdentity {
 }
 
 /** An object with decoded managedFields. Decode it once per resourceVersion. */
-export interface DecodedObject {
+export interface ObjectWithManagedFields {
   readonly object: Value;
   readonly managedFields: readonly ManagedFieldsEntry[];
   /**
@@ -33,13 +33,13 @@ export interface DecodedObject {
    */
   readonly problems: readonly string[];
   /** The same object as served at the other API versions that its managedFields mention. Holds only the versions that were read. */
-  readonly atVersions?: ReadonlyMap<string, Value>;
+  readonly objectsByApiVersion?: ReadonlyMap<string, Value>;
 }
 
 /** The inputs of one server-side apply. */
 export interface ApplyRequest {
   /** The object in the cluster, or undefined if it does not exist yet. */
-  readonly live: DecodedObject | undefined;
+  readonly live: ObjectWithManagedFields | undefined;
   /** The manifest's object. */
   readonly config: Value;
   /** The schema at the manifest's apiVersion. */
@@ -58,7 +58,7 @@ export interface ApplyRequest {
 }
 
 /** Whether a prediction is certain, or depends on information that only the API server has. */
-export type Certainty = { readonly kind: "certain" } | { readonly kind: "serverDecides"; readonly reason: string };
+export type PredictionCertainty = { readonly kind: "certain" } | { readonly kind: "serverDecides"; readonly reason: string };
 
 /** A field that the apply would change but another field manager owns. */
 export interface Conflict {
@@ -94,7 +94,7 @@ export type ApplyOutcome =
       readonly message: string;
       readonly path?: FieldPath;
       /** The field at `path` is null, and its schema forbids that. */
-      readonly isNull?: true;
+      readonly isForbiddenNull?: true;
     }
   /**
    * The outcome cannot be predicted, because of managedFields entries at another API version or a live object that does not fit the schema.

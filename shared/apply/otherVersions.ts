@@ -10,10 +10,10 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, isEmpty, iteratePaths } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { Atom, SchemaType } from "../schema/model.ts";
-import { resolve } from "../schema/resolve.ts";
-import { typeBelow, valueAtPath } from "../typed/atPath.ts";
+import { resolveSchemaType } from "../schema/resolve.ts";
+import { getChildType, valueAtPath } from "../typed/atPath.ts";
 import { validate } from "../typed/validate.ts";
-import type { Certainty, ManagedFieldsEntry } from "./model.ts";
+import type { ManagedFieldsEntry, PredictionCertainty } from "./model.ts";
 import type { FieldSetFilter } from "./updater.ts";
 
 export interface CrossVersionContext {
@@ -28,7 +28,11 @@ export interface CrossVersionContext {
 }
 
 /** Whether conflicts with a manager at another API version can be predicted for these fields, and if not, why. */
-export function getCertaintyAcrossVersions(entry: ManagedFieldsEntry, touchedFields: FieldSet, context: CrossVersionContext): Certainty {
+export function getCertaintyAcrossVersions(
+  entry: ManagedFieldsEntry,
+  touchedFields: FieldSet,
+  context: CrossVersionContext,
+): PredictionCertainty {
   const { manager, apiVersion } = entry;
   const reasonPrefix = `${manager} was recorded at ${apiVersion}`;
   const type = context.typeAt(apiVersion);
@@ -39,11 +43,11 @@ export function getCertaintyAcrossVersions(entry: ManagedFieldsEntry, touchedFie
   if (type === undefined) return { kind: "serverDecides", reason: `${reasonPrefix}, whose schema is not known` };
   const atWriteVersion: ObjectAtVersion = { type: context.type, object: context.live };
   const atEntryVersion: ObjectAtVersion = { type, object: context.liveAt?.get(apiVersion) };
-  const areSameFields = (set: FieldSet, isSameIfAbsent: boolean): boolean =>
-    [...iteratePaths(set)].every((path) => isSameField(path, atWriteVersion, atEntryVersion, isSameIfAbsent));
+  const areSameAcrossVersions = (set: FieldSet, isSameIfAbsent: boolean): boolean =>
+    [...iteratePaths(set)].every((path) => isSameFieldAcrossVersions(path, atWriteVersion, atEntryVersion, isSameIfAbsent));
   // A field that the write touches may not exist yet, so its absence is harmless. An owned field that is absent is not: the conversion
   // could fill it from any other field.
-  if (areSameFields(touchedFields, true) || areSameFields(context.filter(entry.fields), false)) return { kind: "certain" };
+  if (areSameAcrossVersions(touchedFields, true) || areSameAcrossVersions(context.filter(entry.fields), false)) return { kind: "certain" };
   return { kind: "serverDecides", reason: `${reasonPrefix}, which names some fields differently` };
 }
 
@@ -77,12 +81,22 @@ interface ObjectAtVersion {
   readonly object: Value | undefined;
 }
 
-function isSameField(path: FieldPath, atWriteVersion: ObjectAtVersion, atEntryVersion: ObjectAtVersion, isSameIfAbsent: boolean): boolean {
+function isSameFieldAcrossVersions(
+  path: FieldPath,
+  atWriteVersion: ObjectAtVersion,
+  atEntryVersion: ObjectAtVersion,
+  isSameIfAbsent: boolean,
+): boolean {
   let [writeType, entryType]: [SchemaType | undefined, SchemaType | undefined] = [atWriteVersion.type, atEntryVersion.type];
-  if (!isMergedAlike(resolve(writeType), resolve(entryType))) return false;
+  if (!haveSameMergeSemantics(resolveSchemaType(writeType), resolveSchemaType(entryType))) return false;
   for (const element of path) {
-    [writeType, entryType] = [writeType && typeBelow(writeType, element), entryType && typeBelow(entryType, element)];
-    if (writeType === undefined || entryType === undefined || !isMergedAlike(resolve(writeType), resolve(entryType))) return false;
+    [writeType, entryType] = [writeType && getChildType(writeType, element), entryType && getChildType(entryType, element)];
+    if (
+      writeType === undefined ||
+      entryType === undefined ||
+      !haveSameMergeSemantics(resolveSchemaType(writeType), resolveSchemaType(entryType))
+    )
+      return false;
   }
   if (atEntryVersion.object === undefined) return true;
   const [writeValue, entryValue] = [
@@ -93,7 +107,7 @@ function isSameField(path: FieldPath, atWriteVersion: ObjectAtVersion, atEntryVe
   return isGranularContainer(writeValue, writeType) ? isGranularContainer(entryValue, entryType) : equalValues(writeValue, entryValue);
 }
 
-function isMergedAlike(a: Atom | undefined, b: Atom | undefined): boolean {
+function haveSameMergeSemantics(a: Atom | undefined, b: Atom | undefined): boolean {
   return (
     a !== undefined &&
     b !== undefined &&
@@ -106,6 +120,6 @@ function isMergedAlike(a: Atom | undefined, b: Atom | undefined): boolean {
 
 /** Whether the value is a granular container, whose fields or items have their own paths. */
 function isGranularContainer(value: Value, type: SchemaType): boolean {
-  const atom = resolve(type);
+  const atom = resolveSchemaType(type);
   return (isMap(value) && atom?.map?.relationship !== "atomic") || (isList(value) && atom?.list?.relationship === "associative");
 }

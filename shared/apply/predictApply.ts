@@ -6,9 +6,9 @@
  * validation come after the merge and are not predicted.
  * Counterpart in Go: the managedfields package's chain from FieldManager to StructuredMerge.
  */
-import { compareNames } from "../fieldpath/compare.ts";
+import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { difference, type FieldSet, isEmpty, iteratePaths, union } from "../fieldpath/set.ts";
-import { printProblems } from "../typed/problem.ts";
+import { printValidationProblems } from "../typed/problem.ts";
 import { buildAcceptedOutcome } from "./acceptedOutcome.ts";
 import { formatConflictMessage } from "./conflictText.ts";
 import { refuseForbiddenNull } from "./forbiddenNull.ts";
@@ -17,30 +17,30 @@ import { restoreResetFields, validateLiveObject } from "./liveObject.ts";
 import type { ApplyOutcome, ApplyRequest, Conflict, ManagerIdentity } from "./model.ts";
 import { getCertaintyAcrossVersions } from "./otherVersions.ts";
 import { type PreparedApply, prepareApply } from "./prepareApply.ts";
-import { checkBeforeMerge, refuseStaleObject, refuseUnreadableValue } from "./refusals.ts";
-import { apply, type WriteOutcome, type WriteResult } from "./updater.ts";
+import { findRefusalBeforeMerge, refuseFailedPrecondition, refuseUnparsableValue } from "./refusals.ts";
+import { apply, type SuccessfulWrite, type WriteOutcome } from "./updater.ts";
 
 /** Predicts the API server's response to a server-side apply. */
 export function predictApply(request: ApplyRequest): ApplyOutcome {
-  const refusal = checkBeforeMerge(request);
+  const refusal = findRefusalBeforeMerge(request);
   if (refusal !== undefined) return refusal;
   const { live, type } = request;
   const liveSchemaErrors = live === undefined ? [] : validateLiveObject(live.object, type);
   if (liveSchemaErrors.length > 0)
     return {
       verdict: "undecided",
-      reasons: [`the live object does not fit the schema: ${printProblems(liveSchemaErrors)}`],
+      reasons: [`the live object does not fit the schema: ${printValidationProblems(liveSchemaErrors)}`],
       conflicts: [],
     };
 
   const preparedApply = prepareApply(request);
-  const outcome = allowLastAppliedConflicts(request, preparedApply, apply(preparedApply.write, request.force));
+  const outcome = allowLastAppliedConflicts(request, preparedApply, apply(preparedApply.writeRequest, request.force));
   if (outcome.kind === "failed") return { verdict: "refused", code: 500, message: outcome.message };
-  const needsConversion = [...preparedApply.entries.values()].some((entry) => entry.apiVersion !== preparedApply.write.apiVersion);
-  const decodeRefusal = preparedApply.isBuiltIn ? refuseUnreadableValue(request, needsConversion) : undefined;
+  const needsConversion = [...preparedApply.entries.values()].some((entry) => entry.apiVersion !== preparedApply.writeRequest.apiVersion);
+  const decodeRefusal = preparedApply.isBuiltIn ? refuseUnparsableValue(request, needsConversion) : undefined;
   if (decodeRefusal !== undefined && needsConversion) return decodeRefusal;
-  const conflicts = outcome.kind === "conflict" ? listConflicts(preparedApply, outcome.conflicts) : [];
-  const reasonsByUncertainManager = listUncertainEntries(request, preparedApply, outcome.touchedFields);
+  const conflicts = outcome.kind === "conflict" ? listConflicts(preparedApply, outcome.conflictsByManager) : [];
+  const reasonsByUncertainManager = findUnpredictableManagers(request, preparedApply, outcome.touchedFields);
   if (reasonsByUncertainManager.size > 0) {
     return {
       verdict: "undecided",
@@ -48,14 +48,14 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
       conflicts: conflicts.filter(({ manager }) => !reasonsByUncertainManager.has(manager)),
     };
   }
-  const toFinalOutcome = (writeResult: WriteResult): ApplyOutcome =>
+  const toFinalOutcome = (writeResult: SuccessfulWrite): ApplyOutcome =>
     decodeRefusal ??
-    refuseStaleObject(request) ??
+    refuseFailedPrecondition(request) ??
     (preparedApply.isBuiltIn
       ? undefined
       : refuseForbiddenNull(
-          restoreResetFields(writeResult.object, preparedApply.write.live, request.resetFields),
-          preparedApply.write.live,
+          restoreResetFields(writeResult.object, preparedApply.writeRequest.live, request.resetFields),
+          preparedApply.writeRequest.live,
           type,
         )) ??
     buildAcceptedOutcome(request, preparedApply, writeResult);
@@ -72,22 +72,26 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
  * Drops the conflicts on fields that the last-applied annotation covers, if the field manager is `kubectl`. The server lets that manager
  * take over such fields without force.
  */
-function allowLastAppliedConflicts({ live, manager, type }: ApplyRequest, { write }: PreparedApply, outcome: WriteOutcome): WriteOutcome {
+function allowLastAppliedConflicts(
+  { live, manager, type }: ApplyRequest,
+  { writeRequest }: PreparedApply,
+  outcome: WriteOutcome,
+): WriteOutcome {
   if (outcome.kind !== "conflict" || manager !== kubectlManager || live === undefined) return outcome;
-  const lastAppliedFields = readLastAppliedFields(write.live, write.apiVersion, type);
+  const lastAppliedFields = readLastAppliedFields(writeRequest.live, writeRequest.apiVersion, type);
   if (lastAppliedFields === undefined) return outcome;
   const conflicts = new Map<string, FieldSet>();
-  for (const [key, set] of outcome.conflicts) {
+  for (const [key, set] of outcome.conflictsByManager) {
     const remainingConflicts = difference(set, lastAppliedFields);
     if (!isEmpty(remainingConflicts)) conflicts.set(key, remainingConflicts);
   }
-  return conflicts.size === 0 ? outcome.writeWithForce() : { ...outcome, conflicts };
+  return conflicts.size === 0 ? outcome.writeWithForce() : { ...outcome, conflictsByManager: conflicts };
 }
 
 /** Lists conflicts by manager identity, then in field set order. */
 function listConflicts({ entries }: PreparedApply, conflicts: ReadonlyMap<string, FieldSet>): readonly Conflict[] {
   const conflictList: Conflict[] = [];
-  for (const [key, set] of [...conflicts].sort(([a], [b]) => compareNames(a, b))) {
+  for (const [key, set] of [...conflicts].sort(([a], [b]) => compareUtf8Strings(a, b))) {
     const manager = entries.get(key);
     if (manager !== undefined) for (const path of iteratePaths(set)) conflictList.push({ manager, path });
   }
@@ -95,18 +99,26 @@ function listConflicts({ entries }: PreparedApply, conflicts: ReadonlyMap<string
 }
 
 /** The entries at other API versions whose conflicts cannot be predicted, each with the reason. */
-function listUncertainEntries(
+function findUnpredictableManagers(
   request: ApplyRequest,
-  { entries, write, isBuiltIn }: PreparedApply,
+  { entries, writeRequest, isBuiltIn }: PreparedApply,
   touchedFields: FieldSet,
 ): ReadonlyMap<ManagerIdentity, string> {
   const { type, typeAt, config } = request;
-  const context = { live: write.live, config, builtIn: isBuiltIn, type, typeAt, liveAt: request.live?.atVersions, filter: write.filter };
+  const context = {
+    live: writeRequest.live,
+    config,
+    builtIn: isBuiltIn,
+    type,
+    typeAt,
+    liveAt: request.live?.objectsByApiVersion,
+    filter: writeRequest.filter,
+  };
   const reasonsByManager = new Map<ManagerIdentity, string>();
   for (const [key, entry] of entries) {
-    if (entry.apiVersion === write.apiVersion) continue;
+    if (entry.apiVersion === writeRequest.apiVersion) continue;
     // The server prunes the applier's dropped fields at the API version of its previous apply.
-    const affectedFields = key === write.self ? union(touchedFields, entry.fields) : touchedFields;
+    const affectedFields = key === writeRequest.self ? union(touchedFields, entry.fields) : touchedFields;
     const certainty = getCertaintyAcrossVersions(entry, affectedFields, context);
     if (certainty.kind === "serverDecides") reasonsByManager.set(entry, certainty.reason);
   }

@@ -6,20 +6,20 @@
  */
 import { emptySet, equalSets, type FieldSet, isEmpty, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import { getZeroValue } from "../schema/goFields.ts";
+import { getGoZeroValue } from "../schema/goFields.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { capManagers } from "./capManagers.ts";
-import { serializeIdentity } from "./identity.ts";
+import { serializeManagerIdentity } from "./identity.ts";
 import { validateLiveObject, withoutManagedFields } from "./liveObject.ts";
-import { decodeManagedFields, sortEntries } from "./managedFields.ts";
-import type { DecodedObject, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
-import { createWriteFilter } from "./resetFields.ts";
+import { decodeManagedFields, sortManagedFieldsEntries } from "./managedFields.ts";
+import type { ManagedFieldsEntry, ManagerIdentity, ObjectWithManagedFields } from "./model.ts";
+import { createWritableFieldFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
 import { update, type VersionedSet } from "./updater.ts";
 
 export interface UpdateRequest {
   /** The object in the cluster, or undefined if the write creates it. */
-  readonly live: DecodedObject | undefined;
+  readonly live: ObjectWithManagedFields | undefined;
   /** The whole object as it is written, its managedFields included if the writer sent them. */
   readonly object: Value;
   readonly type: SchemaType;
@@ -34,19 +34,19 @@ export interface UpdateRequest {
 /** The managedFields after the write, in the server's order. */
 export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEntry[] {
   const { live, object, type, subresource } = request;
-  const initialEntries = chooseInitialEntries(request);
+  const initialEntries = chooseInitialManagedFields(request);
   if (live !== undefined && initialEntries.length === 0) return [];
   // If the server cannot compute ownership for a write, it keeps the stored managedFields.
   if ([live?.object ?? null, object].some((value) => validateLiveObject(value, type).length > 0)) return live?.managedFields ?? [];
   const apiVersion = stringAt(object, "apiVersion") ?? "";
   const kind = stringAt(object, "kind") ?? "";
-  const entries = new Map(initialEntries.map((entry) => [serializeIdentity(entry), entry]));
+  const entries = new Map(initialEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
   const owners = new Map<string, VersionedSet>();
   for (const [key, entry] of entries) {
     owners.set(key, { set: entry.fields, apiVersion: entry.apiVersion, isApplied: entry.operation === "Apply" });
   }
-  const oldObject = live === undefined ? getZeroValue(type) : withoutManagedFields(live.object);
-  const filter = createWriteFilter(kind, subresource, request.resetFields);
+  const oldObject = live === undefined ? getGoZeroValue(type) : withoutManagedFields(live.object);
+  const filter = createWritableFieldFilter(kind, subresource, request.resetFields);
   // Treat the writer's existing entry as a separate manager until the end, so that only actual changes update its timestamp.
   const outcome = update({
     live: oldObject,
@@ -54,7 +54,7 @@ export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEnt
     type,
     apiVersion,
     owners,
-    self: currentOperationKey,
+    self: temporaryWriterKey,
     filter,
   });
   if (outcome.kind !== "written") return live?.managedFields ?? [];
@@ -64,27 +64,27 @@ export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEnt
     const entry = entries.get(key);
     if (entry !== undefined) entriesById.set(key, set === entry.fields || equalSets(set, entry.fields) ? entry : { ...entry, fields: set });
   }
-  const acquiredFields = stripMeta(outcome.owners.get(currentOperationKey)?.set ?? emptySet);
+  const acquiredFields = stripMeta(outcome.owners.get(temporaryWriterKey)?.set ?? emptySet);
   if (!isEmpty(acquiredFields)) {
     const writerIdentity: ManagerIdentity = { manager: request.manager || "unknown", operation: "Update", apiVersion, subresource };
-    const key = serializeIdentity(writerIdentity);
+    const key = serializeManagerIdentity(writerIdentity);
     entriesById.set(key, {
       ...writerIdentity,
       time: request.time,
       fields: union(acquiredFields, entriesById.get(key)?.fields ?? emptySet),
     });
   }
-  return sortEntries(capManagers([...entriesById.values()]));
+  return sortManagedFieldsEntries(capManagers([...entriesById.values()]));
 }
 
 /** A temporary key that cannot collide with a real manager identity. */
-const currentOperationKey = "current-operation";
+const temporaryWriterKey = "current-operation";
 
 /**
  * The managedFields that the server starts from: the live object's for a subresource, otherwise those in the request if they can be
  * decoded. Sending an empty list clears them.
  */
-function chooseInitialEntries({ live, object, subresource }: UpdateRequest): readonly ManagedFieldsEntry[] {
+function chooseInitialManagedFields({ live, object, subresource }: UpdateRequest): readonly ManagedFieldsEntry[] {
   const liveEntries = live === undefined || live.problems.length > 0 ? [] : live.managedFields;
   if (subresource !== "") return liveEntries;
   const sentManagedFields = valueAt(object, "metadata", "managedFields");

@@ -6,16 +6,16 @@
 import { emptySet, isEmpty } from "../fieldpath/set.ts";
 import { stringAt, type Value } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
-import { getZeroValue } from "../schema/goFields.ts";
-import { isInSameApiGroup, serializeIdentity } from "./identity.ts";
+import { getGoZeroValue } from "../schema/goFields.ts";
+import { isInSameApiGroup, serializeManagerIdentity } from "./identity.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import type { ApplyRequest, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
-import { createWriteFilter } from "./resetFields.ts";
+import { createWritableFieldFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
 import { type FieldSetFilter, update, type VersionedSet, type WriteRequest } from "./updater.ts";
 
 export interface PreparedApply {
-  readonly write: WriteRequest;
+  readonly writeRequest: WriteRequest;
   readonly applierIdentity: ManagerIdentity;
   /** The managedFields entries by identity, including a new `before-first-apply` entry. */
   readonly entries: ReadonlyMap<string, ManagedFieldsEntry>;
@@ -30,10 +30,10 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
   const kind = stringAt(config, "kind") ?? "";
   const applierIdentity: ManagerIdentity = { manager: request.manager || "unknown", operation: "Apply", apiVersion, subresource };
   const isBuiltIn = findBundledKind(apiVersion, kind) !== undefined;
-  const live = request.live === undefined ? getZeroValue(type) : withoutManagedFields(request.live.object);
-  const filter = createWriteFilter(kind, subresource, request.resetFields);
-  const knownEntries = listKnownEntries(request, live, { apiVersion, isBuiltIn, filter });
-  const entries = new Map(knownEntries.map((entry) => [serializeIdentity(entry), entry]));
+  const live = request.live === undefined ? getGoZeroValue(type) : withoutManagedFields(request.live.object);
+  const filter = createWritableFieldFilter(kind, subresource, request.resetFields);
+  const knownEntries = listEntriesAtKnownVersions(request, live, { apiVersion, isBuiltIn, filter });
+  const entries = new Map(knownEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
   const owners = new Map<string, VersionedSet>();
   for (const [key, { fields, apiVersion: version, operation }] of entries) {
     owners.set(key, { set: fields, apiVersion: version, isApplied: operation === "Apply" });
@@ -45,10 +45,10 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
     apiVersion,
     typeAt,
     owners,
-    self: serializeIdentity(applierIdentity),
+    self: serializeManagerIdentity(applierIdentity),
     filter,
   };
-  return { write, applierIdentity, entries, isBuiltIn };
+  return { writeRequest: write, applierIdentity, entries, isBuiltIn };
 }
 
 /** The write's API version, whether its kind is built in, and its field filter. */
@@ -62,7 +62,7 @@ interface WriteTarget {
  * Lists the managedFields entries that take part in the apply. Omits entries at API versions that the server no longer knows (unless they
  * already caused a refusal), and a built-in kind's entries from another API group (Events exist in two groups).
  */
-function listKnownEntries(request: ApplyRequest, live: Value, target: WriteTarget): readonly ManagedFieldsEntry[] {
+function listEntriesAtKnownVersions(request: ApplyRequest, live: Value, target: WriteTarget): readonly ManagedFieldsEntry[] {
   const liveEntries = request.live?.managedFields ?? [];
   if (request.live === undefined) return [];
   if (liveEntries.length === 0) return createBeforeFirstApplyEntry(request, live, target);
@@ -82,7 +82,7 @@ function createBeforeFirstApplyEntry(
 ): readonly ManagedFieldsEntry[] {
   const { apiVersion, filter } = target;
   const manager = "before-first-apply";
-  const outcome = update({ live: getZeroValue(type), object: live, type, apiVersion, owners: new Map(), self: manager, filter });
+  const outcome = update({ live: getGoZeroValue(type), object: live, type, apiVersion, owners: new Map(), self: manager, filter });
   const ownedFields = outcome.kind === "written" ? outcome.owners.get(manager)?.set : undefined;
   const fields = stripMeta(ownedFields ?? emptySet);
   return isEmpty(fields) ? [] : [{ manager, operation: "Update", apiVersion, subresource, time, fields }];

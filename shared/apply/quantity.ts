@@ -27,7 +27,7 @@ export function compareQuantities(a: string, b: string): number | undefined {
  */
 export function toCanonicalQuantity(text: string): string | undefined {
   const quantity = parseQuantity(text);
-  if (quantity === undefined || isKeptVerbatim(text)) return quantity && text;
+  if (quantity === undefined || isQuantityKeptVerbatim(text)) return quantity && text;
   if (quantity.digits === 0n) return "0";
   const integerValue = toScaledInteger(quantity, 0);
   if (/i$/.test(text) && (toScaledInteger({ ...quantity, digits: absBigInt(quantity.digits) }, -9) ?? 0n) >= maxBinaryNanoUnits)
@@ -39,10 +39,10 @@ export function toCanonicalQuantity(text: string): string | undefined {
   }
   const nanoUnits = toScaledInteger(quantity, -9);
   if (nanoUnits === undefined) return undefined;
-  const { quotient: left, factorCount: times } = divideOutFactor(nanoUnits, 10n);
-  const exponent10 = times - 9;
+  const { quotient: significand, factorCount: trailingZeroCount } = divideOutFactor(nanoUnits, 10n);
+  const exponent10 = trailingZeroCount - 9;
   const suffixExponent = exponent10 - (((exponent10 % 3) + 3) % 3);
-  const digits = left * 10n ** BigInt(exponent10 - suffixExponent);
+  const digits = significand * 10n ** BigInt(exponent10 - suffixExponent);
   if (/[eE][+-]?\d+$/.test(text)) return suffixExponent === 0 ? `${digits}` : `${digits}e${suffixExponent}`;
   const suffix = Object.keys(decimalExponentBySuffix).find((name) => decimalExponentBySuffix[name] === suffixExponent);
   return suffixExponent === 0 ? `${digits}` : suffix === undefined ? undefined : `${digits}${suffix}`;
@@ -65,7 +65,7 @@ function absBigInt(value: bigint): bigint {
 }
 
 /** Whether Go's parser takes the string as already canonical and keeps it verbatim. */
-function isKeptVerbatim(text: string): boolean {
+function isQuantityKeptVerbatim(text: string): boolean {
   const match = /^[+-]?0*([1-9]\d*)?(?:\.(\d*))?(?:([A-Za-z]+)([+-]?\d+)?)?$/.exec(text);
   if (text === "0" || match === null) return text === "0";
   const [, integerDigits = "", fraction = "", suffix = "", exponentText] = match;

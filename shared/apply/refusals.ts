@@ -7,20 +7,20 @@ import { fieldPath } from "../fieldpath/pathElement.ts";
 import { has } from "../fieldpath/set.ts";
 import { isList, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
-import { printProblems } from "../typed/problem.ts";
+import { printValidationProblems } from "../typed/problem.ts";
 import { validate } from "../typed/validate.ts";
 import { findUnparsableValues } from "./goValues.ts";
 import { isInSameApiGroup } from "./identity.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import type { ApplyOutcome, ApplyRequest } from "./model.ts";
 
-type Refusal = Extract<ApplyOutcome, { verdict: "refused" }>;
+type ApplyRefusal = Extract<ApplyOutcome, { verdict: "refused" }>;
 
 /**
  * Returns the first error that the server would report before merging. It checks, in this order: undecodable managedFields entries,
  * managedFields in the manifest, schema errors, removed API versions.
  */
-export function checkBeforeMerge(request: ApplyRequest): Refusal | undefined {
+export function findRefusalBeforeMerge(request: ApplyRequest): ApplyRefusal | undefined {
   const { live, config, type } = request;
   const [decodeError] = live?.problems ?? [];
   if (decodeError !== undefined) return createRefusal(500, `failed to decode managed fields: ${decodeError}`);
@@ -29,18 +29,18 @@ export function checkBeforeMerge(request: ApplyRequest): Refusal | undefined {
   const [firstProblem] = problems;
   if (firstProblem !== undefined) {
     return {
-      ...createRefusal(500, `failed to create typed patch object (${formatObjectIdentity(request)}): ${printProblems(problems)}`),
+      ...createRefusal(500, `failed to create typed patch object (${formatObjectIdentity(request)}): ${printValidationProblems(problems)}`),
       path: firstProblem.path,
     };
   }
-  return refuseUnconvertible(request);
+  return refuseFailedVersionConversion(request);
 }
 
 /**
  * Rejects a manifest value that cannot be decoded into the built-in kind's Go type. If managedFields entries at another API version force a
  * conversion, the server reports this error before it checks for conflicts.
  */
-export function refuseUnreadableValue(request: ApplyRequest, needsConversion: boolean): Refusal | undefined {
+export function refuseUnparsableValue(request: ApplyRequest, needsConversion: boolean): ApplyRefusal | undefined {
   const [unreadableValue] = findUnparsableValues(request.config, request.type);
   if (unreadableValue === undefined) return undefined;
   const { groupVersion, kind } = formatGroupVersionKind(request.config);
@@ -50,11 +50,11 @@ export function refuseUnreadableValue(request: ApplyRequest, needsConversion: bo
 }
 
 /** Rejects a manifest that has no name, or whose uid or resourceVersion does not match the live object. */
-export function refuseStaleObject({
+export function refuseFailedPrecondition({
   live,
   config,
   resetFields,
-}: Pick<ApplyRequest, "live" | "config" | "resetFields">): Refusal | undefined {
+}: Pick<ApplyRequest, "live" | "config" | "resetFields">): ApplyRefusal | undefined {
   const name = stringAt(live?.object, "metadata", "name") ?? stringAt(config, "metadata", "name") ?? "";
   if (name === "") return createRefusal(400, "the name of the object was undeterminable: name must be provided");
   const objectRef = { apiVersion: stringAt(config, "apiVersion") ?? "", kind: stringAt(config, "kind") ?? "", name };
@@ -88,11 +88,11 @@ interface ObjectRef {
 
 /** The server's error message for a failed precondition. */
 export function formatPreconditionError(object: ObjectRef, reason: string): string {
-  return `Operation cannot be fulfilled on ${getResourceName(object)} "${object.name}": ${reason}`;
+  return `Operation cannot be fulfilled on ${getQualifiedResourceName(object)} "${object.name}": ${reason}`;
 }
 
 /** The qualified resource name, "deployments.apps". Custom kinds are assumed to have a regular plural. */
-export function getResourceName({ apiVersion, kind }: Omit<ObjectRef, "name">): string {
+export function getQualifiedResourceName({ apiVersion, kind }: Omit<ObjectRef, "name">): string {
   return `${findBundledKind(apiVersion, kind)?.resource ?? `${kind.toLowerCase()}s`}${formatGroupSuffix(apiVersion)}`;
 }
 
@@ -101,7 +101,7 @@ function formatGroupSuffix(apiVersion: string): string {
 }
 
 /** Entries at other API versions make the server convert the live object, which fails on duplicate keys and removed versions. */
-function refuseUnconvertible({ live, config, type, versions }: ApplyRequest): Refusal | undefined {
+function refuseFailedVersionConversion({ live, config, type, versions }: ApplyRequest): ApplyRefusal | undefined {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   const isBuiltIn = findBundledKind(apiVersion, stringAt(config, "kind") ?? "") !== undefined;
   // The server silently drops a built-in kind's entries from another API group.
@@ -113,7 +113,7 @@ function refuseUnconvertible({ live, config, type, versions }: ApplyRequest): Re
     return createRefusal(500, `request to convert CR to an invalid group/version: ${removedVersionEntry.apiVersion}`);
   }
   const problems = validate(withoutManagedFields(live.object), type, { allowDuplicates: false });
-  return problems.length === 0 ? undefined : createRefusal(500, `failed to convert the live object: ${printProblems(problems)}`);
+  return problems.length === 0 ? undefined : createRefusal(500, `failed to convert the live object: ${printValidationProblems(problems)}`);
 }
 
 /** The group, version and kind as Go prints them: "/v1" for the core group. */
@@ -129,6 +129,6 @@ function formatObjectIdentity({ config }: ApplyRequest): string {
   return `${namespace}/${name}; ${groupVersion}, Kind=${kind}`;
 }
 
-function createRefusal(code: number, message: string): Refusal {
+function createRefusal(code: number, message: string): ApplyRefusal {
   return { verdict: "refused", code, message };
 }

@@ -29,13 +29,13 @@ export function getResetFields(apiVersion: string, kind: string, subresource: st
 const resetFieldsTable: ResetFieldsTable = data;
 
 /** Builds a filter that keeps only the fields that the endpoint can write. */
-export function createWriteFilter(kind: string, subresource: string, resetFields: FieldSet): FieldSetFilter {
-  const writablePatterns = kind === "Pod" ? podPatternsBySubresource.get(subresource) : undefined;
+export function createWritableFieldFilter(kind: string, subresource: string, resetFields: FieldSet): FieldSetFilter {
+  const writablePatterns = kind === "Pod" ? writablePodPathsBySubresource.get(subresource) : undefined;
   return writablePatterns === undefined ? (set) => recursiveDifference(set, resetFields) : (set) => filterByPatterns(set, writablePatterns);
 }
 
 /** The only fields that can be written through the Pod subresources `ephemeralcontainers` and `resize`. */
-const podPatternsBySubresource: ReadonlyMap<string, readonly FieldPathPattern[]> = new Map<string, readonly FieldPathPattern[]>([
+const writablePodPathsBySubresource: ReadonlyMap<string, readonly FieldPathPattern[]> = new Map<string, readonly FieldPathPattern[]>([
   ["ephemeralcontainers", [fieldPath("spec", "ephemeralContainers")]],
   [
     "resize",

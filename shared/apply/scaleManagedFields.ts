@@ -5,7 +5,7 @@
  */
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { createFieldSet, difference, type FieldSet, has, isEmpty } from "../fieldpath/set.ts";
-import { serializeIdentity } from "./identity.ts";
+import { serializeManagerIdentity } from "./identity.ts";
 import type { ManagedFieldsEntry } from "./model.ts";
 
 /**
@@ -14,9 +14,9 @@ import type { ManagedFieldsEntry } from "./model.ts";
  */
 export type ReplicasPathByVersion = ReadonlyMap<string, FieldPath | null>;
 
-const scaleVersion = "autoscaling/v1";
+const scaleApiVersion = "autoscaling/v1";
 const scaleReplicasPath = fieldPath("spec", "replicas");
-const scaleFields: FieldSet = createFieldSet(scaleReplicasPath);
+const scaleReplicasFieldSet: FieldSet = createFieldSet(scaleReplicasPath);
 
 /** Derives the managedFields of the Scale subresource from those of its parent object. */
 export function toScaleManagedFields(
@@ -26,7 +26,7 @@ export function toScaleManagedFields(
   return parentEntries.flatMap((entry) => {
     const path = replicasPaths.get(entry.apiVersion);
     return path !== undefined && path !== null && has(entry.fields, path)
-      ? [{ ...entry, apiVersion: scaleVersion, fields: scaleFields }]
+      ? [{ ...entry, apiVersion: scaleApiVersion, fields: scaleReplicasFieldSet }]
       : [];
   });
 }
@@ -41,13 +41,13 @@ export function fromScaleManagedFields(
   replicasPaths: ReplicasPathByVersion,
   parentVersion: string,
 ): readonly ManagedFieldsEntry[] {
-  const unmatchedScaleEntries = new Map(scaleEntries.map((entry) => [serializeIdentity(entry), entry]));
+  const unmatchedScaleEntries = new Map(scaleEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
   const entries: ManagedFieldsEntry[] = [];
   for (const entry of parentEntries) {
     const path = replicasPaths.get(entry.apiVersion);
     if (path === undefined) continue;
     if (path === null || !has(entry.fields, path)) entries.push(entry);
-    else if (unmatchedScaleEntries.delete(serializeIdentity(entry))) entries.push(entry);
+    else if (unmatchedScaleEntries.delete(serializeManagerIdentity(entry))) entries.push(entry);
     else {
       const fields = difference(entry.fields, createFieldSet(path));
       if (!isEmpty(fields)) entries.push({ ...entry, fields });

@@ -3,17 +3,19 @@
  * Counterpart in Go: the registries' `PrepareForUpdate` and the conversions of core/v1 and apps/v1.
  */
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { withServiceFields } from "./serviceFields.ts";
+import { withServerSetServiceFields } from "./serviceFields.ts";
 
 /** Adds the server-set fields to a built-in object that replaces `live`. */
-export function withServerFields(object: Value, live: Value): Value {
+export function withServerSetFields(object: Value, live: Value): Value {
   const addServerFields =
-    isMap(object) && isMap(live) ? fieldSettersByKind.get(`${stringAt(object, "apiVersion")} ${stringAt(object, "kind")}`) : undefined;
+    isMap(object) && isMap(live)
+      ? serverFieldSettersByKind.get(`${stringAt(object, "apiVersion")} ${stringAt(object, "kind")}`)
+      : undefined;
   return addServerFields === undefined ? object : addServerFields(object as ValueMap, live as ValueMap);
 }
 
-const fieldSettersByKind: ReadonlyMap<string, (object: ValueMap, live: ValueMap) => Value> = new Map([
-  ["v1 Service", withServiceFields],
+const serverFieldSettersByKind: ReadonlyMap<string, (object: ValueMap, live: ValueMap) => Value> = new Map([
+  ["v1 Service", withServerSetServiceFields],
   ["v1 Node", createDerivedFieldRestorer(derivePodCidrs)],
   ["v1 PersistentVolumeClaim", createDerivedFieldRestorer(deriveDataSources)],
   ["apps/v1 DaemonSet", keepTemplateGeneration],
@@ -45,12 +47,12 @@ function deriveDataSources(spec: ValueMap): Readonly<Record<string, Value | unde
 
 /** Copies the DaemonSet's template generation annotation, which the server maintains, from the live object. */
 function keepTemplateGeneration(object: ValueMap, live: ValueMap): ValueMap {
-  const [metadata, liveGeneration] = [object.get("metadata"), valueAt(live, "metadata", "annotations", generationAnnotation)];
-  if (!isMap(metadata) || liveGeneration === undefined || valueAt(metadata, "annotations", generationAnnotation) === liveGeneration)
+  const [metadata, liveGeneration] = [object.get("metadata"), valueAt(live, "metadata", "annotations", templateGenerationAnnotation)];
+  if (!isMap(metadata) || liveGeneration === undefined || valueAt(metadata, "annotations", templateGenerationAnnotation) === liveGeneration)
     return object;
   const annotations = metadata.get("annotations");
-  const updatedAnnotations = new Map(isMap(annotations) ? annotations : []).set(generationAnnotation, liveGeneration);
+  const updatedAnnotations = new Map(isMap(annotations) ? annotations : []).set(templateGenerationAnnotation, liveGeneration);
   return new Map(object).set("metadata", new Map(metadata).set("annotations", updatedAnnotations));
 }
 
-const generationAnnotation = "deprecated.daemonset.template.generation";
+const templateGenerationAnnotation = "deprecated.daemonset.template.generation";

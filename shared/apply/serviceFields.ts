@@ -7,7 +7,7 @@ import { equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
 
 /** Returns the Service as the API server would store it when `object` replaces `live`. */
-export function withServiceFields(object: ValueMap, live: ValueMap): ValueMap {
+export function withServerSetServiceFields(object: ValueMap, live: ValueMap): ValueMap {
   const [spec, oldSpec] = [object.get("spec"), live.get("spec")];
   if (!isMap(spec) || !isMap(oldSpec) || spec === oldSpec) return object;
   const storedSpec = new Map(spec);
@@ -28,12 +28,12 @@ function patchAllocatedValues(spec: Map<string, Value>, oldSpec: ValueMap): void
     }
   };
   if (needsClusterIp(oldSpec) && needsClusterIp(spec)) keepOldIfUnset("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy");
-  if (allocatesNodePorts(oldSpec) && allocatesNodePorts(spec)) keepNodePorts(spec, listPorts(oldSpec));
+  if (allocatesNodePorts(oldSpec) && allocatesNodePorts(spec)) keepAllocatedNodePorts(spec, listPorts(oldSpec));
   if (needsHealthCheckNodePort(oldSpec) && needsHealthCheckNodePort(spec)) keepOldIfUnset("healthCheckNodePort");
 }
 
 /** Keeps allocated node ports, matching ports by name. */
-function keepNodePorts(spec: Map<string, Value>, oldPorts: readonly ValueMap[]): void {
+function keepAllocatedNodePorts(spec: Map<string, Value>, oldPorts: readonly ValueMap[]): void {
   const ports = listPorts(spec);
   const usedNodePorts = new Set(ports.map(getNodePort));
   const oldNodePortsByName = new Map(oldPorts.map((port) => [stringAt(port, "name") ?? "", getNodePort(port)]));

@@ -3,10 +3,14 @@ import { findBundledKind } from "../schema/bundled.ts";
 
 export function requiresResourceVersion(apiVersion: string, kind: string): boolean {
   const [group = ""] = apiVersion.split("/");
-  return findBundledKind(apiVersion, kind) === undefined || groupsRequiringVersion.includes(group) || kindsRequiringVersion.includes(kind);
+  return (
+    findBundledKind(apiVersion, kind) === undefined ||
+    groupsRequiringResourceVersion.includes(group) ||
+    kindsRequiringResourceVersion.includes(kind)
+  );
 }
 
-const groupsRequiringVersion = [
+const groupsRequiringResourceVersion = [
   "admissionregistration.k8s.io",
   "apiextensions.k8s.io",
   "apiregistration.k8s.io",
@@ -14,4 +18,4 @@ const groupsRequiringVersion = [
   "node.k8s.io",
   "policy",
 ];
-const kindsRequiringVersion = ["CSIDriver", "CSINode", "CSIStorageCapacity", "ClusterTrustBundle", "VolumeAttachment"];
+const kindsRequiringResourceVersion = ["CSIDriver", "CSINode", "CSIStorageCapacity", "ClusterTrustBundle", "VolumeAttachment"];

@@ -5,16 +5,16 @@
  * compared. All values match `type`, and inputs are never mutated.
  * Counterpart in Go: merge `Updater` (update.go).
  */
-import { compareNames, equalValues } from "../fieldpath/compare.ts";
+import { compareUtf8Strings, equalValues } from "../fieldpath/compare.ts";
 import { difference, emptySet, type FieldSet, intersection, isEmpty, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { type Comparison, compare } from "../typed/compare.ts";
 import { reduceForPruning } from "../typed/droppedPart.ts";
-import { differenceNamed, ensureNamed } from "../typed/ensureNamed.ts";
-import { mergeValid } from "../typed/merge.ts";
-import { printProblems } from "../typed/problem.ts";
-import { reconcile } from "../typed/reconcile.ts";
+import { differenceWithNamedFields, ensureNamedFieldsAreMembers } from "../typed/ensureNamed.ts";
+import { mergeValidatedValues } from "../typed/merge.ts";
+import { printValidationProblems } from "../typed/problem.ts";
+import { reconcileFieldSetWithSchema } from "../typed/reconcile.ts";
 import { removeItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { validate } from "../typed/validate.ts";
@@ -48,17 +48,17 @@ export interface WriteRequest {
 
 /** The outcome of an apply or update. `touchedFields` holds every field that the write adds, changes or removes. */
 export type WriteOutcome =
-  | WriteResult
+  | SuccessfulWrite
   /** The write conflicts with other managers. `writeWithForce` returns the result of forcing it. */
   | {
       readonly kind: "conflict";
-      readonly conflicts: ReadonlyMap<string, FieldSet>;
+      readonly conflictsByManager: ReadonlyMap<string, FieldSet>;
       readonly touchedFields: FieldSet;
-      readonly writeWithForce: () => WriteResult;
+      readonly writeWithForce: () => SuccessfulWrite;
     }
   | { readonly kind: "failed"; readonly message: string };
 
-export interface WriteResult {
+export interface SuccessfulWrite {
   readonly kind: "written";
   readonly object: Value;
   readonly unchanged: boolean;
@@ -69,9 +69,9 @@ export interface WriteResult {
 /** Applies a configuration: merges it, prunes what the applier dropped, and settles who owns what. */
 export function apply(write: WriteRequest, force: boolean): WriteOutcome {
   const { live, object: config, type, apiVersion, self, filter } = write;
-  const ownersOrError = reconcileOwners(write);
+  const ownersOrError = reconcileOwnersWithSchema(write);
   if (typeof ownersOrError === "string") return { kind: "failed", message: ownersOrError };
-  const mergedObject = mergeValid(live, config, type);
+  const mergedObject = mergeValidatedValues(live, config, type);
 
   const appliedFields = filter(computeFieldSet(config, type));
   const previousApply = ownersOrError.get(self);
@@ -80,21 +80,23 @@ export function apply(write: WriteRequest, force: boolean): WriteOutcome {
 
   const comparison = compare(live, object, type);
   if (!comparison.isValid) return { kind: "failed", message: formatComparisonError(live, object, type) };
-  const { conflicts, touchedFields, computeNewOwners } = resolveOwnership(filterComparison(comparison, filter), owners, self);
-  const writeWithForce = (): WriteResult => ({
+  const { conflictsByManager, touchedFields, computeNewOwners } = resolveOwnership(filterComparison(comparison, filter), owners, self);
+  const writeWithForce = (): SuccessfulWrite => ({
     kind: "written",
     object,
     unchanged: equalValues(live, object),
     owners: computeNewOwners(),
     touchedFields,
   });
-  return force || conflicts.size === 0 ? writeWithForce() : { kind: "conflict", conflicts, touchedFields, writeWithForce };
+  return force || conflictsByManager.size === 0
+    ? writeWithForce()
+    : { kind: "conflict", conflictsByManager, touchedFields, writeWithForce };
 }
 
 /** Replaces the object. The writer takes the changed and added fields from all other managers. */
 export function update(write: WriteRequest): WriteOutcome {
   const { live, object, type, apiVersion, self, filter } = write;
-  const ownersOrError = reconcileOwners(write);
+  const ownersOrError = reconcileOwnersWithSchema(write);
   if (typeof ownersOrError === "string") return { kind: "failed", message: ownersOrError };
   const comparison = compare(live, object, type);
   if (!comparison.isValid) return { kind: "failed", message: formatComparisonError(live, object, type) };
@@ -108,7 +110,7 @@ export function update(write: WriteRequest): WriteOutcome {
 }
 
 interface OwnershipResult {
-  readonly conflicts: ReadonlyMap<string, FieldSet>;
+  readonly conflictsByManager: ReadonlyMap<string, FieldSet>;
   readonly touchedFields: FieldSet;
   /** The owners after other managers have lost the taken and removed fields. */
   readonly computeNewOwners: () => OwnedSetsByManager;
@@ -131,7 +133,7 @@ function resolveOwnership({ removed, modified, added }: Comparison, owners: Owne
     }
     return remainingOwners;
   };
-  return { conflicts, touchedFields: union(changedFields, removed), computeNewOwners };
+  return { conflictsByManager: conflicts, touchedFields: union(changedFields, removed), computeNewOwners };
 }
 
 function filterComparison({ removed, modified, added, isValid }: Comparison, filter: FieldSetFilter): Comparison {
@@ -141,15 +143,15 @@ function filterComparison({ removed, modified, added, isValid }: Comparison, fil
 /** Builds the error message for two objects that cannot be compared. This can happen when pruning empties a list item to null. */
 function formatComparisonError(live: Value, object: Value, type: SchemaType): string {
   const problems = [live, object].flatMap((value) => validate(value, type, { allowDuplicates: true }));
-  return `failed to compare objects: ${problems.length > 0 ? printProblems(problems) : "a list's items cannot be told apart"}`;
+  return `failed to compare objects: ${problems.length > 0 ? printValidationProblems(problems) : "a list's items cannot be told apart"}`;
 }
 
 /** Reconciles each owner's set with the current schema of its version, or returns an error message. */
-function reconcileOwners({ owners, type, apiVersion, typeAt }: WriteRequest): OwnedSetsByManager | string {
+function reconcileOwnersWithSchema({ owners, type, apiVersion, typeAt }: WriteRequest): OwnedSetsByManager | string {
   let reconciledOwners: Map<string, VersionedSet> | undefined;
   for (const [key, ownedSet] of owners) {
     const ownerType = ownedSet.apiVersion === apiVersion ? type : (typeAt?.(ownedSet.apiVersion) ?? type);
-    const { set, problem } = reconcile(ownedSet.set, ownerType);
+    const { set, problem } = reconcileFieldSetWithSchema(ownedSet.set, ownerType);
     if (problem !== undefined) return `errors reconciling field set with schema: ${problem}`;
     if (set !== ownedSet.set) {
       reconciledOwners ??= new Map(owners);
@@ -175,19 +177,19 @@ function prune(
   const droppedFields = difference(previousApply.set, appliedFields);
   if (isEmpty(droppedFields)) return mergedObject;
   const droppedSubtree = reduceForPruning(mergedObject, droppedFields, appliedFields, type);
-  const toNamedFieldSet = (value: Value): FieldSet => ensureNamed(computeFieldSet(value, type), type);
+  const toNamedFieldSet = (value: Value): FieldSet => ensureNamedFieldsAreMembers(computeFieldSet(value, type), type);
   const subtreeFields = toNamedFieldSet(droppedSubtree);
-  let prunedSubtree = removeItems(droppedSubtree, ensureNamed(previousApply.set, type), type);
+  let prunedSubtree = removeItems(droppedSubtree, ensureNamedFieldsAreMembers(previousApply.set, type), type);
   for (const sets of groupSetsByVersion(owners, previousApply.apiVersion)) {
     const missingFields = difference(subtreeFields, toNamedFieldSet(prunedSubtree));
     prunedSubtree = removeItems(
       droppedSubtree,
-      sets.reduce((unownedFields, ownedFields) => differenceNamed(unownedFields, ownedFields, type), missingFields),
+      sets.reduce((unownedFields, ownedFields) => differenceWithNamedFields(unownedFields, ownedFields, type), missingFields),
       type,
     );
   }
   const prunedFields = difference(subtreeFields, toNamedFieldSet(prunedSubtree));
-  return removeItems(mergedObject, difference(prunedFields, differenceNamed(prunedFields, previousApply.set, type)), type);
+  return removeItems(mergedObject, difference(prunedFields, differenceWithNamedFields(prunedFields, previousApply.set, type)), type);
 }
 
 /** Groups the managers' sets by API version, starting with that of the previous apply. */
@@ -198,6 +200,6 @@ function groupSetsByVersion(owners: Iterable<VersionedSet>, firstVersion: string
     if (versionSets === undefined) setsByVersion.set(apiVersion, [set]);
     else versionSets.push(set);
   }
-  const versions = [...setsByVersion].sort(([a], [b]) => (a === firstVersion ? -1 : b === firstVersion ? 1 : compareNames(a, b)));
+  const versions = [...setsByVersion].sort(([a], [b]) => (a === firstVersion ? -1 : b === firstVersion ? 1 : compareUtf8Strings(a, b)));
   return versions.map(([, sets]) => sets);
 }

@@ -8,12 +8,12 @@
 type LessThan<T> = (a: T, b: T) => boolean;
 
 /** Sorts like `sort.Sort`. Requires `less` to be true for equal items, so that Go's all-equal partition case never occurs. */
-export function sortAsGo<T>(items: T[], less: LessThan<T>): void {
+export function sortLikeGoSort<T>(items: T[], less: LessThan<T>): void {
   quickSort(items, 0, items.length, 32 - Math.clz32(items.length), less);
 }
 
 /** Sorts as `sort.SliceStable`. */
-export function sortStablyAsGo<T>(items: T[], less: LessThan<T>): void {
+export function sortLikeGoSliceStable<T>(items: T[], less: LessThan<T>): void {
   let blockSize = 20;
   for (let from = 0; from < items.length; from += blockSize) insertionSort(items, from, Math.min(from + blockSize, items.length), less);
   for (; blockSize < items.length; blockSize *= 2) {

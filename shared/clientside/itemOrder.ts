@@ -4,8 +4,8 @@
  * Counterpart in Go: strategicpatch `normalizeElementOrder` and what it calls, and parts of the package `sort`.
  */
 import { isMap, type Value, type ValueList } from "../fieldpath/value.ts";
-import { sortStablyAsGo } from "./goSort.ts";
-import { findByKey, type PatchTraversal, patchDirectiveKey, requireMergeKey } from "./patching.ts";
+import { sortLikeGoSliceStable } from "./goSort.ts";
+import { findByMergeKey, type PatchTraversal, patchDirectiveKey, requireMergeKey } from "./patching.ts";
 
 /** How the items of a list are identified. */
 export interface ListItemIdentity {
@@ -39,17 +39,17 @@ export function orderMergedItems(
     (orderedKeys.has(key) ? patchItems : liveOnlyItems).push(item);
   }
   const [sortedLiveOnlyItems, sortedPatchItems] = [
-    sortByOrder(walk, liveOnlyItems, liveItems, identity),
-    sortByOrder(walk, patchItems, patchOrder, identity),
+    sortItemsByOrderList(walk, liveOnlyItems, liveItems, identity),
+    sortItemsByOrderList(walk, patchItems, patchOrder, identity),
   ];
   if (sortedLiveOnlyItems.length === 0) return sortedPatchItems;
   return sortedPatchItems.length === 0
     ? sortedLiveOnlyItems
-    : interleave(sortedLiveOnlyItems, sortedPatchItems, createIndexLookup(walk, liveItems, identity));
+    : interleaveLiveAndPatchItems(sortedLiveOnlyItems, sortedPatchItems, createIndexLookup(walk, liveItems, identity));
 }
 
 /** Sorts items by their position in the list `order`. Items with a `$patch: delete` directive come last. */
-export function sortByOrder(walk: PatchTraversal, items: ValueList, order: ValueList, identity: ListItemIdentity): ValueList {
+export function sortItemsByOrderList(walk: PatchTraversal, items: ValueList, order: ValueList, identity: ListItemIdentity): ValueList {
   if (identity.itemsAreMaps) for (const list of [items, order]) for (const item of list) requireMergeKey(walk, item, identity.mergeKey);
   const isDeletion = (item: Value): boolean => identity.itemsAreMaps && isMap(item) && item.get(patchDirectiveKey) === "delete";
   const keptItems = items.filter((item) => !isDeletion(item));
@@ -58,25 +58,25 @@ export function sortByOrder(walk: PatchTraversal, items: ValueList, order: Value
   const indexedItems = keptItems.map((item) => ({ item, index: getIndex(item) }));
   if (indexedItems.every(({ index }) => index >= 0)) indexedItems.sort((a, b) => a.index - b.index);
   // Go's comparator is true in both directions if either item has no index.
-  else sortStablyAsGo(indexedItems, (a, b) => a.index < 0 || b.index < 0 || a.index < b.index);
+  else sortLikeGoSliceStable(indexedItems, (a, b) => a.index < 0 || b.index < 0 || a.index < b.index);
   const sortedItems = indexedItems.map(({ item }) => item);
   return keptItems.length === items.length ? sortedItems : [...sortedItems, ...items.filter(isDeletion)];
 }
 
-type IndexLookup = (item: Value) => number;
+type ItemIndexLookup = (item: Value) => number;
 
 /** Builds a lookup for the first index of an item's key in a list; −1 if absent. */
-function createIndexLookup(walk: PatchTraversal, list: ValueList, { itemsAreMaps, mergeKey }: ListItemIdentity): IndexLookup {
+function createIndexLookup(walk: PatchTraversal, list: ValueList, { itemsAreMaps, mergeKey }: ListItemIdentity): ItemIndexLookup {
   const getKey = (item: Value): Value => (itemsAreMaps ? ((isMap(item) ? item.get(mergeKey) : null) ?? null) : item);
   const firstIndexByKey = new Map<Value, number>();
   for (const [index, item] of list.entries()) {
     const key = getKey(item);
     if (!firstIndexByKey.has(key)) firstIndexByKey.set(key, index);
   }
-  return (item) => findByKey(walk, firstIndexByKey, getKey(item)) ?? -1;
+  return (item) => findByMergeKey(walk, firstIndexByKey, getKey(item)) ?? -1;
 }
 
-function interleave(liveOnlyItems: ValueList, patchItems: ValueList, getIndex: IndexLookup): ValueList {
+function interleaveLiveAndPatchItems(liveOnlyItems: ValueList, patchItems: ValueList, getIndex: ItemIndexLookup): ValueList {
   const result: Value[] = [];
   let i = 0;
   let j = 0;
@@ -93,7 +93,7 @@ function interleave(liveOnlyItems: ValueList, patchItems: ValueList, getIndex: I
 }
 
 /** Deduplicates scalars in place by moving the last item over each duplicate, and returns the new length. */
-export function dedupeInPlace(items: Value[]): number {
+export function dedupeScalarsInPlace(items: Value[]): number {
   const distinctCount = new Set(items).size;
   let length = items.length;
   if (length === distinctCount) return length;

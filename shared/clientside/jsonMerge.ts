@@ -8,7 +8,7 @@ import { parseJson, printJsonNumber } from "../fieldpath/json.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { formatAsGoValue, type PatchResult } from "./patching.ts";
-import type { ThreeWayInputs } from "./strategicDiff.ts";
+import type { ThreeWayDiffInputs } from "./strategicDiff.ts";
 
 /** Applies a JSON merge patch and returns the patched object. */
 export function applyJsonMergePatch(current: ValueMap, patch: ValueMap): ValueMap {
@@ -31,19 +31,19 @@ export function withoutNulls(value: Value): Value {
 }
 
 /** Creates a three-way JSON merge patch. */
-export function createJsonMergePatch({ original, modified, current }: ThreeWayInputs): PatchResult {
-  const desiredObject = toFloatMap(modified);
+export function createJsonMergePatch({ original, modified, current }: ThreeWayDiffInputs): PatchResult {
+  const desiredObject = roundMapNumbersToFloat64(modified);
   const patch = applyJsonMergePatch(
-    filterPatch(createTwoWayPatch(toFloatMap(original), desiredObject), "deletions"),
-    filterPatch(createTwoWayPatch(toFloatMap(current), desiredObject), "changes"),
+    filterPatch(createTwoWayPatch(roundMapNumbersToFloat64(original), desiredObject), "deletions"),
+    filterPatch(createTwoWayPatch(roundMapNumbersToFloat64(current), desiredObject), "changes"),
   );
-  const changedIdentityPath = identityFields.find((path) => valueAt(patch, ...path) !== undefined);
+  const changedIdentityPath = objectIdentityPaths.find((path) => valueAt(patch, ...path) !== undefined);
   if (changedIdentityPath === undefined) return { value: patch };
   return { problem: { path: fieldPath(...changedIdentityPath), message: `precondition failed for: ${formatAsGoValue(patch)}` } };
 }
 
 /** Identity fields that an apply must not change. */
-const identityFields = [["apiVersion"], ["kind"], ["metadata", "name"]];
+const objectIdentityPaths = [["apiVersion"], ["kind"], ["metadata", "name"]];
 
 /** Creates the JSON merge patch that turns `from` into `to`. */
 function createTwoWayPatch(from: ValueMap, to: ValueMap): ValueMap {
@@ -71,14 +71,14 @@ function filterPatch(patch: ValueMap, selection: "deletions" | "changes"): Value
   return filteredPatch;
 }
 
-function toFloatMap(map: ValueMap): ValueMap {
-  return new Map([...map].map(([key, value]) => [key, toFloatValue(value)]));
+function roundMapNumbersToFloat64(map: ValueMap): ValueMap {
+  return new Map([...map].map(([key, value]) => [key, roundNumbersToFloat64(value)]));
 }
 
 /** Round-trips all numbers through float64. */
-function toFloatValue(value: Value): Value {
-  if (isMap(value)) return toFloatMap(value);
-  if (isList(value)) return value.map(toFloatValue);
+function roundNumbersToFloat64(value: Value): Value {
+  if (isMap(value)) return roundMapNumbersToFloat64(value);
+  if (isList(value)) return value.map(roundNumbersToFloat64);
   const isLarge = typeof value === "bigint" || (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER);
   return isLarge ? parseJson(printJsonNumber(Number(value))).value : value;
 }

@@ -16,25 +16,25 @@ export interface PatchRefusal {
 
 /** Applies a JSON patch. Returns the patched object, or the error with which the server would reject the patch. */
 export function applyJsonPatch(object: Value, patch: Value): { readonly value: Value } | { readonly refusal: PatchRefusal } {
-  const shapeProblem = findShapeProblem(patch);
+  const shapeProblem = findPatchDecodeError(patch);
   if (shapeProblem !== undefined)
     return { refusal: { code: 400, message: `error decoding patch: json: cannot unmarshal ${shapeProblem}` } };
   const operations = isList(patch) ? patch : [];
-  if (operations.length > maxOperations) {
-    const message = `The allowed maximum operations in a JSON patch is ${maxOperations}, got ${operations.length}`;
+  if (operations.length > maxPatchOperations) {
+    const message = `The allowed maximum operations in a JSON patch is ${maxPatchOperations}, got ${operations.length}`;
     return { refusal: { code: 413, message: `Request entity too large: ${message}` } };
   }
-  const state: PatchState = { rootHolder: new Map([["", deepCopy(object)]]), copiedBytes: 0 };
+  const state: JsonPatchState = { rootWrapperMap: new Map([["", deepCopy(object)]]), copiedBytes: 0 };
   for (const [index, operation] of operations.entries()) {
     const reason = applyOperation(state, operation);
     if (reason !== undefined) return { refusal: createPatchRefusal(`operation ${index + 1}: ${reason}`) };
   }
-  const value = state.rootHolder.get("") ?? null;
-  return isTooDeep(value) ? { refusal: createPatchRefusal(tooDeepMessage) } : { value };
+  const value = state.rootWrapperMap.get("") ?? null;
+  return exceedsMaxNestingDepth(value) ? { refusal: createPatchRefusal(tooDeepMessage) } : { value };
 }
 
 /** The API server's limits on a JSON patch: the number of operations, and the bytes that copy operations may add. */
-const maxOperations = 10_000;
+const maxPatchOperations = 10_000;
 const maxCopiedBytes = 3 * 1024 * 1024;
 
 const tooDeepMessage = `the object would nest deeper than ${maxNestingDepth} levels`;
@@ -47,21 +47,21 @@ function createPatchRefusal(reason: string): PatchRefusal {
 type MutableValue = Exclude<Value, object> | null | MutableContainer;
 type MutableContainer = MutableValue[] | Map<string, MutableValue>;
 
-interface PatchState {
+interface JsonPatchState {
   /** Wraps the object under an empty key, so that the root has a parent like any other value. */
-  readonly rootHolder: Map<string, MutableValue>;
+  readonly rootWrapperMap: Map<string, MutableValue>;
   /** The total size added by copy operations. */
   copiedBytes: number;
 }
 
 /** The target of a JSON pointer, which need not exist. */
-interface PointerTarget {
+interface JsonPointerTarget {
   readonly parent: MutableContainer;
   readonly keyOrIndex: string;
 }
 
 /** Applies one patch operation. Returns the reason if it fails, and undefined on success. */
-function applyOperation(state: PatchState, operation: Value): string | undefined {
+function applyOperation(state: JsonPatchState, operation: Value): string | undefined {
   const operationName = stringAt(operation, "op") ?? "";
   const path = stringAt(operation, "path");
   const from = stringAt(operation, "from") ?? "";
@@ -69,36 +69,36 @@ function applyOperation(state: PatchState, operation: Value): string | undefined
   if (path === undefined) return "it has no path";
   switch (operationName) {
     case "add":
-      return insertAtTarget(resolvePointer(state, path), value) ? undefined : describeFailedAdd(path);
+      return insertAtPointerTarget(resolvePointer(state, path), value) ? undefined : describeFailedAdd(path);
     case "remove":
-      return removeTarget(resolvePointer(state, path)) ? undefined : describeMissing(path);
+      return removePointerTarget(resolvePointer(state, path)) ? undefined : describeMissingPath(path);
     case "replace":
       if (path === "" && !isContainer(value)) return "only a map can replace the object";
-      return replaceTarget(resolvePointerOrRoot(state, path), value) ? undefined : describeMissing(path);
+      return replacePointerTarget(resolvePointerOrRoot(state, path), value) ? undefined : describeMissingPath(path);
     case "test": {
-      const actualValue = readTarget(resolvePointerOrRoot(state, path));
+      const actualValue = readPointerTarget(resolvePointerOrRoot(state, path));
       return actualValue !== undefined && equalValues(actualValue, value) ? undefined : `${path} has another value`;
     }
     case "move": {
       const source = resolvePointer(state, from);
-      const movedValue = readTarget(source);
-      if (movedValue === undefined || !removeTarget(source)) return describeMissing(from);
-      return insertAtTarget(resolvePointer(state, path), movedValue) ? undefined : describeFailedAdd(path);
+      const movedValue = readPointerTarget(source);
+      if (movedValue === undefined || !removePointerTarget(source)) return describeMissingPath(from);
+      return insertAtPointerTarget(resolvePointer(state, path), movedValue) ? undefined : describeFailedAdd(path);
     }
     case "copy": {
-      const sourceValue = readTarget(resolvePointer(state, from));
-      if (sourceValue === undefined) return describeMissing(from);
-      if (isTooDeep(sourceValue)) return tooDeepMessage;
+      const sourceValue = readPointerTarget(resolvePointer(state, from));
+      if (sourceValue === undefined) return describeMissingPath(from);
+      if (exceedsMaxNestingDepth(sourceValue)) return tooDeepMessage;
       state.copiedBytes += utf8Length(printJson(sourceValue, { html: true }));
       if (state.copiedBytes > maxCopiedBytes) return "copies may add 3 MiB";
-      return insertAtTarget(resolvePointer(state, path), deepCopy(sourceValue)) ? undefined : describeFailedAdd(path);
+      return insertAtPointerTarget(resolvePointer(state, path), deepCopy(sourceValue)) ? undefined : describeFailedAdd(path);
     }
     default:
       return `"${operationName}" is no operation`;
   }
 }
 
-function describeMissing(path: string): string {
+function describeMissingPath(path: string): string {
   return `there is no ${path === "" ? "path" : path}`;
 }
 
@@ -107,54 +107,54 @@ function describeFailedAdd(path: string): string {
 }
 
 /** Resolves a pointer. Undefined if the parent is missing, and for the root, which cannot be added, removed or copied. */
-function resolvePointer({ rootHolder }: PatchState, path: string): PointerTarget | undefined {
+function resolvePointer({ rootWrapperMap }: JsonPatchState, path: string): JsonPointerTarget | undefined {
   const [, ...segments] = path.split("/").map((segment) => segment.replaceAll("~1", "/").replaceAll("~0", "~"));
   const lastSegment = segments.pop();
-  let parent = rootHolder.get("");
-  for (const segment of segments) parent = isContainer(parent) ? readTarget({ parent, keyOrIndex: segment }) : undefined;
+  let parent = rootWrapperMap.get("");
+  for (const segment of segments) parent = isContainer(parent) ? readPointerTarget({ parent, keyOrIndex: segment }) : undefined;
   return lastSegment !== undefined && isContainer(parent) ? { parent, keyOrIndex: lastSegment } : undefined;
 }
 
-function resolvePointerOrRoot(state: PatchState, path: string): PointerTarget | undefined {
-  return path === "" ? { parent: state.rootHolder, keyOrIndex: "" } : resolvePointer(state, path);
+function resolvePointerOrRoot(state: JsonPatchState, path: string): JsonPointerTarget | undefined {
+  return path === "" ? { parent: state.rootWrapperMap, keyOrIndex: "" } : resolvePointer(state, path);
 }
 
 /** Reads a pointer's target: null for a missing map key, undefined for a missing list item. */
-function readTarget(target: PointerTarget | undefined): MutableValue | undefined {
+function readPointerTarget(target: JsonPointerTarget | undefined): MutableValue | undefined {
   if (target === undefined) return undefined;
   const { parent, keyOrIndex } = target;
-  return isList(parent) ? parent[parseIndex(keyOrIndex, parent.length)] : (parent.get(keyOrIndex) ?? null);
+  return isList(parent) ? parent[parseListIndex(keyOrIndex, parent.length)] : (parent.get(keyOrIndex) ?? null);
 }
 
-/** Adds a value at the pointer's target. Returns whether it succeeded, as do `removeTarget` and `replaceTarget`. */
-function insertAtTarget(target: PointerTarget | undefined, value: MutableValue): boolean {
+/** Adds a value at the pointer's target. Returns whether it succeeded, as do `removePointerTarget` and `replacePointerTarget`. */
+function insertAtPointerTarget(target: JsonPointerTarget | undefined, value: MutableValue): boolean {
   if (target === undefined) return false;
   const { parent, keyOrIndex } = target;
   if (!isList(parent)) parent.set(keyOrIndex, value);
   else {
-    const index = keyOrIndex === "-" ? parent.length : parseIndex(keyOrIndex, parent.length + 1);
+    const index = keyOrIndex === "-" ? parent.length : parseListIndex(keyOrIndex, parent.length + 1);
     if (Number.isNaN(index)) return false;
     parent.splice(index, 0, value);
   }
   return true;
 }
 
-function removeTarget(target: PointerTarget | undefined): boolean {
-  if (target === undefined || readTarget(target) === undefined) return false;
+function removePointerTarget(target: JsonPointerTarget | undefined): boolean {
+  if (target === undefined || readPointerTarget(target) === undefined) return false;
   const { parent, keyOrIndex } = target;
-  return isList(parent) ? parent.splice(parseIndex(keyOrIndex, parent.length), 1).length > 0 : parent.delete(keyOrIndex);
+  return isList(parent) ? parent.splice(parseListIndex(keyOrIndex, parent.length), 1).length > 0 : parent.delete(keyOrIndex);
 }
 
-function replaceTarget(target: PointerTarget | undefined, value: MutableValue): boolean {
-  if (target === undefined || readTarget(target) === undefined) return false;
+function replacePointerTarget(target: JsonPointerTarget | undefined, value: MutableValue): boolean {
+  if (target === undefined || readPointerTarget(target) === undefined) return false;
   const { parent, keyOrIndex } = target;
-  if (isList(parent)) parent[parseIndex(keyOrIndex, parent.length)] = value;
+  if (isList(parent)) parent[parseListIndex(keyOrIndex, parent.length)] = value;
   else parent.set(keyOrIndex, value);
   return true;
 }
 
 /** Parses a list index, counting from the end if negative; NaN if it is invalid or out of range. */
-function parseIndex(segment: string, listLength: number): number {
+function parseListIndex(segment: string, listLength: number): number {
   const signedIndex = /^[-+]?\d+$/.test(segment) ? Number(segment) : Number.NaN;
   const index = signedIndex < 0 ? signedIndex + listLength : signedIndex;
   return index >= 0 && index < listLength ? index : Number.NaN;
@@ -170,7 +170,7 @@ function deepCopy(value: Value): MutableValue {
 }
 
 /** Whether a value is nested deeper than the parser's limit, which move operations can cause. */
-function isTooDeep(value: Value): boolean {
+function exceedsMaxNestingDepth(value: Value): boolean {
   let valuesAtDepth: readonly Value[] = [value];
   for (let depth = 0; depth <= maxNestingDepth; depth++) {
     valuesAtDepth = valuesAtDepth.flatMap((node) => (isMap(node) ? [...node.values()] : isList(node) ? node : []));
@@ -180,7 +180,7 @@ function isTooDeep(value: Value): boolean {
 }
 
 /** Go's error message if the patch cannot be decoded as a list of operations. */
-function findShapeProblem(patch: Value): string | undefined {
+function findPatchDecodeError(patch: Value): string | undefined {
   const describeMismatch = (value: Value, type: string): string => `${getJsonTypeName(value)} into Go ${type}`;
   if (!isList(patch)) return patch === null ? undefined : describeMismatch(patch, "value of type []handlers.jsonPatchOp");
   for (const operation of patch) {

@@ -4,7 +4,7 @@
  * Counterpart in Go: kubectl's util/apply.go.
  */
 import {
-  exceedsAnnotationLimit,
+  exceedsAnnotationSizeLimit,
   lastAppliedAnnotation,
   maxAnnotationBytes,
   readAnnotations,
@@ -25,7 +25,7 @@ export function withLastApplied(manifest: Value): Value {
 /** The server's error for oversized annotations. A 256 KiB manifest exceeds the limit through its last-applied annotation. */
 export function refuseOversizedAnnotations(object: Value): string | undefined {
   const annotations = readAnnotations(object);
-  if (annotations === undefined || !exceedsAnnotationLimit(annotations)) return undefined;
+  if (annotations === undefined || !exceedsAnnotationSizeLimit(annotations)) return undefined;
   return formatInvalidObjectError(object, `metadata.annotations: Too long: may not be more than ${maxAnnotationBytes} bytes`);
 }
 

@@ -2,10 +2,10 @@
  * Whether a patch undoes what others changed since the last apply: checked only by `kubectl apply --overwrite=false`.
  * Counterpart in Go: strategicpatch `MergingMapsHaveConflicts`.
  */
-import { compareNames, equalValues } from "../fieldpath/compare.ts";
+import { compareUtf8Strings, equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { StructField, TypeRef } from "../schema/model.ts";
-import { dedupeInPlace } from "./itemOrder.ts";
+import { dedupeScalarsInPlace } from "./itemOrder.ts";
 import {
   abortAsUnpredictable,
   failPatch,
@@ -18,18 +18,18 @@ import {
   patchDirectiveKey,
   requireDeclaredField,
   requireUniformItemType,
-  retainKeysKey,
+  retainKeysDirectiveKey,
 } from "./patching.ts";
 
 /**
  * Returns the patch if it agrees with other writers' changes on every field that both touch. Lists of scalars that both replace come out
  * sorted, because kubectl sorts them for the comparison.
  */
-export function requireNoConflicts(walk: PatchTraversal, patch: ValueMap, liveChanges: ValueMap, type: TypeRef): ValueMap {
+export function requireNoConflictsWithLive(walk: PatchTraversal, patch: ValueMap, liveChanges: ValueMap, type: TypeRef): ValueMap {
   let result: Map<string, Value> | undefined;
   for (const [key, value] of patch) {
     const liveChange = liveChanges.get(key);
-    if (key === patchDirectiveKey || key === retainKeysKey || liveChange === undefined) continue;
+    if (key === patchDirectiveKey || key === retainKeysDirectiveKey || liveChange === undefined) continue;
     walk.steps.push(key);
     const checkedValue = checkFieldConflicts(
       walk,
@@ -62,7 +62,7 @@ function checkFieldConflicts(walk: PatchTraversal, value: Value, liveChange: Val
 function checkMapConflicts(walk: PatchTraversal, value: Value, liveChange: Value, type: TypeRef, strategy: string): Value {
   if (!isMap(value) || !isMap(liveChange) || value.get(patchDirectiveKey) !== liveChange.get(patchDirectiveKey))
     return failWithConflict(walk);
-  return strategy === "replace" ? value : requireNoConflicts(walk, value, liveChange, type);
+  return strategy === "replace" ? value : requireNoConflictsWithLive(walk, value, liveChange, type);
 }
 
 function checkMergedListConflicts(walk: PatchTraversal, items: ValueList, liveChanges: ValueList, type: TypeRef, mergeKey: string): Value {
@@ -82,7 +82,7 @@ function checkMergedListConflicts(walk: PatchTraversal, items: ValueList, liveCh
 }
 
 function checkScalarListConflicts(walk: PatchTraversal, items: ValueList, liveItems: ValueList): ValueList {
-  const [sortedPatchList, sortedLiveList] = [sortScalars(items), sortScalars(liveItems)];
+  const [sortedPatchList, sortedLiveList] = [dedupeAndSortScalars(items), dedupeAndSortScalars(liveItems)];
   for (let index = 0; index < sortedPatchList.length; index++) {
     if (index >= sortedLiveList.length) abortAsUnpredictable(walk, "lists of which one repeats more than the other");
     if (sortedPatchList.items[index] !== sortedLiveList.items[index]) failWithConflict(walk);
@@ -94,10 +94,10 @@ function checkScalarListConflicts(walk: PatchTraversal, items: ValueList, liveIt
  * Deduplicates scalars and sorts them by their printed value. `length` counts the distinct items; those after it reproduce the leftovers in
  * Go's backing array.
  */
-function sortScalars(list: ValueList): { readonly items: ValueList; readonly length: number } {
+function dedupeAndSortScalars(list: ValueList): { readonly items: ValueList; readonly length: number } {
   const items = [...list];
-  const length = dedupeInPlace(items);
-  const sortedItems = items.slice(0, length).sort((a, b) => compareNames(formatAsGoValue(a), formatAsGoValue(b)));
+  const length = dedupeScalarsInPlace(items);
+  const sortedItems = items.slice(0, length).sort((a, b) => compareUtf8Strings(formatAsGoValue(a), formatAsGoValue(b)));
   return { items: [...sortedItems, ...items.slice(length)], length };
 }
 

@@ -1,14 +1,14 @@
 /**
  * Helpers for creating and applying strategic merge patches: patch strategies, error messages and directive keys.
- * Invariant: only `failPatch`, `abortAsUnpredictable` and `rethrowProblem` throw, and `catchFailure` turns the exception into a problem.
+ * Invariant: only `failPatch`, `abortAsUnpredictable` and `rethrowPatchProblem` throw, and `catchPatchFailure` turns the exception into a problem.
  * Counterpart in Go: strategicpatch meta.go, mergepatch errors.go.
  */
-import { compareNames } from "../fieldpath/compare.ts";
-import { type FieldPath, field, type KeyField, keyElement } from "../fieldpath/pathElement.ts";
-import { printValue, quoteAsGo } from "../fieldpath/printPath.ts";
+import { compareUtf8Strings } from "../fieldpath/compare.ts";
+import { createKeyedItemElement, type FieldPath, field, type MergeKeyField } from "../fieldpath/pathElement.ts";
+import { printValueInPath, quoteAsGo } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { PatchMeta, Schema, StructField, TypeRef } from "../schema/model.ts";
-import { resolveRef } from "../schema/resolve.ts";
+import { resolveTypeRef } from "../schema/resolve.ts";
 
 /** The result of creating or applying a patch: the patch or patched object, or the problem that prevented it. */
 export type PatchResult = ValueOrProblem<ValueMap>;
@@ -30,7 +30,7 @@ export interface PatchProblem {
 /** The key of the strategic merge directive that applies to a whole map. Its value is `replace` or `delete`. */
 export const patchDirectiveKey = "$patch";
 /** The key of the strategic merge directive that lists the only fields that the patched map keeps. */
-export const retainKeysKey = "$retainKeys";
+export const retainKeysDirectiveKey = "$retainKeys";
 /** The prefix of the directive that lists scalars to delete, followed by `/` and the list's name. */
 export const deleteDirectivePrefix = "$deleteFromPrimitiveList";
 /** The prefix of the directive that orders items, followed by `/` and the list's name. */
@@ -40,11 +40,11 @@ export const orderDirectivePrefix = "$setElementOrder";
 export interface PatchTraversal {
   readonly schema: Schema;
   /** The current path, as field names and merge keys. */
-  readonly steps: (string | KeyField)[];
+  readonly steps: (string | MergeKeyField)[];
 }
 
 /** Runs a computation and converts a thrown `PatchFailure` into a problem. */
-export function catchFailure<T>(compute: () => T): ValueOrProblem<T> {
+export function catchPatchFailure<T>(compute: () => T): ValueOrProblem<T> {
   try {
     return { value: compute() };
   } catch (error) {
@@ -73,12 +73,12 @@ export function abortAsUnpredictable({ steps }: PatchTraversal, message: string)
 }
 
 /** Rethrows the problem of a nested computation. */
-export function rethrowProblem(problem: PatchProblem): never {
+export function rethrowPatchProblem(problem: PatchProblem): never {
   throw new PatchFailure(problem);
 }
 
 function toFieldPath(steps: PatchTraversal["steps"]): FieldPath {
-  return steps.map((step) => (typeof step === "string" ? field(step) : keyElement([step])));
+  return steps.map((step) => (typeof step === "string" ? field(step) : createKeyedItemElement([step])));
 }
 
 /**
@@ -93,7 +93,7 @@ export interface PatchStrategy {
 
 /** Looks up a field in the type's schema; undefined if the type does not declare it. */
 export function findDeclaredField({ schema }: PatchTraversal, type: TypeRef, name: string): StructField | undefined {
-  return resolveRef(schema, type)?.map?.fields.get(name);
+  return resolveTypeRef(schema, type)?.map?.fields.get(name);
 }
 
 /** Looks up a declared field, and fails if there is none because its patch strategy is then unknown. */
@@ -114,12 +114,12 @@ export function failOnUndeclaredField(walk: PatchTraversal, { named, inlined }: 
 
 /** The schema type of the items of a list field. */
 export function getListItemType({ schema }: PatchTraversal, { type }: StructField): TypeRef {
-  return resolveRef(schema, type)?.list?.element ?? type;
+  return resolveTypeRef(schema, type)?.list?.element ?? type;
 }
 
 export function getPatchStrategy(walk: PatchTraversal, patchMeta: PatchMeta | undefined): PatchStrategy {
   const strategyTag = patchMeta?.strategy ?? "";
-  const commonStrategy = commonStrategiesByTag.get(strategyTag);
+  const commonStrategy = patchStrategiesByGoTag.get(strategyTag);
   if (commonStrategy !== undefined) return commonStrategy;
   const names = strategyTag.split(",");
   if (names.length === 1) return { name: strategyTag, retainKeys: false };
@@ -128,7 +128,7 @@ export function getPatchStrategy(walk: PatchTraversal, patchMeta: PatchMeta | un
   return { name: names[mainStrategyIndex] ?? "retainKeys", retainKeys: true };
 }
 
-const commonStrategiesByTag: ReadonlyMap<string, PatchStrategy> = new Map([
+const patchStrategiesByGoTag: ReadonlyMap<string, PatchStrategy> = new Map([
   ["", { name: "", retainKeys: false }],
   ["merge", { name: "merge", retainKeys: false }],
   ["retainKeys", { name: "", retainKeys: true }],
@@ -159,8 +159,8 @@ export function formatAsGoValue(value: Value): string {
   if (typeof value === "string") return value;
   if (value === null) return "<nil>";
   if (isList(value)) return `[${value.map(formatAsGoValue).join(" ")}]`;
-  if (!isMap(value)) return printValue(value, false);
-  const entries = [...value].sort(([a], [b]) => compareNames(a, b));
+  if (!isMap(value)) return printValueInPath(value, false);
+  const entries = [...value].sort(([a], [b]) => compareUtf8Strings(a, b));
   return `map[${entries.map(([key, item]) => `${key}:${formatAsGoValue(item)}`).join(" ")}]`;
 }
 
@@ -190,19 +190,19 @@ export function requireMergeKey(walk: PatchTraversal, item: Value, mergeKey: str
 }
 
 /** Whether two merge key values identify the same list item. Aborts if both are maps or both are lists, which Go cannot compare. */
-export function isSameKey(walk: PatchTraversal, a: Value | undefined, b: Value | undefined): boolean {
+export function isSameMergeKey(walk: PatchTraversal, a: Value | undefined, b: Value | undefined): boolean {
   if ((isMap(a) && isMap(b)) || (isList(a) && isList(b))) abortAsUnpredictable(walk, incomparableKeyMessage);
   return a === b;
 }
 
 /** Looks up a key, emulating Go's linear search, which panics on incomparable keys. */
-export function findByKey<T>(walk: PatchTraversal, entries: ReadonlyMap<Value, T>, key: Value): T | undefined {
-  if (isMap(key) || isList(key)) for (const entryKey of entries.keys()) isSameKey(walk, key, entryKey);
+export function findByMergeKey<T>(walk: PatchTraversal, entries: ReadonlyMap<Value, T>, key: Value): T | undefined {
+  if (isMap(key) || isList(key)) for (const entryKey of entries.keys()) isSameMergeKey(walk, key, entryKey);
   return entries.get(key);
 }
 
 /** Returns the key if Go can hash it, and aborts otherwise. */
-export function requireHashable(walk: PatchTraversal, key: Value): Value {
+export function requireHashableKey(walk: PatchTraversal, key: Value): Value {
   return isMap(key) || isList(key) ? abortAsUnpredictable(walk, incomparableKeyMessage) : key;
 }
 

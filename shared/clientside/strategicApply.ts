@@ -6,39 +6,39 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
-import { dedupeInPlace, type ListItemIdentity, orderMergedItems } from "./itemOrder.ts";
+import { dedupeScalarsInPlace, type ListItemIdentity, orderMergedItems } from "./itemOrder.ts";
 import {
   abortAsUnpredictable,
-  catchFailure,
+  catchPatchFailure,
   deleteDirectivePrefix,
   failPatch,
-  findByKey,
+  findByMergeKey,
   formatAsGoValue,
   getGoTypeName,
   getListItemType,
   getPatchStrategy,
   goListTypeName,
   goMapTypeName,
-  isSameKey,
+  isSameMergeKey,
   orderDirectivePrefix,
   type PatchResult,
   type PatchTraversal,
   patchDirectiveKey,
   requireDeclaredField,
-  requireHashable,
+  requireHashableKey,
   requireMergeKey,
   requireUniformItemType,
-  retainKeysKey,
-  rethrowProblem,
+  retainKeysDirectiveKey,
+  rethrowPatchProblem,
   type ValueOrProblem,
 } from "./patching.ts";
 
 /** Applies a strategic merge patch and returns the patched object. */
 export function applyStrategicPatch(current: ValueMap, patch: ValueMap, { schema, type }: SchemaType): PatchResult {
-  return catchFailure(() => {
-    const walk: MergeTraversal = { schema, steps: [], isMergingPatches: false, bothOrdersDepth: 0, ambiguousLocations: [] };
+  return catchPatchFailure(() => {
+    const walk: MergeTraversal = { schema, steps: [], isMergingPatches: false, bothOrdersDepth: 0, orderDependentLists: [] };
     const patchedObject = mergeMap(walk, current, patch, type);
-    const [ambiguousLocation] = walk.ambiguousLocations;
+    const [ambiguousLocation] = walk.orderDependentLists;
     return ambiguousLocation === undefined
       ? patchedObject
       : abortAsUnpredictable(ambiguousLocation, "one list with changes and with items to delete");
@@ -47,7 +47,12 @@ export function applyStrategicPatch(current: ValueMap, patch: ValueMap, { schema
 
 /** Combines two patches into one that has the effect of applying them in sequence. */
 export function mergePatches({ schema }: PatchTraversal, firstPatch: ValueMap, secondPatch: ValueMap, type: TypeRef): ValueMap {
-  return mergeMap({ schema, steps: [], isMergingPatches: true, bothOrdersDepth: 0, ambiguousLocations: [] }, firstPatch, secondPatch, type);
+  return mergeMap(
+    { schema, steps: [], isMergingPatches: true, bothOrdersDepth: 0, orderDependentLists: [] },
+    firstPatch,
+    secondPatch,
+    type,
+  );
 }
 
 interface MergeTraversal extends PatchTraversal {
@@ -59,15 +64,15 @@ interface MergeTraversal extends PatchTraversal {
    */
   readonly bothOrdersDepth: number;
   /** The lists whose result depends on whether Go applies changes or deletions first. A definite error elsewhere takes precedence. */
-  readonly ambiguousLocations: PatchTraversal[];
+  readonly orderDependentLists: PatchTraversal[];
 }
 
 function mergeMap(walk: MergeTraversal, current: ValueMap, patch: ValueMap, type: TypeRef): ValueMap {
   const directive = patch.get(patchDirectiveKey);
-  if (directive !== undefined) return replaceMap(walk, directive, patch);
+  if (directive !== undefined) return applyMapPatchDirective(walk, directive, patch);
   const mergedMap = new Map(current);
-  const retainedKeys = patch.get(retainKeysKey);
-  if (retainedKeys !== undefined) retainKeys(walk, mergedMap, patch, retainedKeys);
+  const retainedKeys = patch.get(retainKeysDirectiveKey);
+  if (retainedKeys !== undefined) applyRetainKeysDirective(walk, mergedMap, patch, retainedKeys);
   const orderedListNames = mergeOrderedLists(walk, mergedMap, patch, type);
   const remainingEntries = [...patch].filter(([key]) => !orderedListNames.has(key));
   for (const [key, value] of remainingEntries) {
@@ -82,15 +87,15 @@ function mergeMap(walk: MergeTraversal, current: ValueMap, patch: ValueMap, type
   if (walk.isMergingPatches) return mergedMap;
   for (const [key, value] of remainingEntries) {
     if (!key.startsWith(deleteDirectivePrefix)) continue;
-    const name = (getListName(key, deleteDirectivePrefix) ?? failPatch(walk, "invalid patch format of primitive list")) || key;
+    const name = (getDirectiveListName(key, deleteDirectivePrefix) ?? failPatch(walk, "invalid patch format of primitive list")) || key;
     const changes = orderedListNames.has(name) || isDirectiveKey(name) ? undefined : patch.get(name);
-    setOrDelete(mergedMap, name, deleteItems(walk, mergedMap.get(name), name, value, changes, type));
+    setOrDelete(mergedMap, name, applyDeleteFromPrimitiveList(walk, mergedMap.get(name), name, value, changes, type));
   }
   return mergedMap;
 }
 
 /** Handles a map's `$patch` directive: `replace` returns the rest of the patch, and `delete` returns an empty map. */
-function replaceMap(walk: MergeTraversal, directive: Value, patch: ValueMap): ValueMap {
+function applyMapPatchDirective(walk: MergeTraversal, directive: Value, patch: ValueMap): ValueMap {
   if (directive === "delete") return new Map();
   if (directive !== "replace")
     return failPatch(walk, `unknown patch type: ${formatAsGoValue(directive)} in map: ${formatAsGoValue(patch)}`);
@@ -99,21 +104,21 @@ function replaceMap(walk: MergeTraversal, directive: Value, patch: ValueMap): Va
   return replacement;
 }
 
-function retainKeys(walk: MergeTraversal, mergedMap: Map<string, Value>, patch: ValueMap, retainedKeys: Value): void {
+function applyRetainKeysDirective(walk: MergeTraversal, mergedMap: Map<string, Value>, patch: ValueMap, retainedKeys: Value): void {
   if (walk.isMergingPatches) {
-    const existingRetainedKeys = mergedMap.get(retainKeysKey);
+    const existingRetainedKeys = mergedMap.get(retainKeysDirectiveKey);
     if (existingRetainedKeys !== undefined && !equalValues(existingRetainedKeys, retainedKeys)) {
       failPatch(
         walk,
         `${formatAsGoValue(existingRetainedKeys)} and ${formatAsGoValue(retainedKeys)} are not deep equal: this may happen when calculating the 3-way diff patch`,
       );
     }
-    mergedMap.set(retainKeysKey, retainedKeys);
+    mergedMap.set(retainKeysDirectiveKey, retainedKeys);
     return;
   }
   const invalidFormatMessage = "invalid patch format of retainKeys";
   if (!isList(retainedKeys)) failPatch(walk, invalidFormatMessage);
-  const names = new Set(retainedKeys.map((name) => requireHashable(walk, name)));
+  const names = new Set(retainedKeys.map((name) => requireHashableKey(walk, name)));
   for (const [key, value] of patch) {
     if (value !== null && !isDirectiveKey(key) && !names.has(key)) failPatch(walk, invalidFormatMessage);
   }
@@ -132,7 +137,7 @@ function mergeOrderedLists(walk: MergeTraversal, mergedMap: Map<string, Value>, 
       mergedMap.set(key, order);
     }
     const orderItems = requireList(walk, order);
-    const name = getListName(key, orderDirectivePrefix) ?? failPatch(walk, invalidFormatMessage);
+    const name = getDirectiveListName(key, orderDirectivePrefix) ?? failPatch(walk, invalidFormatMessage);
     walk.steps.push(name);
     const list = mergeOrderedList(walk, mergedMap.get(name), patch.get(name), orderItems, requireDeclaredField(walk, type, name));
     walk.steps.pop();
@@ -154,7 +159,7 @@ function mergeOrderedList(
   const changes = patch === undefined ? [] : requireList(walk, patch);
   const { name: strategy } = getPatchStrategy(walk, field.patch);
   const mergeKey = field.patch?.mergeKey ?? "";
-  checkOrder(walk, changes, order, mergeKey);
+  validateSetElementOrder(walk, changes, order, mergeKey);
   let mergeResult = { merged: currentItems, live: currentItems };
   if (patch !== undefined && current === undefined)
     mergeResult = { merged: requireList(walk, stripDirectives(changes, false) ?? []), live: currentItems };
@@ -163,13 +168,13 @@ function mergeOrderedList(
   else if (patch !== undefined) mergeResult = { merged: changes, live: currentItems };
   else if (current === undefined) return undefined;
   // Without a merge key, Go's strategicpatch uses each item as a map key, so it must be hashable.
-  if (mergeKey === "") for (const item of [...order, ...mergeResult.merged]) requireHashable(walk, item);
+  if (mergeKey === "") for (const item of [...order, ...mergeResult.merged]) requireHashableKey(walk, item);
   const itemsAreMaps = requireUniformItemType(walk, currentItems, changes) === goMapTypeName;
   return orderMergedItems(walk, mergeResult.merged, order, mergeResult.live, { itemsAreMaps, mergeKey });
 }
 
 /** Fails unless the patch's list items all appear in the `$setElementOrder` list, in the same order. */
-function checkOrder(walk: MergeTraversal, changes: ValueList, order: ValueList, mergeKey: string): void {
+function validateSetElementOrder(walk: MergeTraversal, changes: ValueList, order: ValueList, mergeKey: string): void {
   if (changes.length === 0 || order.length === 0) return;
   let index = 0;
   for (const item of changes) {
@@ -178,7 +183,10 @@ function checkOrder(walk: MergeTraversal, changes: ValueList, order: ValueList, 
     // An item with a directive other than `$patch: delete` is skipped only while `$setElementOrder` entries remain. After that, it counts
     // as missing from the order.
     if ((mergeKey !== "" && directive === "delete") || (directive !== undefined && index < order.length)) continue;
-    while (index < order.length && !isSameKey(walk, getItemKey(walk, item, mergeKey), getItemKey(walk, order[index] as Value, mergeKey)))
+    while (
+      index < order.length &&
+      !isSameMergeKey(walk, getItemKey(walk, item, mergeKey), getItemKey(walk, order[index] as Value, mergeKey))
+    )
       index++;
     if (index++ >= order.length) {
       failPatch(
@@ -194,11 +202,13 @@ function getItemKey(walk: MergeTraversal, item: Value, mergeKey: string): Value 
 }
 
 function isDirectiveKey(key: string): boolean {
-  return key.startsWith("$") && (key === retainKeysKey || key.startsWith(deleteDirectivePrefix) || key.startsWith(orderDirectivePrefix));
+  return (
+    key.startsWith("$") && (key === retainKeysDirectiveKey || key.startsWith(deleteDirectivePrefix) || key.startsWith(orderDirectivePrefix))
+  );
 }
 
 /** The name of the list that a directive key refers to. */
-function getListName(key: string, prefix: string): string | undefined {
+function getDirectiveListName(key: string, prefix: string): string | undefined {
   return key.startsWith(`${prefix}/`) ? key.slice(prefix.length + 1) : undefined;
 }
 
@@ -210,7 +220,7 @@ function requireList(walk: MergeTraversal, value: Value): ValueList {
  * Applies a `$deleteFromPrimitiveList` directive. If the patch also changes the list, Go may apply the deletions and the changes in either
  * order, so both are tried.
  */
-function deleteItems(
+function applyDeleteFromPrimitiveList(
   walk: MergeTraversal,
   list: Value | undefined,
   name: string,
@@ -220,29 +230,29 @@ function deleteItems(
 ): Value | undefined {
   if (changes === undefined) return mergeField(walk, list, name, itemsToDelete, type, true);
   const location: PatchTraversal = { schema: walk.schema, steps: [...walk.steps, name] };
-  if (walk.bothOrdersDepth === maxBothOrdersDepth) {
-    walk.ambiguousLocations.push(location);
+  if (walk.bothOrdersDepth === maxOrderDependentListDepth) {
+    walk.orderDependentLists.push(location);
     return list;
   }
   const mergeInOrder = (deletesFirst: boolean): ValueOrProblem<Value | undefined> =>
-    catchFailure(() => {
+    catchPatchFailure(() => {
       const nestedWalk = { ...walk, steps: [...walk.steps], bothOrdersDepth: walk.bothOrdersDepth + 1 };
       const intermediateList = mergeField(nestedWalk, list, name, deletesFirst ? itemsToDelete : changes, type, deletesFirst);
       return mergeField(nestedWalk, intermediateList, name, deletesFirst ? changes : itemsToDelete, type, !deletesFirst);
     });
   const changesFirstResult = mergeInOrder(false);
   const deletesFirstResult = mergeInOrder(true);
-  if ("problem" in changesFirstResult && "problem" in deletesFirstResult) return rethrowProblem(changesFirstResult.problem);
+  if ("problem" in changesFirstResult && "problem" in deletesFirstResult) return rethrowPatchProblem(changesFirstResult.problem);
   const [changesFirstList, deletesFirstList] = [changesFirstResult, deletesFirstResult].map((result) =>
     "value" in result ? (result.value ?? null) : undefined,
   );
   if (changesFirstList === undefined || deletesFirstList === undefined || !equalValues(changesFirstList, deletesFirstList))
-    walk.ambiguousLocations.push(location);
+    walk.orderDependentLists.push(location);
   return changesFirstList ?? undefined;
 }
 
 /** The maximum nesting of lists that are merged in both orders (changes first, deletions first). Each level doubles the running time. */
-const maxBothOrdersDepth = 3;
+const maxOrderDependentListDepth = 3;
 
 function setOrDelete(map: Map<string, Value>, key: string, value: Value | undefined): void {
   if (value === undefined) map.delete(key);
@@ -273,7 +283,7 @@ function mergeField(
     if (strategy !== "replace") mergedValue = mergeMap(walk, currentValue, patch, field.type);
   } else if (isList(currentValue) && isList(patch) && (strategy === "merge" || isDeletionList)) {
     mergedValue = isDeletionList
-      ? withoutItems(walk, currentValue, patch, getListItemType(walk, field), field.patch?.mergeKey ?? "")
+      ? applyDeletionList(walk, currentValue, patch, getListItemType(walk, field), field.patch?.mergeKey ?? "")
       : mergeList(walk, currentValue, patch, getListItemType(walk, field), field.patch?.mergeKey ?? "").merged;
   }
   walk.steps.pop();
@@ -299,7 +309,7 @@ function stripDirectives(value: Value, dropNulls: boolean): Value | undefined {
   return strippedMap ?? value;
 }
 
-function withoutItems(walk: MergeTraversal, list: ValueList, itemsToDelete: ValueList, type: TypeRef, mergeKey: string): ValueList {
+function applyDeletionList(walk: MergeTraversal, list: ValueList, itemsToDelete: ValueList, type: TypeRef, mergeKey: string): ValueList {
   if (list.length === 0 && itemsToDelete.length === 0) return list;
   // Go merges maps in a deletion list instead of deleting them.
   if (requireUniformItemType(walk, list, itemsToDelete) === goMapTypeName)
@@ -317,22 +327,22 @@ interface MergedList {
 function mergeList(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, type: TypeRef, mergeKey: string): MergedList {
   if (currentItems.length === 0 && patch.length === 0) return { merged: currentItems, live: currentItems };
   const identity: ListItemIdentity = { itemsAreMaps: requireUniformItemType(walk, currentItems, patch) === goMapTypeName, mergeKey };
-  if (!identity.itemsAreMaps) return mergeScalars(walk, currentItems, patch, identity);
+  if (!identity.itemsAreMaps) return mergeScalarLists(walk, currentItems, patch, identity);
   if (mergeKey === "") failPatch(walk, "cannot merge lists without merge key for struct");
   return mergeKeyedItems(walk, currentItems, patch as readonly ValueMap[], type, identity);
 }
 
-function mergeScalars(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, identity: ListItemIdentity): MergedList {
+function mergeScalarLists(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, identity: ListItemIdentity): MergedList {
   const combinedItems = [...currentItems, ...patch];
-  const distinctCount = dedupeInPlace(combinedItems);
+  const distinctCount = dedupeScalarsInPlace(combinedItems);
   // If the live slice has enough capacity, Go's append shares its array and modifies it in place.
-  const capacity = sliceCapacities.find((size) => size >= currentItems.length) ?? 0;
+  const capacity = goSliceCapacities.find((size) => size >= currentItems.length) ?? 0;
   const live = combinedItems.length <= capacity ? combinedItems.slice(0, currentItems.length) : currentItems;
   return { merged: orderMergedItems(walk, combinedItems.slice(0, distinctCount), patch, live, identity), live };
 }
 
 /** The capacities of a Go slice that grows by single appends. */
-const sliceCapacities: readonly number[] = [1, 2, 4, 8, 16, 32, 71, 143, 303, 591, 1023];
+const goSliceCapacities: readonly number[] = [1, 2, 4, 8, 16, 32, 71, 143, 303, 591, 1023];
 
 function mergeKeyedItems(
   walk: MergeTraversal,
@@ -342,7 +352,7 @@ function mergeKeyedItems(
   identity: ListItemIdentity,
 ): MergedList {
   const { mergeKey } = identity;
-  const { deletedKeys, replacesList, changes } = splitDirectives(walk, patch, mergeKey);
+  const { deletedKeys, replacesList, changes } = splitChangesFromDirectives(walk, patch, mergeKey);
   const { rest, vacated } =
     deletedKeys.length === 0 ? { rest: [...currentItems], vacated: [] } : deleteItemsByKey(walk, currentItems, deletedKeys, mergeKey);
   if (replacesList) return { merged: orderMergedItems(walk, changes, [], changes, identity), live: [...rest, ...vacated] };
@@ -355,7 +365,7 @@ function mergeKeyedItems(
   const keptCount = rest.length;
   for (const item of changes) {
     const key = requireMergeKey(walk, item, mergeKey);
-    const index = findByKey(walk, firstIndexByKey, key);
+    const index = findByMergeKey(walk, firstIndexByKey, key);
     if (index === undefined) {
       recordIndex(item, rest.length);
       rest.push(item);
@@ -370,7 +380,7 @@ function mergeKeyedItems(
 }
 
 /** Splits a patch's list into changed or added items and directives. */
-function splitDirectives(
+function splitChangesFromDirectives(
   walk: MergeTraversal,
   patch: readonly ValueMap[],
   mergeKey: string,
@@ -411,7 +421,7 @@ function deleteItemsByKey(
   const vacatedSlots: Value[] = [];
   let lastKeptIndex = list.length - 1;
   for (const key of deletedKeys) {
-    for (const index of findByKey(walk, indexesByKey, key) ?? []) {
+    for (const index of findByMergeKey(walk, indexesByKey, key) ?? []) {
       vacatedSlots.push(list[lastKeptIndex] as Value);
       removedIndexes.add(index);
       while (removedIndexes.has(lastKeptIndex)) lastKeptIndex--;

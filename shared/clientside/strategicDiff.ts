@@ -3,14 +3,14 @@
  * deletions relative to the last-applied configuration.
  * Counterpart in Go: strategicpatch `CreateThreeWayMergePatch`, `diffMaps`, `diffLists`.
  */
-import { compareNames, equalValues } from "../fieldpath/compare.ts";
+import { compareUtf8Strings, equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
-import { sortAsGo } from "./goSort.ts";
-import { dedupeInPlace, sortByOrder } from "./itemOrder.ts";
-import { requireNoConflicts } from "./patchConflicts.ts";
+import { sortLikeGoSort } from "./goSort.ts";
+import { dedupeScalarsInPlace, sortItemsByOrderList } from "./itemOrder.ts";
+import { requireNoConflictsWithLive } from "./patchConflicts.ts";
 import {
-  catchFailure,
+  catchPatchFailure,
   deleteDirectivePrefix,
   failOnUndeclaredField,
   failPatch,
@@ -19,19 +19,19 @@ import {
   getListItemType,
   getPatchStrategy,
   goMapTypeName,
-  isSameKey,
+  isSameMergeKey,
   orderDirectivePrefix,
   type PatchResult,
   type PatchTraversal,
   patchDirectiveKey,
   requireMergeKey,
   requireUniformItemType,
-  retainKeysKey,
+  retainKeysDirectiveKey,
 } from "./patching.ts";
 import { mergePatches } from "./strategicApply.ts";
 
 /** The inputs of a three-way diff. */
-export interface ThreeWayInputs {
+export interface ThreeWayDiffInputs {
   /** The last-applied configuration; empty if there is none. */
   readonly original: ValueMap;
   /** The desired object, as written in the manifest. */
@@ -42,21 +42,21 @@ export interface ThreeWayInputs {
 
 /** Creates a three-way strategic merge patch. Without `overwrite`, it fails if changes to the live object conflict with the manifest's. */
 export function createStrategicPatch(
-  { original, modified, current }: ThreeWayInputs,
+  { original, modified, current }: ThreeWayDiffInputs,
   { schema, type }: SchemaType,
   overwrite = true,
 ): PatchResult {
-  return catchFailure(() => {
+  return catchPatchFailure(() => {
     const createWalk = (options: DiffOptions): DiffTraversal => ({ schema, steps: [], ...options });
     const changes = diffMaps(
-      createWalk({ includeChanges: true, includeDeletions: false, includeOrder: true }),
+      createWalk({ includeChanges: true, includeDeletions: false, includeListOrder: true }),
       current,
       modified,
       type,
       false,
     );
     const deletions = diffMaps(
-      createWalk({ includeChanges: false, includeDeletions: true, includeOrder: true }),
+      createWalk({ includeChanges: false, includeDeletions: true, includeListOrder: true }),
       original,
       modified,
       type,
@@ -65,13 +65,13 @@ export function createStrategicPatch(
     const patch = mergePatches({ schema, steps: [] }, deletions, changes, type);
     if (overwrite) return patch;
     const liveChanges = diffMaps(
-      createWalk({ includeChanges: true, includeDeletions: true, includeOrder: false }),
+      createWalk({ includeChanges: true, includeDeletions: true, includeListOrder: false }),
       original,
       current,
       type,
       false,
     );
-    return requireNoConflicts({ schema, steps: [] }, patch, liveChanges, type);
+    return requireNoConflictsWithLive({ schema, steps: [] }, patch, liveChanges, type);
   });
 }
 
@@ -81,7 +81,7 @@ interface DiffOptions {
   /** Whether to include deletions. */
   readonly includeDeletions: boolean;
   /** Whether to include list order directives. */
-  readonly includeOrder: boolean;
+  readonly includeListOrder: boolean;
 }
 
 type DiffTraversal = PatchTraversal & DiffOptions;
@@ -111,7 +111,7 @@ function diffMaps(walk: DiffTraversal, oldMap: ValueMap, newMap: ValueMap, type:
 function addRetainKeysDirective(patch: Map<string, Value>, oldMap: ValueMap, newMap: ValueMap): void {
   const retainedKeys = [...newMap].filter(([, value]) => value !== null).map(([key]) => key);
   const removesField = [...oldMap].some(([key, value]) => value !== null && !newMap.has(key));
-  if (retainedKeys.length > 0 && (patch.size > 0 || removesField)) patch.set(retainKeysKey, retainedKeys.sort(compareNames));
+  if (retainedKeys.length > 0 && (patch.size > 0 || removesField)) patch.set(retainKeysDirectiveKey, retainedKeys.sort(compareUtf8Strings));
 }
 
 function diffField(
@@ -136,12 +136,12 @@ function diffField(
     const changes = diffMaps(walk, oldValue, newValue, field.type, retainKeys);
     if (changes.size > 0) patch.set(key, changes);
   } else if (isList(oldValue) && isList(newValue) && strategy === "merge")
-    diffList(walk, oldValue, newValue, key, patch, field, retainKeys);
+    diffMergedList(walk, oldValue, newValue, key, patch, field, retainKeys);
   else if (walk.includeChanges && !equalValues(oldValue, newValue)) patch.set(key, newValue);
 }
 
 /** Adds the diff of a merged list to the patch: changes, scalars to delete, and item order. */
-function diffList(
+function diffMergedList(
   walk: DiffTraversal,
   oldItems: ValueList,
   newItems: ValueList,
@@ -165,7 +165,7 @@ function diffList(
         getListItemType(walk, field),
         retainKeys,
       )
-    : diffScalars(walk, oldItems, newItems);
+    : diffScalarLists(walk, oldItems, newItems);
   if (changes.length > 0) patch.set(key, changes);
   if (deletedScalars.length > 0) patch.set(`${deleteDirectivePrefix}/${key}`, deletedScalars);
   if (elementOrder.length > 0) patch.set(`${orderDirectivePrefix}/${key}`, elementOrder);
@@ -177,7 +177,7 @@ interface ListChanges {
   readonly elementOrder: ValueList;
 }
 
-function diffScalars(walk: DiffTraversal, oldItems: ValueList, newItems: ValueList): ListChanges {
+function diffScalarLists(walk: DiffTraversal, oldItems: ValueList, newItems: ValueList): ListChanges {
   const sortedOldItems = sortByKeyText(oldItems, formatAsGoValue);
   const sortedNewItems = sortByKeyText(newItems, formatAsGoValue);
   const addedItems: Value[] = [];
@@ -186,13 +186,13 @@ function diffScalars(walk: DiffTraversal, oldItems: ValueList, newItems: ValueLi
     if (oldEntry === undefined && newEntry !== undefined && walk.includeChanges) addedItems.push(newEntry.item);
     if (newEntry === undefined && oldEntry !== undefined && walk.includeDeletions) deletedItems.push(oldEntry.item);
   });
-  deletedItems.length = dedupeInPlace(deletedItems);
+  deletedItems.length = dedupeScalarsInPlace(deletedItems);
   // Go compares the old list after sorting it, so an unsorted list counts as changed.
   const listsDiffer = oldItems.length !== newItems.length || sortedOldItems.some(({ item }, index) => item !== newItems[index]);
   const needsOrderDirective =
-    walk.includeOrder && ((walk.includeDeletions && deletedItems.length > 0) || (walk.includeChanges && listsDiffer));
+    walk.includeListOrder && ((walk.includeDeletions && deletedItems.length > 0) || (walk.includeChanges && listsDiffer));
   return {
-    changes: sortByOrder(walk, addedItems, newItems, { itemsAreMaps: false, mergeKey: "" }),
+    changes: sortItemsByOrderList(walk, addedItems, newItems, { itemsAreMaps: false, mergeKey: "" }),
     deletedScalars: deletedItems,
     elementOrder: needsOrderDirective ? newItems : [],
   };
@@ -222,11 +222,11 @@ function diffKeyedItems(
       if (patch.size > 0) changedItems.push(patch.set(mergeKey, key));
     }
   });
-  const changes = [...sortByOrder(walk, changedItems, newItems, { itemsAreMaps: true, mergeKey }), ...deleteDirectives];
+  const changes = [...sortItemsByOrderList(walk, changedItems, newItems, { itemsAreMaps: true, mergeKey }), ...deleteDirectives];
   const isSameOrder =
     oldItems.length === newItems.length &&
-    newItems.every((item, index) => isSameKey(walk, item.get(mergeKey), oldItems[index]?.get(mergeKey)));
-  const needsOrderDirective = walk.includeOrder && (changes.length > 0 || (walk.includeChanges && !isSameOrder));
+    newItems.every((item, index) => isSameMergeKey(walk, item.get(mergeKey), oldItems[index]?.get(mergeKey)));
+  const needsOrderDirective = walk.includeListOrder && (changes.length > 0 || (walk.includeChanges && !isSameOrder));
   return {
     changes,
     deletedScalars: [],
@@ -257,7 +257,7 @@ function pairByKeyText<T>(
   while (i < left.length || j < right.length) {
     const leftEntry = left[i];
     const rightEntry = right[j];
-    const order = leftEntry === undefined ? 1 : rightEntry === undefined ? -1 : compareNames(leftEntry.text, rightEntry.text);
+    const order = leftEntry === undefined ? 1 : rightEntry === undefined ? -1 : compareUtf8Strings(leftEntry.text, rightEntry.text);
     visit(order <= 0 ? leftEntry : undefined, order >= 0 ? rightEntry : undefined);
     if (order <= 0) i++;
     if (order >= 0) j++;
@@ -267,14 +267,14 @@ function pairByKeyText<T>(
 /** Sorts items by their printed key. */
 function sortByKeyText<T extends Value>(items: readonly T[], printKey: (item: T) => string): readonly ItemWithKeyText<T>[] {
   const keyedItems = items.map((item) => ({ item, text: printKey(item) }));
-  if (isAscending(keyedItems)) return keyedItems;
-  const sortedItems = [...keyedItems].sort((a, b) => compareNames(a.text, b.text));
-  if (isAscending(sortedItems)) return sortedItems;
-  sortAsGo(keyedItems, (a, b) => compareNames(a.text, b.text) <= 0);
+  if (areKeysStrictlyAscending(keyedItems)) return keyedItems;
+  const sortedItems = [...keyedItems].sort((a, b) => compareUtf8Strings(a.text, b.text));
+  if (areKeysStrictlyAscending(sortedItems)) return sortedItems;
+  sortLikeGoSort(keyedItems, (a, b) => compareUtf8Strings(a.text, b.text) <= 0);
   return keyedItems;
 }
 
 /** Whether the printed keys are strictly ascending. */
-function isAscending(items: readonly ItemWithKeyText<Value>[]): boolean {
-  return items.every(({ text }, index) => index === 0 || compareNames((items[index - 1] as ItemWithKeyText<Value>).text, text) < 0);
+function areKeysStrictlyAscending(items: readonly ItemWithKeyText<Value>[]): boolean {
+  return items.every(({ text }, index) => index === 0 || compareUtf8Strings((items[index - 1] as ItemWithKeyText<Value>).text, text) < 0);
 }

@@ -7,10 +7,10 @@ import type { Value, ValueList, ValueMap } from "./value.ts";
 
 /** Compares two values for sorting. Values of different types are ordered number < string < boolean < list < map < null. */
 export function compareValues(a: Value, b: Value): number {
-  if (typeof a === "string" && typeof b === "string") return compareNames(a, b);
+  if (typeof a === "string" && typeof b === "string") return compareUtf8Strings(a, b);
   if (a === b) return 0;
-  const rank = getTypeRank(a);
-  const difference = rank - getTypeRank(b);
+  const rank = getTypeSortRank(a);
+  const difference = rank - getTypeSortRank(b);
   if (difference !== 0) return difference;
   switch (rank) {
     case 0:
@@ -44,7 +44,7 @@ export function equalValues(a: Value, b: Value): boolean {
 }
 
 /** Compares two strings by their UTF-8 bytes. This differs from JavaScript's `<` for characters outside the Basic Multilingual Plane. */
-export function compareNames(a: string, b: string): number {
+export function compareUtf8Strings(a: string, b: string): number {
   if (a === b) return 0;
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
@@ -61,7 +61,7 @@ function toCodePointOrder(codeUnit: number): number {
   return codeUnit >= 0xe000 ? codeUnit - 0x800 : codeUnit + 0x2000;
 }
 
-function getTypeRank(value: Value): number {
+function getTypeSortRank(value: Value): number {
   switch (typeof value) {
     case "number":
     case "bigint":
@@ -93,12 +93,12 @@ function compareLists(a: ValueList, b: ValueList): number {
 
 /** Compares two maps entry by entry, in key order. At the first differing key, the map with the smaller key sorts first. */
 function compareMaps(a: ValueMap, b: ValueMap): number {
-  const sortedKeysA = [...a.keys()].sort(compareNames);
-  const sortedKeysB = [...b.keys()].sort(compareNames);
+  const sortedKeysA = [...a.keys()].sort(compareUtf8Strings);
+  const sortedKeysB = [...b.keys()].sort(compareUtf8Strings);
   const length = Math.min(sortedKeysA.length, sortedKeysB.length);
   for (let i = 0; i < length; i++) {
     const key = sortedKeysA[i] as string;
-    const keyOrder = compareNames(key, sortedKeysB[i] as string);
+    const keyOrder = compareUtf8Strings(key, sortedKeysB[i] as string);
     if (keyOrder !== 0) return keyOrder;
     const valueOrder = compareValues(a.get(key) as Value, b.get(key) as Value);
     if (valueOrder !== 0) return valueOrder;

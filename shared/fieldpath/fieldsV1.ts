@@ -26,20 +26,20 @@ export function parseFieldsV1(text: string): FieldsV1ParseResult {
     const reader = new JsonReader(text, "float");
     const set = reader.skipNullOrEmptyObject()
       ? emptySet
-      : parseNode(reader, { elementsByText: new Map(), lastSubtreeByElement: new Map() }, 0).set;
+      : parseFieldsV1Node(reader, { elementsByText: new Map(), lastSubtreeByElement: new Map() }, 0).set;
     reader.expectEnd();
     return set;
   });
 }
 
 /** Reads FieldsV1 that was decoded from JSON or YAML together with its object. */
-export function readFieldsV1(value: Value, elementCache: PathElementCache = new Map()): FieldsV1ParseResult {
-  return catchJsonError(() => decodeNode(value, 0, elementCache).set);
+export function readFieldsV1FromValue(value: Value, elementCache: PathElementCache = new Map()): FieldsV1ParseResult {
+  return catchJsonError(() => decodeFieldsV1Node(value, 0, elementCache).set);
 }
 
 /** Prints a field set as canonical FieldsV1 JSON. */
 export function printFieldsV1(set: FieldSet): string {
-  return `{${printEntries(set)}}`;
+  return `{${printFieldsV1Entries(set)}}`;
 }
 
 interface FieldsV1Node {
@@ -51,36 +51,36 @@ interface FieldsV1Node {
 const leafNode: FieldsV1Node = { set: emptySet, isMember: true };
 
 /** Caches for one parse. */
-interface ParseCache {
+interface FieldsV1ParseCache {
   readonly elementsByText: PathElementCache;
   /** The last subtree parsed below each element. List items often have identical text, so it can be reused. */
   readonly lastSubtreeByElement: Map<PathElement, { readonly text: string; readonly depth: number; readonly node: FieldsV1Node }>;
 }
 
-function parseNode(reader: JsonReader, cache: ParseCache, depth: number): FieldsV1Node {
+function parseFieldsV1Node(reader: JsonReader, cache: FieldsV1ParseCache, depth: number): FieldsV1Node {
   const builder = new FieldSetBuilder();
   let isMember = false;
   for (let key = reader.readFirstKey(); key !== undefined; key = reader.readNextKey()) {
     const element = cache.elementsByText.get(key) ?? parseAndCacheElement(key, cache.elementsByText);
     if (element === undefined) reader.readValue();
-    else addNode(builder, element, parseChildNode(reader, element, cache, depth + 1));
+    else addNodeToFieldSet(builder, element, parseChildNode(reader, element, cache, depth + 1));
     if (key === ".") isMember = true;
   }
-  return toNode(builder.build(), isMember);
+  return toFieldsV1Node(builder.build(), isMember);
 }
 
-function parseChildNode(reader: JsonReader, element: PathElement, cache: ParseCache, depth: number): FieldsV1Node {
+function parseChildNode(reader: JsonReader, element: PathElement, cache: FieldsV1ParseCache, depth: number): FieldsV1Node {
   if (reader.skipNullOrEmptyObject()) return leafNode;
   const lastSubtree = cache.lastSubtreeByElement.get(element);
   // Reuse the cached subtree only if it was parsed at least this deep: at a greater depth, the same text could exceed the nesting limit.
   if (lastSubtree !== undefined && depth <= lastSubtree.depth && reader.skipIfNext(lastSubtree.text)) return lastSubtree.node;
   const start = reader.place;
-  const node = parseNode(reader, cache, depth);
+  const node = parseFieldsV1Node(reader, cache, depth);
   cache.lastSubtreeByElement.set(element, { text: reader.textSince(start), depth, node });
   return node;
 }
 
-function decodeNode(value: Value, depth: number, elementCache: PathElementCache): FieldsV1Node {
+function decodeFieldsV1Node(value: Value, depth: number, elementCache: PathElementCache): FieldsV1Node {
   if (value === null) return leafNode;
   if (!isMap(value)) throw new JsonError("expected an object or null");
   if (depth > maxNestingDepth) throw new JsonError(`nested deeper than ${maxNestingDepth} levels`);
@@ -89,18 +89,18 @@ function decodeNode(value: Value, depth: number, elementCache: PathElementCache)
   let isMember = false;
   for (const [key, childValue] of value) {
     const element = elementCache.get(key) ?? parseAndCacheElement(key, elementCache);
-    if (element !== undefined) addNode(builder, element, decodeNode(childValue, depth + 1, elementCache));
+    if (element !== undefined) addNodeToFieldSet(builder, element, decodeFieldsV1Node(childValue, depth + 1, elementCache));
     if (key === ".") isMember = true;
   }
-  return toNode(builder.build(), isMember);
+  return toFieldsV1Node(builder.build(), isMember);
 }
 
-function addNode(builder: FieldSetBuilder, element: PathElement, { set, isMember }: FieldsV1Node): void {
+function addNodeToFieldSet(builder: FieldSetBuilder, element: PathElement, { set, isMember }: FieldsV1Node): void {
   if (isMember) builder.addMember(element);
   builder.addChild(element, set);
 }
 
-function toNode(set: FieldSet, isMember: boolean): FieldsV1Node {
+function toFieldsV1Node(set: FieldSet, isMember: boolean): FieldsV1Node {
   return set === emptySet ? leafNode : { set, isMember };
 }
 
@@ -123,7 +123,7 @@ function catchJsonError(readFieldSet: () => FieldSet): FieldsV1ParseResult {
 }
 
 /** Prints a set's members and children as FieldsV1 entries, interleaved in path element order. */
-function printEntries({ members, children }: FieldSet): string {
+function printFieldsV1Entries({ members, children }: FieldSet): string {
   let text = "";
   let i = 0;
   for (const { element, set } of children) {
@@ -132,22 +132,22 @@ function printEntries({ members, children }: FieldSet): string {
       const member = members[i] as PathElement;
       order = comparePathElements(element, member);
       if (order <= 0) break;
-      text += printEntry(text, member, "");
+      text += printFieldsV1Entry(text, member, "");
     }
     const isAlsoMember = i < members.length && order === 0;
     if (isAlsoMember) i++;
-    text += printEntry(text, element, `${isAlsoMember ? '".":{},' : ""}${printEntries(set)}`);
+    text += printFieldsV1Entry(text, element, `${isAlsoMember ? '".":{},' : ""}${printFieldsV1Entries(set)}`);
   }
-  for (; i < members.length; i++) text += printEntry(text, members[i] as PathElement, "");
+  for (; i < members.length; i++) text += printFieldsV1Entry(text, members[i] as PathElement, "");
   return text;
 }
 
-function printEntry(precedingText: string, element: PathElement, content: string): string {
-  return `${precedingText === "" ? "" : ","}${printKey(element)}:{${content}}`;
+function printFieldsV1Entry(precedingText: string, element: PathElement, content: string): string {
+  return `${precedingText === "" ? "" : ","}${printFieldsV1Key(element)}:{${content}}`;
 }
 
 /** Prints a path element as a FieldsV1 key. Memoized, because parsed sets share their elements and most are printed again unchanged. */
-function printKey(element: PathElement): string {
+function printFieldsV1Key(element: PathElement): string {
   const cachedText = keyTextByElement.get(element);
   if (cachedText !== undefined) return cachedText;
   const text = printJsonString(serializePathElement(element), false);

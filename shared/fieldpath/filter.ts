@@ -15,16 +15,16 @@ export type FieldPathPattern = readonly (PathElement | "*")[];
 export function filterByPatterns(set: FieldSet, patterns: readonly FieldPathPattern[]): FieldSet {
   if (patterns.some((pattern) => pattern.length === 0)) return set;
   const builder = new FieldSetBuilder();
-  for (const member of set.members) if (advancePatterns(patterns, member) !== undefined) builder.addMember(member);
+  for (const member of set.members) if (findPatternsBelowElement(patterns, member) !== undefined) builder.addMember(member);
   for (const { element, set: childSet } of set.children) {
-    const childPatterns = advancePatterns(patterns, element);
+    const childPatterns = findPatternsBelowElement(patterns, element);
     if (childPatterns !== undefined) builder.addChild(element, filterByPatterns(childSet, childPatterns));
   }
   return builder.build();
 }
 
 /** Returns the patterns whose first step matches `element`, without that step. Undefined if none matches. */
-function advancePatterns(patterns: readonly FieldPathPattern[], element: PathElement): readonly FieldPathPattern[] | undefined {
+function findPatternsBelowElement(patterns: readonly FieldPathPattern[], element: PathElement): readonly FieldPathPattern[] | undefined {
   const wildcardPatterns = patterns.filter(([firstStep]) => firstStep === "*");
   const exactPatterns = patterns.filter(
     ([firstStep]) => firstStep !== undefined && firstStep !== "*" && comparePathElements(firstStep, element) === 0,

@@ -3,13 +3,13 @@
  * name is looked up in dozens of maps.
  */
 const internedKeys = new Map<string, string>();
-const [maxKeys, maxKeyLength] = [10_000, 64];
+const [maxInternedKeys, maxKeyLength] = [10_000, 64];
 
 export function internKey(key: string): string {
   if (key.length > maxKeyLength) return key;
   const cachedKey = internedKeys.get(key);
   if (cachedKey !== undefined) return cachedKey;
-  if (internedKeys.size >= maxKeys) internedKeys.clear();
+  if (internedKeys.size >= maxInternedKeys) internedKeys.clear();
   // Using the string as a property name makes the engine intern it, which yields the same instance as an equal string literal.
   const [internedKey = key] = Object.keys({ [key]: true });
   internedKeys.set(internedKey, internedKey);

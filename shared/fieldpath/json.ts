@@ -2,7 +2,7 @@
  * Parses and prints JSON without loss: int64 keeps its digits, `__proto__` is a key, no input throws.
  * Counterpart in Go: structured-merge-diff `value` (FromJSON, ToJSON) with its JSON library's way of printing.
  */
-import { compareNames } from "./compare.ts";
+import { compareUtf8Strings } from "./compare.ts";
 import { JsonError, JsonReader, type StringMode } from "./jsonReader.ts";
 import { isMap, type Value, type ValueMap } from "./value.ts";
 
@@ -41,7 +41,7 @@ export function printJsonString(text: string, escapeHtml: boolean): string {
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
     if (!needsEscape(code, escapeHtml)) continue;
-    escapedText += text.slice(copiedLength, i) + getEscape(code);
+    escapedText += text.slice(copiedLength, i) + getJsonEscapeSequence(code);
     copiedLength = i + 1;
   }
   return copiedLength === 0 ? `"${text}"` : `"${escapedText}${text.slice(copiedLength)}"`;
@@ -90,7 +90,8 @@ function printJsonValue(value: Value, escapeHtml: boolean): string {
 function sortByKey(map: ValueMap): ValueMap {
   let previousKey: string | undefined;
   for (const key of map.keys()) {
-    if (previousKey !== undefined && compareNames(previousKey, key) > 0) return new Map([...map].sort(([a], [b]) => compareNames(a, b)));
+    if (previousKey !== undefined && compareUtf8Strings(previousKey, key) > 0)
+      return new Map([...map].sort(([a], [b]) => compareUtf8Strings(a, b)));
     previousKey = key;
   }
   return map;
@@ -101,7 +102,7 @@ function needsEscape(code: number, escapeHtml: boolean): boolean {
   return escapeHtml && (code === 0x3c || code === 0x3e || code === 0x26 || code === 0x2028 || code === 0x2029);
 }
 
-function getEscape(code: number): string {
+function getJsonEscapeSequence(code: number): string {
   return shortEscapesByCharCode.get(code) ?? `\\u${code.toString(16).padStart(4, "0")}`;
 }
 

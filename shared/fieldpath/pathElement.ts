@@ -4,7 +4,7 @@
  * Counterpart in Go: fieldpath `PathElement`, serialize-pe.go.
  */
 
-import { compareNames, compareValues } from "./compare.ts";
+import { compareUtf8Strings, compareValues } from "./compare.ts";
 import { internKey } from "./internKey.ts";
 import { printJson, printJsonString } from "./json.ts";
 import { JsonError, JsonReader, truncateForMessage } from "./jsonReader.ts";
@@ -17,13 +17,13 @@ import type { Value } from "./value.ts";
 export type PathElement =
   | { readonly kind: "field"; readonly name: string }
   /** An item of a keyed list: its merge keys, sorted bytewise by name. */
-  | { readonly kind: "key"; readonly keys: readonly KeyField[]; readonly decoded?: boolean }
+  | { readonly kind: "key"; readonly keys: readonly MergeKeyField[]; readonly decoded?: boolean }
   /** An item of a set, by its value. */
   | { readonly kind: "value"; readonly value: Value; readonly decoded?: boolean }
   /** An item of any other list, by index; a bigint beyond 2^53. */
   | { readonly kind: "index"; readonly index: number | bigint };
 
-export interface KeyField {
+export interface MergeKeyField {
   readonly name: string;
   readonly value: Value;
 }
@@ -42,18 +42,18 @@ export function fieldPath(...names: readonly string[]): FieldPath {
 }
 
 /** Creates the path element for an item of a keyed list. The merge keys may be given in any order. */
-export function keyElement(keys: readonly KeyField[]): PathElement {
-  return { kind: "key", keys: sortKeys(keys) };
+export function createKeyedItemElement(keys: readonly MergeKeyField[]): PathElement {
+  return { kind: "key", keys: sortMergeKeys(keys) };
 }
 
 /** Compares two path elements for sorting; 0 means that they identify the same field or item. */
 export function comparePathElements(a: PathElement, b: PathElement): number {
   if (a === b) return 0;
-  if (a.kind === "field" && b.kind === "field") return compareNames(a.name, b.name);
-  if (a.kind === "key" && b.kind === "key") return compareKeys(a.keys, b.keys);
+  if (a.kind === "field" && b.kind === "field") return compareUtf8Strings(a.name, b.name);
+  if (a.kind === "key" && b.kind === "key") return compareMergeKeys(a.keys, b.keys);
   if (a.kind === "value" && b.kind === "value") return compareValues(a.value, b.value);
   if (a.kind === "index" && b.kind === "index") return a.index < b.index ? -1 : a.index > b.index ? 1 : 0;
-  return kindOrder[a.kind] - kindOrder[b.kind];
+  return sortRankByElementKind[a.kind] - sortRankByElementKind[b.kind];
 }
 
 /** Whether two paths lead to the same place. */
@@ -94,7 +94,7 @@ export function parsePathElement(text: string): { readonly element?: PathElement
     case "v":
       return parseJsonElement(payload, (reader) => ({ kind: "value", value: reader.readValue(), decoded: true }));
     case "k":
-      return parseJsonElement(payload, (reader) => ({ kind: "key", keys: readKeys(reader), decoded: true }));
+      return parseJsonElement(payload, (reader) => ({ kind: "key", keys: readMergeKeys(reader), decoded: true }));
     default:
       return {};
   }
@@ -116,22 +116,22 @@ export function deserializePath(elementTexts: readonly string[]): FieldPath | un
   return path;
 }
 
-const kindOrder = { field: 0, key: 1, value: 2, index: 3 } as const;
+const sortRankByElementKind = { field: 0, key: 1, value: 2, index: 3 } as const;
 
 /** Compares two merge key lists pair by pair, name before value. A list that is a strict prefix of the other sorts first. */
-function compareKeys(a: readonly KeyField[], b: readonly KeyField[]): number {
+function compareMergeKeys(a: readonly MergeKeyField[], b: readonly MergeKeyField[]): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
-    const keyA = a[i] as KeyField;
-    const keyB = b[i] as KeyField;
-    const order = compareNames(keyA.name, keyB.name) || compareValues(keyA.value, keyB.value);
+    const keyA = a[i] as MergeKeyField;
+    const keyB = b[i] as MergeKeyField;
+    const order = compareUtf8Strings(keyA.name, keyB.name) || compareValues(keyA.value, keyB.value);
     if (order !== 0) return order;
   }
   return a.length - b.length;
 }
 
-function sortKeys(keys: readonly KeyField[]): readonly KeyField[] {
-  return keys.length < 2 ? keys : [...keys].sort((a, b) => compareNames(a.name, b.name));
+function sortMergeKeys(keys: readonly MergeKeyField[]): readonly MergeKeyField[] {
+  return keys.length < 2 ? keys : [...keys].sort((a, b) => compareUtf8Strings(a.name, b.name));
 }
 
 function parseJsonElement(
@@ -150,11 +150,11 @@ function parseJsonElement(
 }
 
 /** Reads the merge keys of a `k:` element. A repeated key name keeps both of its values, as in Go. */
-function readKeys(reader: JsonReader): readonly KeyField[] {
-  const keys: KeyField[] = [];
+function readMergeKeys(reader: JsonReader): readonly MergeKeyField[] {
+  const keys: MergeKeyField[] = [];
   if (reader.skipNullOrEmptyObject()) return keys;
   for (let name = reader.readFirstKey(); name !== undefined; name = reader.readNextKey()) keys.push({ name, value: reader.readValue() });
-  return sortKeys(keys);
+  return sortMergeKeys(keys);
 }
 
 function parseIndexElement(text: string): { readonly element?: PathElement; readonly problem?: string } {
@@ -167,7 +167,7 @@ function parseIndexElement(text: string): { readonly element?: PathElement; read
 }
 
 /** Whether the path ends in one of the keys that identify its list item. */
-export function isMergeKey(path: FieldPath): boolean {
+export function endsInMergeKey(path: FieldPath): boolean {
   const [itemElement, lastElement] = path.slice(-2);
   return itemElement?.kind === "key" && lastElement?.kind === "field" && itemElement.keys.some((key) => key.name === lastElement.name);
 }

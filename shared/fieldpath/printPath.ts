@@ -4,33 +4,33 @@
  * as by Go's `%v`, and every number read from FieldsV1 is a float (so port 1000000 prints `1e+06`).
  * Counterpart in Go: fieldpath `Path.String`, value `ToString`.
  */
-import { compareNames } from "./compare.ts";
+import { compareUtf8Strings } from "./compare.ts";
 import type { FieldPath, PathElement } from "./pathElement.ts";
 import type { Value } from "./value.ts";
 
 /** Prints a field path in kubectl's notation. The root path prints as the empty string. */
 export function printPath(path: FieldPath): string {
   let text = "";
-  for (const element of path) text += printElement(element);
+  for (const element of path) text += printPathElement(element);
   return text;
 }
 
 /** One step: `.name`, `[key=value]`, `[=value]` or `[0]`. */
-export function printElement(element: PathElement): string {
+export function printPathElement(element: PathElement): string {
   switch (element.kind) {
     case "field":
       return `.${element.name}`;
     case "key":
-      return `[${element.keys.map(({ name, value }) => `${name}=${printValue(value, element.decoded === true)}`).join(",")}]`;
+      return `[${element.keys.map(({ name, value }) => `${name}=${printValueInPath(value, element.decoded === true)}`).join(",")}]`;
     case "value":
-      return `[=${printValue(element.value, element.decoded === true)}]`;
+      return `[=${printValueInPath(element.value, element.decoded === true)}]`;
     case "index":
       return `[${element.index}]`;
   }
 }
 
 /** Prints a value as it appears in a field path. Set `printsAsFloat` for values from FieldsV1, whose numbers are all floats. */
-export function printValue(value: Value, printsAsFloat: boolean): string {
+export function printValueInPath(value: Value, printsAsFloat: boolean): string {
   switch (typeof value) {
     case "string":
       return quoteAsGo(value);
@@ -39,14 +39,14 @@ export function printValue(value: Value, printsAsFloat: boolean): string {
     case "bigint":
       return value.toString();
     case "number":
-      return printsAsFloat || !Number.isSafeInteger(value) ? printFloat(value) : String(value);
+      return printsAsFloat || !Number.isSafeInteger(value) ? printFloatAsGo(value) : String(value);
   }
   if (value === null) return "null";
   if (value instanceof Map) {
-    const entries = [...value].sort((a, b) => compareNames(a[0], b[0]));
-    return entries.map(([key, item]) => `${key}=${printValue(item, printsAsFloat)}`).join("");
+    const entries = [...value].sort((a, b) => compareUtf8Strings(a[0], b[0]));
+    return entries.map(([key, item]) => `${key}=${printValueInPath(item, printsAsFloat)}`).join("");
   }
-  return `[${(value as readonly Value[]).map((item) => printValue(item, printsAsFloat)).join(",")}]`;
+  return `[${(value as readonly Value[]).map((item) => printValueInPath(item, printsAsFloat)).join(",")}]`;
 }
 
 /** Quotes a string like Go's `%q`, escaping every non-printable character. */
@@ -86,7 +86,7 @@ function escapeCharacter(character: string): string {
 }
 
 /** Go's `%v` of a float64: shortest digits, exponent form below 1e-4 and from 1e6 (unlike JSON, which switches at 1e21). */
-function printFloat(number: number): string {
+function printFloatAsGo(number: number): string {
   if (number === 0) return Object.is(number, -0) ? "-0" : "0";
   const [mantissa = "", exponentText = "0"] = number.toExponential().split("e");
   const exponent10 = Number(exponentText);

@@ -6,7 +6,7 @@
  * Counterpart in Go: fieldpath `Set`.
  */
 import { comparePathElements, type FieldPath, type PathElement } from "./pathElement.ts";
-import { findByElement, intersectSorted, mergeSorted, replaceCommonItems } from "./sorted.ts";
+import { findByPathElement, intersectSorted, mergeSorted, replaceCommonItems } from "./sorted.ts";
 
 export interface FieldSet {
   readonly members: readonly PathElement[];
@@ -58,12 +58,12 @@ export function hasAtOrBelow(set: FieldSet, path: FieldPath): boolean {
 
 /** Whether the one-element path `[element]` is in the set. */
 export function hasMember(set: FieldSet, element: PathElement): boolean {
-  return findByElement(set.members, getMemberElement, element) !== undefined;
+  return findByPathElement(set.members, getMemberElement, element) !== undefined;
 }
 
 /** The subset below a path element, if any. */
 export function childAt(set: FieldSet, element: PathElement): FieldSet | undefined {
-  return findByElement(set.children, getChildElement, element)?.set;
+  return findByPathElement(set.children, getChildElement, element)?.set;
 }
 
 /** The subset below a path, if any. */

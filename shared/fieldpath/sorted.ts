@@ -9,7 +9,7 @@ import { comparePathElements, type PathElement } from "./pathElement.ts";
 type PathElementGetter<T> = (item: T) => PathElement;
 
 /** Finds the item with this path element by binary search. */
-export function findByElement<T>(list: readonly T[], getElement: PathElementGetter<T>, element: PathElement): T | undefined {
+export function findByPathElement<T>(list: readonly T[], getElement: PathElementGetter<T>, element: PathElement): T | undefined {
   const item = list[binarySearch(list, getElement, element, 0, list.length)];
   return item !== undefined && comparePathElements(getElement(item), element) === 0 ? item : undefined;
 }

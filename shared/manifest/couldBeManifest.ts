@@ -39,28 +39,28 @@ export function isLocalToolConfig(apiVersion: string, kind: string): boolean {
 export function couldBeManifest(text: string): boolean {
   return text
     .split(/^---/m)
-    .map(extractContent)
+    .map(stripLeadingCommentsAndIndent)
     .some((document) => {
-      const keyPatterns = document.startsWith("{") ? flowKeyPatterns : blockKeyPatterns;
+      const keyPatterns = document.startsWith("{") ? flowStyleTypeMetaPatterns : blockStyleTypeMetaPatterns;
       const [apiVersion, kind] = [keyPatterns.apiVersion, keyPatterns.kind].map((pattern) => pattern.exec(document)?.[1]);
       return apiVersion !== undefined && kind !== undefined && !isLocalToolConfig(apiVersion, kind);
     });
 }
 
 /** Removes a document's leading comments, and the indentation of its top-level keys. */
-function extractContent(document: string): string {
+function stripLeadingCommentsAndIndent(document: string): string {
   const firstLine = /^\ufeff?([ \t]*)[^\s#]/m.exec(document);
   if (firstLine === null) return "";
   const content = document.slice(firstLine.index).trimStart();
   return firstLine[1] ? content.replaceAll(`\n${firstLine[1]}`, "\n") : content;
 }
 
-const blockKeyPatterns = {
+const blockStyleTypeMetaPatterns = {
   apiVersion: /^["']?apiVersion["']?[ \t]*:[ \t]+["']?([^\s"']+)/m,
   kind: /^["']?kind["']?[ \t]*:[ \t]+["']?([^\s"']+)/m,
 };
 /** Key patterns for flow style and JSON. */
-const flowKeyPatterns = {
+const flowStyleTypeMetaPatterns = {
   apiVersion: /\bapiVersion["']?\s*:\s*["']?([^\s"',}]+)/,
   kind: /\bkind["']?\s*:\s*["']?([^\s"',}]+)/,
 };

@@ -36,47 +36,48 @@ export function copyDocumentText(text: string, start: number, end?: number): str
 }
 
 /** The parse result of one document. */
-export interface DocumentTrees {
+export interface DocumentSyntaxTrees {
   /** The root nodes in text order: at most one for YAML, and one per value for a JSON stream. */
   readonly roots: readonly YamlNode[];
   readonly error: YamlError | undefined;
   /** The offset at which parsing stopped. The rest is ignored or contains the error. */
-  readonly end: number;
-  readonly json: boolean;
-  readonly sawTemplate: boolean;
+  readonly parseEndOffset: number;
+  readonly isJson: boolean;
+  readonly hasTemplateSyntax: boolean;
 }
 
 /**
  * Parses a document, treating its last line as terminated. `withSeparator`: kubectl also parses the leading separator line as YAML, which
  * matters only for `---#comment`.
  */
-export function parseDocumentTrees(text: string, withSeparator = false): DocumentTrees {
+export function parseDocumentTrees(text: string, withSeparator = false): DocumentSyntaxTrees {
   if (looksLikeJson(text)) {
     const jsonResult = readJsonStream(text);
     if (jsonResult.roots.length > 1 || (jsonResult.roots.length === 1 && jsonResult.error === undefined)) return jsonResult;
   }
   const separator = findSeparatorLine(text);
-  if (separator.problem !== undefined) return { roots: [], error: separator.problem, end: separator.end, json: false, sawTemplate: false };
+  if (separator.problem !== undefined)
+    return { roots: [], error: separator.problem, parseEndOffset: separator.end, isJson: false, hasTemplateSyntax: false };
   const bodyStart = withSeparator ? 0 : separator.end;
   const parseStart = text.charCodeAt(bodyStart) === 0xfeff ? bodyStart + 1 : bodyStart;
-  const { root, error, end, sawTemplate } = parseYaml(/[\r\n]$/.test(text) ? text : `${text}\n`, parseStart);
-  return { roots: root === undefined ? [] : [root], error, end, json: false, sawTemplate };
+  const { root, error, end, sawTemplateExpression } = parseYaml(/[\r\n]$/.test(text) ? text : `${text}\n`, parseStart);
+  return { roots: root === undefined ? [] : [root], error, parseEndOffset: end, isJson: false, hasTemplateSyntax: sawTemplateExpression };
 }
 
 /** Parses consecutive JSON values up to the first error. */
-export function readJsonStream(text: string): DocumentTrees {
+export function readJsonStream(text: string): DocumentSyntaxTrees {
   const roots: YamlNode[] = [];
   let end = 0;
   try {
     for (;;) {
       const { root, end: valueEnd } = parseJsonTree(text, end);
-      if (root === undefined) return { roots, error: undefined, end: valueEnd, json: true, sawTemplate: false };
+      if (root === undefined) return { roots, error: undefined, parseEndOffset: valueEnd, isJson: true, hasTemplateSyntax: false };
       roots.push(root);
       end = valueEnd;
     }
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
-    return { roots, error, end, json: true, sawTemplate: false };
+    return { roots, error, parseEndOffset: end, isJson: true, hasTemplateSyntax: false };
   }
 }
 

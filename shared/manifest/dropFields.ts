@@ -8,7 +8,7 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { CollectionEntry, CollectionNode, YamlNode } from "../yaml/node.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
-import { type FieldOccurrence, findKeyEntries, findOccurrences } from "./locate.ts";
+import { type FieldOccurrence, findFieldOccurrences, findKeyEntries } from "./locate.ts";
 import type { ManifestObject, Range, TextEdit } from "./model.ts";
 
 export interface FieldRemovalResult {
@@ -41,7 +41,7 @@ export function computeRemovalEdits(object: ManifestObject, removals: readonly F
   const refusedRemovals: { readonly path: FieldPath; readonly reason: string }[] = [];
   for (const removal of removals) {
     try {
-      for (const occurrence of listOccurrences(root, removal, type)) removeOccurrence(occurrence, removedEntries);
+      for (const occurrence of listOccurrencesToRemove(root, removal, type)) removeOccurrence(occurrence, removedEntries);
       removedEntries.commit();
     } catch (error) {
       if (!(error instanceof RemovalRefusedError)) throw error;
@@ -72,7 +72,7 @@ class RemovedEntryTracker {
     this.#uncommittedEntries.push({ container, entry });
   }
 
-  isEmpty(container: CollectionNode): boolean {
+  areAllEntriesRemoved(container: CollectionNode): boolean {
     return this.#getRemovedCount(container) === container.entries.length;
   }
 
@@ -100,11 +100,11 @@ class RemovalRefusedError extends Error {}
  * Lists the occurrences of a field that a removal selects. If a parent key is duplicated, only those under the parent that takes effect
  * count.
  */
-function listOccurrences(root: YamlNode, { path, nth }: FieldRemoval, type: SchemaType): readonly FieldOccurrence[] {
-  const occurrences = findOccurrences(root, path, type).filter(({ parent }) => parent?.effective !== false);
-  const indirection = occurrences.find((occurrence) => occurrence.through !== undefined)?.through;
+function listOccurrencesToRemove(root: YamlNode, { path, nth }: FieldRemoval, type: SchemaType): readonly FieldOccurrence[] {
+  const occurrences = findFieldOccurrences(root, path, type).filter(({ parent }) => parent?.effective !== false);
+  const indirection = occurrences.find((occurrence) => occurrence.indirection !== undefined)?.indirection;
   if (indirection?.kind === "merge") throw new RemovalRefusedError("it comes through a merge key (<<)");
-  if (indirection !== undefined) throw new RemovalRefusedError(`it comes from the anchor &${indirection.use.name}`);
+  if (indirection !== undefined) throw new RemovalRefusedError(`it comes from the anchor &${indirection.referenceNode.name}`);
   const countsByContainer = new Map<CollectionNode, number>();
   const selectedOccurrences = occurrences.filter(({ container }) => {
     const index = countsByContainer.get(container) ?? 0;
@@ -118,7 +118,7 @@ function listOccurrences(root: YamlNode, { path, nth }: FieldRemoval, type: Sche
 /** Removes the entry, then every occurrence of each parent that becomes empty. */
 function removeOccurrence(occurrence: FieldOccurrence, removedEntries: RemovedEntryTracker): void {
   removeEntries(occurrence, [occurrence.entry], removedEntries);
-  for (let currentOccurrence = occurrence; removedEntries.isEmpty(currentOccurrence.container); ) {
+  for (let currentOccurrence = occurrence; removedEntries.areAllEntriesRemoved(currentOccurrence.container); ) {
     if (currentOccurrence.parent === undefined) throw new RemovalRefusedError("nothing of the object would be left");
     currentOccurrence = currentOccurrence.parent;
     const { container, entry } = currentOccurrence;
@@ -140,14 +140,14 @@ function removeEntries(occurrence: FieldOccurrence, entries: readonly Collection
   if (container.kind === "map" && findKeyEntries(container, entry.name ?? "").some(({ merge }) => merge !== undefined))
     throw new RemovalRefusedError("a merge key (<<) would bring it back");
   for (const entryToRemove of entries) {
-    const anchor = findSharedAnchor(entryToRemove);
+    const anchor = findAnchorUsedOutsideEntry(entryToRemove);
     if (anchor !== undefined) throw new RemovalRefusedError(`it holds the anchor &${anchor}, which other fields use`);
     removedEntries.add(container, entryToRemove);
   }
 }
 
 /** Finds the name of a YAML anchor that is defined within the entry and used outside of it. */
-function findSharedAnchor(entry: CollectionEntry): string | undefined {
+function findAnchorUsedOutsideEntry(entry: CollectionEntry): string | undefined {
   const isOutside = (use: YamlNode): boolean => use.start < entry.start || use.end > entry.value.end;
   const findAnchorInNode = (node: YamlNode): string | undefined => {
     if (node.uses.some(isOutside)) return node.anchor;
@@ -167,7 +167,9 @@ function buildRemovalEdits(text: string, root: YamlNode, removedEntries: Readonl
   const visit = (node: YamlNode): void => {
     if (node.kind === "scalar" || node.kind === "alias") return;
     if (node.entries.some((entry) => removedEntries.has(entry))) {
-      ranges.push(...(node.flow ? listFlowRanges(text, node, removedEntries) : listBlockRanges(text, node, removedEntries)));
+      ranges.push(
+        ...(node.flow ? listFlowStyleDeletionRanges(text, node, removedEntries) : listBlockStyleDeletionRanges(text, node, removedEntries)),
+      );
     }
     for (const entry of node.entries) if (!removedEntries.has(entry)) visit(entry.value);
   };
@@ -179,7 +181,7 @@ function buildRemovalEdits(text: string, root: YamlNode, removedEntries: Readonl
  * The text ranges to delete from a block-style collection. Each entry has its own lines, except a first entry that follows its parent's
  * dash.
  */
-function listBlockRanges(text: string, { entries }: CollectionNode, removedEntries: ReadonlySet<CollectionEntry>): Range[] {
+function listBlockStyleDeletionRanges(text: string, { entries }: CollectionNode, removedEntries: ReadonlySet<CollectionEntry>): Range[] {
   const ranges: Range[] = [];
   for (const [index, entry] of entries.entries()) {
     if (!removedEntries.has(entry)) continue;
@@ -200,7 +202,7 @@ function listBlockRanges(text: string, { entries }: CollectionNode, removedEntri
 }
 
 /** The text ranges to delete from a flow-style collection, so that exactly the commas between the remaining entries stay. */
-function listFlowRanges(text: string, { entries }: CollectionNode, removedEntries: ReadonlySet<CollectionEntry>): Range[] {
+function listFlowStyleDeletionRanges(text: string, { entries }: CollectionNode, removedEntries: ReadonlySet<CollectionEntry>): Range[] {
   const ranges: Range[] = [];
   const lastKeptIndex = entries.findLastIndex((entry) => !removedEntries.has(entry));
   for (const [index, entry] of entries.entries()) {

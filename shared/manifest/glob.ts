@@ -12,32 +12,32 @@ export interface Glob {
 
 /** Limits for untrusted globs, far above realistic use. */
 const maxGlobLength = 1_000;
-const maxAlternatives = 100;
+const maxBraceAlternatives = 100;
 
 /** Returns the reason if a glob exceeds the limits and so matches nothing. The reason is phrased to follow the glob in a message. */
-export function checkGlob(glob: string): string | undefined {
+export function findGlobLimitError(glob: string): string | undefined {
   if (glob.length > maxGlobLength) return `is longer than ${maxGlobLength} characters`;
-  return expandBraces(glob).length > maxAlternatives ? `has more than ${maxAlternatives} alternatives` : undefined;
+  return expandBraces(glob).length > maxBraceAlternatives ? `has more than ${maxBraceAlternatives} alternatives` : undefined;
 }
 
 export function parseGlob(glob: string): Glob {
-  if (checkGlob(glob) !== undefined) return { test: () => false };
+  if (findGlobLimitError(glob) !== undefined) return { test: () => false };
   const alternatives = expandBraces(glob).map((alternative) => alternative.replace(/(^|\/)\*\*$/, "$1**/*").split("/"));
   return {
     test(path) {
       const pathSegments = path.split("/");
-      return alternatives.some((globSegments) => matchesWildcards(globSegments, pathSegments, "**", matchesName));
+      return alternatives.some((globSegments) => matchesWildcards(globSegments, pathSegments, "**", matchesPathSegment));
     },
   };
 }
 
 /** The folder below which every match lies: the part before the first wildcard. */
-export function getGlobBase(glob: string): string {
+export function getGlobBaseFolder(glob: string): string {
   const firstWildcardIndex = glob.search(/[*?{]/);
   return firstWildcardIndex < 0 ? glob : glob.slice(0, glob.lastIndexOf("/", firstWildcardIndex) + 1);
 }
 
-function matchesName(pattern: string, name: string): boolean {
+function matchesPathSegment(pattern: string, name: string): boolean {
   return matchesWildcards(pattern, name, "*", (patternChar, character) => patternChar === "?" || patternChar === character);
 }
 
@@ -95,7 +95,7 @@ function expandBalancedBraces(glob: string): readonly string[] {
   const suffixes = expandBalancedBraces(glob.slice((delimiterIndexes.at(-1) ?? 0) + 1));
   return choices
     .flatMap((choice) => suffixes.map((suffix) => glob.slice(0, openBraceIndex) + choice + suffix))
-    .slice(0, maxAlternatives + 1);
+    .slice(0, maxBraceAlternatives + 1);
 }
 
 /** Whether the braces are balanced. Unbalanced braces match literally. */

@@ -5,12 +5,12 @@ export const managedByLabel = "app.kubernetes.io/managed-by";
 export const releaseNameAnnotation = "meta.helm.sh/release-name";
 export const releaseNamespaceAnnotation = "meta.helm.sh/release-namespace";
 
-interface AnnotatedRelease {
+interface HelmReleaseRef {
   readonly name: string;
   readonly namespace: string;
 }
 
-export function readReleaseAnnotations(object: Value | undefined): AnnotatedRelease | undefined {
+export function readReleaseAnnotations(object: Value | undefined): HelmReleaseRef | undefined {
   const [name, namespace] = [releaseNameAnnotation, releaseNamespaceAnnotation].map((key) =>
     stringAt(object, "metadata", "annotations", key),
   );
@@ -21,7 +21,7 @@ export function readReleaseAnnotations(object: Value | undefined): AnnotatedRele
  * Returns the Helm release that an object belongs to. Undefined for hooks, and for objects such as ReplicaSets onto which a controller
  * copied the release annotations.
  */
-export function findReleaseMembership(object: Value): AnnotatedRelease | undefined {
+export function findOwningHelmRelease(object: Value): HelmReleaseRef | undefined {
   if (stringAt(object, "metadata", "annotations", "helm.sh/hook") !== undefined) return undefined;
   const annotationManagers = listAt(object, "metadata", "managedFields")
     .filter((entry) => valueAt(entry, "fieldsV1", "f:metadata", "f:annotations", `f:${releaseNameAnnotation}`) !== undefined)

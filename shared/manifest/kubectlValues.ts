@@ -9,7 +9,7 @@ import { listValueChildren } from "../typed/atPath.ts";
 import { evaluateYaml } from "../yaml/evaluate.ts";
 import { YamlError, type YamlNode } from "../yaml/node.ts";
 import { looksLikeJson } from "../yaml/parseJson.ts";
-import { type DocumentTrees, findSeparatorLine, parseDocumentTrees, readJsonStream, splitDocuments } from "./documents.ts";
+import { type DocumentSyntaxTrees, findSeparatorLine, parseDocumentTrees, readJsonStream, splitDocuments } from "./documents.ts";
 
 export interface KubectlDocuments {
   /** The objects, with lists flattened and empty documents skipped. After an error, those that are still readable. */
@@ -33,7 +33,7 @@ export function readDocumentsAsKubectl(text: string): KubectlDocuments {
       errors.push(error.message);
     }
   };
-  for (const { roots, error } of parseTrees(text)) {
+  for (const { roots, error } of parseYamlOrJsonStream(text)) {
     for (const root of roots) addDocumentObjects(root);
     if (error !== undefined) errors.push(error.message);
   }
@@ -49,7 +49,7 @@ export function listDocumentObjects(value: Value): { readonly objects: readonly 
   if (!(value instanceof Map)) return { objects: [], error: "a document must be a map with apiVersion and kind" };
   const kind = stringAt(value, "kind") ?? "";
   const apiVersion = stringAt(value, "apiVersion") ?? "";
-  const metadataProblem = checkMetadata(value);
+  const metadataProblem = findMetadataTypeError(value);
   const refusal =
     metadataProblem !== undefined
       ? `${printPath(metadataProblem.path)} must be ${metadataProblem.expectedType}`
@@ -64,7 +64,7 @@ export function listDocumentObjects(value: Value): { readonly objects: readonly 
   let error = refusal;
   if (items !== null && !Array.isArray(items)) return { objects, error: error ?? "items must be a list" };
   for (const item of (items ?? []) as readonly Value[]) {
-    const object = inheritListType(item, kind.replace(/List$/, ""), apiVersion);
+    const object = inheritTypeMetaFromList(item, kind.replace(/List$/, ""), apiVersion);
     if (object === undefined) error ??= "an item of a list must be a map with apiVersion and kind, and no list itself";
     else objects.push(object);
   }
@@ -72,7 +72,7 @@ export function listDocumentObjects(value: Value): { readonly objects: readonly 
 }
 
 /** A list item with the kind and apiVersion inherited from its list; undefined if it is not an object. */
-export function inheritListType(item: Value, kind: string, apiVersion: string): Value | undefined {
+export function inheritTypeMetaFromList(item: Value, kind: string, apiVersion: string): Value | undefined {
   if (item !== null && !(item instanceof Map)) return undefined;
   const itemKind = stringAt(item, "kind") ?? "";
   const itemVersion = stringAt(item, "apiVersion") ?? "";
@@ -86,13 +86,13 @@ export function inheritListType(item: Value, kind: string, apiVersion: string): 
  * A text that starts as JSON is read as a stream of JSON values. If the first or second value is invalid, the rest is YAML; after two
  * values there is no fallback to YAML.
  */
-function* parseTrees(text: string): Generator<Pick<DocumentTrees, "roots" | "error">, void, undefined> {
+function* parseYamlOrJsonStream(text: string): Generator<Pick<DocumentSyntaxTrees, "roots" | "error">, void, undefined> {
   let yamlText = text;
   if (looksLikeJson(text)) {
     const json = readJsonStream(text);
     if (json.roots.length > 1 || json.error === undefined) return yield json;
     if (json.roots.length === 1) yield { roots: json.roots, error: undefined };
-    yamlText = text.slice(json.end).replace(/^(?:[^\S\n\ufeff]|\x85)*\n?/, "");
+    yamlText = text.slice(json.parseEndOffset).replace(/^(?:[^\S\n\ufeff]|\x85)*\n?/, "");
   }
   // kubectl consumes a `---` line only if it ends a document. If no content precedes it, the line stays in the next document's text.
   let hasPendingContent = false;
@@ -113,20 +113,20 @@ interface MetadataProblem {
  * The first field for which kubectl refuses an object before it sends anything: it decodes apiVersion, kind and metadata into typed fields. Null
  * and unknown fields pass. Counterpart in Go: cli-runtime's metadataValidatingDecoder with metav1.ObjectMeta.
  */
-export function checkMetadata(object: Value): MetadataProblem | undefined {
-  return findShapeProblem(object, objectShape, []);
+export function findMetadataTypeError(object: Value): MetadataProblem | undefined {
+  return findShapeMismatch(object, typeAndObjectMetaShape, []);
 }
 
-type ExpectedShape =
+type ExpectedJsonShape =
   | { readonly is: "string" | "boolean" | "integer" | "time" }
-  | { readonly fields: ReadonlyMap<string, ExpectedShape> }
-  | { readonly valuesOf: ExpectedShape }
-  | { readonly itemsOf: ExpectedShape };
+  | { readonly fields: ReadonlyMap<string, ExpectedJsonShape> }
+  | { readonly valuesOf: ExpectedJsonShape }
+  | { readonly itemsOf: ExpectedJsonShape };
 
-const stringShape: ExpectedShape = { is: "string" };
-const booleanShape: ExpectedShape = { is: "boolean" };
-const integerShape: ExpectedShape = { is: "integer" };
-const timeShape: ExpectedShape = { is: "time" };
+const stringShape: ExpectedJsonShape = { is: "string" };
+const booleanShape: ExpectedJsonShape = { is: "boolean" };
+const integerShape: ExpectedJsonShape = { is: "integer" };
+const timeShape: ExpectedJsonShape = { is: "time" };
 
 const ownerReferenceShape = createStructShape({
   apiVersion: stringShape,
@@ -144,7 +144,7 @@ const managedFieldsEntryShape = createStructShape({
   fieldsType: stringShape,
   subresource: stringShape,
 });
-const objectShape = createStructShape({
+const typeAndObjectMetaShape = createStructShape({
   apiVersion: stringShape,
   kind: stringShape,
   metadata: createStructShape({
@@ -166,24 +166,24 @@ const objectShape = createStructShape({
   }),
 });
 
-function createStructShape(shapesByField: Readonly<Record<string, ExpectedShape>>): ExpectedShape {
+function createStructShape(shapesByField: Readonly<Record<string, ExpectedJsonShape>>): ExpectedJsonShape {
   return { fields: new Map(Object.entries(shapesByField)) };
 }
 
-function findShapeProblem(value: Value, shape: ExpectedShape, path: FieldPath): MetadataProblem | undefined {
+function findShapeMismatch(value: Value, shape: ExpectedJsonShape, path: FieldPath): MetadataProblem | undefined {
   if (value === null) return undefined;
   if ("is" in shape) return matchesScalarType(value, shape.is) ? undefined : { path, expectedType: descriptionsByScalarType[shape.is] };
   if ("itemsOf" in shape && !isList(value)) return { path, expectedType: "a list" };
   if (!("itemsOf" in shape) && !isMap(value)) return { path, expectedType: "a map" };
   for (const { element, value: childValue } of listValueChildren(value, undefined)) {
     const childShape = getChildShape(shape, element);
-    const problem = childShape && findShapeProblem(childValue, childShape, [...path, element]);
+    const problem = childShape && findShapeMismatch(childValue, childShape, [...path, element]);
     if (problem !== undefined) return problem;
   }
   return undefined;
 }
 
-function getChildShape(shape: Exclude<ExpectedShape, { readonly is: unknown }>, element: PathElement): ExpectedShape | undefined {
+function getChildShape(shape: Exclude<ExpectedJsonShape, { readonly is: unknown }>, element: PathElement): ExpectedJsonShape | undefined {
   if ("fields" in shape) return element.kind === "field" ? shape.fields.get(element.name) : undefined;
   return "itemsOf" in shape ? shape.itemsOf : shape.valuesOf;
 }

@@ -7,8 +7,8 @@ import { printJson } from "../fieldpath/json.ts";
 import { comparePathElements, equalPaths, type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import type { ValueList } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { typeBelow } from "../typed/atPath.ts";
-import { listItemElements } from "../typed/listItem.ts";
+import { getChildType } from "../typed/atPath.ts";
+import { listItemPathElements } from "../typed/listItem.ts";
 import {
   type AliasNode,
   type CollectionEntry,
@@ -27,34 +27,34 @@ type ObjectSource = Pick<ManifestObject, "source">;
 export function findFieldLocations({ source: { root } }: ObjectSource, path: FieldPath, type: SchemaType): readonly FieldLocation[] {
   if (path.length === 0) {
     const range = getRange(root);
-    return [{ path, ordinal: 0, key: undefined, value: range, entry: range, through: undefined, anchor: undefined, effective: true }];
+    return [{ path, ordinal: 0, key: undefined, value: range, entry: range, indirection: undefined, anchor: undefined, effective: true }];
   }
   const cachedLookup = lastLookupByRoot.get(root);
-  if (cachedLookup !== undefined && cachedLookup.type === type && equalPaths(cachedLookup.path, path)) return cachedLookup.found;
-  const locations = findOccurrences(root, path, type).map((occurrence) => toLocation(path, occurrence));
+  if (cachedLookup !== undefined && cachedLookup.type === type && equalPaths(cachedLookup.path, path)) return cachedLookup.locations;
+  const locations = findFieldOccurrences(root, path, type).map((occurrence) => toLocation(path, occurrence));
   const orderedLocations = locations.sort((a, b) => a.value.start - b.value.start).map((location, ordinal) => ({ ...location, ordinal }));
-  lastLookupByRoot.set(root, { path, type, found: orderedLocations });
+  lastLookupByRoot.set(root, { path, type, locations: orderedLocations });
   return orderedLocations;
 }
 
 /** Caches the last lookup, because the same path is looked up once per duplicate item. */
 const lastLookupByRoot: WeakMap<
   YamlNode,
-  { readonly path: FieldPath; readonly type: SchemaType; readonly found: readonly FieldLocation[] }
+  { readonly path: FieldPath; readonly type: SchemaType; readonly locations: readonly FieldLocation[] }
 > = new WeakMap();
 
 export interface PathAtOffset {
   readonly path: FieldPath;
   /** The index of this occurrence among the locations that `findFieldLocations` returns for the path. */
   readonly ordinal: number;
-  readonly part: "key" | "value" | "item";
+  readonly partAtOffset: "key" | "value" | "item";
 }
 
 /**
  * The path at an offset on a key, value, anchor, dash or bracket, but not in whitespace or comments between entries. An alias resolves to
  * the field that uses it; `<<` and its value resolve to the enclosing map.
  */
-export function pathAt(object: ObjectSource, offset: number, type: SchemaType): PathAtOffset | undefined {
+export function fieldPathAtOffset(object: ObjectSource, offset: number, type: SchemaType): PathAtOffset | undefined {
   const pathAndPart = findPathInNode(object.source.root, offset, [], type);
   if (pathAndPart === undefined) return undefined;
   const ordinal = findFieldLocations(object, pathAndPart.path, type).findIndex(({ entry }) => entry.start <= offset && offset <= entry.end);
@@ -67,14 +67,14 @@ export function pathAt(object: ObjectSource, offset: number, type: SchemaType): 
  */
 export function findAliasUsesAt(object: ObjectSource, offset: number, path: FieldPath, type: SchemaType): readonly FieldPath[] {
   const anchoredNode = findAnchoredNode(object.source.root, offset);
-  const anchorPath = anchoredNode && pathAt(object, anchoredNode.start, type)?.path;
+  const anchorPath = anchoredNode && fieldPathAtOffset(object, anchoredNode.start, type)?.path;
   if (anchoredNode === undefined || anchorPath === undefined || anchorPath.length > path.length) return [];
   const relativePath = path.slice(anchorPath.length);
   return anchoredNode.uses.flatMap((alias) => {
-    const aliasPath = pathAt(object, alias.start, type)?.path;
+    const aliasPath = fieldPathAtOffset(object, alias.start, type)?.path;
     if (aliasPath === undefined || relativePath.length === 0) return aliasPath === undefined ? [] : [aliasPath];
     const aliasedPath = [...aliasPath, ...relativePath];
-    return findFieldLocations(object, aliasedPath, type).some(({ effective, through }) => effective && through !== undefined)
+    return findFieldLocations(object, aliasedPath, type).some(({ effective, indirection }) => effective && indirection !== undefined)
       ? [aliasedPath]
       : [];
   });
@@ -84,27 +84,27 @@ export function findAliasUsesAt(object: ObjectSource, offset: number, path: Fiel
  * The YAML node that provides a path's value. `shared` is true if an alias or merge key reuses it, so that editing it would change other
  * fields too.
  */
-export interface NodeAtPath<N = ScalarNode | CollectionNode> {
+export interface YamlNodeAtPath<N = ScalarNode | CollectionNode> {
   readonly node: N;
-  readonly shared: boolean;
+  readonly isSharedByAnchor: boolean;
 }
 
 /** The scalar node at a path, whose quoting determines how kubectl parses it. A tag or anchor also makes it `shared`. */
-export function scalarAt(object: ObjectSource, path: FieldPath, type: SchemaType): NodeAtPath<ScalarNode> | undefined {
-  const { node, shared } = nodeAt(object, path, type) ?? {};
+export function scalarAt(object: ObjectSource, path: FieldPath, type: SchemaType): YamlNodeAtPath<ScalarNode> | undefined {
+  const { node, isSharedByAnchor } = nodeAt(object, path, type) ?? {};
   if (node?.kind !== "scalar") return undefined;
-  return { node, shared: shared === true || node.anchor !== undefined || node.tag !== undefined };
+  return { node, isSharedByAnchor: isSharedByAnchor === true || node.anchor !== undefined || node.tag !== undefined };
 }
 
 /** The YAML node at a path, with aliases resolved; undefined if the manifest does not have the field. */
-export function nodeAt({ source: { root } }: ObjectSource, path: FieldPath, type: SchemaType): NodeAtPath | undefined {
-  const occurrence = findOccurrences(root, path, type).find(({ effective }) => effective);
+export function nodeAt({ source: { root } }: ObjectSource, path: FieldPath, type: SchemaType): YamlNodeAtPath | undefined {
+  const occurrence = findFieldOccurrences(root, path, type).find(({ effective }) => effective);
   if (occurrence === undefined && path.length > 0) return undefined;
   const unresolvedNode = occurrence?.entry.value ?? root;
   const node = resolveAlias(unresolvedNode);
-  let shared = unresolvedNode.kind === "alias" || occurrence?.through !== undefined || node.uses.length > 0;
+  let shared = unresolvedNode.kind === "alias" || occurrence?.indirection !== undefined || node.uses.length > 0;
   for (let ancestor = occurrence; ancestor !== undefined; ancestor = ancestor.parent) shared ||= ancestor.container.uses.length > 0;
-  return { node, shared };
+  return { node, isSharedByAnchor: shared };
 }
 
 /** One occurrence of a field in the YAML tree, linked to its ancestors. */
@@ -115,16 +115,16 @@ export interface FieldOccurrence {
   readonly container: CollectionNode;
   readonly entry: CollectionEntry;
   /** The first alias or `<<` between the root and this field. */
-  readonly through:
-    | { readonly kind: "alias"; readonly use: AliasNode }
-    | { readonly kind: "merge"; readonly use: CollectionEntry }
+  readonly indirection:
+    | { readonly kind: "alias"; readonly referenceNode: AliasNode }
+    | { readonly kind: "merge"; readonly referenceNode: CollectionEntry }
     | undefined;
   /** False if a later entry overrides the field or an ancestor. */
   readonly effective: boolean;
 }
 
 /** Finds all occurrences of a path; none for `[]`. All other path lookups build on this. */
-export function findOccurrences(root: YamlNode, path: FieldPath, type: SchemaType): readonly FieldOccurrence[] {
+export function findFieldOccurrences(root: YamlNode, path: FieldPath, type: SchemaType): readonly FieldOccurrence[] {
   const occurrences: FieldOccurrence[] = [];
   const descend = (
     node: YamlNode,
@@ -135,15 +135,15 @@ export function findOccurrences(root: YamlNode, path: FieldPath, type: SchemaTyp
     const element = path[depth] as PathElement;
     const container = resolveAlias(node);
     if (container.kind === "scalar") return;
-    const outerIndirection = parentOccurrence?.through ?? (node.kind === "alias" ? { kind: "alias", use: node } : undefined);
-    const childType = depth === path.length - 1 ? undefined : nodeType && typeBelow(nodeType, element);
+    const outerIndirection = parentOccurrence?.indirection ?? (node.kind === "alias" ? { kind: "alias", referenceNode: node } : undefined);
+    const childType = depth === path.length - 1 ? undefined : nodeType && getChildType(nodeType, element);
     for (const { entry, merge, effective } of findMatchingEntries(container, element, nodeType)) {
-      const through = outerIndirection ?? (merge && { kind: "merge", use: merge });
+      const through = outerIndirection ?? (merge && { kind: "merge", referenceNode: merge });
       const occurrence: FieldOccurrence = {
         parent: parentOccurrence,
         container,
         entry,
-        through,
+        indirection: through,
         effective: effective && parentOccurrence?.effective !== false,
       };
       if (depth === path.length - 1) occurrences.push(occurrence);
@@ -172,12 +172,12 @@ function findMatchingEntries(container: CollectionNode, element: PathElement, ty
 /** The entries that set a map key, in evaluation order. */
 export function findKeyEntries(map: MapNode, name: string): readonly MatchedEntry[] {
   const matches: MatchedEntry[] = [];
-  for (const entry of listCandidateEntries(map, name)) {
+  for (const entry of listEntriesThatMaySetKey(map, name)) {
     if (entry.merge !== true) {
       if (entry.name === name) matches.push({ entry, merge: undefined, effective: true });
       continue;
     }
-    for (const source of listMergeSources(entry)) {
+    for (const source of listMergeKeySourceMaps(entry)) {
       const target = resolveAlias(source);
       if (target.kind === "map") for (const mergedMatch of findKeyEntries(target, name)) matches.push({ ...mergedMatch, merge: entry });
     }
@@ -188,7 +188,7 @@ export function findKeyEntries(map: MapNode, name: string): readonly MatchedEntr
 }
 
 /** The entries that may set the key. Large maps are indexed once. */
-function listCandidateEntries(map: MapNode, name: string): readonly CollectionEntry[] {
+function listEntriesThatMaySetKey(map: MapNode, name: string): readonly CollectionEntry[] {
   if (map.entries.length < 16 || map.value === undefined) return map.entries;
   let entriesByKey = mapEntryIndexCache.get(map);
   if (entriesByKey === undefined) {
@@ -199,13 +199,13 @@ function listCandidateEntries(map: MapNode, name: string): readonly CollectionEn
 }
 
 /** The maps that a `<<` entry merges, in evaluation order. A list of maps is reversed, because its first map takes precedence. */
-function listMergeSources(entry: CollectionEntry): readonly YamlNode[] {
+function listMergeKeySourceMaps(entry: CollectionEntry): readonly YamlNode[] {
   return entry.value.kind === "list" ? entry.value.entries.map((item) => item.value).reverse() : [entry.value];
 }
 
 /** Finds the entries of a YAML list that match a path element. */
 function findListItems(list: ListNode, element: PathElement, type: SchemaType | undefined): readonly CollectionEntry[] {
-  const itemElements = listItemElements(list.value ?? noItems, type);
+  const itemElements = listItemPathElements(list.value ?? noItems, type);
   const isMatch = (itemElement: PathElement): boolean => comparePathElements(itemElement, element) === 0;
   if (itemElements.length < 16) return list.entries.filter((_, index) => isMatch(itemElements[index] as PathElement));
   let itemsByLookupKey = listItemIndexCache.get(itemElements);
@@ -238,17 +238,17 @@ const mapEntryIndexCache: WeakMap<MapNode, ReadonlyMap<string, readonly Collecti
 const listItemIndexCache: WeakMap<readonly PathElement[], ReadonlyMap<string, readonly (readonly [number, PathElement])[]>> = new WeakMap();
 const noItems: ValueList = [];
 
-function toLocation(path: FieldPath, { entry, through, effective }: FieldOccurrence): FieldLocation {
+function toLocation(path: FieldPath, { entry, indirection, effective }: FieldOccurrence): FieldLocation {
   const entryRange = getEntryRange(entry);
-  if (through !== undefined) {
-    const referenceRange = through.kind === "alias" ? getRange(through.use) : getEntryRange(through.use);
+  if (indirection !== undefined) {
+    const referenceRange = indirection.kind === "alias" ? getRange(indirection.referenceNode) : getEntryRange(indirection.referenceNode);
     return {
       path,
       ordinal: 0,
       key: undefined,
       value: referenceRange,
       entry: referenceRange,
-      through: through.kind,
+      indirection: indirection.kind,
       anchor: entryRange,
       effective,
     };
@@ -259,7 +259,7 @@ function toLocation(path: FieldPath, { entry, through, effective }: FieldOccurre
     key: entry.key && getRange(entry.key),
     value: getRange(entry.value),
     entry: entryRange,
-    through: undefined,
+    indirection: undefined,
     anchor: entry.value.kind === "alias" ? getRange(entry.value.target) : undefined,
     effective,
   };
@@ -273,22 +273,22 @@ function getEntryRange({ start, key, value }: CollectionEntry): Range {
   return { start, end: Math.max(value.end, key?.end ?? 0) };
 }
 
-type PathAndPart = Omit<PathAtOffset, "ordinal">;
+type PathAndEntryPart = Omit<PathAtOffset, "ordinal">;
 
-function findPathInNode(node: YamlNode, offset: number, path: FieldPath, type: SchemaType | undefined): PathAndPart | undefined {
-  if (node.kind === "alias" || node.kind === "scalar") return { path, part: "value" };
+function findPathInNode(node: YamlNode, offset: number, path: FieldPath, type: SchemaType | undefined): PathAndEntryPart | undefined {
+  if (node.kind === "alias" || node.kind === "scalar") return { path, partAtOffset: "value" };
   const index = node.entries.findIndex((entry) => entry.start <= offset && offset <= getEntryEndWithColon(entry));
   const entry = node.entries[index];
-  if (entry === undefined) return node.flow || isOnAnchor(node, offset) ? { path, part: "value" } : undefined;
-  if (entry.merge === true) return findPathInMerge(entry, offset, path, type);
-  const element = node.kind === "map" ? field(entry.name ?? "") : (listItemElements(node.value ?? noItems, type)[index] as PathElement);
+  if (entry === undefined) return node.flow || isOnAnchor(node, offset) ? { path, partAtOffset: "value" } : undefined;
+  if (entry.merge === true) return findPathInMergeKeyEntry(entry, offset, path, type);
+  const element = node.kind === "map" ? field(entry.name ?? "") : (listItemPathElements(node.value ?? noItems, type)[index] as PathElement);
   const childPath = [...path, element];
   const { key, value } = entry;
   if (value.start <= offset && offset <= value.end && value.end > value.start) {
-    return findPathInNode(value, offset, childPath, type && typeBelow(type, element));
+    return findPathInNode(value, offset, childPath, type && getChildType(type, element));
   }
-  if (key !== undefined) return offset <= key.end + 1 ? { path: childPath, part: "key" } : undefined;
-  return offset <= entry.start + 1 ? { path: childPath, part: "item" } : undefined;
+  if (key !== undefined) return offset <= key.end + 1 ? { path: childPath, partAtOffset: "key" } : undefined;
+  return offset <= entry.start + 1 ? { path: childPath, partAtOffset: "item" } : undefined;
 }
 
 function isOnAnchor({ anchor, start }: CollectionNode, offset: number): boolean {
@@ -301,10 +301,15 @@ function getEntryEndWithColon({ key, value }: CollectionEntry): number {
 }
 
 /** Finds the path at an offset inside a `<<` entry. The merged fields count as fields of the enclosing map. */
-function findPathInMerge({ value }: CollectionEntry, offset: number, path: FieldPath, type: SchemaType | undefined): PathAndPart {
+function findPathInMergeKeyEntry(
+  { value }: CollectionEntry,
+  offset: number,
+  path: FieldPath,
+  type: SchemaType | undefined,
+): PathAndEntryPart {
   const sources = value.kind === "list" ? value.entries.map((item) => item.value) : [value];
   const source = sources.find(({ start, end }) => start <= offset && offset <= end);
-  return (source === undefined ? undefined : findPathInNode(source, offset, path, type)) ?? { path, part: "value" };
+  return (source === undefined ? undefined : findPathInNode(source, offset, path, type)) ?? { path, partAtOffset: "value" };
 }
 
 /** The innermost node around an offset that an alias refers to. */

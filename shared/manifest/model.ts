@@ -61,15 +61,15 @@ export interface ManifestObject {
   /** The source text and its YAML tree. Secret values are not masked here. */
   readonly source: { readonly text: string; readonly root: MapNode };
   /** The settings from this document's `# field-manager: NAME` and `# apply-with: METHOD` comments. */
-  readonly directives: Directives;
+  readonly directives: ApplyDirectiveComments;
   /** Whether the object contains masked values, as a Secret does. */
-  readonly hidesValues?: boolean;
+  readonly hasMaskedValues?: boolean;
   /** Whether Flux substitutes `${VAR}` throughout the object. */
   readonly substituted?: boolean;
 }
 
 /** Applier settings declared in manifest comments. */
-export interface Directives {
+export interface ApplyDirectiveComments {
   readonly manager?: string;
   readonly applyWith?: string;
   /** Whether the field manager applies more than this document. */
@@ -88,7 +88,7 @@ export interface FieldLocation {
   /** The range of the whole entry: its key or list dash, and its value. */
   readonly entry: Range;
   /** Set if the value comes from an anchor, so that editing it would change other fields too. */
-  readonly through: "alias" | "merge" | undefined;
+  readonly indirection: "alias" | "merge" | undefined;
   /** Where the value is defined, if it comes from an anchor elsewhere. */
   readonly anchor: Range | undefined;
   /** False for a duplicate key that is overridden. */

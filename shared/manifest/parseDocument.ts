@@ -6,14 +6,14 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { deducedType } from "../schema/deduced.ts";
-import { evaluateYaml, type OverriddenKey } from "../yaml/evaluate.ts";
+import { evaluateYaml, type OverriddenDuplicateKey } from "../yaml/evaluate.ts";
 import { type MapNode, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
 import { isLocalToolConfig } from "./couldBeManifest.ts";
-import { type DocumentTrees, parseDocumentTrees } from "./documents.ts";
-import { checkMetadata, inheritListType } from "./kubectlValues.ts";
+import { type DocumentSyntaxTrees, parseDocumentTrees } from "./documents.ts";
+import { findMetadataTypeError, inheritTypeMetaFromList } from "./kubectlValues.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import { findFieldLocations } from "./locate.ts";
-import type { Directives, ManifestDocument, ManifestObject, ManifestProblem, Range } from "./model.ts";
+import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, ManifestProblem, Range } from "./model.ts";
 
 /** Longer YAML documents are not parsed, because that would block the editor. */
 const maxDocumentLength = 3 * 1024 * 1024;
@@ -31,15 +31,15 @@ export function parseDocument(text: string): ManifestDocument {
   }
   const parseResult = parseDocumentTrees(text);
   const errorLineStart = parseResult.error === undefined ? text.length : startOfLine(text, parseResult.error.start);
-  if (parseResult.sawTemplate || hasTemplateLine(text.slice(errorLineStart))) return createObjectlessDocument(text, "template");
+  if (parseResult.hasTemplateSyntax || hasTemplateLine(text.slice(errorLineStart))) return createObjectlessDocument(text, "template");
   if (parseResult.error !== undefined) return createObjectlessDocument(text, "broken", [toSyntaxProblem(text, parseResult.error)]);
-  const problems: ManifestProblem[] = [...findTextAfterEnd(text, parseResult)];
+  const problems: ManifestProblem[] = [...findTextAfterDocumentEnd(text, parseResult)];
   const roots: { readonly node: YamlNode; readonly value: Value }[] = [];
   try {
     for (const node of parseResult.roots) {
-      const { value, lostKeys } = evaluateYaml(node);
+      const { value, overriddenKeys } = evaluateYaml(node);
       if (value !== null) roots.push({ node, value });
-      for (const key of lostKeys) problems.push({ code: "duplicate-key", ...describeOverriddenKey(text, key) });
+      for (const key of overriddenKeys) problems.push({ code: "duplicate-key", ...describeDuplicateKey(text, key) });
     }
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
@@ -48,14 +48,14 @@ export function parseDocument(text: string): ManifestDocument {
   if (roots.length === 0) return createObjectlessDocument(text, "empty", problems);
   if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops")))) return createObjectlessDocument(text, "encrypted");
   const objects = roots.flatMap(({ node, value }) => listObjects(text, node, value));
-  const [missingIdentityField] = roots.flatMap(({ value }) => listMissingIdentity(value));
+  const [missingIdentityField] = roots.flatMap(({ value }) => listMissingIdentityFields(value));
   const defects = {
     ...(missingIdentityField && { lacks: missingIdentityField }),
     ...(roots.some(({ value }) => isObjectList(value) && listAt(value, "items").some(isObjectList)) && { hasNestedList: true as const }),
   };
   if (objects.length === 0) return { ...createObjectlessDocument(text, "other", problems), ...defects };
   for (const { node, value } of roots) {
-    const problem = checkMetadata(value);
+    const problem = findMetadataTypeError(value);
     const root = resolveAlias(node);
     if (problem === undefined || root.kind !== "map") continue;
     const location = findFieldLocations({ source: { text, root } }, problem.path, deducedType).find(({ effective }) => effective);
@@ -91,7 +91,7 @@ function listObjects(text: string, node: YamlNode, value: Value): ManifestObject
   const apiVersion = stringAt(value, "apiVersion") ?? "";
   const root = resolveAlias(node);
   if (root.kind !== "map" || kind === "" || apiVersion === "" || isLocalToolConfig(apiVersion, kind)) return [];
-  const directives = parseDirectives(text);
+  const directives = parseDirectiveComments(text);
   const itemsEntry = root.entries.findLast((entry) => entry.name === "items");
   if (itemsEntry === undefined || !Array.isArray(valueAt(value, "items"))) return toManifestObject(text, root, value, directives);
   const list = resolveAlias(itemsEntry.value);
@@ -99,7 +99,7 @@ function listObjects(text: string, node: YamlNode, value: Value): ManifestObject
   return list.entries.flatMap((entry, index) => {
     const itemValue = list.value?.[index] ?? null;
     if (isObjectList(itemValue)) return listObjects(text, entry.value, itemValue);
-    const item = inheritListType(itemValue, kind.replace(/List$/, ""), apiVersion);
+    const item = inheritTypeMetaFromList(itemValue, kind.replace(/List$/, ""), apiVersion);
     const itemNode = resolveAlias(entry.value);
     return itemNode.kind === "map" && item !== undefined ? toManifestObject(text, itemNode, item, directives) : [];
   });
@@ -109,7 +109,7 @@ function listObjects(text: string, node: YamlNode, value: Value): ManifestObject
  * Lists the identifying fields (apiVersion, kind or name) that a document's objects lack. Other YAML may have a `kind` or `metadata` too,
  * so a document counts as an object only if it has most of its identity.
  */
-function listMissingIdentity(value: Value): readonly NonNullable<ManifestDocument["lacks"]>[] {
+function listMissingIdentityFields(value: Value): readonly NonNullable<ManifestDocument["lacks"]>[] {
   const [apiVersion = "", kind = ""] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
   if (isLocalToolConfig(apiVersion, kind)) return [];
   const items = valueAt(value, "items");
@@ -117,7 +117,9 @@ function listMissingIdentity(value: Value): readonly NonNullable<ManifestDocumen
     return apiVersion === "" || kind === ""
       ? []
       : items.flatMap((item) =>
-          listMissingIdentity(isObjectList(item) ? item : (inheritListType(item, kind.replace(/List$/, ""), apiVersion) ?? item)),
+          listMissingIdentityFields(
+            isObjectList(item) ? item : (inheritTypeMetaFromList(item, kind.replace(/List$/, ""), apiVersion) ?? item),
+          ),
         );
   const hasMetadata = valueAt(value, "metadata") !== undefined;
   const isNamed = ["name", "generateName"].some((key) => (stringAt(value, "metadata", key) ?? "") !== "");
@@ -126,7 +128,7 @@ function listMissingIdentity(value: Value): readonly NonNullable<ManifestDocumen
   return !isNamed && (hasMetadata || findBundledKind(apiVersion, kind) !== undefined) ? ["metadata.name"] : [];
 }
 
-function toManifestObject(text: string, root: MapNode, value: Value, directives: Directives): ManifestObject[] {
+function toManifestObject(text: string, root: MapNode, value: Value, directives: ApplyDirectiveComments): ManifestObject[] {
   const name = stringAt(value, "metadata", "name") || undefined;
   const generateName = stringAt(value, "metadata", "generateName") || undefined;
   if (name === undefined && generateName === undefined) return [];
@@ -153,16 +155,18 @@ function toSyntaxProblem(text: string, error: YamlError): ManifestProblem {
 }
 
 /** Warns about text after the end of the YAML document. kubectl reads only one document between two `---` lines, and ignores the rest. */
-function findTextAfterEnd(text: string, { end, json }: DocumentTrees): ManifestProblem[] {
-  if (json) return [];
-  const trailingTextMatch = /(?<=^|\n)(?!(?:\.\.\.)?[ \t\r]*(?:#[^\n]*)?(?:\n|$)).+/.exec(text.slice(end).replace(/^[ \t]*#.*/, ""));
+function findTextAfterDocumentEnd(text: string, { parseEndOffset, isJson }: DocumentSyntaxTrees): ManifestProblem[] {
+  if (isJson) return [];
+  const trailingTextMatch = /(?<=^|\n)(?!(?:\.\.\.)?[ \t\r]*(?:#[^\n]*)?(?:\n|$)).+/.exec(
+    text.slice(parseEndOffset).replace(/^[ \t]*#.*/, ""),
+  );
   if (trailingTextMatch === null) return [];
-  const trailingTextOffset = text.slice(end).indexOf(trailingTextMatch[0]);
+  const trailingTextOffset = text.slice(parseEndOffset).indexOf(trailingTextMatch[0]);
   return [
     createProblem(
       "text-after-document-end",
       "Ignored: the document ended before this text",
-      getTrimmedLineRange(text, end + trailingTextOffset),
+      getTrimmedLineRange(text, parseEndOffset + trailingTextOffset),
       "warning",
     ),
   ];
@@ -180,7 +184,7 @@ function hasTemplateLine(text: string): boolean {
  * Parses the leading comments that declare how a manifest is applied: `# field-manager: NAME`, `# apply-with: METHOD` and `# apply-partial:
  * true`. Those at the top of a file apply to every document that has none of its own.
  */
-export function parseDirectives(text: string): Directives {
+export function parseDirectiveComments(text: string): ApplyDirectiveComments {
   const directives: { manager?: string; applyWith?: string; partial?: boolean } = {};
   for (const [rawLine] of text.slice(text.startsWith("---") ? 3 : 0).matchAll(/[^\r\n]+/g)) {
     const line = rawLine.trim();
@@ -202,7 +206,7 @@ function createProblem(
   return { code, severity, message, range };
 }
 
-export function describeOverriddenKey(text: string, { entry, name }: OverriddenKey): Omit<ManifestProblem, "code"> {
+export function describeDuplicateKey(text: string, { entry, name }: OverriddenDuplicateKey): Omit<ManifestProblem, "code"> {
   const key = entry.key as YamlNode;
   const message = `Ignored: "${name}" is written again below`;
   return { severity: "warning", message, range: toDiagnosticRange(text, key.start, key.end) };

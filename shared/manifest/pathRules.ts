@@ -10,12 +10,12 @@ import { evaluateYaml } from "../yaml/evaluate.ts";
 import { type CollectionEntry, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
 import { parseDocumentTrees } from "./documents.ts";
 import { findEndAfterComments } from "./dropFields.ts";
-import { checkGlob } from "./glob.ts";
+import { findGlobLimitError } from "./glob.ts";
 import { startOfLine } from "./lineIndex.ts";
 import { findFieldLocations } from "./locate.ts";
 import type { ManifestProblem, Range, TextEdit } from "./model.ts";
-import { describeOverriddenKey, toDiagnosticRange } from "./parseDocument.ts";
-import { printFlow } from "./printYaml.ts";
+import { describeDuplicateKey, toDiagnosticRange } from "./parseDocument.ts";
+import { printFlowStyleYaml } from "./printYaml.ts";
 
 /** The settings for files that match a path glob. */
 export interface PathRule {
@@ -41,7 +41,7 @@ export interface PathRule {
   readonly values?: readonly string[];
   /** Severity overrides, keyed by finding code. */
   readonly severities?: Readonly<Record<string, (typeof severityLevels)[number]>>;
-  readonly ignores?: readonly PathIgnore[];
+  readonly ignores?: readonly FindingSuppression[];
   /** Display names by field manager name. */
   readonly aliases?: Readonly<Record<string, string>>;
   /** Additional field manager names that belong to the user. */
@@ -49,7 +49,7 @@ export interface PathRule {
 }
 
 /** A suppression of findings. */
-interface PathIgnore {
+interface FindingSuppression {
   readonly code: string;
   /** A field path in kubectl's notation; if absent, all fields. */
   readonly field?: string;
@@ -57,30 +57,30 @@ interface PathIgnore {
   readonly until?: string;
 }
 
-export interface PathRules {
+export interface ParsedPathRules {
   /** The rules in file order; empty if the config file has an error. */
   readonly rules: readonly PathRule[];
-  readonly problems: readonly RulesProblem[];
+  readonly problems: readonly ProjectConfigProblem[];
 }
 
 /** A problem in the config file itself. */
-export type RulesProblem = Omit<ManifestProblem, "code">;
+export type ProjectConfigProblem = Omit<ManifestProblem, "code">;
 
 export const applyMethods = ["server-side", "client-side", "helm3"] as const;
 const severityLevels = ["error", "warning", "information", "hint", "off"] as const;
 
 /** Parses the config file's single document. An empty file has no rules. */
-export function readPathRules(text: string): PathRules {
+export function parsePathRules(text: string): ParsedPathRules {
   try {
     const { roots, error } = parseDocumentTrees(text);
     if (error !== undefined) throw error;
     const [node] = roots;
     if (node === undefined) return { rules: [], problems: [] };
-    const { value, lostKeys } = evaluateYaml(node);
-    const duplicateKeyProblems = lostKeys.map((key) => describeOverriddenKey(text, key));
+    const { value, overriddenKeys } = evaluateYaml(node);
+    const duplicateKeyProblems = overriddenKeys.map((key) => describeDuplicateKey(text, key));
     if (value === null) return { rules: [], problems: duplicateKeyProblems };
     const root = resolveAlias(node);
-    const reader = new RulesReader(text, root);
+    const reader = new PathRulesReader(text, root);
     const rules = reader.readRules(value);
     const problems = [...duplicateKeyProblems, ...reader.problems];
     return { rules: problems.some(({ severity }) => severity === "error") ? [] : rules, problems };
@@ -91,7 +91,7 @@ export function readPathRules(text: string): PathRules {
 }
 
 /** A user's choice for the files that match a glob: their applier, namespace or apply unit. Keys are written in this order. */
-export type ChosenRule = Pick<PathRule, "path"> &
+export type UserChosenPathRule = Pick<PathRule, "path"> &
   (
     | Required<Pick<PathRule, "manager" | "applyWith">>
     | Required<Pick<PathRule, "namespace">>
@@ -103,15 +103,15 @@ export type ChosenRule = Pick<PathRule, "path"> &
  * The edits that add a rule to `.field-ownership.yaml`, preserving existing content. The rule goes last, so it takes precedence. Undefined
  * if the file is invalid.
  */
-export function addRule(text: string, rule: ChosenRule): readonly TextEdit[] | undefined {
-  const isBroken = readPathRules(text).problems.some(({ severity }) => severity === "error");
-  const edits = isBroken ? undefined : buildRuleEdits(text, rule);
+export function computeEditsToAddPathRule(text: string, rule: UserChosenPathRule): readonly TextEdit[] | undefined {
+  const isBroken = parsePathRules(text).problems.some(({ severity }) => severity === "error");
+  const edits = isBroken ? undefined : buildPathRuleEdits(text, rule);
   if (edits === undefined) return undefined;
   const editedText = edits.reduceRight(
     (currentText, { range, newText }) => currentText.slice(0, range.start) + newText + currentText.slice(range.end),
     text,
   );
-  const addedRule = readPathRules(editedText).rules.at(-1);
+  const addedRule = parsePathRules(editedText).rules.at(-1);
   const addedValuesByKey = new Map(
     Object.entries({ ...addedRule, chart: addedRule?.chart?.reference, version: addedRule?.chart?.version }),
   );
@@ -119,9 +119,9 @@ export function addRule(text: string, rule: ChosenRule): readonly TextEdit[] | u
 }
 
 /** Builds the edits that write a rule into the config file, in text order. */
-function buildRuleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | undefined {
+function buildPathRuleEdits(text: string, rule: UserChosenPathRule): readonly TextEdit[] | undefined {
   const newline = text.includes("\r\n") ? "\r\n" : "\n";
-  const printedEntries = Object.entries(rule).map(([key, value]) => `${key}: ${printFlow(value)}`);
+  const printedEntries = Object.entries(rule).map(([key, value]) => `${key}: ${printFlowStyleYaml(value)}`);
   const printRuleItem = (column: number): string => `${" ".repeat(column)}- ${printedEntries.join(`${newline}${" ".repeat(column + 2)}`)}`;
   const createInsertion = (offset: number, newText: string, end = offset): readonly TextEdit[] => [
     { range: { start: offset, end }, newText },
@@ -145,14 +145,17 @@ function buildRuleEdits(text: string, rule: ChosenRule): readonly TextEdit[] | u
     return createInsertion(offsetAfterColon, `${newline}${printRuleItem(0)}`, Math.max(list.end, offsetAfterColon));
   }
   if (list.kind === "list" && list.flow) return createInsertion(lastRuleEntry.value.end, `, {${printedEntries.join(", ")}}`);
-  const inPlaceEdits = updateLastRule(lastRuleEntry, rule);
+  const inPlaceEdits = buildEditsToUpdateLastRule(lastRuleEntry, rule);
   if (inPlaceEdits !== undefined) return inPlaceEdits;
   const column = lastRuleEntry.start - startOfLine(text, lastRuleEntry.start);
   return insertLines(findEndAfterComments(text, lastRuleEntry, column), printRuleItem(column));
 }
 
 /** Updates the last rule in place if it has the same path and sets exactly these keys. */
-function updateLastRule({ value }: CollectionEntry, { path, ...chosenSettings }: ChosenRule): readonly TextEdit[] | undefined {
+function buildEditsToUpdateLastRule(
+  { value }: CollectionEntry,
+  { path, ...chosenSettings }: UserChosenPathRule,
+): readonly TextEdit[] | undefined {
   const valueNodesByKey = new Map(
     value.kind === "map" ? value.entries.map(({ key, value: valueNode }) => [key?.kind === "scalar" ? key.text : "", valueNode]) : [],
   );
@@ -165,15 +168,15 @@ function updateLastRule({ value }: CollectionEntry, { path, ...chosenSettings }:
   const edits = entries.flatMap(([key, text]): readonly TextEdit[] => {
     const existingNode = valueNodesByKey.get(key);
     return existingNode?.kind === "scalar"
-      ? [{ range: { start: existingNode.start, end: existingNode.end }, newText: printFlow(text) }]
+      ? [{ range: { start: existingNode.start, end: existingNode.end }, newText: printFlowStyleYaml(text) }]
       : [];
   });
   return edits.length === entries.length ? edits.sort((a, b) => a.range.start - b.range.start) : undefined;
 }
 
-const stringValuedKeys = ["path", "context", "namespace", "manager", "applyWith", "overlay", "release", "chart", "version"];
+const stringValuedRuleKeys = ["path", "context", "namespace", "manager", "applyWith", "overlay", "release", "chart", "version"];
 const knownRuleKeys: ReadonlySet<string> = new Set([
-  ...stringValuedKeys,
+  ...stringValuedRuleKeys,
   "values",
   "force",
   "partial",
@@ -184,8 +187,8 @@ const knownRuleKeys: ReadonlySet<string> = new Set([
 ]);
 const knownIgnoreKeys: ReadonlySet<string> = new Set(["code", "reason", "field", "until"]);
 
-class RulesReader {
-  readonly problems: RulesProblem[] = [];
+class PathRulesReader {
+  readonly problems: ProjectConfigProblem[] = [];
   private readonly text: string;
   private readonly root: YamlNode;
 
@@ -207,7 +210,7 @@ class RulesReader {
     for (const key of item.keys()) if (!knownRuleKeys.has(key)) this.reportUnknownKey([...rulePath, ...fieldPath(key)], key);
     const path = this.readString(rulePath, item, "path");
     if (path === undefined) return item.has("path") ? undefined : this.reportError(rulePath, "an item of paths needs the key path");
-    const globProblem = checkGlob(path);
+    const globProblem = findGlobLimitError(path);
     if (globProblem !== undefined) return this.reportError([...rulePath, ...fieldPath("path")], `path ${globProblem}`);
     const applyWith = this.readString(rulePath, item, "applyWith");
     const method = applyMethods.find((knownMethod) => knownMethod === applyWith);
@@ -219,7 +222,7 @@ class RulesReader {
       : undefined;
     const ignores = item.has("ignores") ? this.readIgnores([...rulePath, ...fieldPath("ignores")], item.get("ignores") ?? null) : undefined;
     const aliases = item.has("aliases") ? this.readAliases([...rulePath, ...fieldPath("aliases")], item.get("aliases") ?? null) : undefined;
-    const us = item.has("us") ? this.readOwnManagers([...rulePath, ...fieldPath("us")], item.get("us") ?? null) : undefined;
+    const us = item.has("us") ? this.readUserManagerNames([...rulePath, ...fieldPath("us")], item.get("us") ?? null) : undefined;
     const [context, namespace, manager, overlay, release] = ["context", "namespace", "manager", "overlay", "release"].map((key) =>
       this.readString(rulePath, item, key),
     );
@@ -253,7 +256,7 @@ class RulesReader {
       return this.reportWarning(keyPath, "chart must be REPO/NAME, an address or a path");
     if (version !== undefined && typeof version !== "string")
       return this.reportWarning(keyPath, "version must be a string: put it in quotes");
-    return { reference, ...(version !== undefined && { version }), range: this.findRange(keyPath) };
+    return { reference, ...(version !== undefined && { version }), range: this.findKeyOrItemRange(keyPath) };
   }
 
   /** Invalid severities are only warnings, because presentation settings should not disable the whole file. */
@@ -269,12 +272,12 @@ class RulesReader {
     return Object.fromEntries(entries);
   }
 
-  private readIgnores(settingPath: FieldPath, value: Value): readonly PathIgnore[] | undefined {
+  private readIgnores(settingPath: FieldPath, value: Value): readonly FindingSuppression[] | undefined {
     if (!isList(value)) return this.reportWarning(settingPath, "ignores must be a list");
     return value.flatMap((item, index) => this.readIgnore([...settingPath, { kind: "index", index }], item) ?? []);
   }
 
-  private readIgnore(ignorePath: FieldPath, item: Value): PathIgnore | undefined {
+  private readIgnore(ignorePath: FieldPath, item: Value): FindingSuppression | undefined {
     if (!isMap(item)) return this.reportWarning(ignorePath, "an item of ignores must be a map");
     for (const key of item.keys()) if (!knownIgnoreKeys.has(key)) this.reportUnknownKey([...ignorePath, ...fieldPath(key)], key);
     const [code, reason, field, until] = ["code", "reason", "field", "until"].map((key) => item.get(key));
@@ -297,7 +300,7 @@ class RulesReader {
     return Object.fromEntries(entries);
   }
 
-  private readOwnManagers(settingPath: FieldPath, value: Value): PathRule["us"] {
+  private readUserManagerNames(settingPath: FieldPath, value: Value): PathRule["us"] {
     if (!isList(value)) return this.reportWarning(settingPath, "us must be a list of managers' names");
     return value.flatMap((name, index) => {
       if (typeof name === "string" && name !== "") return [name];
@@ -339,12 +342,12 @@ class RulesReader {
     this.addProblem("error", path, message);
   }
 
-  private addProblem(severity: RulesProblem["severity"], path: FieldPath, message: string): void {
-    this.problems.push({ severity, message, range: this.findRange(path) });
+  private addProblem(severity: ProjectConfigProblem["severity"], path: FieldPath, message: string): void {
+    this.problems.push({ severity, message, range: this.findKeyOrItemRange(path) });
   }
 
   /** Returns the range of the key, or of the list item. */
-  private findRange(path: FieldPath): Range {
+  private findKeyOrItemRange(path: FieldPath): Range {
     const { text, root } = this;
     const location =
       root.kind === "map"

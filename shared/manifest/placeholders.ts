@@ -9,23 +9,23 @@ import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { resolveAlias, type YamlNode } from "../yaml/node.ts";
-import { findOccurrences } from "./locate.ts";
+import { findFieldOccurrences } from "./locate.ts";
 import type { ManifestObject } from "./model.ts";
 
 /** Whether a placeholder occurs at or below a path, or in one of its keys. */
-export function touchesPlaceholder(object: ManifestObject, path: FieldPath, type: SchemaType): boolean {
+export function hasPlaceholderAtOrBelow(object: ManifestObject, path: FieldPath, type: SchemaType): boolean {
   if (!mayHavePlaceholder(object.source)) return false;
-  if (hasPlaceholderName(path)) return true;
+  if (pathHasPlaceholderKey(path)) return true;
   if (path.length === 0) return containsPlaceholder(object);
-  return findOccurrences(object.source.root, path, type).some(({ entry }) => nodeContainsPlaceholder(object, entry.value, entry.name));
+  return findFieldOccurrences(object.source.root, path, type).some(({ entry }) => nodeContainsPlaceholder(object, entry.value, entry.name));
 }
 
 /** Whether the value has a placeholder that could resolve to the live value, so that no difference can be reported. */
 export function mayResolveToLiveValue(object: ManifestObject, path: FieldPath, type: SchemaType, liveValue: Value | undefined): boolean {
-  if (!touchesPlaceholder(object, path, type)) return false;
-  if (object.hidesValues === true || hasPlaceholderName(path)) return true;
+  if (!hasPlaceholderAtOrBelow(object, path, type)) return false;
+  if (object.hasMaskedValues === true || pathHasPlaceholderKey(path)) return true;
   const sentValue = valueAtPath(object.value, path, type);
-  return sentValue === undefined || (liveValue !== undefined && canResolveTo(sentValue, liveValue));
+  return sentValue === undefined || (liveValue !== undefined && canSubstitutionYieldLiveValue(sentValue, liveValue));
 }
 
 /** Whether the object contains any placeholder. */
@@ -37,7 +37,7 @@ export function containsPlaceholder(object: ManifestObject): boolean {
  * Whether a name, namespace, kind or version contains a placeholder. Looser than the check for values: valid names never contain these
  * characters, so an opening delimiter or template braces are enough.
  */
-export function isPlaceholderName(text: string): boolean {
+export function nameContainsPlaceholder(text: string): boolean {
   return (
     ["${", "$(", "{{"].some((opening) => text.includes(opening)) || hasDelimitedText(text, "<", ">") || hasDelimitedText(text, "__", "__")
   );
@@ -49,7 +49,7 @@ function hasDelimitedText(text: string, opening: string, closing: string): boole
 }
 
 /** A value that is exactly `${VAR}`, `<VAR>` or `__VAR__`, to be replaced by envsubst, sed or hand. */
-const wholePlaceholderPattern = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A-Za-z]\w*__)$/;
+const wholeValuePlaceholderPattern = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A-Za-z]\w*__)$/;
 /** Template expressions specific to Helm. */
 const helmExpressionPattern = /\{\{-?[ \t]*(?:\$?\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|(?:include|template|tpl)[ \t])/;
 const variablePattern = /\$\{\w[^{}]*\}/;
@@ -60,8 +60,8 @@ const escapableVariablePattern = /\$?\$\{\w[^{}]*\}/g;
  * Whether a string value has a placeholder. An embedded `${VAR}` counts only if Flux substitutes variables in the object, or in an `image`
  * field, where it cannot be literal.
  */
-function isPlaceholder({ substituted }: ManifestObject, text: string, fieldName: string | undefined): boolean {
-  if (wholePlaceholderPattern.test(text.trim()) || hasHelmExpression(text)) return true;
+function stringHasPlaceholder({ substituted }: ManifestObject, text: string, fieldName: string | undefined): boolean {
+  if (wholeValuePlaceholderPattern.test(text.trim()) || hasHelmExpression(text)) return true;
   return (substituted === true || fieldName === "image") && variablePattern.test(text);
 }
 
@@ -75,7 +75,7 @@ function hasHelmExpression(text: string): boolean {
 
 function nodeContainsPlaceholder(object: ManifestObject, node: YamlNode, fieldName: string | undefined): boolean {
   const target = resolveAlias(node);
-  if (target.kind === "scalar") return isPlaceholder(object, target.text, fieldName);
+  if (target.kind === "scalar") return stringHasPlaceholder(object, target.text, fieldName);
   return target.entries.some(
     (entry) =>
       (entry.key !== undefined && nodeContainsPlaceholder(object, entry.key, undefined)) ||
@@ -84,36 +84,39 @@ function nodeContainsPlaceholder(object: ManifestObject, node: YamlNode, fieldNa
 }
 
 /** Whether a map key or merge key on the path is a placeholder, which makes the field's identity unknown. */
-function hasPlaceholderName(path: FieldPath): boolean {
+function pathHasPlaceholderKey(path: FieldPath): boolean {
   return path.some((element) => {
-    if (element.kind === "field") return wholePlaceholderPattern.test(element.name);
-    if (element.kind === "value") return typeof element.value === "string" && wholePlaceholderPattern.test(element.value);
+    if (element.kind === "field") return wholeValuePlaceholderPattern.test(element.name);
+    if (element.kind === "value") return typeof element.value === "string" && wholeValuePlaceholderPattern.test(element.value);
     return (
       element.kind === "key" &&
-      element.keys.some(({ name, value }) => name === "name" && typeof value === "string" && isPlaceholderName(value))
+      element.keys.some(({ name, value }) => name === "name" && typeof value === "string" && nameContainsPlaceholder(value))
     );
   });
 }
 
 /** Whether substitution could turn the sent value into the live one. Extra live map keys may be defaults. */
-function canResolveTo(sentValue: Value, liveValue: Value): boolean {
+function canSubstitutionYieldLiveValue(sentValue: Value, liveValue: Value): boolean {
   if (isMap(sentValue))
     return (
-      isMap(liveValue) && [...sentValue].every(([key, value]) => isPlaceholderName(key) || canResolveTo(value, liveValue.get(key) ?? null))
+      isMap(liveValue) &&
+      [...sentValue].every(
+        ([key, value]) => nameContainsPlaceholder(key) || canSubstitutionYieldLiveValue(value, liveValue.get(key) ?? null),
+      )
     );
   if (isList(sentValue))
     return (
       isList(liveValue) &&
       sentValue.length === liveValue.length &&
-      sentValue.every((item, index) => canResolveTo(item, liveValue[index] ?? null))
+      sentValue.every((item, index) => canSubstitutionYieldLiveValue(item, liveValue[index] ?? null))
     );
   if (typeof sentValue !== "string" || equalValues(sentValue, liveValue)) return equalValues(sentValue, liveValue);
-  if (wholePlaceholderPattern.test(sentValue.trim())) return true;
-  return !isMap(liveValue) && !isList(liveValue) && matchesLiteralParts(String(liveValue), listLiteralParts(sentValue));
+  if (wholeValuePlaceholderPattern.test(sentValue.trim())) return true;
+  return !isMap(liveValue) && !isList(liveValue) && matchesLiteralParts(String(liveValue), splitAroundPlaceholders(sentValue));
 }
 
 /** The literal parts around the placeholders. */
-function listLiteralParts(text: string): readonly string[] {
+function splitAroundPlaceholders(text: string): readonly string[] {
   if (hasHelmExpression(text)) return [text.slice(0, text.indexOf("{{")), text.slice(text.lastIndexOf("}}") + 2)];
   const parts = [""];
   let end = 0;
@@ -146,12 +149,12 @@ function matchesLiteralParts(text: string, [prefix = "", ...middleParts]: readon
  * its anchor may lie outside the object.
  */
 function mayHavePlaceholder(source: ManifestObject["source"]): boolean {
-  let mayContainPlaceholder = precheckCache.get(source);
+  let mayContainPlaceholder = mayHavePlaceholderCache.get(source);
   if (mayContainPlaceholder === undefined) {
     mayContainPlaceholder = /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(source.root.start, source.root.end));
-    precheckCache.set(source, mayContainPlaceholder);
+    mayHavePlaceholderCache.set(source, mayContainPlaceholder);
   }
   return mayContainPlaceholder;
 }
 
-const precheckCache: WeakMap<ManifestObject["source"], boolean> = new WeakMap();
+const mayHavePlaceholderCache: WeakMap<ManifestObject["source"], boolean> = new WeakMap();

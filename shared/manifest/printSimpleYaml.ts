@@ -8,7 +8,7 @@ export interface ScalarPrinter {
 }
 
 /** Prints a value as YAML with two-space indentation. Undefined unless it is a non-empty map whose scalars can all be printed. */
-export function printSimpleYaml(root: Value, indentSeq: boolean, scalarPrinter: ScalarPrinter): string | undefined {
+export function printYamlFastPath(root: Value, indentSeq: boolean, scalarPrinter: ScalarPrinter): string | undefined {
   let text = "";
 
   /**

@@ -16,7 +16,7 @@ import { isMap, type Value } from "../fieldpath/value.ts";
 import { evaluateYaml } from "../yaml/evaluate.ts";
 import { YamlError } from "../yaml/node.ts";
 import { parseYaml } from "../yaml/parseYaml.ts";
-import { printSimpleYaml, type ScalarPrinter } from "./printSimpleYaml.ts";
+import { printYamlFastPath, type ScalarPrinter } from "./printSimpleYaml.ts";
 
 /** YAML formatting options. */
 export interface YamlLayout {
@@ -32,7 +32,7 @@ export interface YamlLayout {
 export function printYaml(value: Value, layout: YamlLayout): string {
   const canUseFastPath = layout.indent === 2 && (layout.longestBesideKey ?? maxFastPathStringLength) >= maxFastPathStringLength;
   return (
-    (canUseFastPath ? printSimpleYaml(value, layout.indentSeq, cachingScalarPrinter) : undefined) ?? printYamlWithLibrary(value, layout)
+    (canUseFastPath ? printYamlFastPath(value, layout.indentSeq, cachingScalarPrinter) : undefined) ?? printYamlWithLibrary(value, layout)
   );
 }
 
@@ -79,15 +79,15 @@ function memoizeScalarPrinter(print: (scalar: Value) => string): (scalar: Value)
 }
 
 /** Prints a value on one line, valid inside a flow collection. */
-export function printFlow(value: Value): string {
+export function printFlowStyleYaml(value: Value): string {
   return new Document([value], createDocumentOptions())
     .toString({ ...printOptions, collectionStyle: "flow", flowCollectionPadding: false })
     .slice(1, -2);
 }
 
 /** Prints a key and its value in flow style. */
-export function printFlowEntry(name: string, value: Value): string {
-  return printFlow(new Map([[name, value]])).slice(1, -1);
+export function printFlowStyleEntry(name: string, value: Value): string {
+  return printFlowStyleYaml(new Map([[name, value]])).slice(1, -1);
 }
 
 /** Whether the text looks like JSON, in which case edits must be JSON too. */
@@ -95,7 +95,7 @@ export function isJsonText(text: string): boolean {
   return /^\uFEFF?\s*[[{]/.test(text);
 }
 
-const createCheckedStringTag = (maxInlineLength: number): ScalarTag => ({
+const createRoundTripStringTag = (maxInlineLength: number): ScalarTag => ({
   ...stringTag,
   stringify(item, context, onComment, onChompKeep) {
     const text = String(item.value);
@@ -106,14 +106,14 @@ const createCheckedStringTag = (maxInlineLength: number): ScalarTag => ({
     // Dedent the string as if it were in a top-level map.
     const dedentedText = printedText.replaceAll(`\n${indent.slice(indentStep.length)}`, "\n");
     const entry = implicitKey ? `${dedentedText}: ` : `x: ${dedentedText}\n`;
-    return parsesToEntry(inFlow ? `{${entry}}` : entry, implicitKey ? text : "x", implicitKey ? null : text)
+    return parsesToSingleMapEntry(inFlow ? `{${entry}}` : entry, implicitKey ? text : "x", implicitKey ? null : text)
       ? printedText
       : quoteString(text);
   },
 });
 
 function createDocumentOptions(maxInlineLength: number = Number.POSITIVE_INFINITY): DocumentOptions & SchemaOptions & CreateNodeOptions {
-  const checkedStringTag = createCheckedStringTag(maxInlineLength);
+  const checkedStringTag = createRoundTripStringTag(maxInlineLength);
   return {
     version: "1.1",
     aliasDuplicateObjects: false,
@@ -129,7 +129,7 @@ function createDocumentOptions(maxInlineLength: number = Number.POSITIVE_INFINIT
 const printOptions: ToStringOptions = { lineWidth: 0, doubleQuotedMinMultiLineLength: Number.POSITIVE_INFINITY };
 
 /** Whether kubectl parses the text as a map with exactly this entry. */
-function parsesToEntry(text: string, name: string, value: Value): boolean {
+function parsesToSingleMapEntry(text: string, name: string, value: Value): boolean {
   try {
     const { root, error } = parseYaml(text, 0);
     const parsedValue = root === undefined || error !== undefined ? undefined : evaluateYaml(root).value;

@@ -10,7 +10,7 @@ import { findSeparatorLine, parseDocumentTrees } from "./documents.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { Range } from "./model.ts";
 
-export interface RecoveredText {
+export interface TextWithErrorsBlanked {
   readonly text: string;
   /** The ranges that were replaced with spaces. */
   readonly gaps: readonly Range[];
@@ -21,12 +21,12 @@ const maxParseAttempts = 8;
 const maxRecoverableLength = 128 * 1024;
 
 /** Returns the recovered text, or undefined if recovery exceeds the limits. */
-export function recoverFromSyntaxErrors(text: string): RecoveredText | undefined {
+export function recoverFromSyntaxErrors(text: string): TextWithErrorsBlanked | undefined {
   if (text.length > maxRecoverableLength) return undefined;
   let currentAttempt: ParseAttempt = { text, gaps: [], error: findParseError(text) };
   for (let attemptCount = 0; currentAttempt.error !== undefined; ) {
     let bestAttempt: ParseAttempt | undefined;
-    for (const suspectRange of listSuspectRanges(currentAttempt.text, currentAttempt.error.start)) {
+    for (const suspectRange of listSyntaxErrorCandidateRanges(currentAttempt.text, currentAttempt.error.start)) {
       if (attemptCount++ === maxParseAttempts) return undefined;
       const nextAttempt = parseWithRangeBlanked(currentAttempt, suspectRange);
       if (bestAttempt === undefined || getParsedLength(nextAttempt) > getParsedLength(bestAttempt)) bestAttempt = nextAttempt;
@@ -38,7 +38,7 @@ export function recoverFromSyntaxErrors(text: string): RecoveredText | undefined
   return currentAttempt;
 }
 
-interface ParseAttempt extends RecoveredText {
+interface ParseAttempt extends TextWithErrorsBlanked {
   readonly error: YamlError | undefined;
 }
 
@@ -69,7 +69,7 @@ function findParseError(text: string): YamlError | undefined {
  * Candidate ranges for a parse error, most likely first: an unclosed quote or bracket, the rest of its line, the value on the error's line,
  * that line, and the line above.
  */
-function listSuspectRanges(text: string, errorOffset: number): readonly Range[] {
+function listSyntaxErrorCandidateRanges(text: string, errorOffset: number): readonly Range[] {
   const start = startOfLine(text, errorOffset);
   const line = text.slice(start, endOfLine(text, start));
   const keyLength = /^[^"'#:]*:/.exec(line)?.[0].length ?? line.length;
@@ -81,8 +81,8 @@ function listSuspectRanges(text: string, errorOffset: number): readonly Range[] 
     ...(openDelimiterOffsets.includes(valueStart) || valueStart === start + line.length
       ? []
       : [{ start: valueStart, end: start + line.length }]),
-    extendToBlock(text, start),
-    ...(previousContentOffset < 0 ? [] : [extendToBlock(text, startOfLine(text, previousContentOffset))]),
+    getLineAndNestedBlockRange(text, start),
+    ...(previousContentOffset < 0 ? [] : [getLineAndNestedBlockRange(text, startOfLine(text, previousContentOffset))]),
   ];
 }
 
@@ -108,7 +108,7 @@ function findOpenDelimiters(text: string, offset: number): readonly number[] {
  * The range of a line and the block indented below it, which would attach to another key if only the line were blanked. A list item's dash
  * is excluded if more of the item follows.
  */
-function extendToBlock(text: string, start: number): Range {
+function getLineAndNestedBlockRange(text: string, start: number): Range {
   const line = text.slice(start, endOfLine(text, start));
   if (line.trim() === "") return { start, end: start + line.length };
   const [indentation = ""] = /^[ \t]*(?:- +)*/.exec(line) ?? [];

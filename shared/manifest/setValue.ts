@@ -12,7 +12,14 @@ import { parseDocumentTrees, splitDocuments } from "./documents.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { TextEdit } from "./model.ts";
 import { printYaml } from "./printYaml.ts";
-import { buildInsertion, detectNewline, printFlowOrJson, printIndentedBlock, rewriteList, type YamlSource } from "./writeValues.ts";
+import {
+  buildAppendEntryEdit,
+  buildListRewriteEdit,
+  detectNewline,
+  printFlowOrJson,
+  printIndentedBlock,
+  type YamlSource,
+} from "./writeValues.ts";
 
 /** A path of map keys and list indexes. An index equal to a list's length appends an item. */
 export type KeyPath = readonly (string | number)[];
@@ -38,13 +45,13 @@ export function parseYamlDocumentAt(fileText: string, offset: number): ParsedYam
   }
 }
 
-export function getValue(root: Value | undefined, keys: KeyPath): Value | undefined {
+export function valueAtKeyPath(root: Value | undefined, keys: KeyPath): Value | undefined {
   return keys.reduce((value, key) => (isMap(value) ? value.get(String(key)) : isList(value) ? value[Number(key)] : undefined), root);
 }
 
-export function withValue(root: Value | undefined, [key, ...remainingKeys]: KeyPath, value: Value): Value {
+export function withValueAtKeyPath(root: Value | undefined, [key, ...remainingKeys]: KeyPath, value: Value): Value {
   if (key === undefined) return value;
-  const child = withValue(getValue(root, [key]), remainingKeys, value);
+  const child = withValueAtKeyPath(valueAtKeyPath(root, [key]), remainingKeys, value);
   return typeof key === "number" ? (isList(root) ? root : []).toSpliced(key, 1, child) : new Map(isMap(root) ? root : []).set(key, child);
 }
 
@@ -52,19 +59,21 @@ export function withValue(root: Value | undefined, [key, ...remainingKeys]: KeyP
  * Returns the file's text with a value set in the YAML document at `offset`. If the key path reaches a string, the remaining keys apply to
  * the YAML embedded in that string, such as an inline patch.
  */
-export function setValue(fileText: string, offset: number, keys: KeyPath, value: Value): string | undefined {
+export function setValueInYamlText(fileText: string, offset: number, keys: KeyPath, value: Value): string | undefined {
   const yamlDocument = parseYamlDocumentAt(fileText, offset);
   if (yamlDocument === undefined) return undefined;
   const embeddedYamlDepth = keys.findIndex(
-    (_, length) => length > 0 && typeof getValue(yamlDocument.value, keys.slice(0, length)) === "string",
+    (_, length) => length > 0 && typeof valueAtKeyPath(yamlDocument.value, keys.slice(0, length)) === "string",
   );
   if (embeddedYamlDepth > 0) {
-    const embeddedYaml = String(getValue(yamlDocument.value, keys.slice(0, embeddedYamlDepth)));
-    const editedEmbeddedYaml = setValue(embeddedYaml, embeddedYaml.length, keys.slice(embeddedYamlDepth), value);
-    return editedEmbeddedYaml === undefined ? undefined : setValue(fileText, offset, keys.slice(0, embeddedYamlDepth), editedEmbeddedYaml);
+    const embeddedYaml = String(valueAtKeyPath(yamlDocument.value, keys.slice(0, embeddedYamlDepth)));
+    const editedEmbeddedYaml = setValueInYamlText(embeddedYaml, embeddedYaml.length, keys.slice(embeddedYamlDepth), value);
+    return editedEmbeddedYaml === undefined
+      ? undefined
+      : setValueInYamlText(fileText, offset, keys.slice(0, embeddedYamlDepth), editedEmbeddedYaml);
   }
   const { start, text, root } = yamlDocument;
-  const expectedValue = withValue(yamlDocument.value, keys, value);
+  const expectedValue = withValueAtKeyPath(yamlDocument.value, keys, value);
   const edit =
     root !== undefined && hasEntries(root)
       ? buildEditInCollection({ text, root }, root, keys, value)
@@ -94,18 +103,18 @@ function buildEditInCollection(
   [key, ...remainingKeys]: KeyPath,
   value: Value,
 ): TextEdit | undefined {
-  if (key === undefined) return parent.kind === "list" && isList(value) ? rewriteList(source, parent, value) : undefined;
+  if (key === undefined) return parent.kind === "list" && isList(value) ? buildListRewriteEdit(source, parent, value) : undefined;
   const entry = typeof key === "number" ? parent.entries[key] : parent.entries.findLast(({ name }) => name === key);
-  const nestedValue = withValue(undefined, remainingKeys, value);
+  const nestedValue = withValueAtKeyPath(undefined, remainingKeys, value);
   if (entry === undefined)
-    return buildInsertion(source, parent, [typeof key === "number" ? { kind: "index", index: key } : field(key)], nestedValue);
+    return buildAppendEntryEdit(source, parent, [typeof key === "number" ? { kind: "index", index: key } : field(key)], nestedValue);
   return hasEntries(entry.value)
     ? buildEditInCollection(source, entry.value, remainingKeys, value)
-    : replaceEntry(source, parent, entry, nestedValue);
+    : buildEntryReplacementEdit(source, parent, entry, nestedValue);
 }
 
 /** Builds the edit that replaces a scalar or an empty collection. A trailing comment stays on the key's line. */
-function replaceEntry(
+function buildEntryReplacementEdit(
   source: YamlSource,
   parent: CollectionNode,
   { start, key, name = "", value: oldValueNode }: CollectionEntry,

@@ -17,10 +17,10 @@ import { endOfLine, startOfLine } from "./lineIndex.ts";
 import { findFieldLocations, nodeAt, scalarAt } from "./locate.ts";
 import type { ManifestObject, TextEdit } from "./model.ts";
 import { parseDocument } from "./parseDocument.ts";
-import { isJsonText, printFlow, printFlowEntry, printYaml, type YamlLayout } from "./printYaml.ts";
+import { isJsonText, printFlowStyleEntry, printFlowStyleYaml, printYaml, type YamlLayout } from "./printYaml.ts";
 
 /** A value to write at a field path. */
-export interface ValueWrite {
+export interface FieldValueWrite {
   readonly path: FieldPath;
   readonly value: Value;
   /** The path to verify afterwards, if different: changing a merge key changes the item's path. */
@@ -28,24 +28,28 @@ export interface ValueWrite {
 }
 
 /** Builds the text edits that write the values into a manifest; undefined if any of them cannot be written in place. */
-export function writeValues(object: ManifestObject, writes: readonly ValueWrite[], type: SchemaType): readonly TextEdit[] | undefined {
-  const edits = buildUnverifiedEdits(object, writes, type);
-  return edits !== undefined && parsesToValues(object, writes, edits, type) ? edits : undefined;
+export function buildValueWriteEdits(
+  object: ManifestObject,
+  writes: readonly FieldValueWrite[],
+  type: SchemaType,
+): readonly TextEdit[] | undefined {
+  const edits = buildUnverifiedWriteEdits(object, writes, type);
+  return edits !== undefined && editsYieldIntendedValues(object, writes, edits, type) ? edits : undefined;
 }
 
 /**
- * Like `writeValues` but unverified, for composing larger edits. The caller must verify the combined edits with
- * `parsesToValues`.
+ * Like `buildValueWriteEdits` but unverified, for composing larger edits. The caller must verify the combined edits with
+ * `editsYieldIntendedValues`.
  */
-export function buildUnverifiedEdits(
+export function buildUnverifiedWriteEdits(
   object: ManifestObject,
-  writes: readonly ValueWrite[],
+  writes: readonly FieldValueWrite[],
   type: SchemaType,
 ): readonly TextEdit[] | undefined {
-  if (object.hidesValues && writes.some(({ value }) => containsMaskToken(value))) return undefined;
+  if (object.hasMaskedValues && writes.some(({ value }) => containsMaskedSecretValue(value))) return undefined;
   const edits: TextEdit[] = [];
   for (const write of writes) {
-    const edit = buildEdit(object, write, type);
+    const edit = buildValueWriteEdit(object, write, type);
     if (edit === undefined) return undefined;
     const sameRangeIndex = edits.findIndex(({ range }) => range.start === edit.range.start && range.end === edit.range.end);
     const existingEdit = edits[sameRangeIndex];
@@ -56,17 +60,17 @@ export function buildUnverifiedEdits(
 }
 
 /** Whether a value contains a mask token. Tokens start with a control character, unlike real values. */
-function containsMaskToken(value: Value): boolean {
+function containsMaskedSecretValue(value: Value): boolean {
   return isMap(value) || isList(value)
-    ? [...value.values()].some(containsMaskToken)
+    ? [...value.values()].some(containsMaskedSecretValue)
     : typeof value === "string" && value.startsWith("\u0001");
 }
 
-function buildEdit(object: ManifestObject, { path, value }: ValueWrite, type: SchemaType): TextEdit | undefined {
+function buildValueWriteEdit(object: ManifestObject, { path, value }: FieldValueWrite, type: SchemaType): TextEdit | undefined {
   const existingScalar = scalarAt(object, path, type);
   if (existingScalar !== undefined) {
-    const { node, shared } = existingScalar;
-    if (shared || isMap(value) || isList(value) || node.style === "absent" || node.style === "literal" || node.style === "folded")
+    const { node, isSharedByAnchor } = existingScalar;
+    if (isSharedByAnchor || isMap(value) || isList(value) || node.style === "absent" || node.style === "literal" || node.style === "folded")
       return undefined;
     const newText = isJsonText(object.source.text) ? printJson(value) : printInQuoteStyle(node.style, value);
     return { range: { start: node.start, end: node.end }, newText };
@@ -74,26 +78,28 @@ function buildEdit(object: ManifestObject, { path, value }: ValueWrite, type: Sc
   // The field already exists, so inserting it would duplicate the key.
   if (findFieldLocations(object, path, type).length > 0) {
     const existingCollection = isList(value) ? collectionAt(object, path, type) : undefined;
-    return existingCollection?.kind === "list" && isList(value) ? rewriteList(object.source, existingCollection, value) : undefined;
+    return existingCollection?.kind === "list" && isList(value)
+      ? buildListRewriteEdit(object.source, existingCollection, value)
+      : undefined;
   }
   const parent = collectionAt(object, path.slice(0, -1), type);
-  return parent === undefined ? undefined : buildInsertion(object.source, parent, path, value);
+  return parent === undefined ? undefined : buildAppendEntryEdit(object.source, parent, path, value);
 }
 
 /** Prints a value in the original quoting style, if that style can represent it. */
 function printInQuoteStyle(style: string, value: Value): string {
-  if (typeof value !== "string" || style === "plain") return printFlow(value);
+  if (typeof value !== "string" || style === "plain") return printFlowStyleYaml(value);
   return style === "single" && /^[\x20-\x7e]*$/.test(value) ? `'${value.replaceAll("'", "''")}'` : JSON.stringify(value);
 }
 
 /** The YAML map or list at a path; undefined if there is none, or if an anchor shares it with other fields. */
 function collectionAt(object: ManifestObject, path: FieldPath, type: SchemaType): CollectionNode | undefined {
   const target = nodeAt(object, path, type);
-  return target === undefined || target.shared || target.node.kind === "scalar" ? undefined : target.node;
+  return target === undefined || target.isSharedByAnchor || target.node.kind === "scalar" ? undefined : target.node;
 }
 
 /** The edit that appends an entry to a map or list. */
-export function buildInsertion(source: YamlSource, parent: CollectionNode, path: FieldPath, value: Value): TextEdit | undefined {
+export function buildAppendEntryEdit(source: YamlSource, parent: CollectionNode, path: FieldPath, value: Value): TextEdit | undefined {
   const { text } = source;
   const lastElement = path.at(-1);
   const [firstEntry] = parent.entries;
@@ -121,7 +127,7 @@ export function buildInsertion(source: YamlSource, parent: CollectionNode, path:
 }
 
 export function printFlowOrJson(text: string, name: string | undefined, value: Value): string {
-  if (!isJsonText(text)) return name === undefined ? printFlow(value) : printFlowEntry(name, value);
+  if (!isJsonText(text)) return name === undefined ? printFlowStyleYaml(value) : printFlowStyleEntry(name, value);
   return `${name === undefined ? "" : `${printJsonString(name, false)}: `}${printJson(value)}`;
 }
 
@@ -132,7 +138,7 @@ export interface YamlSource {
 
 /** Prints a block at the given indentation, with the document's layout and line endings but no final newline. */
 export function printIndentedBlock({ text, root }: YamlSource, value: Value, indent: number): string {
-  const lines = printYaml(value, detectLayout(text, root)).replace(/\n$/, "").split("\n");
+  const lines = printYaml(value, detectYamlIndentation(text, root)).replace(/\n$/, "").split("\n");
   return lines.map((line) => (line === "" ? line : " ".repeat(indent) + line)).join(detectNewline(text));
 }
 
@@ -141,7 +147,7 @@ export function detectNewline(text: string): string {
 }
 
 /** Detects the indentation from the document's first nested map and list. Defaults to kubectl's style. */
-function detectLayout(text: string, root: YamlNode): YamlLayout {
+function detectYamlIndentation(text: string, root: YamlNode): YamlLayout {
   const indentsByNodeKind = new Map<string, number>();
   const getColumn = ({ start }: CollectionEntry): number => start - startOfLine(text, start);
   const visit = (node: YamlNode): void => {
@@ -160,9 +166,9 @@ function detectLayout(text: string, root: YamlNode): YamlLayout {
 }
 
 /** Whether the edited text parses to the intended values. */
-export function parsesToValues(
+export function editsYieldIntendedValues(
   object: ManifestObject,
-  writes: readonly ValueWrite[],
+  writes: readonly FieldValueWrite[],
   edits: readonly TextEdit[],
   type: SchemaType,
 ): boolean {
@@ -181,7 +187,7 @@ export function parsesToValues(
  * The edit that replaces a list's items; undefined if it cannot be done item by item. Retained items keep their text and surrounding
  * comments, even when they move.
  */
-export function rewriteList(source: YamlSource, list: ListNode, items: ValueList): TextEdit | undefined {
+export function buildListRewriteEdit(source: YamlSource, list: ListNode, items: ValueList): TextEdit | undefined {
   if (list.anchor !== undefined || list.tag !== undefined || list.entries.length === 0 || items.length === 0) return undefined;
   return list.flow ? rewriteFlowList(source.text, list, items) : rewriteBlockList(source, list, items);
 }
@@ -192,7 +198,7 @@ function rewriteFlowList(text: string, list: ListNode, items: ValueList): TextEd
   if (firstEntry === undefined || lastEntry === undefined || /(^|\s)#/.test(text.slice(list.start, list.end))) return undefined;
   const separator = secondEntry === undefined ? ", " : text.slice(firstEntry.value.end, secondEntry.start);
   const getText = (entry: CollectionEntry): string => text.slice(entry.start, entry.value.end);
-  const newText = arrangeItemTexts(list, items, getText, (item) => printFlowOrJson(text, undefined, item)).join(
+  const newText = reuseOrPrintItemTexts(list, items, getText, (item) => printFlowOrJson(text, undefined, item)).join(
     /^\s*,\s*$/.test(separator) ? separator : ", ",
   );
   return { range: { start: firstEntry.start, end: lastEntry.value.end }, newText };
@@ -213,12 +219,12 @@ function rewriteBlockList(source: YamlSource, list: ListNode, items: ValueList):
     end = entryEnd;
   }
   const getText = (entry: CollectionEntry): string => textsByEntry.get(entry) ?? "";
-  const lines = arrangeItemTexts(list, items, getText, (item) => printIndentedBlock(source, [item], indent)).join(newline);
+  const lines = reuseOrPrintItemTexts(list, items, getText, (item) => printIndentedBlock(source, [item], indent)).join(newline);
   return { range: { start, end }, newText: text.slice(start, end).endsWith("\n") ? `${lines}${newline}` : lines };
 }
 
 /** The text of each item in the new order, reusing each existing item's source at most once. */
-function arrangeItemTexts(
+function reuseOrPrintItemTexts(
   list: ListNode,
   items: ValueList,
   getText: (entry: CollectionEntry) => string,

@@ -17,7 +17,8 @@ export function chooseApplier(
   const commentManager = directives.manager;
   const explicitManager = commentManager ?? configuredApplier.manager;
   const configuredMethod = parseApplyMethod(directives.applyWith) ?? configuredApplier.with;
-  const manager = explicitManager ?? getDefaultManager(configuredMethod, inferredApplier.decided ? inferredApplier.manager : undefined);
+  const manager =
+    explicitManager ?? getDefaultFieldManager(configuredMethod, inferredApplier.decided ? inferredApplier.manager : undefined);
   if (manager === undefined) return inferredApplier;
 
   const isInferred = explicitManager === undefined && inferredApplier.decided;
@@ -32,7 +33,7 @@ export function chooseApplier(
     force: method === "server-side" && configuredApplier.force !== undefined ? configuredApplier.force : forcesConflicts(manager, method),
     inferred: explicitManager === undefined,
     ...(partial !== undefined && { partial }),
-    evidence: isInferred ? inferredApplier.evidence : isSetByComment ? "by the comment in this file" : configuredApplier.evidence,
+    evidence: isInferred ? inferredApplier.evidence : isSetByComment ? "by the comment in this file" : configuredApplier.configSourceText,
   };
 }
 
@@ -40,7 +41,7 @@ export function chooseApplier(
  * The field manager name to use if none is configured; kubectl has one per apply method. Client-side patches ignore ownership, so a default
  * name is enough for them. A server-side apply needs the real name.
  */
-function getDefaultManager(method: ApplyMethod | undefined, inferredManager: string | undefined): string | undefined {
+function getDefaultFieldManager(method: ApplyMethod | undefined, inferredManager: string | undefined): string | undefined {
   if (inferredManager === kubectlClientSideManager && method === "server-side") return kubectlManager;
   if (method === "client-side")
     return inferredManager === undefined || inferredManager === kubectlManager ? kubectlClientSideManager : inferredManager;
@@ -55,7 +56,7 @@ export interface ConfiguredApplier {
   /** Whether the manager applies more fields than the file contains. */
   readonly partial: boolean | undefined;
   /** Where the manager name was configured. */
-  readonly evidence: string;
+  readonly configSourceText: string;
 }
 
 function parseApplyMethod(text: string | undefined): ApplyMethod | undefined {

@@ -21,15 +21,15 @@ import {
 } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "./deployers.ts";
-import { isBackupTool, kubectlClientSideManager, mayApply, writesWholeObjects } from "./managers.ts";
-import { listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
-import { renameStringData } from "./secrets.ts";
+import { isBackupTool, kubectlClientSideManager, mayApplyManifests, writesWholeObjects } from "./managers.ts";
+import { computeAppliedLeafFields, readLastAppliedObject } from "./owners.ts";
+import { renameStringDataToData } from "./secrets.ts";
 import type { KindInfo, LiveObject } from "./snapshot.ts";
 
 /** The inputs for inferring which field manager applies an object. */
-export interface ApplierQuery {
+export interface ApplierInferenceInput {
   /** The object as written in each YAML document of the saved file that declares it, in order. Never empty. */
-  readonly objects: readonly Value[];
+  readonly manifestObjects: readonly Value[];
   /** The schema of the object's kind. If `schemaSource` is "deduced", list types are unknown, so fields are matched loosely. */
   readonly kind: Pick<KindInfo, "type" | "resetFields" | "schemaSource">;
   /** Neither the file nor the user named the namespace, so the live object may belong to another application. */
@@ -40,19 +40,19 @@ export interface ApplierQuery {
  * Compares the leaf fields that the file sets with those of each managedFields entry of the main resource, and with
  * what the last client-side apply sent. Uses set operations, so that a long file with many managers stays fast.
  */
-export function gatherEvidence({ objects, kind }: ApplierQuery, live: LiveObject): ApplierEvidence {
+export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenceInput, live: LiveObject): ApplierEvidence {
   const entries = live.managedFields.filter((entry) => entry.subresource === "");
-  const normalizeSecretPaths = createSecretPathNormalizer(objects, entries);
-  const manifestLeaves = normalizeSecretPaths(listAppliedLeaves(objects, kind));
+  const normalizeSecretPaths = createSecretPathNormalizer(manifestObjects, entries);
+  const manifestLeaves = normalizeSecretPaths(computeAppliedLeafFields(manifestObjects, kind));
   const manifestLeafCount = size(manifestLeaves);
   const isSchemaDeduced = kind.schemaSource === "deduced";
   const measureOverlap = (fields: FieldSet): ManifestOverlap => {
-    const inFile = findOwnedLeaves(fields, manifestLeaves, isSchemaDeduced);
+    const sharedFields = findOwnedLeaves(fields, manifestLeaves, isSchemaDeduced);
     const fieldsNotInManifest = isSchemaDeduced ? recursiveDifference(fields, manifestLeaves) : difference(fields, manifestLeaves);
     const [fieldCount, notInManifestCount] = [size(fields), size(fieldsNotInManifest)];
     return {
-      sharedFields: inFile,
-      fractionOfManifest: divideOrZero(size(inFile), manifestLeafCount),
+      sharedFields,
+      fractionOfManifest: divideOrZero(size(sharedFields), manifestLeafCount),
       fractionOfEntry: divideOrZero(fieldCount - notInManifestCount, fieldCount - findTrackingFields(fieldsNotInManifest).length),
     };
   };
@@ -61,32 +61,33 @@ export function gatherEvidence({ objects, kind }: ApplierQuery, live: LiveObject
     const fields = leaves(entry.fields);
     return { entry, fields, trackingFields: findTrackingFields(fields), ...measureOverlap(fields) };
   });
-  const possibleAppliers = overlaps.filter(({ entry }) => mayApply(entry.manager));
-  const applierOwnedCount = size(uniteOverlaps(possibleAppliers));
+  const possibleAppliers = overlaps.filter(({ entry }) => mayApplyManifests(entry.manager));
+  const applierOwnedCount = size(unionSharedFields(possibleAppliers));
   const lastApplied = readLastAppliedObject(live);
   const lastAppliedEntry = entries.find(({ operation, fields }) => operation === "Update" && has(fields, lastAppliedPath));
   const trackedOverlap = overlaps.findLast(({ trackingFields }) => trackingFields.some(isTrackingLabel));
   const candidates = possibleAppliers
-    .filter(({ entry }) => !isControlledBy(entry, live.object, objects))
+    .filter(({ entry }) => !isEntryOfOwningController(entry, live.object, manifestObjects))
     .map(
       (applierOverlap): ApplierCandidate => ({
         ...applierOverlap,
-        coverage: divideOrZero(size(applierOverlap.sharedFields), applierOwnedCount),
+        fractionOfAppliedFields: divideOrZero(size(applierOverlap.sharedFields), applierOwnedCount),
         hasHelmLabels: applierOverlap.trackingFields.some(isHelmTrackingLabel),
       }),
     );
   return {
     manifestLeafCount,
     candidates,
-    ownedFraction: divideOrZero(size(uniteOverlaps(overlaps)), manifestLeafCount),
-    lastApplied: lastApplied === undefined ? undefined : measureOverlap(normalizeSecretPaths(listAppliedLeaves([lastApplied], kind))),
-    lastAppliedOwner: lastAppliedEntry && mayApply(lastAppliedEntry.manager) ? lastAppliedEntry.manager : kubectlClientSideManager,
-    creatorEntry: lastApplied === undefined ? findCreator(overlaps) : undefined,
+    ownedFraction: divideOrZero(size(unionSharedFields(overlaps)), manifestLeafCount),
+    lastAppliedOverlap:
+      lastApplied === undefined ? undefined : measureOverlap(normalizeSecretPaths(computeAppliedLeafFields([lastApplied], kind))),
+    lastAppliedOwner: lastAppliedEntry && mayApplyManifests(lastAppliedEntry.manager) ? lastAppliedEntry.manager : kubectlClientSideManager,
+    creatorEntry: lastApplied === undefined ? findCreatorEntry(overlaps) : undefined,
     backupToolManager: overlaps.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
-    owners: countFieldsByManager(possibleAppliers),
+    managerFieldCounts: countFieldsByManager(possibleAppliers),
     hasClientSideEntry: lastAppliedEntry !== undefined,
     hasHelmTrackingLabels: candidates.some((candidate) => candidate.hasHelmLabels),
-    trackedEntry: trackedOverlap && {
+    trackingLabelEntry: trackedOverlap && {
       entry: trackedOverlap.entry,
       hasHelmLabels: trackedOverlap.trackingFields.some(isHelmTrackingLabel),
       fractionOfEntry: trackedOverlap.trackingFields.length === size(trackedOverlap.fields) ? 1 : trackedOverlap.fractionOfEntry,
@@ -108,7 +109,7 @@ function findOwnedLeaves(fields: FieldSet, manifestLeaves: FieldSet, includesDes
 }
 
 /** The file's fields that at least one of these overlaps contains. */
-export function uniteOverlaps(overlaps: readonly ManifestOverlap[]): FieldSet {
+export function unionSharedFields(overlaps: readonly ManifestOverlap[]): FieldSet {
   return overlaps.reduce((unitedFields, { sharedFields }) => union(unitedFields, sharedFields), emptySet);
 }
 
@@ -124,10 +125,10 @@ export interface ApplierEvidence {
   readonly candidates: readonly ApplierCandidate[];
   /** The fraction of the file's leaf fields that any manager owns. */
   readonly ownedFraction: number;
-  readonly lastApplied: ManifestOverlap | undefined;
+  readonly lastAppliedOverlap: ManifestOverlap | undefined;
   readonly lastAppliedOwner: string;
   /** Managers that own fields of the file and could be its applier, most likely first. */
-  readonly owners: readonly { readonly manager: string; readonly fields: number }[];
+  readonly managerFieldCounts: readonly { readonly manager: string; readonly fields: number }[];
   /**
    * The managedFields entry of the kubectl command that created most of the manifest's fields, if none of them has been applied or replaced
    * since.
@@ -139,7 +140,7 @@ export interface ApplierEvidence {
   readonly hasClientSideEntry: boolean;
   readonly hasHelmTrackingLabels: boolean;
   /** The last managedFields entry that owns a deployer's tracking labels. It shows which deployer applies the object now. */
-  readonly trackedEntry: TrackedEntry | undefined;
+  readonly trackingLabelEntry: TrackingLabelEntry | undefined;
 }
 
 /** The fields that both an entry and the file set. */
@@ -163,7 +164,7 @@ interface EntryOverlap extends ManifestOverlap {
 /** An entry of a manager that may have applied the file. */
 export interface ApplierCandidate extends EntryOverlap {
   /** This candidate's share of the file's leaf fields that any possible applier owns. */
-  readonly coverage: number;
+  readonly fractionOfAppliedFields: number;
   readonly hasHelmLabels: boolean;
 }
 
@@ -171,7 +172,7 @@ export interface ApplierCandidate extends EntryOverlap {
  * A managedFields entry that owns a deployer's tracking labels. Its manager may be kubectl, because users add those labels by hand to let
  * Helm adopt an object.
  */
-interface TrackedEntry {
+interface TrackingLabelEntry {
   readonly entry: ManagedFieldsEntry;
   readonly hasHelmLabels: boolean;
   /**
@@ -187,7 +188,7 @@ interface TrackedEntry {
  * Whether a manifest and a live object have the same pod selector, or the live object has at least a quarter of the manifest's scalar
  * values. List keys and indexes are ignored.
  */
-export function resemblesLive(manifest: Value, live: Value): boolean {
+export function manifestResemblesLiveObject(manifest: Value, live: Value): boolean {
   const [selector, liveSelector] = [manifest, live].map((object) => valueAt(object, "spec", "selector"));
   if (isMap(selector) && selector.size > 0 && equalValues(selector, liveSelector ?? null)) return true;
   const liveValues = new Set(listScalarAssignments(live, ""));
@@ -201,12 +202,12 @@ function listScalarAssignments(value: Value, path: string): readonly string[] {
   return isMap(value) ? [...value].flatMap(([key, child]) => listScalarAssignments(child, `${path}.${key}`)) : [`${path}=${String(value)}`];
 }
 
-function findCreator(overlaps: readonly EntryOverlap[]): EntryOverlap | undefined {
+function findCreatorEntry(overlaps: readonly EntryOverlap[]): EntryOverlap | undefined {
   const creator = overlaps.find(
     ({ entry, fractionOfManifest }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && fractionOfManifest >= 0.5,
   );
   const isApplied = overlaps.some(
-    ({ entry, sharedFields }) => entry.manager === "kubectl-replace" || (mayApply(entry.manager) && !isEmpty(sharedFields)),
+    ({ entry, sharedFields }) => entry.manager === "kubectl-replace" || (mayApplyManifests(entry.manager) && !isEmpty(sharedFields)),
   );
   return isApplied ? undefined : creator;
 }
@@ -229,11 +230,11 @@ function createSecretPathNormalizer(objects: readonly Value[], entries: readonly
   const [stringData] = fieldPath("stringData") as [FieldPath[number]];
   const isSecret = objects.some((object) => valueAt(object, "kind") === "Secret");
   const isStringDataOwned = entries.some((entry) => childAt(entry.fields, stringData) !== undefined);
-  return isSecret && !isStringDataOwned ? renameStringData : (set) => set;
+  return isSecret && !isStringDataOwned ? renameStringDataToData : (set) => set;
 }
 
 /** Whether the entry belongs to the object's controller: it owns an owner reference that the file lacks. */
-function isControlledBy(entry: ManagedFieldsEntry, live: Value, objects: readonly Value[]): boolean {
+function isEntryOfOwningController(entry: ManagedFieldsEntry, live: Value, objects: readonly Value[]): boolean {
   const references = valueAt(live, "metadata", "ownerReferences");
   if (!isList(references) || !references.some((item) => valueAt(item, "controller") === true)) return false;
   const manifestOwnerUids = objects.flatMap((object) => {

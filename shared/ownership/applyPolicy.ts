@@ -12,49 +12,49 @@ export interface ApplyPolicy {
   /** The name shown to users: "Flux", "Argo CD", "Helm". */
   readonly tool: string;
   /** Why the deployer is not applying anything at present. */
-  readonly paused?: "suspended" | "manual sync" | undefined;
-  readonly ignore?: IgnorePolicy | undefined;
-  readonly adoption?: AdoptionPolicy | undefined;
-  readonly recreation?: RecreationPolicy | undefined;
+  readonly pauseReason?: "suspended" | "manual sync" | undefined;
+  readonly ignore?: IgnoredFieldsPolicy | undefined;
+  readonly managerAdoption?: ManagerAdoptionPolicy | undefined;
+  readonly recreation?: ObjectRecreationPolicy | undefined;
   /** The namespace that the deployer creates if it is missing. */
   readonly createdNamespace?: string | undefined;
   /** Patches and updates are sent without strict field validation, so the API server drops unknown fields. */
   readonly dropsUnknownFields?: boolean;
   /** Built-in kinds pass through their Go types before they are sent, which adds defaults and empty maps. */
-  readonly normalizesObjects?: boolean;
+  readonly roundTripsThroughGoTypes?: boolean;
   /** After the apply, every field of the manifest that is not ignored is reset to the manifest's value. */
   readonly correctsDrift?: boolean;
   /** All labels that the deployer adds to the manifest. If absent, they are inferred from the field manager's name. */
   readonly trackingLabels?: ReadonlyMap<string, string> | undefined;
   /** The tracking annotations that the deployer sets on an object that does not have them yet. */
-  readonly newAnnotations?: ReadonlyMap<string, string> | undefined;
+  readonly initialTrackingAnnotations?: ReadonlyMap<string, string> | undefined;
   /** The name of the deployer option that makes it replace the object instead of applying it. */
   readonly replaceOption?: string;
   /**
    * Describes the older deployer versions that would apply this object client-side, as Helm 3 does. Set only if the running version is
    * unknown.
    */
-  readonly clientSideVersions?: string | undefined;
-  readonly release?: ReleaseIdentity | undefined;
-  readonly advice?: PolicyAdvice;
+  readonly clientSideVersionsText?: string | undefined;
+  readonly release?: HelmReleaseIdentity | undefined;
+  readonly advice?: DeployerAdviceTexts;
   /** Consequences of the deployer's options that concern the whole object. */
   readonly warnings?: readonly FindingStatement[];
   /** One sentence for each option that affects the apply and is not modelled. Any of them makes the result uncertain. */
   readonly unmodelled?: readonly string[];
 }
 
-export interface IgnorePolicy {
-  readonly rules: readonly IgnoreRule[];
+export interface IgnoredFieldsPolicy {
+  readonly rules: readonly IgnoredFieldsRule[];
   /**
    * How the live values get into the request.
    * - `none`: they do not; the rules only hide differences.
    * - `json-patch`: each replaces the manifest's value, which must exist, after a dry run of the unchanged manifest.
    * - `merge-patch`: by one merge patch, which carries a list without a merge key as a whole.
    */
-  readonly preservedBy: "none" | "json-patch" | "merge-patch";
+  readonly liveValuePatchType: "none" | "json-patch" | "merge-patch";
 }
 
-export interface IgnoreRule {
+export interface IgnoredFieldsRule {
   readonly selectors: readonly FieldSelector[];
   /** The fields of these field managers are ignored too. */
   readonly managers: readonly string[];
@@ -77,38 +77,38 @@ export type SelectorStep =
   | { readonly where: readonly string[]; readonly values: readonly string[]; readonly isNegated: boolean };
 
 /** The managedFields entries that the deployer merges into its own before a server-side apply, which then removes what the manifest lacks. */
-export interface AdoptionPolicy {
+export interface ManagerAdoptionPolicy {
   readonly entries: readonly { readonly manager: string; readonly isPrefix?: true; readonly operation?: ManagerIdentity["operation"] }[];
   /** If set, the deployer also adopts any Update entry that owns kubectl's last-applied annotation. */
   readonly includesLastAppliedOwners?: true;
   /** If set, the deployer adopts the entries even when it applies without force. */
-  readonly isUnforced?: true;
+  readonly adoptsWithoutForce?: true;
   /** The explanation shown to the user, such as "Flux removes what kubectl set". */
   readonly because: string;
 }
 
 /** The deployer deletes the object and creates it again when an immutable field changes. */
-export interface RecreationPolicy {
+export interface ObjectRecreationPolicy {
   /** The explanation shown to the user, such as "force: true in Kustomization apps tells Flux to do so". */
   readonly because: string;
   /** True if the deployer recreates the object at every apply, regardless of what changed. */
-  readonly isUnconditional?: boolean;
+  readonly recreatesOnEveryApply?: boolean;
   /** True if only some versions of the deployer recreate the object; `because` names them. */
-  readonly dependsOnVersion?: boolean;
+  readonly dependsOnDeployerVersion?: boolean;
 }
 
-export interface ReleaseIdentity {
+export interface HelmReleaseIdentity {
   readonly name: string;
   /** The Helm release's namespace; undefined if it comes from the kubeconfig context. */
   readonly namespace: string | undefined;
   /** The namespace of the release's Secrets. */
   readonly storageNamespace: string | undefined;
   /** Existing objects are adopted without Helm's ownership check. */
-  readonly takesOwnership: boolean;
+  readonly skipsOwnershipCheck: boolean;
 }
 
 /** Advice texts for findings, phrased in terms of the deployer's own options. */
-export interface PolicyAdvice {
+export interface DeployerAdviceTexts {
   /** How to have the object recreated for an immutable change. */
   readonly recreate?: string | undefined;
   /** How to leave a field to another manager while the manifest keeps it. */
@@ -122,7 +122,9 @@ export interface PolicyAdvice {
    * The annotation that makes the deployer create the object but never update it. It is suggested in place of a configured merge option,
    * which cannot protect atomic lists.
    */
-  readonly createOnly?: { readonly insteadOf: string; readonly label: string; readonly key: string; readonly value: string } | undefined;
+  readonly createOnlyAnnotation?:
+    | { readonly insteadOf: string; readonly label: string; readonly key: string; readonly value: string }
+    | undefined;
 }
 
 /** Whether a deployer prunes a live object that is no longer in its manifests, and how to prevent that. */
@@ -131,13 +133,13 @@ export interface PrunePolicy {
   /** The display name of the apply unit that deployed the object, such as "Kustomization apps". */
   readonly unit: string;
   /** Why the deployer does not prune the object; undefined if it does. */
-  readonly keptBecause: string | undefined;
+  readonly notPrunedReason: string | undefined;
   /** The annotation that protects an object from pruning, as `key: value`. */
   readonly keepAnnotation: string;
   /** Set if `keepAnnotation` can be added to the live object by hand, because the deployer does not remove it. */
   readonly keepsManualAnnotation?: true;
   /** Advice on preventing the deletion if no annotation can prevent it. */
-  readonly keepAdvice?: string;
+  readonly preventPruneAdvice?: string;
 }
 
 export interface PrunedObject extends PrunePolicy {

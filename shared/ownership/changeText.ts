@@ -3,11 +3,11 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
-import { explainNotation, type NotationDifference } from "./compareValues.ts";
+import { findNotationDifferences, type NotationDifference } from "./compareValues.ts";
 import type { DefaultsContext } from "./defaults.ts";
-import { shortenPair } from "./differingText.ts";
-import { composeMessage, type FindingStatement } from "./finding.ts";
-import { formatList, pluralize, shortenPath, shortenValue } from "./words.ts";
+import { shortenDifferingValues } from "./differingText.ts";
+import { composeFindingMessage, type FindingStatement } from "./finding.ts";
+import { formatList, formatShortFieldPath, formatShortValue, pluralize } from "./words.ts";
 
 /** A field's live value and its value in the manifest. */
 export interface FieldValueChange {
@@ -17,27 +17,27 @@ export interface FieldValueChange {
 }
 
 /** Returns "live 5, file 3"; for a list or map, which items differ; for equivalent values, why they are equivalent. */
-export function describeChange(context: DefaultsContext, change: FieldValueChange): string {
+export function describeValueChange(context: DefaultsContext, change: FieldValueChange): string {
   const { live, sent } = change;
-  const equivalence = explainEquivalence(context, change);
-  if (equivalence !== undefined) return composeMessage({ verdict: "note", ...equivalence });
+  const equivalence = explainEquivalentValues(context, change);
+  if (equivalence !== undefined) return composeFindingMessage({ verdict: "note", ...equivalence });
   const changes = compareCollections(live, sent);
-  if (changes === undefined) return formatLiveAndFile(live, sent);
-  const { lacks, adds, differs } = changes;
+  if (changes === undefined) return formatLiveAndFileValues(live, sent);
+  const { lacks, addedNames, changeDescriptions } = changes;
   const phrases = [
     ...(lacks.length > 0 ? [`is missing ${describeItemsOrKeys(changes, lacks)}`] : []),
-    ...(adds.length > 0 ? [`adds ${describeItemsOrKeys(changes, adds)}`] : []),
-    ...(differs.length > 0 ? [`changes ${describeItemsOrKeys(changes, differs)}`] : []),
+    ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(changes, addedNames)}`] : []),
+    ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(changes, changeDescriptions)}`] : []),
   ];
   return phrases.length === 0 ? "the file has the same items in another order" : `the file ${formatList(phrases)}`;
 }
 
 /** Prints both values, shortening long strings to the part that differs: "live …:1.4.1, file …:1.5.0". */
-export function formatLiveAndFile(live: Value | undefined, sent: Value | undefined): string {
+export function formatLiveAndFileValues(live: Value | undefined, sent: Value | undefined): string {
   const [liveText, manifestText] =
     live === undefined || sent === undefined
-      ? [live, sent].map((value) => (value === undefined ? "none" : shortenValue(value, 40)))
-      : shortenPair(live, sent);
+      ? [live, sent].map((value) => (value === undefined ? "none" : formatShortValue(value, 40)))
+      : shortenDifferingValues(live, sent);
   return `live ${liveText}, file ${manifestText}`;
 }
 
@@ -47,17 +47,17 @@ const maxItemNameLength = 40;
  * Explains why the API server treats two equivalent values (1024Mi and 1Gi) as different, and advises which to write. Returns undefined if
  * the values are not equivalent.
  */
-export function explainEquivalence(
+export function explainEquivalentValues(
   context: DefaultsContext,
   { path, live, sent }: FieldValueChange,
 ): Pick<FindingStatement, "detail" | "advice"> | undefined {
-  const causes = live === undefined || sent === undefined ? undefined : explainNotation(context, path, live, sent);
+  const causes = live === undefined || sent === undefined ? undefined : findNotationDifferences(context, path, live, sent);
   if (causes === undefined || live === undefined || sent === undefined) return undefined;
-  const name = shortenPath(path);
+  const name = formatShortFieldPath(path);
   if (isList(live) || isMap(live))
     return { detail: `${name} differs only in ${formatList(causes.map((cause) => nestedPhrasesByCause[cause]))}` };
   const [manifestText, liveText] = causes.includes("numberOrText")
-    ? [shortenValue(sent), shortenValue(live)]
+    ? [formatShortValue(sent), formatShortValue(live)]
     : [String(sent), String(live)];
   if (causes.includes("bytes")) return { detail: `${name} is the same base64 as in the cluster, with other line breaks` };
   return {
@@ -86,13 +86,13 @@ const nestedPhrasesByCause: Readonly<Record<NotationDifference, string>> = {
 export interface CollectionChanges {
   readonly noun: "item" | "key";
   readonly lacks: readonly string[];
-  readonly adds: readonly string[];
-  readonly differs: readonly string[];
+  readonly addedNames: readonly string[];
+  readonly changeDescriptions: readonly string[];
 }
 
 /** Compares two lists or maps, ignoring missing server defaults. Returns undefined for other values. */
 export function compareCollections(live: Value | undefined, sent: Value | undefined): CollectionChanges | undefined {
-  if (isList(live) && (isList(sent) || sent === null)) return compareItems(live, sent ?? []);
+  if (isList(live) && (isList(sent) || sent === null)) return compareListItems(live, sent ?? []);
   if (!isMap(live) || !(isMap(sent) || sent === null)) return undefined;
   const sentMap = sent ?? new Map<string, Value>();
   const differingEntries = [...sentMap].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
@@ -102,12 +102,14 @@ export function compareCollections(live: Value | undefined, sent: Value | undefi
   return {
     noun: "key",
     lacks: [...live.keys()].filter((key) => !sentMap.has(key)),
-    adds: [...sentMap.keys()].filter((key) => !live.has(key)),
-    differs: reportedEntries.map(([key, value]) => `${key} from ${shortenPair(live.get(key) ?? null, value).join(" to ")}`),
+    addedNames: [...sentMap.keys()].filter((key) => !live.has(key)),
+    changeDescriptions: reportedEntries.map(
+      ([key, value]) => `${key} from ${shortenDifferingValues(live.get(key) ?? null, value).join(" to ")}`,
+    ),
   };
 }
 
-function compareItems(live: ValueList, sent: ValueList): CollectionChanges {
+function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
   const unmatchedSentItems = [...sent];
   const unmatchedLiveItems: Value[] = [];
   const fewerKeysDescriptions: string[] = [];
@@ -128,7 +130,7 @@ function compareItems(live: ValueList, sent: ValueList): CollectionChanges {
       changedSentItems.add(sentItem);
       changeDescriptions.push(
         typeof sentItem === "string"
-          ? shortenPair(item, sentItem).join(" to ")
+          ? shortenDifferingValues(item, sentItem).join(" to ")
           : `${getItemDisplayName(sentItem)}${describeChangedKeys(item, sentItem)}`,
       );
     }
@@ -136,9 +138,9 @@ function compareItems(live: ValueList, sent: ValueList): CollectionChanges {
   return {
     noun: "item",
     lacks: [...new Set(missingItems.map(getItemDisplayName))],
-    adds: [...new Set(unmatchedSentItems.filter((item) => !changedSentItems.has(item)).map(getItemDisplayName))],
+    addedNames: [...new Set(unmatchedSentItems.filter((item) => !changedSentItems.has(item)).map(getItemDisplayName))],
     // If there are other changes, assume that an item with fewer fields only lacks the server's defaults.
-    differs: unmatchedLiveItems.length + unmatchedSentItems.length === 0 ? fewerKeysDescriptions : changeDescriptions,
+    changeDescriptions: unmatchedLiveItems.length + unmatchedSentItems.length === 0 ? fewerKeysDescriptions : changeDescriptions,
   };
 }
 
@@ -166,7 +168,7 @@ export function getItemDisplayName(item: Value): string {
   const nameValue = isMap(item) ? itemNameKeys.map((key) => item.get(key)).find((value) => value !== undefined) : item;
   const isNamed = isList(nameValue) ? nameValue.every((value) => typeof value === "string") : typeof nameValue === "string";
   const name = isNamed ? (isList(nameValue) ? nameValue : [nameValue]).join(", ") : String(findFirstScalar(item) ?? "");
-  return name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name) ? name : shortenValue(item, maxItemNameLength);
+  return name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name) ? name : formatShortValue(item, maxItemNameLength);
 }
 
 /** Finds the first scalar in a value, searching lists and maps depth first. */

@@ -8,9 +8,9 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { type FieldSet, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { fieldType, resolve } from "../schema/resolve.ts";
+import { getFieldType, resolveSchemaType } from "../schema/resolve.ts";
 import { compare } from "../typed/compare.ts";
-import { explainNotation, pairItems } from "./compareValues.ts";
+import { findNotationDifferences, pairSentAndLiveItems } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
 import { memoize } from "./memoize.ts";
 import { predict } from "./predict.ts";
@@ -30,7 +30,7 @@ export interface ChangedField {
 export const listChangedFields: (snapshot: Snapshot) => readonly ChangedField[] = memoize((snapshot) => {
   const { result } = predict(snapshot);
   const { live, kind } = snapshot;
-  return live.state === "live" && result !== undefined ? [...walkChanges([], live.live.object, result.object, kind.type)] : [];
+  return live.state === "live" && result !== undefined ? [...walkChangedFields([], live.live.object, result.object, kind.type)] : [];
 });
 
 /** Whether server defaulting restores the previous value. */
@@ -38,19 +38,20 @@ export function isRestoredByDefaulting(snapshot: Snapshot, { path, before, after
   return equalValues(withDefaults(snapshot, path, after, before).value, before);
 }
 
-function* walkChanges(path: FieldPath, before: Value, after: Value, type: SchemaType): Generator<ChangedField> {
+function* walkChangedFields(path: FieldPath, before: Value, after: Value, type: SchemaType): Generator<ChangedField> {
   if (equalValues(before, after)) return;
-  const atom = resolve(type);
+  const atom = resolveSchemaType(type);
   const isGranularMap = isMap(before) && isMap(after) && atom?.map !== undefined && atom.map.relationship !== "atomic";
   const isKeyedList = isList(before) && isList(after) && atom?.list?.relationship === "associative";
   yield { path, type, before, after, isLeaf: !isGranularMap && !isKeyedList };
   if (isGranularMap) {
     for (const [key, oldValue] of before) {
-      const [newValue, childType] = [after.get(key), fieldType(type, key)];
-      if (newValue !== undefined && childType !== undefined) yield* walkChanges([...path, field(key)], oldValue, newValue, childType);
+      const [newValue, childType] = [after.get(key), getFieldType(type, key)];
+      if (newValue !== undefined && childType !== undefined) yield* walkChangedFields([...path, field(key)], oldValue, newValue, childType);
     }
   } else if (isKeyedList) {
-    for (const pair of pairItems(path, after, before, type)) yield* walkChanges(pair.path, pair.live, pair.sent, pair.type);
+    for (const pair of pairSentAndLiveItems(path, after, before, type))
+      yield* walkChangedFields(pair.path, pair.live, pair.sent, pair.type);
   }
 }
 
@@ -66,7 +67,7 @@ export interface ChangeExtent {
  * Counts the fields that an apply changes and detects a rollout; undefined unless the apply is predicted to change the live object.
  * Memoized.
  */
-export const measureChange: (snapshot: Snapshot) => ChangeExtent | undefined = memoize((snapshot) => {
+export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefined = memoize((snapshot) => {
   const prediction = predict(snapshot);
   if (prediction.verdict !== "changes" || prediction.result === undefined || snapshot.live.state !== "live") return undefined;
   const { added, modified, removed } = compare(snapshot.live.live.object, prediction.result.object, snapshot.kind.type);
@@ -85,7 +86,7 @@ function findHarmlessChanges(snapshot: Snapshot): Readonly<Record<"refilled" | "
     const { path, before, after, isLeaf } = change;
     if (!isLeaf) continue;
     if (isRestoredByDefaulting(snapshot, change)) harmlessChanges.refilled.add(printPath(path));
-    else if (explainNotation(snapshot, path, before, after) !== undefined) harmlessChanges.respelled.add(printPath(path));
+    else if (findNotationDifferences(snapshot, path, before, after) !== undefined) harmlessChanges.respelled.add(printPath(path));
   }
   return harmlessChanges;
 }

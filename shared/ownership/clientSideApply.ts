@@ -6,12 +6,12 @@
  */
 
 import { namespaceFieldSet, serverSetMetadata } from "../apply/acceptedOutcome.ts";
-import { normalizeAsStored, normalizeStoredMetadata } from "../apply/asStored.ts";
+import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../apply/asStored.ts";
 import { maxAnnotationBytes } from "../apply/lastApplied.ts";
 import { restoreResetFields, withoutManagedFields } from "../apply/liveObject.ts";
 import type { ApplyOutcome } from "../apply/model.ts";
 import { predictUpdate } from "../apply/predictUpdate.ts";
-import { withServerFields } from "../apply/serverFields.ts";
+import { withServerSetFields } from "../apply/serverFields.ts";
 import { applyJsonMergePatch, createJsonMergePatch, withoutNulls } from "../clientside/jsonMerge.ts";
 import { parseLastApplied, refuseOversizedAnnotations, withLastApplied } from "../clientside/lastApplied.ts";
 import type { PatchResult } from "../clientside/patching.ts";
@@ -23,14 +23,14 @@ import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts"
 import { findBundledKind } from "../schema/bundled.ts";
 import { extractItems, removeItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
-import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
-import { getTrackingManager, isAddedByManager } from "./deployers.ts";
-import { copyFields, listIgnoredPaths } from "./ignoredFields.ts";
-import { findKnownManager, nameManager } from "./managers.ts";
+import { compareLiveValueWithDefault, wasSentEmpty } from "./defaults.ts";
+import { getTrackingLabelManager, isMetadataAddedByManager } from "./deployers.ts";
+import { copyFieldsFromLive, listIgnoredPaths } from "./ignoredFields.ts";
+import { findKnownManager, getManagerDisplayName } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { findOwnEntry, readLastAppliedObject } from "./owners.ts";
+import { findAppliersManagedFieldsEntry, readLastAppliedObject } from "./owners.ts";
 import { dropsUnknownFields, findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
-import { readMaskedLength } from "./secrets.ts";
+import { readMaskedByteLength } from "./secrets.ts";
 import { addTrackingMetadata, getSentObject } from "./sentObject.ts";
 import type { Applier, LiveObject, ManagerNameSettings, Snapshot } from "./snapshot.ts";
 
@@ -49,14 +49,18 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
     unknownFieldErrors.length === 0
       ? patchResult.value
       : removeItems(patchResult.value, fieldSetFromPaths(unknownFieldErrors.map(getValidationErrorPath)), kind.type);
-  const normalizedObject = (isBuiltIn ? normalizeAsStored : normalizeStoredMetadata)(withoutUnknownFields, liveObject, kind.type);
+  const normalizedObject = (isBuiltIn ? normalizeAsServerStores : normalizeCustomResourceMetadata)(
+    withoutUnknownFields,
+    liveObject,
+    kind.type,
+  );
   // A cluster-scoped object gets no namespace, even if the file sets one.
   const writtenObject = restoreResetFields(
     normalizedObject,
     liveObject,
     union(union(serverSetMetadata, namespaceFieldSet), kind.resetFields),
   );
-  const storedObject = withServerFields(writtenObject, liveObject);
+  const storedObject = withServerSetFields(writtenObject, liveObject);
   const manager = applier.decided ? applier.manager : "";
   const managedFields = predictUpdate({
     live,
@@ -93,11 +97,11 @@ export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchR
   const isHelm = applier.decided && applier.with === "helm3";
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
   const current = asMap(withoutManagedFields(live.object));
-  const original = readLastSent(snapshot) ?? new Map<string, Value>();
+  const original = readLastSentManifest(snapshot) ?? new Map<string, Value>();
   // The stored release lacks the tracking labels that Helm adds to the request.
   const trackingSource = isHelm ? current : original;
   const previousOwnership = {
-    manager: applier.decided ? getTrackingManager(applier) : "",
+    manager: applier.decided ? getTrackingLabelManager(applier) : "",
     fields: computeFieldSet(trackingSource, kind.type),
   };
   const sentObject = addTrackingMetadata(getSentObject(snapshot), previousOwnership, trackingSource, snapshot.policy);
@@ -108,7 +112,9 @@ export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchR
   // For a custom resource, Helm 3 sends the diff between releases and ignores the live object.
   if (isHelm && !snapshot.policy?.correctsDrift) return createJsonMergePatch({ original, modified, current: original });
   // With drift correction, the patch is computed against the live object, except for the fields that the deployer ignores.
-  const comparisonBase = isHelm ? asMap(copyFields(current, original, fieldSetFromPaths(listIgnoredPaths(snapshot)), kind.type)) : current;
+  const comparisonBase = isHelm
+    ? asMap(copyFieldsFromLive(current, original, fieldSetFromPaths(listIgnoredPaths(snapshot)), kind.type))
+    : current;
   return createJsonMergePatch({ original, modified, current: comparisonBase });
 }
 
@@ -117,29 +123,38 @@ export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchR
  * approximated by the current values of the fields that Helm owns, minus possible server defaults, so fields that other managers have since
  * taken are missing.
  */
-export const readLastSent: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
+export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
   const { applier, live, kind, object, released } = snapshot;
   if (!applier.decided || live.state !== "live") return undefined;
   if (applier.with !== "helm3") return readLastAppliedObject(live.live);
   if (released !== undefined) return asMap(getSentObject({ ...snapshot, object: { ...object, value: released } }));
-  const helmEntry = findOwnEntry(snapshot);
+  const helmEntry = findAppliersManagedFieldsEntry(snapshot);
   if (helmEntry === undefined) return undefined;
   const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
     (path) =>
-      isAddedByManager(getTrackingManager(applier), path) || wasSentEmpty(snapshot, path) || compareWithDefault(snapshot, path) === "other",
+      isMetadataAddedByManager(getTrackingLabelManager(applier), path) ||
+      wasSentEmpty(snapshot, path) ||
+      compareLiveValueWithDefault(snapshot, path) === "other",
   );
   const liveValue = withoutManagedFields(live.live.object);
   const likelySentValues = asMap(extractItems(liveValue, fieldSetFromPaths(likelySentPaths), kind.type, true));
   if (findBundledKind(object.apiVersion, object.kind) !== undefined) return likelySentValues;
   const helmOwnedValues = asMap(extractItems(liveValue, leaves(helmEntry.fields), kind.type, true));
-  return estimateLastSent(asMap(getSentObject(snapshot)), { found: likelySentValues, recorded: helmOwnedValues, live: asMap(liveValue) });
+  return estimateLastSentManifest(asMap(getSentObject(snapshot)), {
+    found: likelySentValues,
+    recorded: helmOwnedValues,
+    live: asMap(liveValue),
+  });
 });
 
 /**
  * For a custom resource, Helm 3 sends only what changed in the chart. A live field that Helm does not own has since been set by another
  * manager. Until the release is read, assume that the chart's value for such a field is unchanged.
  */
-function estimateLastSent(manifest: ValueMap, { found, recorded, live }: Record<"found" | "recorded" | "live", ValueMap>): ValueMap {
+function estimateLastSentManifest(
+  manifest: ValueMap,
+  { found, recorded, live }: Record<"found" | "recorded" | "live", ValueMap>,
+): ValueMap {
   const estimatedLastSent = new Map(found);
   for (const [key, value] of manifest) {
     const [helmOwnedValue, liveValue] = [recorded.get(key), live.get(key)];
@@ -149,29 +164,29 @@ function estimateLastSent(manifest: ValueMap, { found, recorded, live }: Record<
     else
       estimatedLastSent.set(
         key,
-        estimateLastSent(value, { found: asMap(found.get(key) ?? null), recorded: asMap(helmOwnedValue ?? null), live: liveValue }),
+        estimateLastSentManifest(value, { found: asMap(found.get(key) ?? null), recorded: asMap(helmOwnedValue ?? null), live: liveValue }),
       );
   }
   return estimatedLastSent;
 }
 
 /** The server's error if the last-applied annotation exceeds the size limit, otherwise undefined. */
-export const checkAnnotationSize: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
+export const findAnnotationSizeError: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { applier } = snapshot;
   if (!applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
-  const sentObject = padMaskedValues(getSentObject(snapshot));
+  const sentObject = padMaskedSecretValues(getSentObject(snapshot));
   // A character takes at most six bytes in JSON, and three more if it is in an annotation, which counts by itself too.
   const isSurelyWithinLimit = countCharacters(sentObject) * 9 <= maxAnnotationBytes;
   return isSurelyWithinLimit ? undefined : refuseOversizedAnnotations(withLastApplied(sentObject));
 });
 
 /** Replaces the mask tokens in a Secret's `data` and `stringData` with filler of the length of the values that they hide. */
-function padMaskedValues(object: Value): Value {
+function padMaskedSecretValues(object: Value): Value {
   if (!isMap(object) || object.get("kind") !== "Secret") return object;
   const paddedObject = new Map(object);
   for (const key of ["data", "stringData"]) {
     const pad = (value: Value): Value => {
-      const byteCount = typeof value === "string" ? readMaskedLength(value) : undefined;
+      const byteCount = typeof value === "string" ? readMaskedByteLength(value) : undefined;
       if (byteCount === undefined) return value;
       return "x".repeat(Math.min(key === "data" ? Math.ceil(byteCount / 3) * 4 : byteCount, maxAnnotationBytes));
     };
@@ -190,10 +205,12 @@ function countCharacters(value: Value): number {
 }
 
 /** The name of the client that computes the patch: "kubectl apply", "Argo CD", "Helm 3". */
-export function getClientName(applier: Applier, names: Pick<ManagerNameSettings, "aliases">): string {
+export function getClientSideToolName(applier: Applier, nameSettings: Pick<ManagerNameSettings, "aliases">): string {
   if (!applier.decided || applier.with === "helm3") return "Helm 3";
   const identity = { manager: applier.manager, operation: "Update", apiVersion: "", subresource: "" } as const;
-  return findKnownManager(identity)?.kind === "deployer" || applier.with === "replace" ? nameManager(identity, names) : "kubectl apply";
+  return findKnownManager(identity)?.kind === "deployer" || applier.with === "replace"
+    ? getManagerDisplayName(identity, nameSettings)
+    : "kubectl apply";
 }
 
 /** The option, or the replacement tool, that switches this client to server-side apply. */

@@ -1,23 +1,23 @@
 /**
  * Compares field values semantically and finds the first real difference. The API server compares literally, so it reports conflicts
  * between equivalent values.
- * Invariant: when unsure, `explainNotation` treats values as different and `findFirstDifference` as equal, so neither causes a false finding.
+ * Invariant: when unsure, `findNotationDifferences` treats values as different and `findFirstDifference` as equal, so neither causes a false finding.
  */
 import { compareQuantities, isSameQuantity } from "../apply/quantity.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import { isBase64 } from "../schema/base64Fields.ts";
+import { isBase64SchemaField } from "../schema/base64Fields.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { elementType, fieldType, resolve } from "../schema/resolve.ts";
+import { getFieldType, getListItemType, resolveSchemaType } from "../schema/resolve.ts";
 import { typeAtPath } from "../typed/atPath.ts";
-import { indexItems } from "../typed/listItem.ts";
+import { groupItemsByPathElement } from "../typed/listItem.ts";
 import { type DefaultsContext, withDefaults } from "./defaults.ts";
-import { readMaskedLength } from "./secrets.ts";
+import { readMaskedByteLength } from "./secrets.ts";
 
 /** Explains how two equivalent values differ in notation. Returns undefined if they are identical or not equivalent. */
-export function explainNotation(
+export function findNotationDifferences(
   context: DefaultsContext,
   path: FieldPath,
   live: Value,
@@ -26,12 +26,12 @@ export function explainNotation(
   const type = typeAtPath(context.kind.type, path);
   if (type === undefined || context.kind.schemaSource === "deduced" || equalValues(live, sent)) return undefined;
   const isCustomResource = findBundledKind(context.object.apiVersion, context.object.kind) === undefined;
-  const isBase64Field = isBytesAt(context, path);
-  const causes = listNotationCauses(live, sent, type, { custom: isCustomResource, bytes: isBase64Field });
+  const isBase64Field = isBase64FieldAt(context, path);
+  const causes = listNotationDifferences(live, sent, type, { isCustomResource, isBase64Field });
   if (causes !== undefined || (!isMap(sent) && !isList(sent))) return causes;
-  const causesWithDefaults = listNotationCauses(live, withDefaults(context, path, sent).value, type, {
-    custom: isCustomResource,
-    bytes: isBase64Field,
+  const causesWithDefaults = listNotationDifferences(live, withDefaults(context, path, sent).value, type, {
+    isCustomResource,
+    isBase64Field,
   });
   return causesWithDefaults && ["defaults", ...causesWithDefaults];
 }
@@ -40,38 +40,38 @@ export function explainNotation(
 export type NotationDifference = "numberOrText" | "amount" | "duration" | "bytes" | "defaults";
 
 /** Explains why the API server treats two equivalent scalars as different. */
-export function explainScalarNotation(
+export function findScalarNotationDifference(
   live: Value | undefined,
   sent: Value | undefined,
   type: SchemaType | undefined,
 ): NotationDifference | undefined {
   if (live === undefined || sent === undefined || isList(live) || isList(sent) || isMap(live) || isMap(sent)) return undefined;
-  if (type === undefined || resolve(type)?.scalar !== "untyped" || equalValues(live, sent)) return undefined;
+  if (type === undefined || resolveSchemaType(type)?.scalar !== "untyped" || equalValues(live, sent)) return undefined;
   if (String(live) === String(sent)) return "numberOrText";
   return isSameQuantity(String(live), String(sent)) ? "amount" : undefined;
 }
 
-interface ValueContext {
+interface NotationContext {
   /** True for a custom resource. No built-in kind is known to contain durations. */
-  readonly custom: boolean;
-  readonly bytes: boolean;
+  readonly isCustomResource: boolean;
+  readonly isBase64Field: boolean;
 }
 
 /** The distinct notation differences, or undefined if the values are not equivalent. */
-function listNotationCauses(
+function listNotationDifferences(
   live: Value,
   sent: Value,
   type: SchemaType,
-  valueContext: ValueContext,
+  valueContext: NotationContext,
 ): readonly NotationDifference[] | undefined {
   const causes = new Set<NotationDifference>();
   return isEquivalent(live, sent, type, valueContext, causes) ? [...causes] : undefined;
 }
 
-function isEquivalent(live: Value, sent: Value, type: SchemaType, valueContext: ValueContext, causes: Set<NotationDifference>): boolean {
+function isEquivalent(live: Value, sent: Value, type: SchemaType, valueContext: NotationContext, causes: Set<NotationDifference>): boolean {
   if (equalValues(live, sent)) return true;
   if (isList(live) && isList(sent)) {
-    const itemType = elementType(type);
+    const itemType = getListItemType(type);
     if (itemType === undefined || live.length !== sent.length) return false;
     return live.every((item, index) => isEquivalent(item, sent[index] as Value, itemType, valueContext, causes));
   }
@@ -79,35 +79,42 @@ function isEquivalent(live: Value, sent: Value, type: SchemaType, valueContext: 
     return (
       live.size === sent.size &&
       [...live].every(([key, value]) => {
-        const [sentValue, childType] = [sent.get(key), fieldType(type, key)];
-        const isBase64Field = valueContext.bytes || isBase64(type.type.named, key);
+        const [sentValue, childType] = [sent.get(key), getFieldType(type, key)];
+        const isBase64Field = valueContext.isBase64Field || isBase64SchemaField(type.type.named, key);
         return (
           sentValue !== undefined &&
           childType !== undefined &&
-          isEquivalent(value, sentValue, childType, { ...valueContext, bytes: isBase64Field }, causes)
+          isEquivalent(value, sentValue, childType, { ...valueContext, isBase64Field }, causes)
         );
       })
     );
   }
-  const cause = explainScalarNotation(live, sent, type) ?? explainTextNotation(live, sent, valueContext);
+  const cause = findScalarNotationDifference(live, sent, type) ?? findStringNotationDifference(live, sent, valueContext);
   if (cause !== undefined) causes.add(cause);
   return cause !== undefined;
 }
 
-function explainTextNotation(live: Value, sent: Value, { custom, bytes }: ValueContext): NotationDifference | undefined {
+function findStringNotationDifference(
+  live: Value,
+  sent: Value,
+  { isCustomResource, isBase64Field }: NotationContext,
+): NotationDifference | undefined {
   if (typeof live !== "string" || typeof sent !== "string") return undefined;
-  if (bytes && live.replace(lineBreakPattern, "") === sent.replace(lineBreakPattern, "")) return "bytes";
-  const [liveNanos, sentNanos] = custom ? [parseDuration(live), parseDuration(sent)] : [undefined, undefined];
+  if (isBase64Field && live.replace(lineBreakPattern, "") === sent.replace(lineBreakPattern, "")) return "bytes";
+  const [liveNanos, sentNanos] = isCustomResource ? [parseDuration(live), parseDuration(sent)] : [undefined, undefined];
   return liveNanos !== undefined && liveNanos === sentNanos ? "duration" : undefined;
 }
 
 const lineBreakPattern = /[\r\n]/g;
 
 /** Whether the field at a path, or the map that contains it, is declared to hold base64-encoded bytes. */
-function isBytesAt({ kind }: DefaultsContext, path: FieldPath): boolean {
+function isBase64FieldAt({ kind }: DefaultsContext, path: FieldPath): boolean {
   return [1, 2].some((levelsUp) => {
     const element = path[path.length - levelsUp];
-    return element?.kind === "field" && isBase64(typeAtPath(kind.type, path.slice(0, path.length - levelsUp))?.type.named, element.name);
+    return (
+      element?.kind === "field" &&
+      isBase64SchemaField(typeAtPath(kind.type, path.slice(0, path.length - levelsUp))?.type.named, element.name)
+    );
   });
 }
 
@@ -153,15 +160,15 @@ export function findFirstDifference(
   isInsideAtomic = false,
 ): ValueDifference | undefined {
   if (isMap(sent) && isMap(live)) {
-    const isAtomicMap = resolve(type)?.map?.relationship === "atomic";
+    const isAtomicMap = resolveSchemaType(type)?.map?.relationship === "atomic";
     const isAtomic = isInsideAtomic || isAtomicMap;
-    if (isAtomic && [...live.keys()].some((key) => !sent.has(key) && resolve(type)?.map?.fields.has(key) !== true))
+    if (isAtomic && [...live.keys()].some((key) => !sent.has(key) && resolveSchemaType(type)?.map?.fields.has(key) !== true))
       return { path, sent, live };
     for (const [key, sentValue] of sent) {
-      const [liveValue, childType] = [live.get(key), fieldType(type, key)];
+      const [liveValue, childType] = [live.get(key), getFieldType(type, key)];
       if (sentValue === null || childType === undefined) continue;
       if (liveValue === undefined) {
-        if (!isZeroValue(sentValue)) return { path: [...path, field(key)], sent: sentValue, live: null };
+        if (!isGoZeroValue(sentValue)) return { path: [...path, field(key)], sent: sentValue, live: null };
         continue;
       }
       const difference = findFirstDifference([...path, field(key)], sentValue, liveValue, childType, isAtomic);
@@ -170,10 +177,10 @@ export function findFirstDifference(
     return undefined;
   }
   if (isList(sent) && isList(live)) {
-    const isAssociative = resolve(type)?.list?.relationship === "associative";
+    const isAssociative = resolveSchemaType(type)?.list?.relationship === "associative";
     const isAtomic = isInsideAtomic || !isAssociative;
     if (isAtomic && sent.length !== live.length) return { path, sent, live };
-    const itemPairs = pairItems(path, sent, live, type);
+    const itemPairs = pairSentAndLiveItems(path, sent, live, type);
     if (isAssociative && itemPairs.length < sent.length) return { path, sent, live };
     for (const pair of itemPairs) {
       const difference = findFirstDifference(pair.path, pair.sent, pair.live, pair.type, isAtomic);
@@ -193,13 +200,13 @@ export interface ValueDifference {
 }
 
 /** Pairs the items of both lists by merge key, or else by index. */
-export function pairItems(
+export function pairSentAndLiveItems(
   path: FieldPath,
   sent: Value,
   live: Value,
   type: SchemaType,
 ): readonly (ValueDifference & { readonly type: SchemaType })[] {
-  const [list, element] = [resolve(type)?.list, elementType(type)];
+  const [list, element] = [resolveSchemaType(type)?.list, getListItemType(type)];
   if (!isList(sent) || !isList(live) || list === undefined || element === undefined) return [];
   if (list.relationship !== "associative") {
     return sent.flatMap((item, index) => {
@@ -209,8 +216,8 @@ export function pairItems(
         : [{ path: [...path, { kind: "index" as const, index }], sent: item, live: liveItem, type: element }];
     });
   }
-  const liveItemsByKey = indexItems(live, list, type.schema);
-  return [...indexItems(sent, list, type.schema)].flatMap(([keyText, { element: itemElement, items }]) => {
+  const liveItemsByKey = groupItemsByPathElement(live, list, type.schema);
+  return [...groupItemsByPathElement(sent, list, type.schema)].flatMap(([keyText, { element: itemElement, items }]) => {
     const [sentItem, liveItem] = [items[0], liveItemsByKey.get(keyText)?.items[0]];
     return sentItem === undefined || liveItem === undefined
       ? []
@@ -219,11 +226,11 @@ export function pairItems(
 }
 
 function areSameScalars(sent: Value, live: Value, type: SchemaType): boolean {
-  if (equalValues(sent, live) || explainScalarNotation(live, sent, type) !== undefined) return true;
+  if (equalValues(sent, live) || findScalarNotationDifference(live, sent, type) !== undefined) return true;
   const [sentText, liveText] = [String(sent), String(live)];
-  if (areSameBytes(sentText, liveText)) return true;
-  if (resolve(type)?.scalar !== "untyped") return false;
-  if (type.type.named === quantityTypeName) return roundsUpTo(sentText, liveText);
+  if (areSameBase64(sentText, liveText)) return true;
+  if (resolveSchemaType(type)?.scalar !== "untyped") return false;
+  if (type.type.named === quantityTypeName) return quantityRoundsUpTo(sentText, liveText);
   if (timestampPattern.test(sentText)) return Date.parse(sentText) === Date.parse(liveText);
   const sentNanos = parseDuration(sentText);
   return sentNanos !== undefined && sentNanos === parseDuration(liveText);
@@ -232,7 +239,7 @@ function areSameScalars(sent: Value, live: Value, type: SchemaType): boolean {
 const quantityTypeName = "io.k8s.apimachinery.pkg.api.resource.Quantity";
 
 /** Whether a quantity becomes the live one when the server rounds it up to thousandths, as it does in resource lists. */
-function roundsUpTo(sent: string, live: string): boolean {
+function quantityRoundsUpTo(sent: string, live: string): boolean {
   const [, digits, suffix] = /^(\d{1,20})(m?)$/.exec(live) ?? [];
   if (digits === undefined) return false;
   const liveMillis = BigInt(digits) * (suffix === "m" ? 1n : 1000n);
@@ -240,15 +247,15 @@ function roundsUpTo(sent: string, live: string): boolean {
 }
 
 /** Whether two base64 strings, or masked tokens, differ only in line breaks. */
-function areSameBytes(a: string, b: string): boolean {
+function areSameBase64(a: string, b: string): boolean {
   const [left, right] = [a, b].map((text) => text.replace(/[\r\n]/g, ""));
-  return left !== undefined && left === right && (readMaskedLength(left) !== undefined || base64Pattern.test(left));
+  return left !== undefined && left === right && (readMaskedByteLength(left) !== undefined || base64Pattern.test(left));
 }
 
 const base64Pattern = /^(?:[A-Za-z0-9+/]{4})*[A-Za-z0-9+/]{2}(?:==|[A-Za-z0-9+/](?:=|[A-Za-z0-9+/]))$/;
 
 const timestampPattern = /^\d{4}-\d\d-\d\dT/;
 
-export function isZeroValue(value: Value): boolean {
+export function isGoZeroValue(value: Value): boolean {
   return value === "" || value === 0 || value === false || (isMap(value) && value.size === 0) || (isList(value) && value.length === 0);
 }

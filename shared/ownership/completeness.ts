@@ -5,60 +5,63 @@ import { stripMeta } from "../apply/stripMeta.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, hasAtOrBelow, iteratePaths, leaves, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
-import { containsPlaceholder, touchesPlaceholder } from "../manifest/placeholders.ts";
+import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
-import { readLastSent } from "./clientSideApply.ts";
-import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
-import { getTrackingManager, isAddedByManager } from "./deployers.ts";
+import { readLastSentManifest } from "./clientSideApply.ts";
+import { compareLiveValueWithDefault, wasSentEmpty } from "./defaults.ts";
+import { getTrackingLabelManager, isMetadataAddedByManager } from "./deployers.ts";
 import { findKnownManager, forcesConflicts } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { findOwnEntry, listAppliedLeaves } from "./owners.ts";
-import { renameStringData } from "./secrets.ts";
+import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "./owners.ts";
+import { renameStringDataToData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
  * The fields that the applier sent last time, from its managedFields entry. A client-side entry also holds defaults, so the last-applied
  * configuration is used instead. For a replace, all managers' fields count except those of controllers, which restore theirs.
  */
-export function findPreviouslySent(snapshot: Snapshot): Pick<ManagedFieldsEntry, "manager" | "fields"> | undefined {
+export function findPreviouslySentFields(snapshot: Snapshot): Pick<ManagedFieldsEntry, "manager" | "fields"> | undefined {
   const { applier, kind, live } = snapshot;
   if (applier.decided && applier.with === "replace") {
     const nonControllerEntries =
       live.state === "live" ? live.live.managedFields.filter((owner) => findKnownManager(owner)?.kind !== "controller") : [];
     return { manager: applier.manager, fields: nonControllerEntries.reduce((set, { fields }) => union(set, fields), emptySet) };
   }
-  if (!applier.decided || applier.with === "server-side") return findOwnEntry(snapshot);
-  const lastSentObject = readLastSent(snapshot);
-  return lastSentObject && { manager: getTrackingManager(applier), fields: listAppliedLeaves([lastSentObject], kind) };
+  if (!applier.decided || applier.with === "server-side") return findAppliersManagedFieldsEntry(snapshot);
+  const lastSentObject = readLastSentManifest(snapshot);
+  return lastSentObject && { manager: getTrackingLabelManager(applier), fields: computeAppliedLeafFields([lastSentObject], kind) };
 }
 
 /**
  * Lists the leaf fields that a manager owns but the manifest lacks. Empty maps are excluded, because deployers write some that appear in no
  * file.
  */
-export function listDroppedPaths(snapshot: Snapshot, ownerEntry: Pick<ManagedFieldsEntry, "manager" | "fields">): readonly FieldPath[] {
+export function listOwnedPathsNotInManifest(
+  snapshot: Snapshot,
+  ownerEntry: Pick<ManagedFieldsEntry, "manager" | "fields">,
+): readonly FieldPath[] {
   const { kind, object } = snapshot;
   const manifestFields = addSecretDataPaths(snapshot, stripMeta(computeFieldSet(object.value, kind.type)));
   return [...iteratePaths(leaves(difference(ownerEntry.fields, manifestFields)))].filter(
     (path) =>
-      !isAddedByManager(ownerEntry.manager, path, snapshot.policy) &&
+      !isMetadataAddedByManager(ownerEntry.manager, path, snapshot.policy) &&
       !hasAtOrBelow(manifestFields, path) &&
-      !isSubstituted(snapshot, path) &&
+      !isAtOrBelowPlaceholder(snapshot, path) &&
       !wasSentEmpty(snapshot, path),
   );
 }
 
 /** Lists a Secret's stringData fields under data too, because some deployers convert them before applying. */
 function addSecretDataPaths({ object }: Snapshot, set: FieldSet): FieldSet {
-  return object.kind === "Secret" ? union(set, renameStringData(set)) : set;
+  return object.kind === "Secret" ? union(set, renameStringDataToData(set)) : set;
 }
 
 /**
  * Whether the manifest is everything that its field manager applies. `unknown` means that the manager owns fields that the file lacks,
  * which may come from a generator or patch that is not visible here.
  */
-export const getCompleteness: (snapshot: Snapshot) => "complete" | "partial" | "unknown" = memoize((snapshot) => {
+export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "partial" | "unknown" = memoize((snapshot) => {
   const { applier, kind, earlier, object } = snapshot;
   if (!applier.decided) return "complete";
   if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
@@ -68,14 +71,16 @@ export const getCompleteness: (snapshot: Snapshot) => "complete" | "partial" | "
   const isFullyRendered = snapshot.rendered !== undefined || !containsPlaceholder(object);
   if (snapshot.policy?.release !== undefined && forcesConflicts(applier.manager, applier.with) !== true && isFullyRendered)
     return "complete";
-  const previouslySent = findPreviouslySent(snapshot);
+  const previouslySent = findPreviouslySentFields(snapshot);
   const unexplainedPaths =
-    previouslySent === undefined ? [] : listDroppedPaths(snapshot, previouslySent).filter(createExternalFieldFilter(snapshot));
+    previouslySent === undefined ? [] : listOwnedPathsNotInManifest(snapshot, previouslySent).filter(createExternalFieldFilter(snapshot));
   if (unexplainedPaths.length === 0) return "complete";
   // A missing field does not suggest a partial manifest if the user removed it in this editor session, or if it has its default value,
   // which some tools send explicitly.
-  const earlierManifestFields = addSecretDataPaths(snapshot, getCachedLeaves(earlier?.() ?? noManifests)(kind));
-  return unexplainedPaths.some((path) => !hasAtOrBelow(earlierManifestFields, path) && compareWithDefault(snapshot, path) !== "default")
+  const earlierManifestFields = addSecretDataPaths(snapshot, getCachedLeafFields(earlier?.() ?? noManifests)(kind));
+  return unexplainedPaths.some(
+    (path) => !hasAtOrBelow(earlierManifestFields, path) && compareLiveValueWithDefault(snapshot, path) !== "default",
+  )
     ? "unknown"
     : "complete";
 });
@@ -92,12 +97,16 @@ function createExternalFieldFilter({ rendered, applier, object }: Snapshot): (pa
 
 const noManifests: readonly Value[] = [];
 /** Cached because the other manifests are slow to process and do not change while the user types. */
-const getCachedLeaves = memoize((manifests: readonly Value[]) => memoize((kind: Snapshot["kind"]) => listAppliedLeaves(manifests, kind)));
+const getCachedLeafFields = memoize((manifests: readonly Value[]) =>
+  memoize((kind: Snapshot["kind"]) => computeAppliedLeafFields(manifests, kind)),
+);
 
 /** Whether the field or an ancestor is a placeholder that is substituted before the apply. */
-function isSubstituted({ object, kind }: Snapshot, path: FieldPath): boolean {
+function isAtOrBelowPlaceholder({ object, kind }: Snapshot, path: FieldPath): boolean {
   return path.some((_, i) => {
     const ancestorPath = path.slice(0, i + 1);
-    return typeof valueAtPath(object.value, ancestorPath, kind.type) === "string" && touchesPlaceholder(object, ancestorPath, kind.type);
+    return (
+      typeof valueAtPath(object.value, ancestorPath, kind.type) === "string" && hasPlaceholderAtOrBelow(object, ancestorPath, kind.type)
+    );
   });
 }

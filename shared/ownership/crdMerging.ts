@@ -17,25 +17,25 @@ export interface CrdVersion {
 }
 
 /** A list or map of a custom resource: its path in the CRD and its display path in the resource. */
-export interface SchemaLocation {
+export interface CrdSchemaLocation {
   readonly path: FieldPath;
   /** The display path in the custom resource, such as `.spec.servers[].ports`. */
   readonly name: string;
 }
 
 /** An atomic list whose items have a required name that could serve as a merge key. */
-export interface MergeableAtomicList extends SchemaLocation {
-  readonly nameField: string;
+export interface MergeableAtomicList extends CrdSchemaLocation {
+  readonly mergeKeyCandidate: string;
 }
 
 /** A list or map whose merge strategy differs from the live CRD's. */
-export interface MergeStrategyChange extends SchemaLocation {
+export interface MergeStrategyChange extends CrdSchemaLocation {
   readonly collectionKind: "list" | "map";
   /** The strategy as displayed: "atomic", "a set", "merged by name and port", "granular". */
   readonly liveStrategy: string;
   readonly sentStrategy: string;
   /** The new merge behavior. `rekeyed` means granular before and after, but with different merge keys. */
-  readonly becomes: "atomic" | "granular" | "rekeyed";
+  readonly newMergeBehavior: "atomic" | "granular" | "rekeyed";
 }
 
 /** Whether the object is a CRD. */
@@ -61,9 +61,9 @@ export function findMergeableAtomicLists(version: CrdVersion, liveVersion: CrdVe
   walkSchemaPairs(version, liveVersion, (schema, liveSchema, location) => {
     if (isAtomic(liveSchema)) return false;
     if (getSchemaType(schema) !== "array" || schema.has(listTypeKeyword)) return !isAtomic(schema);
-    const nameField = findKeyField(schema.get("items"));
+    const nameField = findMergeKeyCandidate(schema.get("items"));
     if (nameField !== undefined && (!isMap(liveSchema) || getSchemaType(liveSchema) !== "array"))
-      atomicLists.push({ ...location, nameField });
+      atomicLists.push({ ...location, mergeKeyCandidate: nameField });
     return false;
   });
   return atomicLists;
@@ -85,7 +85,14 @@ export function findMergeStrategyChanges(version: CrdVersion, liveVersion: CrdVe
         : schema.get(listTypeKeyword) === liveSchema.get(listTypeKeyword)
           ? listMapKeysKeyword
           : listTypeKeyword;
-    changes.push({ ...location, path: [...location.path, field(keyword)], collectionKind, liveStrategy, sentStrategy, becomes });
+    changes.push({
+      ...location,
+      path: [...location.path, field(keyword)],
+      collectionKind,
+      liveStrategy,
+      sentStrategy,
+      newMergeBehavior: becomes,
+    });
     return false;
   });
   return changes;
@@ -99,9 +106,9 @@ const mapTypeKeyword = "x-kubernetes-map-type";
 function walkSchemaPairs(
   version: CrdVersion,
   liveVersion: CrdVersion | undefined,
-  visit: (schema: ValueMap, liveSchema: Value | undefined, location: SchemaLocation) => boolean,
+  visit: (schema: ValueMap, liveSchema: Value | undefined, location: CrdSchemaLocation) => boolean,
 ): void {
-  const descend = (schema: Value | undefined, liveSchema: Value | undefined, location: SchemaLocation, depth: number): void => {
+  const descend = (schema: Value | undefined, liveSchema: Value | undefined, location: CrdSchemaLocation, depth: number): void => {
     if (!isMap(schema) || depth > maxNestingDepth || !visit(schema, liveSchema, location)) return;
     const properties = schema.get("properties");
     for (const [name, property] of isMap(properties) ? properties : []) {
@@ -142,7 +149,7 @@ function describeMergeStrategy(schema: Value | undefined): string | undefined {
 }
 
 /** Finds a required string field (`name`, `key` or `id`) that could serve as a list's merge key. */
-function findKeyField(itemSchema: Value | undefined): string | undefined {
+function findMergeKeyCandidate(itemSchema: Value | undefined): string | undefined {
   const requiredFields = valueAt(itemSchema, "required");
   if (stringAt(itemSchema, "type") !== "object" || !isList(requiredFields)) return undefined;
   return ["name", "key", "id"].find(

@@ -9,9 +9,9 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { fromPlainJson, isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import data from "../schema/defaults.json" with { type: "json" };
-import { getGoFields } from "../schema/goFields.ts";
+import { getGoSerializationRules } from "../schema/goFields.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { elementType, fieldType, resolve } from "../schema/resolve.ts";
+import { getFieldType, getListItemType, resolveSchemaType } from "../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -32,14 +32,20 @@ export interface DefaultsContext {
  * The default of the field at a path. `siblings`: the parent map after the apply, since some defaults depend on a sibling (imagePullPolicy
  * on the image's tag, rollingUpdate on the strategy's type).
  */
-export function findDefault(context: DefaultsContext, path: FieldPath, siblings: ValueMap): FieldDefault {
+export function findServerDefault(context: DefaultsContext, path: FieldPath, siblings: ValueMap): FieldDefault {
   const lastElement = path.at(-1);
   const parentType = typeAtPath(context.kind.type, path.slice(0, -1));
   if (lastElement === undefined || parentType === undefined || context.kind.schemaSource === "deduced") return "unknown";
   // List items are never defaulted.
   if (lastElement.kind !== "field") return "none";
   if (path.length === 1 && lastElement.name === "status") return "unknown";
-  return findFieldDefault(context, getTableKey(parentType, path.slice(0, -1), context.kind.type), parentType, lastElement.name, siblings);
+  return findFieldDefault(
+    context,
+    getDefaultsKeyForType(parentType, path.slice(0, -1), context.kind.type),
+    parentType,
+    lastElement.name,
+    siblings,
+  );
 }
 
 /**
@@ -55,7 +61,7 @@ export function withDefaults(
   const type = typeAtPath(context.kind.type, path);
   if (type === undefined || context.kind.schemaSource === "deduced") return { value, isCertain: false };
   const defaulter = { context, isCertain: true };
-  const defaultedValue = applyDefaults(defaulter, value, type, getTableKey(type, path, context.kind.type), live);
+  const defaultedValue = applyDefaults(defaulter, value, type, getDefaultsKeyForType(type, path, context.kind.type), live);
   return { value: defaultedValue, isCertain: defaulter.isCertain };
 }
 
@@ -68,15 +74,15 @@ function applyDefaults(
   defaulter: DefaultingState,
   value: Value,
   type: SchemaType,
-  tableKey: string,
+  defaultsKey: string,
   live?: Value,
   isInsideAtomic = false,
 ): Value {
   if (value === live) return value;
-  const atom = resolve(type);
+  const atom = resolveSchemaType(type);
   const isAtomic = isInsideAtomic || (isList(value) ? atom?.list : atom?.map)?.relationship === "atomic";
   if (isList(value)) {
-    const itemType = elementType(type);
+    const itemType = getListItemType(type);
     const liveItems = isList(live) ? live : [];
     const items =
       itemType === undefined
@@ -88,7 +94,7 @@ function applyDefaults(
   const liveMap: ValueMap | undefined = isMap(live) ? live : undefined;
   const defaultedMap = new Map<string, Value>();
   for (const [key, childValue] of value) {
-    const [childType, liveChild] = [fieldType(type, key), liveMap?.get(key)];
+    const [childType, liveChild] = [getFieldType(type, key), liveMap?.get(key)];
     defaultedMap.set(
       key,
       childType === undefined
@@ -97,22 +103,23 @@ function applyDefaults(
             defaulter,
             childValue,
             childType,
-            childValue === null ? "" : (childType.type.named ?? `${tableKey}.${key}`),
+            childValue === null ? "" : (childType.type.named ?? `${defaultsKey}.${key}`),
             liveChild,
             isAtomic,
           ),
     );
   }
   const tolerations = defaultedMap.get("tolerations");
-  if (defaulter.context.object.kind === "Pod" && tableKey === podSpecTypeName && isList(tolerations)) {
+  if (defaulter.context.object.kind === "Pod" && defaultsKey === podSpecTypeName && isList(tolerations)) {
     defaultedMap.set("tolerations", addDefaultTolerations(defaulter.context, tolerations, liveMap?.get("tolerations")));
   }
   if (liveMap !== undefined && isShallowEqual(defaultedMap, liveMap)) return liveMap;
-  for (const key of listDefaultableFields(defaulter.context, tableKey, type)) {
+  for (const key of listDefaultableFields(defaulter.context, defaultsKey, type)) {
     // Go cannot tell an empty string from an absent one unless the field is a pointer.
-    const isZero = value.get(key) === "" && isBuiltIn(defaulter.context) && getGoFields(type.type).zeroValuesByField.get(key) === "";
+    const isZero =
+      value.get(key) === "" && isBuiltInKind(defaulter.context) && getGoSerializationRules(type.type).zeroValuesByField.get(key) === "";
     if (value.has(key) && !isZero) continue;
-    const fieldDefault = findFieldDefault(defaulter.context, tableKey, type, key, value);
+    const fieldDefault = findFieldDefault(defaulter.context, defaultsKey, type, key, value);
     const liveChild = liveMap?.get(key);
     if (fieldDefault === "unknown") defaulter.isCertain = false;
     const defaultValue =
@@ -120,16 +127,17 @@ function applyDefaults(
     if (defaultValue !== undefined)
       defaultedMap.set(key, liveChild !== undefined && equalValues(defaultValue, liveChild) ? liveChild : defaultValue);
   }
-  if (isBuiltIn(defaulter.context))
-    for (const [key, zeroValue] of getGoFields(type.type).zeroValuesByField) if (!defaultedMap.has(key)) defaultedMap.set(key, zeroValue);
+  if (isBuiltInKind(defaulter.context))
+    for (const [key, zeroValue] of getGoSerializationRules(type.type).zeroValuesByField)
+      if (!defaultedMap.has(key)) defaultedMap.set(key, zeroValue);
   return liveMap !== undefined && isShallowEqual(defaultedMap, liveMap) ? liveMap : defaultedMap;
 }
 
 const podSpecTypeName = "io.k8s.api.core.v1.PodSpec";
 
 /** Adds the default tolerations that a Pod lacks. Counterpart in Go: the admission plugin DefaultTolerationSeconds. */
-function addDefaultTolerations(context: DefaultsContext, podTolerations: ValueList, live: Value | undefined): Value {
-  const entry = getKindOverrides(context, podSpecTypeName).tolerations;
+function addDefaultTolerations(context: DefaultsContext, podTolerations: ValueList, liveTolerations: Value | undefined): Value {
+  const entry = getKindSpecificDefaults(context, podSpecTypeName).tolerations;
   const defaultTolerations = entry !== undefined && entry !== "unknown" && "is" in entry ? fromPlainJson(entry.is) : [];
   if (!isList(defaultTolerations)) return podTolerations;
   const tolerates = (key: Value | undefined): boolean =>
@@ -138,7 +146,7 @@ function addDefaultTolerations(context: DefaultsContext, podTolerations: ValueLi
         [undefined, key].includes(valueAt(toleration, "key")) && [undefined, "NoExecute"].includes(valueAt(toleration, "effect") as string),
     );
   const allTolerations = [...podTolerations, ...defaultTolerations.filter((toleration) => !tolerates(valueAt(toleration, "key")))];
-  return live !== undefined && equalValues(allTolerations, live) ? live : allTolerations;
+  return liveTolerations !== undefined && equalValues(allTolerations, liveTolerations) ? liveTolerations : allTolerations;
 }
 
 /** Shallow equality of two maps. */
@@ -149,72 +157,75 @@ function isShallowEqual(map: ValueMap, other: ValueMap): boolean {
 }
 
 /** The fields that may get a default in a map of this type. */
-function listDefaultableFields(context: DefaultsContext, tableKey: string, type: SchemaType): Iterable<string> {
-  if (isBuiltIn(context)) {
+function listDefaultableFields(context: DefaultsContext, defaultsKey: string, type: SchemaType): Iterable<string> {
+  if (isBuiltInKind(context)) {
     const [typeFieldNames, kindFieldNames] = [
-      listKeys(getOwnProperty(defaultsTable.types, tableKey) ?? noEntries),
-      listKeys(getKindOverrides(context, tableKey)),
+      listFieldsWithDefaultRule(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? noDefaultRules),
+      listFieldsWithDefaultRule(getKindSpecificDefaults(context, defaultsKey)),
     ];
     return kindFieldNames.length === 0 ? typeFieldNames : new Set([...typeFieldNames, ...kindFieldNames]);
   }
-  return [...(resolve(type)?.map?.fields.values() ?? [])].filter((field) => field.default !== undefined).map((field) => field.name);
+  return [...(resolveSchemaType(type)?.map?.fields.values() ?? [])]
+    .filter((field) => field.default !== undefined)
+    .map((field) => field.name);
 }
 
-const listKeys = memoize((entries: DefaultRulesByField): readonly string[] => Object.keys(entries));
-const noEntries: DefaultRulesByField = {};
+const listFieldsWithDefaultRule = memoize((entries: DefaultRulesByField): readonly string[] => Object.keys(entries));
+const noDefaultRules: DefaultRulesByField = {};
 
 function findFieldDefault(
   context: DefaultsContext,
-  tableKey: string,
+  defaultsKey: string,
   parentType: SchemaType,
   key: string,
   siblings: ValueMap,
 ): FieldDefault {
-  if (!isBuiltIn(context)) return findSchemaDefault(context, parentType, key);
-  const label = context.object.kind === "Namespace" ? findNamespaceNameLabel(context, tableKey, key) : undefined;
+  if (!isBuiltInKind(context)) return findCrdSchemaDefault(context, parentType, key);
+  const label = context.object.kind === "Namespace" ? findNamespaceNameLabel(context, defaultsKey, key) : undefined;
   if (label !== undefined) return { value: label };
   const entry =
-    getOwnProperty(getKindOverrides(context, tableKey), key) ?? getOwnProperty(getOwnProperty(defaultsTable.types, tableKey) ?? {}, key);
+    getOwnProperty(getKindSpecificDefaults(context, defaultsKey), key) ??
+    getOwnProperty(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? {}, key);
   if (entry !== undefined) return evaluateDefaultRule(entry, siblings);
-  if (getOwnProperty(defaultsTable.types, tableKey) !== undefined) return "none";
+  if (getOwnProperty(recordedServerDefaults.types, defaultsKey) !== undefined) return "none";
   // A free-form map has no defaults beyond the table's. For a struct that is not in the table, they are unknown.
-  return resolve(parentType)?.map?.fields.size === 0 ? "none" : "unknown";
+  return resolveSchemaType(parentType)?.map?.fields.size === 0 ? "none" : "unknown";
 }
 
 /** The default for a Namespace's labels: the server sets `kubernetes.io/metadata.name` to the Namespace's name. */
-function findNamespaceNameLabel({ object: { name: namespaceName } }: DefaultsContext, name: string, key: string): Value | undefined {
+function findNamespaceNameLabel({ object: { name: namespaceName } }: DefaultsContext, defaultsKey: string, key: string): Value | undefined {
   const label = "kubernetes.io/metadata.name";
   if (namespaceName === undefined) return undefined;
-  if (name.endsWith(".ObjectMeta")) return key === "labels" ? new Map([[label, namespaceName]]) : undefined;
-  return name.endsWith(".ObjectMeta.labels") && key === label ? namespaceName : undefined;
+  if (defaultsKey.endsWith(".ObjectMeta")) return key === "labels" ? new Map([[label, namespaceName]]) : undefined;
+  return defaultsKey.endsWith(".ObjectMeta.labels") && key === label ? namespaceName : undefined;
 }
 
 /** A custom resource's defaults come from its CRD. */
-function findSchemaDefault(context: DefaultsContext, parentType: SchemaType, key: string): FieldDefault {
-  const declaredField = resolve(parentType)?.map?.fields.get(key);
+function findCrdSchemaDefault(context: DefaultsContext, parentType: SchemaType, key: string): FieldDefault {
+  const declaredField = resolveSchemaType(parentType)?.map?.fields.get(key);
   if (declaredField?.default === undefined || declaredField.default === null) return "none";
   return {
     value: applyDefaults({ context, isCertain: true }, declaredField.default, { schema: parentType.schema, type: declaredField.type }, ""),
   };
 }
 
-function evaluateDefaultRule(entry: DefaultRule, siblings: ValueMap): FieldDefault {
-  if (entry === "unknown") return "unknown";
-  if ("is" in entry) return { value: fromPlainJson(entry.is) };
-  if ("as" in entry) {
-    const siblingValue = siblings.get(entry.as);
-    return siblingValue === undefined ? "none" : { value: siblingValue, from: entry.as };
+function evaluateDefaultRule(rule: DefaultRule, siblings: ValueMap): FieldDefault {
+  if (rule === "unknown") return "unknown";
+  if ("is" in rule) return { value: fromPlainJson(rule.is) };
+  if ("as" in rule) {
+    const siblingValue = siblings.get(rule.as);
+    return siblingValue === undefined ? "none" : { value: siblingValue, from: rule.as };
   }
-  if (!("by" in entry)) return "none";
-  const sibling = siblings.get(entry.by);
+  if (!("by" in rule)) return "none";
+  const sibling = siblings.get(rule.by);
   const matchingCase =
-    getOwnProperty(entry.cases, classifySibling(entry.by, sibling)) ??
-    (sibling === undefined ? undefined : getOwnProperty(entry.cases, "present"));
+    getOwnProperty(rule.cases, classifySiblingField(rule.by, sibling)) ??
+    (sibling === undefined ? undefined : getOwnProperty(rule.cases, "present"));
   return matchingCase === undefined ? "unknown" : evaluateDefaultRule(matchingCase, siblings);
 }
 
 /** The aspect of a sibling field that a default can depend on: its presence, its value or its image tag. */
-export function classifySibling(name: string, value: Value | undefined): string {
+export function classifySiblingField(name: string, value: Value | undefined): string {
   if (value === undefined || (isList(value) && value.length === 0)) return "absent";
   if (isList(value) || isMap(value)) return "present";
   if ((name === "image" || name === "reference") && typeof value === "string") return isLatestImage(value) ? "latest" : "pinned";
@@ -229,23 +240,23 @@ function isLatestImage(image: string): boolean {
 }
 
 /** The type's key in the defaults table: its name or, for an anonymous type, the parent struct's name plus the field. */
-function getTableKey(type: SchemaType, path: FieldPath, root: SchemaType): string {
+function getDefaultsKeyForType(type: SchemaType, path: FieldPath, root: SchemaType): string {
   if (type.type.named !== undefined) return type.type.named;
   const lastElement = path.at(-1);
   const parentType = typeAtPath(root, path.slice(0, -1));
   return lastElement?.kind === "field" && parentType?.type.named !== undefined ? `${parentType.type.named}.${lastElement.name}` : "";
 }
 
-function isBuiltIn({ object }: DefaultsContext): boolean {
+function isBuiltInKind({ object }: DefaultsContext): boolean {
   return findBundledKind(object.apiVersion, object.kind) !== undefined;
 }
 
-function getKindOverrides({ object }: DefaultsContext, tableKey: string): DefaultRulesByField {
-  return getOwnProperty(findKindOverridesByType(object), tableKey) ?? noEntries;
+function getKindSpecificDefaults({ object }: DefaultsContext, defaultsKey: string): DefaultRulesByField {
+  return getOwnProperty(getKindSpecificDefaultsByType(object), defaultsKey) ?? noDefaultRules;
 }
 
-const findKindOverridesByType = memoize(
-  (object: DefaultsContext["object"]) => getOwnProperty(defaultsTable.kinds, `${object.apiVersion} ${object.kind}`) ?? {},
+const getKindSpecificDefaultsByType = memoize(
+  (object: DefaultsContext["object"]) => getOwnProperty(recordedServerDefaults.kinds, `${object.apiVersion} ${object.kind}`) ?? {},
 );
 
 /**
@@ -261,13 +272,13 @@ export type DefaultRule =
 type DefaultRulesByField = Readonly<Record<string, DefaultRule>>;
 
 /** Defaults by type, with overrides by kind. If a type is listed, its unlisted fields have no default. */
-export interface DefaultsTable {
+export interface RecordedServerDefaults {
   readonly version: string;
   readonly types: Readonly<Record<string, DefaultRulesByField>>;
   readonly kinds: Readonly<Record<string, Readonly<Record<string, DefaultRulesByField>>>>;
 }
 
-const defaultsTable = data as unknown as DefaultsTable;
+const recordedServerDefaults = data as unknown as RecordedServerDefaults;
 
 function getOwnProperty<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
   return Object.hasOwn(record, key) ? record[key] : undefined;
@@ -276,11 +287,11 @@ function getOwnProperty<T>(record: Readonly<Record<string, T>>, key: string): T 
 /** The default that a live field would get if it were unset, given its current siblings. */
 export function findDefaultOfLiveField(snapshot: Snapshot, path: FieldPath): FieldDefault {
   const siblings = getLiveSiblings(snapshot, path);
-  return siblings === undefined ? "unknown" : findDefault(snapshot, path, siblings);
+  return siblings === undefined ? "unknown" : findServerDefault(snapshot, path, siblings);
 }
 
 /** Compares the live value with the server's default; "unknown" if the default cannot be predicted. */
-export function compareWithDefault(snapshot: Snapshot, path: FieldPath): "default" | "other" | "unknown" {
+export function compareLiveValueWithDefault(snapshot: Snapshot, path: FieldPath): "default" | "other" | "unknown" {
   const { live, kind } = snapshot;
   if (live.state !== "live") return "unknown";
   const value = valueAtPath(live.live.object, path, kind.type);
@@ -297,7 +308,7 @@ export function compareWithDefault(snapshot: Snapshot, path: FieldPath): "defaul
 export function wasSentEmpty({ live, kind }: Snapshot, path: FieldPath): boolean {
   const value = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
   const type = typeAtPath(kind.type, path);
-  const atom = type && resolve(type);
+  const atom = type && resolveSchemaType(type);
   if (isList(value)) return atom?.list?.relationship === "associative";
   return isMap(value) && (value.size === 0 || (atom?.map !== undefined && atom.map.relationship !== "atomic"));
 }

@@ -13,18 +13,18 @@ import type { DecidedApplier, LiveObject, Snapshot } from "./snapshot.ts";
  * If the manifest is a Helm or Argo CD hook, returns a phrase saying that it runs once and leaves no live object. Undefined for other
  * objects.
  */
-export function describeHook(manifest: Value): string | undefined {
+export function describeHelmOrArgoHook(manifest: Value): string | undefined {
   const hookAnnotation = ["helm.sh/hook", "argocd.argoproj.io/hook"].find(
     (key) => stringAt(manifest, "metadata", "annotations", key) !== undefined,
   );
   return hookAnnotation === undefined ? undefined : `a hook (${hookAnnotation}), which runs once and is gone`;
 }
 
-/** Whether the applier merges this managedFields entry into its own before it applies; see `AdoptionPolicy`. */
-export function isAdopted({ applier, policy }: Pick<Snapshot, "applier" | "policy">, entry: ManagedFieldsEntry): boolean {
-  const adoption = policy?.adoption;
+/** Whether the applier merges this managedFields entry into its own before it applies; see `ManagerAdoptionPolicy`. */
+export function isEntryAdoptedByApplier({ applier, policy }: Pick<Snapshot, "applier" | "policy">, entry: ManagedFieldsEntry): boolean {
+  const adoption = policy?.managerAdoption;
   if (!applier.decided || adoption === undefined || entry.subresource !== "") return false;
-  if (applier.force !== true && !adoption.isUnforced) return false;
+  if (applier.force !== true && !adoption.adoptsWithoutForce) return false;
   if (adoption.includesLastAppliedOwners && entry.operation === "Update" && has(entry.fields, lastAppliedPath)) return true;
   return adoption.entries.some(
     ({ manager, isPrefix, operation = entry.operation }) =>
@@ -33,9 +33,9 @@ export function isAdopted({ applier, policy }: Pick<Snapshot, "applier" | "polic
 }
 
 /** The live object after the deployer has adopted other managers' fields; unchanged if it adopts none. */
-export function getLiveAfterAdoption(snapshot: Snapshot, live: LiveObject): LiveObject {
+export function getLiveWithAdoptedEntries(snapshot: Snapshot, live: LiveObject): LiveObject {
   const { applier, object } = snapshot;
-  const adoptedEntries = live.managedFields.filter((entry) => isAdopted(snapshot, entry));
+  const adoptedEntries = live.managedFields.filter((entry) => isEntryAdoptedByApplier(snapshot, entry));
   const [firstAdopted] = adoptedEntries;
   if (!applier.decided || firstAdopted === undefined) return live;
   const remainingEntries = live.managedFields.filter((entry) => !adoptedEntries.includes(entry));
@@ -66,7 +66,7 @@ export function isDeployerMetadata(path: FieldPath): boolean {
 }
 
 /** Whether this manager adds the label or annotation at the path. The last-applied annotation matches every manager. */
-export function isAddedByManager(manager: string, path: FieldPath, policy?: ApplyPolicy): boolean {
+export function isMetadataAddedByManager(manager: string, path: FieldPath, policy?: ApplyPolicy): boolean {
   const key = getLabelOrAnnotationKey(path);
   if (key === undefined || key === lastAppliedAnnotation) return isDeployerMetadata(path);
   if (policy?.trackingLabels !== undefined && equalPaths(path, fieldPath("metadata", "labels", key))) return policy.trackingLabels.has(key);
@@ -74,7 +74,7 @@ export function isAddedByManager(manager: string, path: FieldPath, policy?: Appl
 }
 
 /** The manager name for looking up tracking labels. Programs that embed Helm 3 use their own name but Helm's labels. */
-export function getTrackingManager({ manager, with: method }: DecidedApplier): string {
+export function getTrackingLabelManager({ manager, with: method }: DecidedApplier): string {
   return method === "helm3" && !/helm/i.test(manager) ? "helm" : manager;
 }
 

@@ -1,27 +1,27 @@
 /** Shortens two values for a message. Invariant: values that differ are never shortened to the same text, unless they are hidden. */
 import type { Value } from "../fieldpath/value.ts";
-import { readMaskedLength } from "./secrets.ts";
-import { shortenValue } from "./words.ts";
+import { readMaskedByteLength } from "./secrets.ts";
+import { formatShortValue } from "./words.ts";
 
 /** Strings up to this length are shown whole. */
-const maxUnshortenedLength = 16;
+const maxUnshortenedStringLength = 16;
 
 /** The number of common characters shown before a difference in the middle of a long word. */
-const contextLength = 4;
+const commonCharsBeforeDifference = 4;
 
 /** The length limit when lists and maps are printed in order to find where they differ. */
 const maxPrintedLength = 1_000_000;
 
 /** Shortens two values to about `maxLength` characters each. Long values are cut to the part that differs: "…:1.4.1" and "…:1.5.0". */
-export function shortenPair(first: Value, second: Value, maxLength = 40): readonly [string, string] {
-  const shortenedPair = [shortenValue(first, maxLength), shortenValue(second, maxLength)] as const;
+export function shortenDifferingValues(first: Value, second: Value, maxLength = 40): readonly [string, string] {
+  const shortenedPair = [formatShortValue(first, maxLength), formatShortValue(second, maxLength)] as const;
   if (typeof first !== "string" || typeof second !== "string") {
     return shortenedPair[0] === shortenedPair[1]
-      ? cutToDifference(shortenValue(first, maxPrintedLength), shortenValue(second, maxPrintedLength), maxLength, false)
+      ? cutToDifference(formatShortValue(first, maxPrintedLength), formatShortValue(second, maxPrintedLength), maxLength, false)
       : shortenedPair;
   }
-  const isMasked = readMaskedLength(first) !== undefined || readMaskedLength(second) !== undefined;
-  const canShowWhole = Math.max(first.length, second.length) <= maxUnshortenedLength && shortenedPair[0] !== shortenedPair[1];
+  const isMasked = readMaskedByteLength(first) !== undefined || readMaskedByteLength(second) !== undefined;
+  const canShowWhole = Math.max(first.length, second.length) <= maxUnshortenedStringLength && shortenedPair[0] !== shortenedPair[1];
   return isMasked || canShowWhole ? shortenedPair : cutToDifference(first, second, maxLength, true);
 }
 
@@ -40,7 +40,8 @@ function cutToDifference(first: string, second: string, maxLength: number, escap
   if (start > 0 && /[:@]/.test(first[start - 1] ?? "")) start--;
   while (commonSuffixLength > 0 && !boundaryPattern.test(first.at(-commonSuffixLength) ?? "")) commonSuffixLength--;
   const isTooLong = Math.max(first.length, second.length) - commonSuffixLength - start > maxLength;
-  if (isTooLong && firstDifferenceIndex - start > maxLength / 2) start = Math.max(start, firstDifferenceIndex - contextLength);
+  if (isTooLong && firstDifferenceIndex - start > maxLength / 2)
+    start = Math.max(start, firstDifferenceIndex - commonCharsBeforeDifference);
   const sliceDifference = (text: string): string => text.slice(start, text.length - commonSuffixLength);
   const differsOnlyInSpace = sliceDifference(first).trim().slice(0, maxLength) === sliceDifference(second).trim().slice(0, maxLength);
   const formatExcerpt = (text: string): string => {

@@ -11,22 +11,22 @@ import { equalPaths, type FieldPath, field, isAtOrBelow } from "../fieldpath/pat
 import { printPath } from "../fieldpath/printPath.ts";
 import { has, hasAtOrBelow } from "../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import { touchesPlaceholder } from "../manifest/placeholders.ts";
-import { resolve } from "../schema/resolve.ts";
-import { findExistingPrefix, listValueChildren, typeAtPath, valueAtPath } from "../typed/atPath.ts";
-import { findPreviouslySent, getCompleteness, listDroppedPaths } from "./completeness.ts";
-import { compareWithDefault, type FieldDefault, findDefault } from "./defaults.ts";
-import { isAdopted } from "./deployers.ts";
-import { describeFieldGroup, formatPaths } from "./groupByAncestor.ts";
+import { hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
+import { resolveSchemaType } from "../schema/resolve.ts";
+import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../typed/atPath.ts";
+import { findPreviouslySentFields, getManifestCompleteness, listOwnedPathsNotInManifest } from "./completeness.ts";
+import { compareLiveValueWithDefault, type FieldDefault, findServerDefault } from "./defaults.ts";
+import { isEntryAdoptedByApplier } from "./deployers.ts";
+import { describeFieldGroup, formatFieldPaths } from "./groupByAncestor.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { findOwnEntry, isOwnButNotApply } from "./owners.ts";
+import { findAppliersManagedFieldsEntry, isAppliersSecondaryEntry } from "./owners.ts";
 import { dropRefusedFields, type FieldConflict, listOverwrittenFields, predict, withoutFields } from "./predict.ts";
-import { findValidationErrors, getValidationErrorPath, listMisspelledFields } from "./schemaProblems.ts";
-import { withStringData } from "./secrets.ts";
+import { findValidationErrors, getValidationErrorPath, listIntendedPathsOfTypos } from "./schemaProblems.ts";
+import { mergeStringDataIntoData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { isRequired } from "./withoutField.ts";
-import { nameOwners, pluralize, shortenPath, shortenValue } from "./words.ts";
+import { isRequiredField } from "./withoutField.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "./words.ts";
 
 /** Finds the fields that the applier sent before and the manifest no longer has, grouped by what the apply does to them. Memoized. */
 export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(computeDroppedFields);
@@ -34,8 +34,8 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
 /** Fields that the manifest no longer has, grouped by outcome. */
 export interface DroppedFields {
   readonly removed: readonly RemovedField[];
-  readonly kept: readonly KeptField[];
-  readonly copied: readonly CopiedField[];
+  readonly keptByOtherOwners: readonly FieldKeptByOtherOwners[];
+  readonly defaultedFromSibling: readonly FieldDefaultedFromSibling[];
 }
 
 /** A field that is removed from the live object, with its descendants. */
@@ -49,7 +49,7 @@ export interface RemovedField {
 }
 
 /** A field that stays in the live object because other managers own it. */
-export interface KeptField {
+export interface FieldKeptByOtherOwners {
   readonly path: FieldPath;
   readonly live: Value;
   readonly remainingOwners: readonly ManagedFieldsEntry[];
@@ -58,35 +58,35 @@ export interface KeptField {
 /**
  * A dropped field that stays in the live object, because the server defaults it from a sibling field that the manifest does not set either.
  */
-export interface CopiedField {
+export interface FieldDefaultedFromSibling {
   readonly path: FieldPath;
   readonly live: Value;
   readonly sourceField: string;
 }
 
-const noDroppedFields: DroppedFields = { removed: [], kept: [], copied: [] };
+const noDroppedFields: DroppedFields = { removed: [], keptByOtherOwners: [], defaultedFromSibling: [] };
 
 function computeDroppedFields(snapshot: Snapshot): DroppedFields {
   const { applier, kind, live, object } = snapshot;
   if (snapshot.duplicates !== undefined) return noDroppedFields;
   if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return noDroppedFields;
-  const previouslySent = findPreviouslySent(snapshot);
+  const previouslySent = findPreviouslySentFields(snapshot);
   const droppedPaths = [
-    ...(previouslySent === undefined ? [] : listDroppedPaths(snapshot, previouslySent)),
-    ...findTakenOverPaths(snapshot),
+    ...(previouslySent === undefined ? [] : listOwnedPathsNotInManifest(snapshot, previouslySent)),
+    ...findAdoptedPathsNotInManifest(snapshot),
   ];
   // A misspelled or duplicated field does not count as removed.
   const duplicateErrors = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
-  const invalidPaths = [...listMisspelledFields(snapshot), ...duplicateErrors.map(getValidationErrorPath)];
+  const invalidPaths = [...listIntendedPathsOfTypos(snapshot), ...duplicateErrors.map(getValidationErrorPath)];
   const paths = droppedPaths.filter((path) => !invalidPaths.some((field) => isAtOrBelow(path, field)));
-  if (paths.length === 0 || isPartial(snapshot)) return noDroppedFields;
-  const predictedObject = predictObjectAfter(snapshot);
+  if (paths.length === 0 || isPartialManifest(snapshot)) return noDroppedFields;
+  const predictedObject = predictObjectAfterApply(snapshot);
   if (predictedObject === undefined) return noDroppedFields;
-  const [objectAfterApply, ownEntry] = [withStringData(predictedObject), findOwnEntry(snapshot)];
+  const [objectAfterApply, ownEntry] = [mergeStringDataIntoData(predictedObject), findAppliersManagedFieldsEntry(snapshot)];
 
   const removedByPath = new Map<string, RemovedField>();
-  const keptByPath = new Map<string, KeptField>();
-  const copiedFields: CopiedField[] = [];
+  const keptByPath = new Map<string, FieldKeptByOtherOwners>();
+  const copiedFields: FieldDefaultedFromSibling[] = [];
   for (const path of paths) {
     const absentAfterApplyPath = findShortestAbsentPath(objectAfterApply, path, snapshot);
     const absentInManifestPath = findShortestAbsentPath(object.value, path, snapshot) ?? path;
@@ -99,13 +99,15 @@ function computeDroppedFields(snapshot: Snapshot): DroppedFields {
     // A null value leaves nothing to remove.
     if (value === undefined || value === null || removedByPath.has(printPath(reportedPath))) continue;
     const listOtherOwners = (ownedPath: FieldPath): readonly ManagedFieldsEntry[] =>
-      live.live.managedFields.filter((entry) => entry !== ownEntry && hasAtOrBelow(entry.fields, ownedPath) && !isAdopted(snapshot, entry));
+      live.live.managedFields.filter(
+        (entry) => entry !== ownEntry && hasAtOrBelow(entry.fields, ownedPath) && !isEntryAdoptedByApplier(snapshot, entry),
+      );
     const otherOwners = listOtherOwners(reportedPath);
     if (absentAfterApplyPath !== undefined) {
       const replacingDefault = findReplacingDefault(snapshot, objectAfterApply, reportedPath);
       // The default may depend on a placeholder that is substituted later.
-      if (replacingDefault !== "none" && touchesPlaceholder(object, reportedPath.slice(0, -1), kind.type)) continue;
-      const lostEntries = typeof replacingDefault === "string" ? undefined : listKeysBeyondDefault(replacingDefault.value, value);
+      if (replacingDefault !== "none" && hasPlaceholderAtOrBelow(object, reportedPath.slice(0, -1), kind.type)) continue;
+      const lostEntries = typeof replacingDefault === "string" ? undefined : listMapEntriesNotInDefault(replacingDefault.value, value);
       if (lostEntries !== undefined) {
         for (const [key, lostValue] of lostEntries) {
           const entryPath = [...reportedPath, field(key)];
@@ -126,35 +128,35 @@ function computeDroppedFields(snapshot: Snapshot): DroppedFields {
     } else if (otherOwners.length > 0)
       keptByPath.set(printPath(reportedPath), { path: reportedPath, live: value, remainingOwners: otherOwners });
   }
-  return { removed: [...removedByPath.values()], kept: [...keptByPath.values()], copied: copiedFields };
+  return { removed: [...removedByPath.values()], keptByOtherOwners: [...keptByPath.values()], defaultedFromSibling: copiedFields };
 }
 
 /** Whether the field manager sends, or may send, more than the manifest. */
-export function isPartial(snapshot: Snapshot): boolean {
-  return getCompleteness(snapshot) !== "complete";
+export function isPartialManifest(snapshot: Snapshot): boolean {
+  return getManifestCompleteness(snapshot) !== "complete";
 }
 
 /**
  * The fields that the deployer adopts from other managedFields entries and the manifest lacks. Manual edits and earlier client-side applies
  * are excluded, because the rules `edited-by-hand` and `left-behind` report their deletion.
  */
-function findTakenOverPaths(snapshot: Snapshot): readonly FieldPath[] {
+function findAdoptedPathsNotInManifest(snapshot: Snapshot): readonly FieldPath[] {
   const { live, object } = snapshot;
   const isReportedByOtherRule = (entry: ManagedFieldsEntry): boolean =>
     (isManualClient(entry.manager) && !writesWholeObjects(entry.manager)) ||
     (entry.operation === "Update" && has(entry.fields, lastAppliedPath)) ||
-    isOwnButNotApply(snapshot, entry);
+    isAppliersSecondaryEntry(snapshot, entry);
   return (live.state === "live" ? live.live.managedFields : [])
-    .filter((entry) => entry.apiVersion === object.apiVersion && isAdopted(snapshot, entry) && !isReportedByOtherRule(entry))
-    .flatMap((entry) => listDroppedPaths(snapshot, entry))
-    .filter((path) => compareWithDefault(snapshot, path) === "other");
+    .filter((entry) => entry.apiVersion === object.apiVersion && isEntryAdoptedByApplier(snapshot, entry) && !isReportedByOtherRule(entry))
+    .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
+    .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other");
 }
 
 /**
  * The entries that a map has in addition to its default, such as a namespace's labels other than the name label. Undefined if the map is
  * not a superset of the default.
  */
-function listKeysBeyondDefault(defaultValue: Value, live: Value): readonly (readonly [string, Value])[] | undefined {
+function listMapEntriesNotInDefault(defaultValue: Value, live: Value): readonly (readonly [string, Value])[] | undefined {
   if (!isMap(defaultValue) || !isMap(live) || live.size <= defaultValue.size) return undefined;
   const containsDefault = [...defaultValue].every(([key, value]) => live.has(key) && equalValues(live.get(key) ?? null, value));
   return containsDefault ? [...live].filter(([key]) => !defaultValue.has(key)) : undefined;
@@ -164,13 +166,13 @@ function listKeysBeyondDefault(defaultValue: Value, live: Value): readonly (read
  * The replicas field that Helm 3 may reset when its last release is unavailable. Scaling has taken the field out of Helm's managedFields
  * entry, so only the release could show whether Helm set it.
  */
-export const findPossibleResets: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
+export const findPossibleHelm3ReplicaResets: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
   const { applier, kind, live, released } = snapshot;
   if (!applier.decided || applier.with !== "helm3" || released !== undefined || live.state !== "live") return [];
   if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
   return live.live.managedFields.flatMap((entry) => {
     if (entry.subresource !== "scale") return [];
-    return listDroppedPaths(snapshot, entry).flatMap((path) => {
+    return listOwnedPathsNotInManifest(snapshot, entry).flatMap((path) => {
       const value = valueAtPath(live.live.object, path, kind.type);
       const replacingDefault = findReplacingDefault(snapshot, live.live.object, path);
       if (value === undefined || typeof replacingDefault === "string" || equalValues(replacingDefault.value, value)) return [];
@@ -180,14 +182,14 @@ export const findPossibleResets: (snapshot: Snapshot) => readonly RemovedField[]
 });
 
 /** The object after the apply, ignoring conflicts and rejected fields, which do not affect what is removed or missing. */
-export function predictObjectAfter(snapshot: Snapshot): Value | undefined {
-  const { verdict, forced, result } = predict(snapshot);
+export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
+  const { verdict, predictWithForce, result } = predict(snapshot);
   if (verdict === "refused") {
     const retrySnapshot = dropRefusedFields(snapshot);
-    return retrySnapshot === undefined || predict(retrySnapshot).verdict === "refused" ? undefined : predictObjectAfter(retrySnapshot);
+    return retrySnapshot === undefined || predict(retrySnapshot).verdict === "refused" ? undefined : predictObjectAfterApply(retrySnapshot);
   }
-  if (verdict !== "conflict" || forced === undefined) return result?.object;
-  const outcome = forced();
+  if (verdict !== "conflict" || predictWithForce === undefined) return result?.object;
+  const outcome = predictWithForce();
   return outcome.verdict === "accepted" ? outcome.object : undefined;
 }
 
@@ -195,30 +197,30 @@ export function predictObjectAfter(snapshot: Snapshot): Value | undefined {
  * Whether the live value survives if the file omits the field. Simulates an apply without any of the fields that other managers set, after
  * the deployer's usual adoption of entries.
  */
-export function survivesIfOmitted(snapshot: Snapshot, { path, live }: Pick<FieldConflict, "path" | "live">): boolean {
+export function keepsLiveValueIfOmitted(snapshot: Snapshot, { path, live }: Pick<FieldConflict, "path" | "live">): boolean {
   const { applier, kind, object } = snapshot;
   // Helm 3 finds the field in its last release, so omitting it removes it.
   if (applier.decided && applier.with === "helm3") return false;
-  if (live === undefined || kind.schemaSource === "deduced" || isRequired(object, path)) return false;
-  const remainingValue = valueAtPath(predictWithoutOthersFields(snapshot), path, kind.type);
+  if (live === undefined || kind.schemaSource === "deduced" || isRequiredField(object, path)) return false;
+  const remainingValue = valueAtPath(predictWithoutContestedFields(snapshot), path, kind.type);
   return remainingValue !== undefined && equalValues(remainingValue, live);
 }
 
 /** The live object after applying the manifest without the fields that other managers set. */
-const predictWithoutOthersFields: (snapshot: Snapshot) => Value | undefined = memoize((snapshot) => {
+const predictWithoutContestedFields: (snapshot: Snapshot) => Value | undefined = memoize((snapshot) => {
   const { object, kind } = snapshot;
   const contestedPaths = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].map(({ path }) => path);
   const value = withoutFields(object.value, contestedPaths, kind.type);
-  return predictObjectAfter({ ...snapshot, object: { ...object, value } });
+  return predictObjectAfterApply({ ...snapshot, object: { ...object, value } });
 });
 
 function findReplacingDefault({ object, kind }: Snapshot, objectAfterApply: Value, path: FieldPath): FieldDefault {
   const siblings = path.length === 1 ? objectAfterApply : valueAtPath(objectAfterApply, path.slice(0, -1), kind.type);
-  return isMap(siblings) ? findDefault({ object, kind }, path, siblings) : "none";
+  return isMap(siblings) ? findServerDefault({ object, kind }, path, siblings) : "none";
 }
 
 function findShortestAbsentPath(value: Value, path: FieldPath, { kind }: Snapshot): FieldPath | undefined {
-  const existingPrefix = findExistingPrefix(value, path, kind.type);
+  const existingPrefix = findExistingPathPrefix(value, path, kind.type);
   return existingPrefix.length === path.length ? undefined : path.slice(0, existingPrefix.length + 1);
 }
 
@@ -230,16 +232,18 @@ export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedFie
   const resetPhrases = fields.flatMap(({ path, live, becomes }) => {
     if (typeof becomes === "string") return [];
     const verb = typeof live === "number" && typeof becomes.value === "number" && becomes.value < live ? "cut" : "reset";
-    return [`${verb}${verbSuffix} ${shortenPath(path)} from ${shortenValue(live, 40)} to ${shortenValue(becomes.value, 40)}, the default`];
+    return [
+      `${verb}${verbSuffix} ${formatShortFieldPath(path)} from ${formatShortValue(live, 40)} to ${formatShortValue(becomes.value, 40)}, the default`,
+    ];
   });
   const otherOwnerPhrases = fields.flatMap(({ path, live, becomes, others }) => {
     if (becomes !== "none" || others.length === 0) return [];
-    const owners = nameOwners(snapshot, others);
+    const owners = formatOwnerNames(snapshot, others);
     const isScalar = !isMap(live) && !isList(live);
     return [
       isScalar
         ? `delete${verbSuffix} ${describeFieldGroup([{ path }], live)}, which ${owners} set`
-        : `delete${verbSuffix} ${shortenPath(path)}, including fields owned by ${owners}`,
+        : `delete${verbSuffix} ${formatShortFieldPath(path)}, including fields owned by ${owners}`,
     ];
   });
   const deletedFields = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
@@ -251,12 +255,12 @@ export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedFie
     ...(firstDeleted === undefined
       ? []
       : [
-          `delete${verbSuffix} ${deletedFields.length === 1 ? describeFieldGroup(deletedFields, firstDeleted.live) : formatPaths(deletedFields)}`,
+          `delete${verbSuffix} ${deletedFields.length === 1 ? describeFieldGroup(deletedFields, firstDeleted.live) : formatFieldPaths(deletedFields)}`,
         ]),
     ...(unknownDefaultFields.length === 0
       ? []
       : [
-          `delete${verbSuffix} ${formatPaths(unknownDefaultFields)} or reset${verbSuffix} ${pluralize(unknownDefaultFields.length, "it", "them")} to a default`,
+          `delete${verbSuffix} ${formatFieldPaths(unknownDefaultFields)} or reset${verbSuffix} ${pluralize(unknownDefaultFields.length, "it", "them")} to a default`,
         ]),
   ];
 }
@@ -278,19 +282,19 @@ export const findRekeyedItems: (snapshot: Snapshot) => readonly RekeyedListItem[
 
 /** The dropped fields, excluding list items that only changed their key. */
 export function findDroppedExceptRekeyed(snapshot: Snapshot): DroppedFields {
-  const { removed, kept, copied } = findDroppedFields(snapshot);
+  const { removed, keptByOtherOwners, defaultedFromSibling } = findDroppedFields(snapshot);
   const rekeyedItems = findRekeyedItems(snapshot);
   const isNotRekeyed = ({ path }: { readonly path: FieldPath }): boolean => !rekeyedItems.some(({ from }) => equalPaths(from, path));
   return rekeyedItems.length === 0
-    ? { removed, kept, copied }
-    : { removed: removed.filter(isNotRekeyed), kept: kept.filter(isNotRekeyed), copied };
+    ? { removed, keptByOtherOwners, defaultedFromSibling }
+    : { removed: removed.filter(isNotRekeyed), keptByOtherOwners: keptByOtherOwners.filter(isNotRekeyed), defaultedFromSibling };
 }
 
 function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
-  const { removed, kept } = findDroppedFields(snapshot);
+  const { removed, keptByOtherOwners } = findDroppedFields(snapshot);
   const droppedItems = [
     ...removed.map(({ path, live, others }) => ({ from: path, old: live, keepers: [], losers: others })),
-    ...kept.map(({ path, live, remainingOwners }) => ({ from: path, old: live, keepers: remainingOwners, losers: [] })),
+    ...keptByOtherOwners.map(({ path, live, remainingOwners }) => ({ from: path, old: live, keepers: remainingOwners, losers: [] })),
   ].filter(({ from }) => from.at(-1)?.kind === "key");
   const itemsByListPath = new Map<string, typeof droppedItems>();
   for (const item of droppedItems) {
@@ -300,7 +304,7 @@ function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
   return [...itemsByListPath.values()].flatMap((items) => {
     const [firstItem] = items;
     if (firstItem === undefined) return [];
-    return listNewItems(snapshot, firstItem.from.slice(0, -1)).flatMap(({ path, value, keys }) => {
+    return listItemsOnlyInManifest(snapshot, firstItem.from.slice(0, -1)).flatMap(({ path, value, keys }) => {
       const similarItems = items.filter(({ old: candidate }) => sharesNonKeyField(candidate, value, keys));
       return similarItems.length === 1 ? similarItems.map((item) => ({ ...item, to: path, now: value })) : [];
     });
@@ -308,13 +312,13 @@ function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
 }
 
 /** The items that the manifest's list has and the live one lacks. */
-function listNewItems(
+function listItemsOnlyInManifest(
   { object, kind, live }: Snapshot,
   listPath: FieldPath,
 ): readonly { path: FieldPath; value: Value; keys: readonly string[] }[] {
   const type = typeAtPath(kind.type, listPath);
   const liveObject = live.state === "live" ? live.live.object : undefined;
-  const keys = (type && resolve(type)?.list?.keys) ?? [];
+  const keys = (type && resolveSchemaType(type)?.list?.keys) ?? [];
   return listValueChildren(valueAtPath(object.value, listPath, kind.type), type).flatMap(({ element, value }) => {
     const path = [...listPath, element];
     return element.kind === "index" || valueAtPath(liveObject, path, kind.type) !== undefined ? [] : [{ path, value, keys }];

@@ -12,10 +12,10 @@ import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { listChangedFields } from "./changedFields.ts";
 import { memoize } from "./memoize.ts";
-import { findOwners } from "./owners.ts";
+import { findFieldOwners } from "./owners.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
-import { type ExclusionRule, exclusionRules } from "./validation/exclusions.ts";
-import { getStructName, isUnset } from "./validation/model.ts";
+import { exclusionRulesByStruct, type MutualExclusionRule } from "./validation/exclusions.ts";
+import { getUnversionedGoStructName, isUnset } from "./validation/model.ts";
 
 /** The mutually exclusive field pairs that the apply would produce, in manifest order. Memoized. */
 export const findExclusiveFieldPairs: (snapshot: Snapshot) => readonly ExclusiveFieldPair[] = memoize(computeExclusiveFieldPairs);
@@ -33,10 +33,10 @@ function computeExclusiveFieldPairs(snapshot: Snapshot): readonly ExclusiveField
   if (live.state !== "live") return [];
   const { live: liveObject } = live;
   return listChangedFields(snapshot).flatMap(({ path, type, after }) => {
-    const rule = exclusionRules.get(getStructName(type));
+    const rule = exclusionRulesByStruct.get(getUnversionedGoStructName(type));
     const sentValue = rule === undefined ? undefined : valueAtPath(object.value, path, kind.type);
     if (rule === undefined || !isMap(sentValue) || !isMap(after)) return [];
-    return findViolatedPairs(path, sentValue, after, rule).map((pair) => ({
+    return findPairsViolatingExclusion(path, sentValue, after, rule).map((pair) => ({
       ...pair,
       keepers: listRemainingOwners(liveObject, pair.stays, kind.type),
     }));
@@ -44,15 +44,15 @@ function computeExclusiveFieldPairs(snapshot: Snapshot): readonly ExclusiveField
 }
 
 function listRemainingOwners(live: LiveObject, path: FieldPath, type: SchemaType): readonly ManagedFieldsEntry[] {
-  const { owners, descendantOwners } = findOwners(live, path, type);
+  const { owners, descendantOwners } = findFieldOwners(live, path, type);
   return [...new Set([...owners, ...descendantOwners.map(({ owner }) => owner)].map(({ entry }) => entry))];
 }
 
-function findViolatedPairs(
+function findPairsViolatingExclusion(
   path: FieldPath,
   sentMap: ValueMap,
   mergedMap: ValueMap,
-  rule: ExclusionRule,
+  rule: MutualExclusionRule,
 ): readonly Pick<ExclusiveFieldPair, "path" | "stays">[] {
   const isSent = (name: string): boolean => !isUnset(sentMap.get(name));
   const remainsFromLive = (name: string): boolean => !isSent(name) && !isUnset(mergedMap.get(name));

@@ -1,4 +1,4 @@
-import type { Certainty, ManagedFieldsEntry } from "../apply/model.ts";
+import type { ManagedFieldsEntry, PredictionCertainty } from "../apply/model.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Range } from "../manifest/model.ts";
 
@@ -54,17 +54,17 @@ export interface FindingStatement {
 export type Advice = Pick<FindingStatement, "advice" | "removalResult">;
 
 /** Builds the advice to remove a field, such as "Remove the line: 5 stays". */
-export function adviseRemoval(result = "", removalTarget = "the line"): Advice {
+export function adviseFieldRemoval(result = "", removalTarget = "the line"): Advice {
   return { advice: `Remove ${removalTarget}${result}`, removalResult: result };
 }
 
-export function composeMessage({ verdict, detail, advice, unitName, notes = [] }: FindingStatement): string {
+export function composeFindingMessage({ verdict, detail, advice, unitName, notes = [] }: FindingStatement): string {
   return [composeMessagePrefix(verdict, unitName) + detail, ...(advice === undefined ? [] : [advice]), ...notes].join(". ");
 }
 
 /** The message without its advice, for outputs that print the advice separately. */
-export function composeHeadline(statement: FindingStatement): string {
-  return composeMessage({ ...statement, advice: undefined });
+export function composeFindingHeadline(statement: FindingStatement): string {
+  return composeFindingMessage({ ...statement, advice: undefined });
 }
 
 /** The headline without the "Apply will fail" prefix, for rows of a list that already has that heading. */
@@ -79,8 +79,8 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
 }
 
 /** Replaces parts of a finding's statement and composes its message again. */
-export function withStatement<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
-  return { ...finding, ...overrides, message: composeMessage({ ...finding, ...overrides }) };
+export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
+  return { ...finding, ...overrides, message: composeFindingMessage({ ...finding, ...overrides }) };
 }
 
 /** One diagnostic about a manifest. */
@@ -98,5 +98,5 @@ export interface Finding extends FindingStatement {
   readonly range: Range;
   readonly related: readonly { readonly message: string; readonly range: Range }[];
   readonly managers: readonly Pick<ManagedFieldsEntry, "manager" | "operation" | "apiVersion" | "subresource" | "time">[];
-  readonly certainty: Certainty;
+  readonly certainty: PredictionCertainty;
 }

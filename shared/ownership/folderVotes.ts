@@ -2,7 +2,7 @@
 import type { Applier, ApplyMethod } from "./snapshot.ts";
 
 /** Counts the appliers of a folder's objects, as a fallback for objects whose applier cannot be inferred. */
-export function createFolderVotes(): FolderVotes {
+export function createFolderApplierTally(): FolderApplierTally {
   const talliesByApplier = new Map<string, Pick<MajorityApplier, "manager" | "with" | "agreeing">>();
   let totalVoteCount = 0;
 
@@ -24,8 +24,8 @@ export function createFolderVotes(): FolderVotes {
       return (
         majorityApplier && {
           ...majorityApplier,
-          total: totalVoteCount,
-          isClear: totalVoteCount >= 3 && majorityApplier.agreeing / totalVoteCount >= 0.8,
+          totalObjectCount: totalVoteCount,
+          isClearMajority: totalVoteCount >= 3 && majorityApplier.agreeing / totalVoteCount >= 0.8,
         }
       );
     },
@@ -33,7 +33,7 @@ export function createFolderVotes(): FolderVotes {
 }
 
 /** A tally of the appliers inferred for a folder's objects. Its cost does not grow with the number of objects. */
-export interface FolderVotes {
+export interface FolderApplierTally {
   add(applier: Applier): void;
   remove(applier: Applier): void;
   /** The applier of more than half of the counted objects, if there is one. */
@@ -45,7 +45,7 @@ export interface MajorityApplier {
   readonly manager: string;
   readonly with: ApplyMethod;
   readonly agreeing: number;
-  readonly total: number;
+  readonly totalObjectCount: number;
   /** True with at least three votes and 80% agreement. The vote is then used if an object's managedFields are inconclusive. */
-  readonly isClear: boolean;
+  readonly isClearMajority: boolean;
 }

@@ -5,18 +5,18 @@
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import { findExistingPrefix } from "../typed/atPath.ts";
+import { findExistingPathPrefix } from "../typed/atPath.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { formatCount, formatList, shortenPath, shortenValue } from "./words.ts";
+import { formatCount, formatList, formatShortFieldPath, formatShortValue } from "./words.ts";
 
 /** Groups fields missing from the manifest by their nearest existing ancestor, preserving order. */
-export function groupByAncestor<T extends { readonly path: FieldPath }>(
+export function groupByExistingAncestor<T extends { readonly path: FieldPath }>(
   { object, kind }: Snapshot,
   missingFields: readonly T[],
 ): readonly NonEmptyArray<T>[] {
   const groupsByAncestor = new Map<string, NonEmptyArray<T>>();
   for (const item of missingFields) {
-    const ancestor = printPath(findExistingPrefix(object.value, item.path.slice(0, -1), kind.type));
+    const ancestor = printPath(findExistingPathPrefix(object.value, item.path.slice(0, -1), kind.type));
     const group = groupsByAncestor.get(ancestor);
     if (group === undefined) groupsByAncestor.set(ancestor, [item]);
     else group.push(item);
@@ -28,15 +28,17 @@ export function groupByAncestor<T extends { readonly path: FieldPath }>(
 export type NonEmptyArray<T> = [T, ...T[]];
 
 /** Lists up to five field names: "replicas and containers[web].image". */
-export function formatPaths(group: readonly { readonly path: FieldPath }[]): string {
+export function formatFieldPaths(group: readonly { readonly path: FieldPath }[]): string {
   return formatList(
-    group.map(({ path }) => shortenPath(path)),
+    group.map(({ path }) => formatShortFieldPath(path)),
     5,
   );
 }
 
 /** Describes one field with its live value, or several by name: "data.level (live 5)", "3 fields (a, b and c)". */
 export function describeFieldGroup(group: readonly { readonly path: FieldPath }[], liveValue: Value): string {
-  if (group.length > 1) return `${formatCount(group.length, "field")} (${formatPaths(group)})`;
-  return isList(liveValue) || isMap(liveValue) ? formatPaths(group) : `${formatPaths(group)} (live ${shortenValue(liveValue, 40)})`;
+  if (group.length > 1) return `${formatCount(group.length, "field")} (${formatFieldPaths(group)})`;
+  return isList(liveValue) || isMap(liveValue)
+    ? formatFieldPaths(group)
+    : `${formatFieldPaths(group)} (live ${formatShortValue(liveValue, 40)})`;
 }

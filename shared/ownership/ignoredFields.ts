@@ -1,4 +1,4 @@
-/** The fields of an existing object for which its deployer sends the live value instead of the manifest's; see `IgnorePolicy`. */
+/** The fields of an existing object for which its deployer sends the live value instead of the manifest's; see `IgnoredFieldsPolicy`. */
 
 import { isListMergedByPatch } from "../clientside/mergesInPatch.ts";
 import { equalValues } from "../fieldpath/compare.ts";
@@ -7,8 +7,8 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { childAt, type FieldSet, fieldSetFromPaths, hasMember, isEmpty, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { listValueChildren, type ValueChild, valueAtPath } from "../typed/atPath.ts";
-import type { FieldSelector, IgnoreRule } from "./applyPolicy.ts";
+import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../typed/atPath.ts";
+import type { FieldSelector, IgnoredFieldsRule } from "./applyPolicy.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -22,8 +22,10 @@ interface IgnoredField {
 const listIgnoredFields = memoize((snapshot: Snapshot): readonly IgnoredField[] => {
   const { applier, policy } = snapshot;
   if (!applier.decided || policy?.ignore === undefined) return [];
-  const isApplied = policy.ignore.preservedBy === "none";
-  return policy.ignore.rules.flatMap((rule) => findRulePaths(snapshot, rule).map((path) => ({ path, because: rule.because, isApplied })));
+  const isApplied = policy.ignore.liveValuePatchType === "none";
+  return policy.ignore.rules.flatMap((rule) =>
+    findIgnoreRulePaths(snapshot, rule).map((path) => ({ path, because: rule.because, isApplied })),
+  );
 });
 
 export function listIgnoredPaths(snapshot: Snapshot): readonly FieldPath[] {
@@ -32,26 +34,28 @@ export function listIgnoredPaths(snapshot: Snapshot): readonly FieldPath[] {
 
 /** The ignored field at or above a path. */
 export function findIgnoredField(snapshot: Snapshot, path: FieldPath): IgnoredField | undefined {
-  return [...listIgnoredFields(snapshot), ...listPreservedLists(snapshot)].find((ignoredField) => isAtOrBelow(path, ignoredField.path));
+  return [...listIgnoredFields(snapshot), ...findListsKeptAtLiveValue(snapshot)].find((ignoredField) =>
+    isAtOrBelow(path, ignoredField.path),
+  );
 }
 
 /** The manifest as the deployer sends it, with each ignored field set to its live value. */
-export const restoreIgnoredValues: (snapshot: Snapshot) => Value = memoize((snapshot) =>
-  withLiveValues(snapshot, [...listIgnoredFields(snapshot), ...listPreservedLists(snapshot)]),
+export const withIgnoredFieldsFromLive: (snapshot: Snapshot) => Value = memoize((snapshot) =>
+  withLiveValues(snapshot, [...listIgnoredFields(snapshot), ...findListsKeptAtLiveValue(snapshot)]),
 );
 
 function withLiveValues({ live, kind, object }: Snapshot, fields: readonly IgnoredField[]): Value {
   const paths = fields.filter(({ isApplied }) => !isApplied).map(({ path }) => path);
-  return live.state === "live" ? copyFields(object.value, live.live.object, fieldSetFromPaths(paths), kind.type) : object.value;
+  return live.state === "live" ? copyFieldsFromLive(object.value, live.live.object, fieldSetFromPaths(paths), kind.type) : object.value;
 }
 
 /**
  * The lists that keep their whole live value, because they contain an ignored field and the deployer's merge patch copies such lists as a
  * whole.
  */
-const listPreservedLists = memoize((snapshot: Snapshot): readonly IgnoredField[] => {
+const findListsKeptAtLiveValue = memoize((snapshot: Snapshot): readonly IgnoredField[] => {
   const { policy, live, kind, object } = snapshot;
-  if (policy?.ignore?.preservedBy !== "merge-patch" || live.state !== "live") return [];
+  if (policy?.ignore?.liveValuePatchType !== "merge-patch" || live.state !== "live") return [];
   const lists = listIgnoredFields(snapshot).flatMap((ignoredField) => {
     const { path } = ignoredField;
     const listPathLength = path.findIndex(
@@ -70,10 +74,10 @@ const listPreservedLists = memoize((snapshot: Snapshot): readonly IgnoredField[]
  */
 export function findListsWithLostEdits(snapshot: Snapshot): readonly { readonly path: FieldPath; readonly hasIgnoredField: boolean }[] {
   const { live, kind, object } = snapshot;
-  if (live.state !== "live" || listPreservedLists(snapshot).length === 0) return [];
+  if (live.state !== "live" || findListsKeptAtLiveValue(snapshot).length === 0) return [];
   const intendedObject = withLiveValues(snapshot, listIgnoredFields(snapshot));
   const ignoredManifestPaths = listIgnoredPaths(snapshot).filter((path) => valueAtPath(object.value, path, kind.type) !== undefined);
-  return listPreservedLists(snapshot)
+  return findListsKeptAtLiveValue(snapshot)
     .filter(({ path }) => !isSubsetOfLive(valueAtPath(intendedObject, path, kind.type), valueAtPath(live.live.object, path, kind.type)))
     .map(({ path }) => ({ path, hasIgnoredField: ignoredManifestPaths.some((ignoredPath) => isAtOrBelow(ignoredPath, path)) }));
 }
@@ -86,7 +90,7 @@ function isSubsetOfLive(value: Value | undefined, live: Value | undefined): bool
 }
 
 /** The fields that a rule selects, in the manifest and in the live object. */
-function findRulePaths({ object, live, kind }: Snapshot, { selectors, managers }: IgnoreRule): readonly FieldPath[] {
+function findIgnoreRulePaths({ object, live, kind }: Snapshot, { selectors, managers }: IgnoredFieldsRule): readonly FieldPath[] {
   if (live.state !== "live") return [];
   const selectedPaths = selectors.flatMap((steps) =>
     [live.live.object, object.value].flatMap((value) => [...selectPaths(value, kind.type, steps)]),
@@ -114,22 +118,22 @@ function* selectPaths(value: Value, type: SchemaType | undefined, steps: FieldSe
 }
 
 /** Copies the fields in `set` from the live value into `value`. */
-export function copyFields(value: Value, live: Value | undefined, set: FieldSet, type: SchemaType | undefined): Value {
+export function copyFieldsFromLive(value: Value, live: Value | undefined, set: FieldSet, type: SchemaType | undefined): Value {
   if (isEmpty(set) || !(isMap(value) || isList(value))) return value;
   const liveChildrenByKey = new Map(listValueChildren(live, type).map((part) => [serializePathElement(part.element), part]));
-  const children = listValueChildren(value, type).flatMap((child): ValueChild[] => {
+  const children = listValueChildren(value, type).flatMap((child): MapFieldOrListItem[] => {
     const liveChild = liveChildrenByKey.get(serializePathElement(child.element));
     liveChildrenByKey.delete(serializePathElement(child.element));
     if (hasMember(set, child.element)) return liveChild === undefined ? [] : [liveChild];
     const childSet = childAt(set, child.element);
-    return [childSet === undefined ? child : { ...child, value: copyFields(child.value, liveChild?.value, childSet, child.type) }];
+    return [childSet === undefined ? child : { ...child, value: copyFieldsFromLive(child.value, liveChild?.value, childSet, child.type) }];
   });
   // Add the keys and items that only the live value has, but do not create a list item just to hold one of its fields.
   for (const liveChild of liveChildrenByKey.values()) {
     const childSet = childAt(set, liveChild.element);
     if (hasMember(set, liveChild.element)) children.push(liveChild);
     else if (childSet !== undefined && isMap(value) && isMap(liveChild.value)) {
-      const createdMap = copyFields(new Map(), liveChild.value, childSet, liveChild.type);
+      const createdMap = copyFieldsFromLive(new Map(), liveChild.value, childSet, liveChild.type);
       if (isMap(createdMap) && createdMap.size > 0) children.push({ ...liveChild, value: createdMap });
     }
   }

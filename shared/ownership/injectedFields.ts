@@ -19,11 +19,11 @@ export interface InjectedField {
 }
 
 /** A field of the manifest that the server, a controller or an injector fills in once the object is there, on every cluster. */
-interface FilledField extends InjectedField {
+interface ClusterFilledField extends InjectedField {
   /** The value is equivalent to omitting the field. */
   readonly isEmptyValue: boolean;
   /** The manifest requests the injection. */
-  readonly isRequested: boolean;
+  readonly isInjectionRequested: boolean;
   /** The value is a placeholder. Unless injection is requested, only an obvious dummy value counts as one. */
   readonly isPlaceholder: boolean;
 }
@@ -37,28 +37,30 @@ export function findInjectedPlaceholders(snapshot: Snapshot): readonly InjectedF
  * Whether omitting the field creates the same object once injection has run. `owners`: the live field's managers, which can reveal an
  * injector that the manifest does not request.
  */
-export function isFilledAnyway(snapshot: Snapshot, path: FieldPath, owners: readonly ManagerIdentity[]): boolean {
+export function isFilledByClusterIfOmitted(snapshot: Snapshot, path: FieldPath, owners: readonly ManagerIdentity[]): boolean {
   const filledField = getFilledFieldsByPath(snapshot).get(printPath(path));
   return (
     filledField !== undefined &&
-    (filledField.isEmptyValue || filledField.isRequested || owners.some((owner) => findKnownManager(owner)?.kind === "injector"))
+    (filledField.isEmptyValue || filledField.isInjectionRequested || owners.some((owner) => findKnownManager(owner)?.kind === "injector"))
   );
 }
 
 /** The injected fields, keyed by printed path. */
-const getFilledFieldsByPath: (snapshot: Snapshot) => ReadonlyMap<string, FilledField> = memoize(
-  (snapshot) => new Map(findFilledFields(snapshot).map((filledField) => [printPath(filledField.path), filledField])),
+const getFilledFieldsByPath: (snapshot: Snapshot) => ReadonlyMap<string, ClusterFilledField> = memoize(
+  (snapshot) => new Map(findClusterFilledFields(snapshot).map((filledField) => [printPath(filledField.path), filledField])),
 );
 
-function findFilledFields(snapshot: Snapshot): readonly FilledField[] {
+function findClusterFilledFields(snapshot: Snapshot): readonly ClusterFilledField[] {
   const { value, kind } = snapshot.object;
   switch (kind) {
     case "ClusterRole":
       if (!isMap(valueAt(value, "aggregationRule")) || valueAt(value, "rules") === undefined) return [];
-      return [{ path: fieldPath("rules"), filledBy: roleAggregationName, isEmptyValue: false, isRequested: true, isPlaceholder: true }];
+      return [
+        { path: fieldPath("rules"), filledBy: roleAggregationName, isEmptyValue: false, isInjectionRequested: true, isPlaceholder: true },
+      ];
     case "Service":
       return [
-        ...(valueAt(value, "spec", "clusterIP") === "" ? [createAllocatedField(fieldPath("spec", "clusterIP"))] : []),
+        ...(valueAt(value, "spec", "clusterIP") === "" ? [createServerAllocatedField(fieldPath("spec", "clusterIP"))] : []),
         ...findEmptyNodePorts(snapshot),
       ];
     case "ValidatingWebhookConfiguration":
@@ -75,17 +77,17 @@ function findFilledFields(snapshot: Snapshot): readonly FilledField[] {
 
 const roleAggregationName = "Kubernetes' role aggregation";
 
-function createAllocatedField(path: FieldPath): FilledField {
-  return { path, filledBy: "the API server", isEmptyValue: true, isRequested: false, isPlaceholder: true };
+function createServerAllocatedField(path: FieldPath): ClusterFilledField {
+  return { path, filledBy: "the API server", isEmptyValue: true, isInjectionRequested: false, isPlaceholder: true };
 }
 
-function findEmptyNodePorts(snapshot: Pick<Snapshot, "object" | "kind">): FilledField[] {
+function findEmptyNodePorts(snapshot: Pick<Snapshot, "object" | "kind">): ClusterFilledField[] {
   return listKeyedItems(snapshot, "spec", "ports").flatMap(({ path, item }) =>
-    valueAt(item, "nodePort") === 0 ? [createAllocatedField([...path, field("nodePort")])] : [],
+    valueAt(item, "nodePort") === 0 ? [createServerAllocatedField([...path, field("nodePort")])] : [],
   );
 }
 
-function findCaBundle(object: Value, parentValue: Value, parentPath: FieldPath, fieldNames: readonly string[]): FilledField[] {
+function findCaBundle(object: Value, parentValue: Value, parentPath: FieldPath, fieldNames: readonly string[]): ClusterFilledField[] {
   const bundle = valueAt(parentValue, ...fieldNames, "caBundle");
   if (typeof bundle !== "string") return [];
   const annotations = valueAt(object, "metadata", "annotations");
@@ -96,7 +98,7 @@ function findCaBundle(object: Value, parentValue: Value, parentPath: FieldPath, 
       path: [...parentPath, ...fieldPath(...fieldNames, "caBundle")],
       filledBy: !isInjectionRequested ? "an injector" : annotation.startsWith("cert-manager") ? "cert-manager" : "OpenShift",
       isEmptyValue: bundle === "",
-      isRequested: isInjectionRequested,
+      isInjectionRequested,
       isPlaceholder: isInjectionRequested || bundle.length <= maxDummyCaBundleLength,
     },
   ];
@@ -107,13 +109,13 @@ const caInjectionAnnotation = /^cert-manager\.io\/inject-|^service\.(?:beta|alph
 /** A caBundle of up to this length is a dummy value, because every real base64 certificate is longer. */
 const maxDummyCaBundleLength = 40;
 
-/** Lists the items of the list at `names`, each with its field path. Items that can only be addressed by index are skipped. */
+/** Lists the items of the list at `fieldNames`, each with its field path. Items that can only be addressed by index are skipped. */
 function listKeyedItems(
   { object, kind }: Pick<Snapshot, "object" | "kind">,
-  ...names: readonly string[]
+  ...fieldNames: readonly string[]
 ): { path: FieldPath; item: Value }[] {
-  const listPath = fieldPath(...names);
-  return listValueChildren(valueAt(object.value, ...names), typeAtPath(kind.type, listPath)).flatMap(({ element, value }) =>
+  const listPath = fieldPath(...fieldNames);
+  return listValueChildren(valueAt(object.value, ...fieldNames), typeAtPath(kind.type, listPath)).flatMap(({ element, value }) =>
     element.kind === "index" ? [] : [{ path: [...listPath, element], item: value }],
   );
 }

@@ -1,36 +1,36 @@
-import { normalizeAsStored } from "../apply/asStored.ts";
+import { normalizeAsServerStores } from "../apply/asStored.ts";
 import { formatInvalidObjectError } from "../apply/refusals.ts";
 import { withoutNulls } from "../clientside/jsonMerge.ts";
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
-import { touchesPlaceholder } from "../manifest/placeholders.ts";
-import { findViolatedBound } from "../schema/bounds.ts";
+import { hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
+import { findViolatedConstraint } from "../schema/bounds.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { fieldType, resolve } from "../schema/resolve.ts";
+import { getFieldType, resolveSchemaType } from "../schema/resolve.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
-import { isPartial, predictObjectAfter } from "./droppedFields.ts";
+import { isPartialManifest, predictObjectAfterApply } from "./droppedFields.ts";
 import { memoize } from "./memoize.ts";
-import { listRefusedPaths, predict, widenToItem } from "./predict.ts";
+import { listRefusedPaths, predict, widenMergeKeyToListItem } from "./predict.ts";
 import { getSentObject } from "./sentObject.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { listRequiredFields, validateMetadata, validateStruct } from "./validation/builtIn.ts";
+import { listRequiredFields, validateBuiltInStruct, validateMetadata } from "./validation/builtIn.ts";
 import { validateObjectName } from "./validation/formats.ts";
 import {
-  createChildNode,
+  createChildField,
   createMissingFieldError,
+  type FieldUnderValidation,
   type InvalidField,
   isUnset,
-  listItemNodes,
-  type ValidationNode,
+  listItemsToValidate,
 } from "./validation/model.ts";
 
 /** All fields that fail validation, in the server's order. Memoized. */
 export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] = memoize((snapshot) => {
   const { object, kind, live, duplicates } = snapshot;
-  const objectAfter = predictObjectAfter(snapshot) ?? predictClientSideCreation(snapshot);
+  const objectAfter = predictObjectAfterApply(snapshot) ?? predictClientSideCreation(snapshot);
   if (objectAfter === undefined || kind.schemaSource === "deduced" || duplicates !== undefined) return [];
   const liveObject = live.state === "live" ? live.live.object : undefined;
   const isCustomKind = findBundledKind(object.apiVersion, object.kind) === undefined;
@@ -45,13 +45,15 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
   // If the live object has the same violation, the server evidently allows it. Missing fields are not reported for a new object, because
   // the manifest may be a fragment, as in a tutorial.
   const namesInvalidInLive =
-    liveObject === undefined ? [] : [...walkInvalidFields({ ...root, value: liveObject, live: undefined }, isCustomKind)].map(stripIndexes);
+    liveObject === undefined
+      ? []
+      : [...walkInvalidFields({ ...root, value: liveObject, live: undefined }, isCustomKind)].map(getPathWithoutIndexes);
   const isAllowed = (invalidField: InvalidField): boolean =>
     liveObject === undefined
       ? ["missing", "noneOf", "unnamedPort"].includes(invalidField.problem.kind)
-      : namesInvalidInLive.some((name) => stripIndexes(invalidField).startsWith(name));
+      : namesInvalidInLive.some((name) => getPathWithoutIndexes(invalidField).startsWith(name));
   // Fields of the wrong type were stripped from the object validated here, so do not report them as missing.
-  const refusedPaths = predict(snapshot).verdict === "refused" ? listRefusedPaths(snapshot).map(widenToItem) : [];
+  const refusedPaths = predict(snapshot).verdict === "refused" ? listRefusedPaths(snapshot).map(widenMergeKeyToListItem) : [];
   const isRefused = ({ path }: InvalidField): boolean =>
     refusedPaths.some((refusedPath) => isAtOrBelow(refusedPath, path) || isAtOrBelow(path, refusedPath));
   const firstInvalidByPath = new Map(invalidInManifest.toReversed().map((invalidField) => [printPath(invalidField.path), invalidField]));
@@ -61,9 +63,9 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
         firstInvalidByPath.get(printPath(invalidField.path)) === invalidField &&
         !isAllowed(invalidField) &&
         !isRefused(invalidField) &&
-        !touchesPlaceholder(object, invalidField.path, kind.type),
+        !hasPlaceholderAtOrBelow(object, invalidField.path, kind.type),
     )
-    .map((invalidField) => preferItemInFile(snapshot, invalidField));
+    .map((invalidField) => moveErrorToItemInManifest(snapshot, invalidField));
 });
 
 /**
@@ -76,7 +78,7 @@ function predictClientSideCreation(snapshot: Snapshot): Value | undefined {
   const sentObject = getSentObject(snapshot);
   return findBundledKind(object.apiVersion, object.kind) === undefined
     ? withoutNulls(sentObject)
-    : normalizeAsStored(sentObject, null, kind.type);
+    : normalizeAsServerStores(sentObject, null, kind.type);
 }
 
 /**
@@ -86,15 +88,15 @@ function predictClientSideCreation(snapshot: Snapshot): Value | undefined {
 function isCausedByManifest(snapshot: Snapshot, { path, problem }: InvalidField): boolean {
   const isWritten = (candidatePath: FieldPath): boolean => !isUnset(valueAtPath(snapshot.object.value, candidatePath, snapshot.kind.type));
   if (problem.kind === "excluded")
-    return isWritten(path) && isWritten(problem.by) && !touchesPlaceholder(snapshot.object, problem.by, snapshot.kind.type);
-  return (["notAllowed", "invalidName", "noBase64"].includes(problem.kind) && isWritten(path)) || !isPartial(snapshot);
+    return isWritten(path) && isWritten(problem.by) && !hasPlaceholderAtOrBelow(snapshot.object, problem.by, snapshot.kind.type);
+  return (["notAllowed", "invalidName", "noBase64"].includes(problem.kind) && isWritten(path)) || !isPartialManifest(snapshot);
 }
 
 const skippedCelRulesMessage =
   "<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation";
 
 /** The server's field path without list indexes. */
-function stripIndexes({ name }: InvalidField): string {
+function getPathWithoutIndexes({ name }: InvalidField): string {
   return name.replace(/\[\d+\]/g, "[]");
 }
 
@@ -116,38 +118,38 @@ export function formatValidationError({ object, kind }: Snapshot, invalidFields:
 }
 
 /** If an error involves two list items and only the other item is in the manifest, reports the error at that item. */
-function preferItemInFile({ object, kind }: Snapshot, invalidField: InvalidField): InvalidField {
+function moveErrorToItemInManifest({ object, kind }: Snapshot, invalidField: InvalidField): InvalidField {
   const { path, problem } = invalidField;
   const isInFile = (candidatePath: FieldPath): boolean => valueAtPath(object.value, candidatePath.slice(0, -1), kind.type) !== undefined;
   if (!("other" in problem) || isInFile(path) || !isInFile(problem.other)) return invalidField;
   return { ...invalidField, path: problem.other, problem: { ...problem, other: path } };
 }
 
-function* walkInvalidFields(node: ValidationNode, isCustomKind: boolean): Generator<InvalidField> {
+function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): Generator<InvalidField> {
   const { path, name, type, value, live } = node;
   if (value === live) return;
-  const violatedBound = type.type.bounds && findViolatedBound(value, type.type.bounds, name);
+  const violatedBound = type.type.bounds && findViolatedConstraint(value, type.type.bounds, name);
   // For built-in kinds, the order in which the server lists the allowed values is unknown.
   if (violatedBound !== undefined)
     yield { path, name, problem: { kind: "notAllowed", ...violatedBound }, serverError: isCustomKind ? violatedBound.serverError : "" };
-  if (isList(value)) for (const item of listItemNodes(node, value)) yield* walkInvalidFields(item, isCustomKind);
+  if (isList(value)) for (const item of listItemsToValidate(node, value)) yield* walkInvalidFields(item, isCustomKind);
   if (!isMap(value)) return;
-  if (!isCustomKind) yield* validateStruct(node, value);
-  for (const [field, serverError] of isCustomKind ? listRequiredByCrd(type) : listRequiredFields(type)) {
+  if (!isCustomKind) yield* validateBuiltInStruct(node, value);
+  for (const [field, serverError] of isCustomKind ? listFieldsRequiredByCrd(type) : listRequiredFields(type)) {
     // A field that the live object also lacks is only conditionally required. Built-in kinds treat 0 as unset.
     const lacksField = (map: ValueMap): boolean => (isCustomKind ? !map.has(field) : isUnset(map.get(field)) || map.get(field) === 0);
     if (lacksField(value) && !(isMap(live) && lacksField(live))) yield createMissingFieldError(node, field, serverError);
   }
   for (const [key, child] of value) {
-    const childType = fieldType(type, key);
+    const childType = getFieldType(type, key);
     if (childType === undefined || (path.length === 0 && key === "status")) continue;
-    if (path.length > 0 || key !== "metadata") yield* walkInvalidFields(createChildNode(node, key, child, childType), isCustomKind);
-    else if (isMap(child)) yield* validateMetadata(createChildNode(node, key, child, childType), child);
+    if (path.length > 0 || key !== "metadata") yield* walkInvalidFields(createChildField(node, key, child, childType), isCustomKind);
+    else if (isMap(child)) yield* validateMetadata(createChildField(node, key, child, childType), child);
   }
 }
 
-function listRequiredByCrd(type: SchemaType): Iterable<readonly [field: string, serverError: string]> {
-  const fields = [...(resolve(type)?.map?.fields.values() ?? [])];
+function listFieldsRequiredByCrd(type: SchemaType): Iterable<readonly [field: string, serverError: string]> {
+  const fields = [...(resolveSchemaType(type)?.map?.fields.values() ?? [])];
   return fields
     .filter((schemaField) => schemaField.required === true && schemaField.default === undefined)
     .map((schemaField) => [schemaField.name, "Required value"]);

@@ -10,25 +10,25 @@ import { stringAt, type Value } from "../fieldpath/value.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
 /** The cluster and namespace that a command targets. */
-export interface CommandTarget {
+export interface KubectlTarget {
   readonly source: LiveSource;
   readonly namespace: string | undefined;
 }
 
 /** A command target with the up-to-date live object. */
-export interface LiveTarget extends CommandTarget {
+export interface KubectlObjectTarget extends KubectlTarget {
   readonly live: LiveObject;
 }
 
 /** Returns undefined if no command is safe: the object's current state is unknown, or it was saved without its uid. */
-export function toLiveTarget({ live }: Pick<Snapshot, "live">): LiveTarget | undefined {
+export function toKubectlObjectTarget({ live }: Pick<Snapshot, "live">): KubectlObjectTarget | undefined {
   if (live.state !== "live" || live.stale !== undefined || live.live.problems.length > 0) return undefined;
   if (live.source.from === "file" && getUid(live.live) === undefined) return undefined;
   return { live: live.live, source: live.source, namespace: stringAt(live.live.object, "metadata", "namespace") };
 }
 
 /** The common target of a file's objects, or undefined if one command cannot cover them all. */
-export function toFileTarget(objects: readonly Pick<Snapshot, "live">[]): CommandTarget | undefined {
+export function findCommonKubectlTarget(objects: readonly Pick<Snapshot, "live">[]): KubectlTarget | undefined {
   const sources = objects.map(({ live }) =>
     (live.state === "live" || live.state === "absent") && live.source.from === "cluster" ? live.source : undefined,
   );
@@ -42,7 +42,7 @@ export function toFileTarget(objects: readonly Pick<Snapshot, "live">[]): Comman
 }
 
 /** Builds a kubectl command line, or returns undefined if it contains unsafe characters. */
-export function composeKubectl({ source, namespace }: CommandTarget, args: readonly string[]): string | undefined {
+export function composeKubectlCommand({ source, namespace }: KubectlTarget, args: readonly string[]): string | undefined {
   const { kubeconfig, context } = source.from === "cluster" ? source : {};
   const targetFlags = [
     ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
@@ -54,38 +54,38 @@ export function composeKubectl({ source, namespace }: CommandTarget, args: reado
 
 /** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
 export function composeApplyCommand(
-  target: CommandTarget,
+  target: KubectlTarget,
   { manager, force, source }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", string] },
 ): string | undefined {
   const managerFlags = manager === kubectlManager ? [] : [`--field-manager=${manager}`];
-  return composeKubectl(target, ["apply", "--server-side", ...(force ? ["--force-conflicts"] : []), ...managerFlags, ...source]);
+  return composeKubectlCommand(target, ["apply", "--server-side", ...(force ? ["--force-conflicts"] : []), ...managerFlags, ...source]);
 }
 
 /** Quotes and joins the words of a shell command. Returns undefined if the line contains unsafe characters. */
 export function composeCommandLine(words: readonly string[]): string | undefined {
-  const line = words.map(quoteWord).join(" ");
+  const line = words.map(quoteShellWord).join(" ");
   return unsafeCharacterPattern.test(line) ? undefined : `${line}\n`;
 }
 
 /** Builds a `kubectl patch` command from JSON patch operations. For an object saved to a file, the patch first tests the uid. */
-export function composePatchCommand(target: LiveTarget, operations: readonly Value[]): string | undefined {
+export function composePatchCommand(target: KubectlObjectTarget, operations: readonly Value[]): string | undefined {
   const uid = target.source.from === "file" ? getUid(target.live) : undefined;
   const patch = uid === undefined ? operations : [createPatchOperation("test", ["metadata", "uid"], uid), ...operations];
-  return composeKubectl(target, ["patch", formatResourceArgument(target), "--type=json", "-p", printJson(patch)]);
+  return composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "-p", printJson(patch)]);
 }
 
 function getUid({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "uid");
 }
 
-/** An operation of a JSON patch (RFC 6902). `steps`: the path to the value, as map keys and list indexes. */
-export function createPatchOperation(op: "test" | "replace" | "remove", steps: readonly (string | number)[], value?: Value): Value {
-  const path = steps.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
+/** An operation of a JSON patch (RFC 6902). `pathSegments`: the path to the value, as map keys and list indexes. */
+export function createPatchOperation(op: "test" | "replace" | "remove", pathSegments: readonly (string | number)[], value?: Value): Value {
+  const path = pathSegments.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
   return new Map<string, Value>([["op", op], ["path", path], ...(value === undefined ? [] : [["value", value] as const])]);
 }
 
 /** The object's name as kubectl's commands take it: "configmap/web", "Deployment.v1.apps/web". */
-export function formatResourceArgument({ live }: Pick<LiveTarget, "live">): string {
+export function formatResourceArgument({ live }: Pick<KubectlObjectTarget, "live">): string {
   const [kind = "", apiVersion = "", name = ""] = [["kind"], ["apiVersion"], ["metadata", "name"]].map((path) =>
     stringAt(live.object, ...path),
   );
@@ -94,7 +94,7 @@ export function formatResourceArgument({ live }: Pick<LiveTarget, "live">): stri
 }
 
 /** Quotes a word. PowerShell also ends a single-quoted string at the typographic quotes U+2018 to U+201B. */
-function quoteWord(word: string): string {
+function quoteShellWord(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replace(/['\u2018-\u201b]/g, `'"$&"'`)}'`;
 }
 

@@ -13,18 +13,24 @@ import { has, hasAtOrBelow, iteratePaths, leaves, recursiveDifference } from "..
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
-import { readLastSent } from "./clientSideApply.ts";
-import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
-import { isAddedByManager, isAdopted } from "./deployers.ts";
-import { isPartial } from "./droppedFields.ts";
+import { readLastSentManifest } from "./clientSideApply.ts";
+import { compareLiveValueWithDefault, wasSentEmpty } from "./defaults.ts";
+import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "./deployers.ts";
+import { isPartialManifest } from "./droppedFields.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { findOwnEntry, isApplyEntryOf, isOwnButNotApply, listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
-import { withStringData } from "./secrets.ts";
+import {
+  computeAppliedLeafFields,
+  findAppliersManagedFieldsEntry,
+  isAppliersSecondaryEntry,
+  isApplyEntryOf,
+  readLastAppliedObject,
+} from "./owners.ts";
+import { mergeStringDataIntoData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A field owned only by the applier's earlier managedFields entries. */
-export interface Leftover {
+export interface FieldLeftByEarlierApply {
   readonly path: FieldPath;
   readonly live: Value;
   readonly owner: ManagedFieldsEntry;
@@ -36,9 +42,10 @@ export interface Leftover {
  * Finds the live fields that earlier applies left behind and the current applier will never remove. Empty if that cannot be determined.
  * Memoized.
  */
-export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoize(computeLeftovers);
+export const findFieldsLeftByEarlierApplies: (snapshot: Snapshot) => readonly FieldLeftByEarlierApply[] =
+  memoize(computeFieldsLeftByEarlierApplies);
 
-function computeLeftovers(snapshot: Snapshot): readonly Leftover[] {
+function computeFieldsLeftByEarlierApplies(snapshot: Snapshot): readonly FieldLeftByEarlierApply[] {
   const { applier, kind, live, object } = snapshot;
   if (!applier.decided || applier.with === "replace" || live.state !== "live" || live.stale !== undefined) return [];
   if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
@@ -47,23 +54,23 @@ function computeLeftovers(snapshot: Snapshot): readonly Leftover[] {
     entry.operation === "Update" && entry.subresource === "" && has(entry.fields, lastAppliedPath);
   // Manual edits that the deployer adopts are excluded here, because they are reported as manual edits.
   const isMigrated = (entry: ManagedFieldsEntry): boolean =>
-    isAdopted(snapshot, entry) && (!isManualClient(entry.manager) || writesWholeObjects(entry.manager));
+    isEntryAdoptedByApplier(snapshot, entry) && (!isManualClient(entry.manager) || writesWholeObjects(entry.manager));
   const isFormerEntry = (entry: ManagedFieldsEntry): boolean =>
     applier.with === "server-side"
-      ? isClientSideEntry(entry) || isOwnButNotApply(snapshot, entry) || isMigrated(entry)
+      ? isClientSideEntry(entry) || isAppliersSecondaryEntry(snapshot, entry) || isMigrated(entry)
       : writesWholeObjects(entry.manager) || (applier.with === "client-side" && isApplyEntryOf(applier.manager, entry));
   const formerEntries = entries.filter((entry) => entry.apiVersion === object.apiVersion && isFormerEntry(entry));
   if (formerEntries.length === 0) return [];
   // The server converts stringData to data.
-  const manifest = withStringData(object.value);
-  const sentObjects = [manifest, ...(applier.with === "server-side" ? [] : [readLastSent(snapshot) ?? null])];
-  const sentLeaves = listAppliedLeaves(sentObjects, kind);
+  const manifest = mergeStringDataIntoData(object.value);
+  const sentObjects = [manifest, ...(applier.with === "server-side" ? [] : [readLastSentManifest(snapshot) ?? null])];
+  const sentLeaves = computeAppliedLeafFields(sentObjects, kind);
   const lastAppliedObject = readLastAppliedObject(live.live);
-  const applierEntry = findOwnEntry(snapshot);
-  const leftoversByPath = new Map<string, Leftover>();
+  const applierEntry = findAppliersManagedFieldsEntry(snapshot);
+  const leftoversByPath = new Map<string, FieldLeftByEarlierApply>();
   for (const owner of formerEntries) {
     for (const leaf of iteratePaths(leaves(recursiveDifference(owner.fields, kind.resetFields)))) {
-      if (isAddedByManager(owner.manager, leaf, snapshot.policy) || hasAtOrBelow(sentLeaves, leaf) || wasSentEmpty(snapshot, leaf))
+      if (isMetadataAddedByManager(owner.manager, leaf, snapshot.policy) || hasAtOrBelow(sentLeaves, leaf) || wasSentEmpty(snapshot, leaf))
         continue;
       const isClientSide = isClientSideEntry(owner);
       if (isClientSide && (lastAppliedObject === undefined || valueAtPath(lastAppliedObject, leaf, kind.type) === undefined)) continue;
@@ -71,13 +78,13 @@ function computeLeftovers(snapshot: Snapshot): readonly Leftover[] {
         (entry) => !formerEntries.includes(entry) && entry !== applierEntry && !isApplyEntryOf(applier.manager, entry),
       );
       // A possible server default is not a leftover.
-      if (otherManagerEntries.some((entry) => has(entry.fields, leaf)) || compareWithDefault(snapshot, leaf) !== "other") continue;
+      if (otherManagerEntries.some((entry) => has(entry.fields, leaf)) || compareLiveValueWithDefault(snapshot, leaf) !== "other") continue;
       const path = findOmittedAncestor(manifest, leaf, kind.type, otherManagerEntries);
       const value = valueAtPath(live.live.object, path, kind.type);
       if (value !== undefined) leftoversByPath.set(printPath(path), { path, live: value, owner, isFromClientSide: isClientSide });
     }
   }
-  return leftoversByPath.size === 0 || isPartial(snapshot) ? [] : [...leftoversByPath.values()];
+  return leftoversByPath.size === 0 || isPartialManifest(snapshot) ? [] : [...leftoversByPath.values()];
 }
 
 /** The enclosing item or map that the manifest omits entirely and in which no other manager owns a field. */

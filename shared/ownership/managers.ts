@@ -10,71 +10,71 @@ import type { ApplyMethod, ManagerNameSettings } from "./snapshot.ts";
 /** The behaviour of a known field manager. */
 export interface KnownManager {
   /** Whether the manager reverts changes to its fields; `maybe`: not automatically, or unknown. */
-  readonly reverts: "yes" | "no" | "maybe";
+  readonly revertsChanges: "yes" | "no" | "maybe";
   readonly kind: ManagerKind;
 }
 
 /** Looks up a field manager; returns undefined if it is unknown. */
 export function findKnownManager(owner: ManagerIdentity): KnownManager | undefined {
-  const row = findRow(owner);
-  return row?.displayName === undefined ? undefined : { reverts: traitsByManagerKind[row.kind].reverts, kind: row.kind };
+  const row = findManagerProfile(owner);
+  return row?.displayName === undefined ? undefined : { revertsChanges: traitsByManagerKind[row.kind].reverts, kind: row.kind };
 }
 
 /** A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are quoted. */
-export function nameManager(owner: ManagerIdentity, { aliases }: Pick<ManagerNameSettings, "aliases">): string {
-  const alias = Object.keys(aliases).find((name) => createMatcher(name)(owner.manager));
-  const row = findRow(owner);
+export function getManagerDisplayName(owner: ManagerIdentity, { aliases }: Pick<ManagerNameSettings, "aliases">): string {
+  const alias = Object.keys(aliases).find((name) => createManagerNameMatcher(name)(owner.manager));
+  const row = findManagerProfile(owner);
   const displayName = alias === undefined ? row?.displayName : aliases[alias];
   return displayName?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
 }
 
 /** Whether the user configured this manager name as one of their own. */
 export function isUsersOwnManager(manager: string, ownManagerPatterns: ManagerNameSettings["us"]): boolean {
-  return ownManagerPatterns.some((name) => createMatcher(name)(manager));
+  return ownManagerPatterns.some((name) => createManagerNameMatcher(name)(manager));
 }
 
 /** Whether this manager could be a tool that applies manifests. */
-export function mayApply(manager: string): boolean {
-  const row = findApplierRow(manager);
+export function mayApplyManifests(manager: string): boolean {
+  const row = findManagerProfileForApply(manager);
   return row === undefined || (row.applies ?? traitsByManagerKind[row.kind].applies);
 }
 
 /** Whether the manager is a command, dashboard or script that edits live objects and applies no manifests. */
 export function isManualClient(manager: string): boolean {
-  const kind = findApplierRow(manager)?.kind;
-  return (kind === "hand" || kind === "library") && !mayApply(manager);
+  const kind = findManagerProfileForApply(manager)?.kind;
+  return (kind === "hand" || kind === "library") && !mayApplyManifests(manager);
 }
 
 /** Whether the manager writes whole objects instead of editing fields. */
 export function writesWholeObjects(manager: string): boolean {
-  return findApplierRow(manager)?.writesWholeObjects === true;
+  return findManagerProfileForApply(manager)?.writesWholeObjects === true;
 }
 
 /** Whether the manager recreates objects from a backup. */
 export function isBackupTool(manager: string): boolean {
-  return findApplierRow(manager)?.restoresBackups === true;
+  return findManagerProfileForApply(manager)?.restoresBackups === true;
 }
 
 /** The apply method that a manager's name implies. */
 export function getApplyMethod(manager: string): Exclude<ApplyMethod, "replace"> {
-  return findApplierRow(manager)?.applyMethod ?? "server-side";
+  return findManagerProfileForApply(manager)?.applyMethod ?? "server-side";
 }
 
 /** Whether the manager forces conflicts. Null for apply methods that have no conflicts. */
 export function forcesConflicts(manager: string, method: ApplyMethod): boolean | null {
-  return method === "server-side" ? findApplierRow(manager)?.alwaysForces === true : null;
+  return method === "server-side" ? findManagerProfileForApply(manager)?.alwaysForcesConflicts === true : null;
 }
 
 /**
  * How to make a tool force conflicts under its own manager name. kubectl uses apply flags; for other tools, `text` is the setting or flag
  * to add.
  */
-export type ForceMethod = { readonly tool: "kubectl" } | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string };
+export type ForceConflictsOption = { readonly tool: "kubectl" } | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string };
 
 /** How to force conflicts with this manager. Undefined if it always forces (Flux, Argo CD) or the option is unknown. */
-export function getForceMethod(manager: string): ForceMethod | undefined {
-  const row = findApplierRow(manager);
-  return row?.displayName === undefined ? { tool: "kubectl" } : row.forceMethod;
+export function getForceConflictsOption(manager: string): ForceConflictsOption | undefined {
+  const row = findManagerProfileForApply(manager);
+  return row?.displayName === undefined ? { tool: "kubectl" } : row.forceConflictsOption;
 }
 
 /** The field manager of Flux Kustomizations. */
@@ -105,7 +105,7 @@ const traitsByManagerKind = {
   nobody: { applies: false, reverts: "no" },
 } as const;
 
-interface ManagerRow {
+interface ManagerProfile {
   /** The field manager's name, or a wildcard pattern such as `pulumi-*` or `*injector*`. */
   readonly name: string;
   readonly operation?: ManagerIdentity["operation"];
@@ -118,28 +118,28 @@ interface ManagerRow {
   /** The manager's apply method. Defaults to server-side. */
   readonly applyMethod?: "client-side";
   /** The manager always forces conflicts, without being configured to. */
-  readonly alwaysForces?: true;
+  readonly alwaysForcesConflicts?: true;
   /** The flag or setting that makes the manager force conflicts. */
-  readonly forceMethod?: ForceMethod;
+  readonly forceConflictsOption?: ForceConflictsOption;
   /** The manager creates or replaces whole objects, so its writes do not count as edits of single fields. */
   readonly writesWholeObjects?: true;
   /** Recreates objects from a backup. */
   readonly restoresBackups?: true;
 }
 
-const terraformForceMethod: ForceMethod = { tool: "terraform", text: "field_manager {\n  force_conflicts = true\n}" };
+const terraformForceConflictsOption: ForceConflictsOption = { tool: "terraform", text: "field_manager {\n  force_conflicts = true\n}" };
 /** If the release was last applied client-side, Helm accepts --force-conflicts only with --server-side=true. */
-const helmForceMethod: ForceMethod = { tool: "helm", text: "--server-side=true --force-conflicts" };
+const helmForceConflictsOption: ForceConflictsOption = { tool: "helm", text: "--server-side=true --force-conflicts" };
 
 const autoscalerDisplayName = "the autoscaler";
 const scriptDisplayName = 'some "*" script or UI';
 const restoreDisplayName = 'a restore by "*"';
-const quotedManagerName = '"*"';
+const quotedManagerNameTemplate = '"*"';
 
 /** The known field managers. The first matching row wins. */
-const knownManagerRows: readonly ManagerRow[] = [
+const knownManagerProfiles: readonly ManagerProfile[] = [
   { name: "kubectl", subresource: "scale", kind: "hand", displayName: "kubectl scale" },
-  { name: "kubectl", operation: "Apply", kind: "release", displayName: "kubectl apply", forceMethod: { tool: "kubectl" } },
+  { name: "kubectl", operation: "Apply", kind: "release", displayName: "kubectl apply", forceConflictsOption: { tool: "kubectl" } },
   { name: "kubectl", kind: "hand", displayName: "kubectl" },
   // Old versions of kubectl used the executable's name as the field manager of a client-side apply.
   { name: "kubectl.exe", kind: "hand", displayName: "kubectl", applies: true },
@@ -161,19 +161,24 @@ const knownManagerRows: readonly ManagerRow[] = [
   { name: "k9s", kind: "hand", displayName: "k9s" },
   { name: "Mozilla", kind: "hand", displayName: "a dashboard" },
 
-  { name: fluxManager, kind: "deployer", displayName: "Flux", alwaysForces: true },
-  { name: "helm-controller", kind: "release", displayName: "Flux", alwaysForces: true },
-  { name: argoManager, kind: "deployer", displayName: "Argo CD", alwaysForces: true },
+  { name: fluxManager, kind: "deployer", displayName: "Flux", alwaysForcesConflicts: true },
+  { name: "helm-controller", kind: "release", displayName: "Flux", alwaysForcesConflicts: true },
+  { name: argoManager, kind: "deployer", displayName: "Argo CD", alwaysForcesConflicts: true },
   // Argo CD's default manager name, used for replaces and, in old versions, for every apply.
   { name: "argocd-application-controller", kind: "deployer", displayName: "Argo CD", applyMethod: "client-side" },
-  { name: "configsync", kind: "deployer", displayName: "Config Sync", alwaysForces: true },
+  { name: "configsync", kind: "deployer", displayName: "Config Sync", alwaysForcesConflicts: true },
   { name: "flux", kind: "release", displayName: "the flux command" },
   { name: "kapp-server-side-fieldmanager", kind: "release", displayName: "kapp" },
-  { name: "helm", kind: "release", displayName: "Helm", forceMethod: helmForceMethod },
-  { name: "Terraform", kind: "release", displayName: "Terraform", forceMethod: terraformForceMethod },
-  { name: "terraform-*", kind: "release", displayName: "Terraform", forceMethod: terraformForceMethod },
-  { name: "HashiCorp", kind: "release", displayName: "Terraform", forceMethod: terraformForceMethod },
-  { name: "pulumi-*", kind: "release", displayName: "Pulumi", forceMethod: { tool: "pulumi", text: 'pulumi.com/patchForce: "true"' } },
+  { name: "helm", kind: "release", displayName: "Helm", forceConflictsOption: helmForceConflictsOption },
+  { name: "Terraform", kind: "release", displayName: "Terraform", forceConflictsOption: terraformForceConflictsOption },
+  { name: "terraform-*", kind: "release", displayName: "Terraform", forceConflictsOption: terraformForceConflictsOption },
+  { name: "HashiCorp", kind: "release", displayName: "Terraform", forceConflictsOption: terraformForceConflictsOption },
+  {
+    name: "pulumi-*",
+    kind: "release",
+    displayName: "Pulumi",
+    forceConflictsOption: { tool: "pulumi", text: 'pulumi.com/patchForce: "true"' },
+  },
 
   { name: "kube-controller-manager", subresource: "scale", kind: "autoscaler", displayName: autoscalerDisplayName },
   { name: "kube-controller-manager", kind: "controller", displayName: "a Kubernetes controller" },
@@ -185,7 +190,7 @@ const knownManagerRows: readonly ManagerRow[] = [
   { name: "kubelet", kind: "controller", displayName: "the kubelet" },
   { name: "cloud-controller-manager", kind: "controller", displayName: "the cloud provider" },
   { name: "kube-webhook-certgen", kind: "program", displayName: "a chart's certificate job", applies: false },
-  { name: "kube-*", kind: "controller", displayName: quotedManagerName },
+  { name: "kube-*", kind: "controller", displayName: quotedManagerNameTemplate },
   { name: "vpa-*", kind: "autoscaler", displayName: autoscalerDisplayName },
   { name: "recommender-amd64", kind: "autoscaler", displayName: autoscalerDisplayName },
   { name: "*autoscaler*", kind: "autoscaler", displayName: autoscalerDisplayName },
@@ -194,7 +199,7 @@ const knownManagerRows: readonly ManagerRow[] = [
   { name: "capi-*", kind: "controller", displayName: "Cluster API" },
   { name: "cert-manager-cainjector", kind: "injector", displayName: "cert-manager" },
   { name: "pilot-discovery", kind: "injector", displayName: "Istio" },
-  { name: "*injector*", kind: "injector", displayName: quotedManagerName },
+  { name: "*injector*", kind: "injector", displayName: quotedManagerNameTemplate },
 
   { name: "node-fetch", kind: "library", displayName: scriptDisplayName },
   { name: "okhttp", kind: "library", displayName: scriptDisplayName },
@@ -222,27 +227,29 @@ const knownManagerRows: readonly ManagerRow[] = [
 /**
  * The rows without wildcards, indexed because the same few manager names are looked up repeatedly. They take precedence over the patterns.
  */
-const rowsByExactName = new Map<string, readonly ManagerRow[]>();
-for (const row of knownManagerRows)
-  if (!row.name.includes("*")) rowsByExactName.set(row.name, [...(rowsByExactName.get(row.name) ?? []), row]);
-const patternRows = knownManagerRows.filter(({ name }) => name.includes("*")).map((row) => ({ row, fits: createMatcher(row.name) }));
+const profilesByExactManagerName = new Map<string, readonly ManagerProfile[]>();
+for (const row of knownManagerProfiles)
+  if (!row.name.includes("*")) profilesByExactManagerName.set(row.name, [...(profilesByExactManagerName.get(row.name) ?? []), row]);
+const wildcardManagerProfiles = knownManagerProfiles
+  .filter(({ name }) => name.includes("*"))
+  .map((row) => ({ row, fits: createManagerNameMatcher(row.name) }));
 
-function findRow({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): ManagerRow | undefined {
-  const isApplicable = (row: ManagerRow): boolean =>
+function findManagerProfile({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): ManagerProfile | undefined {
+  const isApplicable = (row: ManagerProfile): boolean =>
     (row.subresource === undefined || row.subresource === subresource) && (row.operation === undefined || row.operation === operation);
   return (
-    rowsByExactName.get(manager)?.find(isApplicable) ??
-    patternRows.find(({ row, fits: matches }) => matches(manager) && isApplicable(row))?.row
+    profilesByExactManagerName.get(manager)?.find(isApplicable) ??
+    wildcardManagerProfiles.find(({ row, fits: matches }) => matches(manager) && isApplicable(row))?.row
   );
 }
 
 /** The row for a manager's Apply operations. */
-function findApplierRow(manager: string): ManagerRow | undefined {
-  return findRow({ manager, operation: "Apply", subresource: "" });
+function findManagerProfileForApply(manager: string): ManagerProfile | undefined {
+  return findManagerProfile({ manager, operation: "Apply", subresource: "" });
 }
 
 /** Builds a matcher for a manager name pattern, which may begin or end with `*`. */
-function createMatcher(pattern: string): (name: string) => boolean {
+function createManagerNameMatcher(pattern: string): (name: string) => boolean {
   if (!pattern.includes("*")) return (name) => name === pattern;
   const literalText = pattern.replaceAll("*", "");
   if (!pattern.startsWith("*")) return (name) => name.startsWith(literalText);

@@ -12,10 +12,10 @@ import { has, hasAtOrBelow, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { mayResolveToLiveValue } from "../manifest/placeholders.ts";
 import { valueAtPath } from "../typed/atPath.ts";
-import { explainNotation } from "./compareValues.ts";
-import { compareWithDefault } from "./defaults.ts";
-import { isAdopted, isDeployerMetadata } from "./deployers.ts";
-import { restoreIgnoredValues } from "./ignoredFields.ts";
+import { findNotationDifferences } from "./compareValues.ts";
+import { compareLiveValueWithDefault } from "./defaults.ts";
+import { isDeployerMetadata, isEntryAdoptedByApplier } from "./deployers.ts";
+import { withIgnoredFieldsFromLive } from "./ignoredFields.ts";
 import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -28,7 +28,7 @@ export interface ManualEdit {
   /** The manifest's value; undefined if the manifest lacks the field. */
   readonly sent: Value | undefined;
   /** True if the manifest lacks the field and Flux adopts it, so the next apply deletes it. */
-  readonly isDeleted: boolean;
+  readonly isDeletedByNextApply: boolean;
 }
 
 /** All manual edits; empty if the live object or the applier is unknown. */
@@ -42,7 +42,7 @@ function computeManualEdits(snapshot: Snapshot): readonly ManualEdit[] {
   for (const owner of live.live.managedFields) {
     if (!isManualEditEntry(owner) || owner.apiVersion !== snapshot.object.apiVersion) continue;
     for (const leaf of iteratePaths(leaves(owner.fields))) {
-      const edit = findEditAt(snapshot, nonManualEntries, owner, leaf);
+      const edit = findManualEditAt(snapshot, nonManualEntries, owner, leaf);
       if (edit !== undefined) editsByPath.set(printPath(edit.path), edit);
     }
   }
@@ -59,22 +59,22 @@ function isManualEditEntry({ manager, subresource }: ManagedFieldsEntry): boolea
  * The manual edit that `owner` made at a leaf field, if it counts as one. `nonManualEntries`: the managedFields entries of all managers
  * that are not manual clients.
  */
-function findEditAt(
+function findManualEditAt(
   snapshot: Snapshot,
   nonManualEntries: readonly ManagedFieldsEntry[],
   owner: ManagedFieldsEntry,
   leaf: FieldPath,
 ): ManualEdit | undefined {
   const { object, kind, live } = snapshot;
-  if (live.state !== "live" || isDeployerMetadata(leaf) || isRoutineAnnotation(leaf)) return undefined;
+  if (live.state !== "live" || isDeployerMetadata(leaf) || isToolWrittenAnnotation(leaf)) return undefined;
   const liveValue = valueAtPath(live.live.object, leaf, kind.type);
   if (liveValue === undefined || mayResolveToLiveValue(object, leaf, kind.type, liveValue)) return undefined;
   const sentValue = findSentValue(snapshot, leaf);
   if (sentValue !== undefined) {
-    const isEquivalent = equalValues(liveValue, sentValue) || explainNotation(snapshot, leaf, liveValue, sentValue) !== undefined;
+    const isEquivalent = equalValues(liveValue, sentValue) || findNotationDifferences(snapshot, leaf, liveValue, sentValue) !== undefined;
     return isEquivalent || isMap(sentValue) !== isMap(liveValue)
       ? undefined
-      : { path: leaf, owner, live: liveValue, sent: sentValue, isDeleted: false };
+      : { path: leaf, owner, live: liveValue, sent: sentValue, isDeletedByNextApply: false };
   }
   // A replace removes every field that the file lacks, regardless of its owner.
   if (snapshot.applier.decided && snapshot.applier.with === "replace") return undefined;
@@ -88,7 +88,9 @@ function findEditAt(
     if (manifestValue !== undefined && !isMap(manifestValue) && !isList(manifestValue)) return undefined;
     if (manifestValue !== undefined || nonManualEntries.some((entry) => hasAtOrBelow(entry.fields, path))) continue;
     const value = valueAtPath(live.live.object, path, kind.type);
-    return value === undefined ? undefined : { path, owner, live: value, sent: undefined, isDeleted: isAdopted(snapshot, owner) };
+    return value === undefined
+      ? undefined
+      : { path, owner, live: value, sent: undefined, isDeletedByNextApply: isEntryAdoptedByApplier(snapshot, owner) };
   }
   return undefined;
 }
@@ -96,7 +98,7 @@ function findEditAt(
 /** The manifest's value at a path. A Secret's stringData counts as data, because the server converts it. */
 function findSentValue(snapshot: Snapshot, path: FieldPath): Value | undefined {
   const { object, kind } = snapshot;
-  const manifest = restoreIgnoredValues(snapshot);
+  const manifest = withIgnoredFieldsFromLive(snapshot);
   const value = valueAtPath(manifest, path, kind.type);
   const [rootElement, keyElement] = path;
   if (value !== undefined || object.kind !== "Secret" || rootElement?.kind !== "field" || rootElement.name !== "data") return value;
@@ -105,18 +107,18 @@ function findSentValue(snapshot: Snapshot, path: FieldPath): Value | undefined {
 
 /** Whether the server may have written the value itself. */
 function mayBeServerDefault(snapshot: Snapshot, path: FieldPath): boolean {
-  const defaultComparison = compareWithDefault(snapshot, path);
+  const defaultComparison = compareLiveValueWithDefault(snapshot, path);
   // An object's creator owns everything the server fills in: an address, a node, a Namespace's name label.
   return defaultComparison === "default" || (defaultComparison === "unknown" && snapshot.kind.schemaSource !== "deduced");
 }
 
 /** Whether the field comes from routine operations: a restart timestamp, or a control plane or kubectl annotation. */
-function isRoutineAnnotation(path: FieldPath): boolean {
+function isToolWrittenAnnotation(path: FieldPath): boolean {
   const key = path.at(-1);
-  return key?.kind === "field" && routineAnnotationKeys.includes(key.name);
+  return key?.kind === "field" && toolWrittenAnnotationKeys.includes(key.name);
 }
 
-const routineAnnotationKeys: readonly string[] = [
+const toolWrittenAnnotationKeys: readonly string[] = [
   "kubectl.kubernetes.io/restartedAt",
   "deployment.kubernetes.io/revision",
   "kubernetes.io/change-cause",

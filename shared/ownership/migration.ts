@@ -5,38 +5,38 @@
  * Counterparts in Go: the code around the apply in kubectl's `apply --server-side`, Helm 4, Flux's library and Argo CD's sync.
  */
 import { upgradeManagedFields } from "../apply/csaUpgrade.ts";
-import { serializeIdentity } from "../apply/identity.ts";
+import { serializeManagerIdentity } from "../apply/identity.ts";
 import { kubectlManager, lastAppliedAnnotation, lastAppliedPath } from "../apply/lastApplied.ts";
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import { decodeManagedFields, encodeManagedFields } from "../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
-import { compareNames } from "../fieldpath/compare.ts";
+import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { createFieldSet, fieldSetFromPaths, has, iteratePaths, leaves, union } from "../fieldpath/set.ts";
 import { stringAt, type Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
-import { mergeValid } from "../typed/merge.ts";
+import { mergeValidatedValues } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { withDefaults } from "./defaults.ts";
-import { getLiveAfterAdoption } from "./deployers.ts";
+import { getLiveWithAdoptedEntries } from "./deployers.ts";
 import { findDroppedFields, type RemovedField } from "./droppedFields.ts";
-import { formatPaths } from "./groupByAncestor.ts";
-import { argoManager, fluxManager, forcesConflicts, getForceMethod, kubectlClientSideManager } from "./managers.ts";
+import { formatFieldPaths } from "./groupByAncestor.ts";
+import { argoManager, fluxManager, forcesConflicts, getForceConflictsOption, kubectlClientSideManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { getOutcome, listRefusedFields } from "./outcome.ts";
-import { listAppliedLeaves, readLastAppliedObject } from "./owners.ts";
+import { getFinalApplyOutcome, listRefusedFields } from "./outcome.ts";
+import { computeAppliedLeafFields, readLastAppliedObject } from "./owners.ts";
 import { type FieldConflict, predict } from "./predict.ts";
-import { withStringData } from "./secrets.ts";
-import type { Applier, LiveAnswer, LiveObject, Snapshot } from "./snapshot.ts";
+import { mergeStringDataIntoData } from "./secrets.ts";
+import type { Applier, LiveLookupResult, LiveObject, Snapshot } from "./snapshot.ts";
 import { describeStaleness, describeUnknownApplier } from "./words.ts";
 
 type DecidedApplier = Applier & { readonly decided: true };
 
 /** The effect of the migration on one object. */
-export interface Migration {
+export interface ServerSideMigration {
   /** The applier after the migration. */
   readonly applier: DecidedApplier;
   /** The conflicts of an unforced apply. The other properties assume that it is forced. */
@@ -51,10 +51,11 @@ export interface Migration {
 }
 
 /** Whether all conflicts are with entries being migrated, so that forcing takes nothing from other managers. */
-export function conflictsWithItselfOnly({ conflicts, migratedEntries }: Migration): boolean {
-  const migratedEntryIds = new Set(migratedEntries.map(serializeIdentity));
+export function conflictsOnlyWithMigratedEntries({ conflicts, migratedEntries }: ServerSideMigration): boolean {
+  const migratedEntryIds = new Set(migratedEntries.map(serializeManagerIdentity));
   return (
-    conflicts.length > 0 && conflicts.every(({ managers }) => managers.every((manager) => migratedEntryIds.has(serializeIdentity(manager))))
+    conflicts.length > 0 &&
+    conflicts.every(({ managers }) => managers.every((manager) => migratedEntryIds.has(serializeManagerIdentity(manager))))
   );
 }
 
@@ -65,7 +66,7 @@ export interface MigrationProblem {
 }
 
 /** Predicts the migration; undefined if nothing is left to migrate. Memoized. */
-export const predictMigration: (snapshot: Snapshot) => Migration | MigrationProblem | undefined = memoize((snapshot) => {
+export const predictMigration: (snapshot: Snapshot) => ServerSideMigration | MigrationProblem | undefined = memoize((snapshot) => {
   const { applier, duplicates, kind, live, object } = snapshot;
   if (live.state !== "live" || !isAppliedClientSide(live.live)) return undefined;
   const stalenessReason = describeStaleness(live, snapshot.now);
@@ -84,7 +85,9 @@ export const predictMigration: (snapshot: Snapshot) => Migration | MigrationProb
  */
 export function isAppliedClientSide({ object, managedFields }: LiveObject): boolean {
   if (managedFields.length === 0) return getLastAppliedAnnotation(object) !== undefined;
-  return managedFields.some((entry) => ownsLastApplied(entry) || (entry.operation === "Update" && helmManagers.includes(entry.manager)));
+  return managedFields.some(
+    (entry) => ownsLastAppliedAnnotation(entry) || (entry.operation === "Update" && helmManagers.includes(entry.manager)),
+  );
 }
 
 /** The field managers of Helm and of Flux's HelmReleases. */
@@ -94,7 +97,7 @@ const helmManagers: readonly string[] = ["helm", "helm-controller"];
 function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveObject): DecidedApplier | undefined {
   if (!applier.decided) {
     const { evidence, ask } = applier;
-    const isAppliedByKubectl = ask && (managedFields.length === 0 || managedFields.some(ownsLastApplied));
+    const isAppliedByKubectl = ask && (managedFields.length === 0 || managedFields.some(ownsLastAppliedAnnotation));
     return isAppliedByKubectl
       ? { decided: true, manager: kubectlManager, with: "server-side", force: false, inferred: true, evidence }
       : undefined;
@@ -111,7 +114,7 @@ const serverSideByClientManager: ReadonlyMap<string, string> = new Map([
 
 function simulateMigration(
   snapshot: Snapshot,
-  liveAnswer: Extract<LiveAnswer, { readonly state: "live" }>,
+  liveAnswer: Extract<LiveLookupResult, { readonly state: "live" }>,
   applier: DecidedApplier,
 ): ReturnType<typeof predictMigration> {
   const steps = listMigrationSteps(applier);
@@ -129,16 +132,16 @@ function simulateMigration(
     else
       migratedEntries.push(
         ...live.managedFields.filter(
-          (entry) => !stepResult.managedFields.some((keptEntry) => serializeIdentity(keptEntry) === serializeIdentity(entry)),
+          (entry) => !stepResult.managedFields.some((keptEntry) => serializeManagerIdentity(keptEntry) === serializeManagerIdentity(entry)),
         ),
       );
     live = stepResult;
   }
   const { kind, object } = snapshot;
   const removedFields = applySnapshots.flatMap((applySnapshot) => findDroppedFields(applySnapshot).removed);
-  const redefaultedFields = removedFields.filter((field) => isDefaultedAgain(liveAnswer.live, field, kind.type));
+  const redefaultedFields = removedFields.filter((field) => willServerDefaultAgain(liveAnswer.live, field, kind.type));
   const objectAfter = restoreLiveValues(live.object, liveAnswer.live.object, redefaultedFields, kind.type);
-  const sentLeaves = listAppliedLeaves([withStringData(object.value)], kind);
+  const sentLeaves = computeAppliedLeafFields([mergeStringDataIntoData(object.value)], kind);
   const { modified, added } = compare(withoutManagedFields(liveAnswer.live.object), objectAfter, kind.type);
   return {
     applier,
@@ -151,7 +154,7 @@ function simulateMigration(
 }
 
 /** Whether the field looks like a server default of unknown value: no known apply sent it, so the server will set it again. */
-function isDefaultedAgain(live: LiveObject, { path, becomes }: RemovedField, type: SchemaType): boolean {
+function willServerDefaultAgain(live: LiveObject, { path, becomes }: RemovedField, type: SchemaType): boolean {
   const lastAppliedObject = becomes === "unknown" ? readLastAppliedObject(live) : null;
   return becomes === "unknown" && (lastAppliedObject === undefined || valueAtPath(lastAppliedObject, path, type) === undefined);
 }
@@ -162,7 +165,7 @@ function restoreLiveValues(object: Value, live: Value, fields: readonly RemovedF
   const pathsToRestore = [...iteratePaths(computeFieldSet(live, type))].filter((path) =>
     fields.some((field) => isAtOrBelow(path, field.path)),
   );
-  return mergeValid(extractItems(live, fieldSetFromPaths(pathsToRestore), type, true), object, type);
+  return mergeValidatedValues(extractItems(live, fieldSetFromPaths(pathsToRestore), type, true), object, type);
 }
 
 /** One step of a migration: an apply, or a function that rewrites the live object's managedFields. */
@@ -177,13 +180,13 @@ function listMigrationSteps({ manager }: DecidedApplier): readonly MigrationStep
   const kubectlSteps: readonly MigrationStep[] = [
     "apply",
     ...(manager === kubectlManager ? [addLastAppliedEntry] : []),
-    createTakeoverStep(listAnnotationOwners),
+    createTakeoverStep(listLastAppliedOwners),
     "apply",
   ];
-  if (manager === fluxManager) return [(live, snapshot) => getLiveAfterAdoption(snapshot, live), "apply"];
+  if (manager === fluxManager) return [(live, snapshot) => getLiveWithAdoptedEntries(snapshot, live), "apply"];
   if (helmManagers.includes(manager)) return [createTakeoverStep(() => [manager]), "apply"];
   if (manager === argoManager) return [createTakeoverStep(() => [kubectlClientSideManager]), ...kubectlSteps];
-  return getForceMethod(manager)?.tool === "kubectl" ? kubectlSteps : undefined;
+  return getForceConflictsOption(manager)?.tool === "kubectl" ? kubectlSteps : undefined;
 }
 
 /** Merges the client-side managers' Update entries into the server-side manager's Apply entry. */
@@ -194,11 +197,11 @@ function mergeUpdateEntries(live: LiveObject, clientSideManagers: readonly strin
 }
 
 /** The managers whose Update entries own the last-applied annotation. */
-function listAnnotationOwners({ managedFields }: LiveObject): readonly string[] {
-  return [...new Set(managedFields.filter(ownsLastApplied).map(({ manager }) => manager))].sort(compareNames);
+function listLastAppliedOwners({ managedFields }: LiveObject): readonly string[] {
+  return [...new Set(managedFields.filter(ownsLastAppliedAnnotation).map(({ manager }) => manager))].sort(compareUtf8Strings);
 }
 
-function ownsLastApplied({ operation, fields }: ManagedFieldsEntry): boolean {
+function ownsLastAppliedAnnotation({ operation, fields }: ManagedFieldsEntry): boolean {
   return operation === "Update" && has(fields, lastAppliedPath);
 }
 
@@ -227,17 +230,17 @@ function getLastAppliedAnnotation(object: Value): string | undefined {
  * warns if its second apply is rejected.
  */
 function simulateApply(snapshot: Snapshot, live: LiveObject, isSecondApply: boolean): LiveObject | MigrationProblem {
-  const { verdict, serverMessage, uncertain } = getOutcome(snapshot);
+  const { verdict, serverMessage, uncertain } = getFinalApplyOutcome(snapshot);
   if (verdict === "refused") {
     const fields = listRefusedFields(snapshot).map((path) => ({ path }));
-    const refusalReason = serverMessage ?? (fields.length === 0 ? "the API server refuses it" : `${formatPaths(fields)} can't change`);
+    const refusalReason = serverMessage ?? (fields.length === 0 ? "the API server refuses it" : `${formatFieldPaths(fields)} can't change`);
     return {
       problem: isSecondApply ? `every later apply will fail: ${refusalReason}` : `the apply will fail: ${refusalReason}`,
       isRefused: true,
     };
   }
-  const { forced, result } = predict(snapshot);
-  const applyOutcome = forced?.() ?? (result && { verdict: "accepted", ...result });
+  const { predictWithForce, result } = predict(snapshot);
+  const applyOutcome = predictWithForce?.() ?? (result && { verdict: "accepted", ...result });
   if (verdict === "undecided" || applyOutcome?.verdict !== "accepted") return { problem: uncertain[0] ?? "only the API server can tell" };
   const { managedFields } = applyOutcome;
   return { object: withDefaults(snapshot, [], applyOutcome.object, withoutManagedFields(live.object)).value, managedFields, problems: [] };

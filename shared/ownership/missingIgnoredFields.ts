@@ -23,7 +23,7 @@ export interface MissingIgnoredField {
 
 export const findMissingIgnoredFields: (snapshot: Snapshot) => readonly MissingIgnoredField[] = memoize((snapshot) => {
   const { policy, live, kind, object } = snapshot;
-  if (policy?.ignore?.preservedBy !== "json-patch" || live.state !== "live" || kind.schemaSource === "deduced") return [];
+  if (policy?.ignore?.liveValuePatchType !== "json-patch" || live.state !== "live" || kind.schemaSource === "deduced") return [];
   const liveObject = withoutManagedFields(live.live.object);
   const missingFields = listIgnoredPaths(snapshot).flatMap((path): MissingIgnoredField[] => {
     const value = valueAtPath(liveObject, path, kind.type);

@@ -1,14 +1,14 @@
 /** Suggests the name that a misspelled one was meant to be. */
 
-const maxNameLength = 60;
+const maxMisspelledNameLength = 60;
 
 /** The most similar name, if any is close. Ignores case, dashes and underscores. */
-export function findNearestName(misspelledName: string, names: Iterable<string>): string | undefined {
-  if (misspelledName.length > maxNameLength) return undefined;
+export function findMostSimilarName(misspelledName: string, candidateNames: Iterable<string>): string | undefined {
+  if (misspelledName.length > maxMisspelledNameLength) return undefined;
   const maxDistance = Math.max(1, Math.floor(misspelledName.length / 3));
   let nearestName: string | undefined;
   let nearestDistance = maxDistance + 1;
-  for (const name of names) {
+  for (const name of candidateNames) {
     if (Math.abs(name.length - misspelledName.length) > maxDistance + 2) continue;
     const distance =
       normalizeName(name) === normalizeName(misspelledName) ? 0 : computeEditDistance(normalizeName(misspelledName), normalizeName(name));

@@ -11,17 +11,17 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { emptySet, type FieldSet, has, leaves, recursiveDifference, size, subsetAt, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { resolve } from "../schema/resolve.ts";
-import { typeBelow } from "../typed/atPath.ts";
+import { resolveSchemaType } from "../schema/resolve.ts";
+import { getChildType } from "../typed/atPath.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { isUsersOwnManager, kubectlClientSideManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import type { KindInfo, LiveObject, Snapshot } from "./snapshot.ts";
 
 /** The owners of a path of the live object, according to managedFields. */
-export function findOwners(live: LiveObject, path: FieldPath, type: SchemaType): Owners {
+export function findFieldOwners(live: LiveObject, path: FieldPath, type: SchemaType): FieldOwnership {
   const version = stringAt(live.object, "apiVersion");
-  const toOwner = (entry: ManagedFieldsEntry): Owner => ({ entry, isSameVersion: entry.apiVersion === version });
+  const toOwner = (entry: ManagedFieldsEntry): OwningEntry => ({ entry, hasObjectsApiVersion: entry.apiVersion === version });
   const findOwnersAt = (ownedPath: FieldPath) => live.managedFields.filter((entry) => has(entry.fields, ownedPath)).map(toOwner);
 
   const descendantOwners = live.managedFields
@@ -38,23 +38,23 @@ export function findOwners(live: LiveObject, path: FieldPath, type: SchemaType):
 }
 
 /** The owners of one path. */
-export interface Owners {
+export interface FieldOwnership {
   /** `field`: owned at this exact path. `inherited`: owned through an atomic ancestor. `none`: unowned. */
   readonly kind: "field" | "inherited" | "none";
   /** The path listed in managedFields: the path itself, or the atomic ancestor. */
   readonly ownedPath: FieldPath;
-  readonly owners: readonly Owner[];
+  readonly owners: readonly OwningEntry[];
   /** The owners of descendant fields, by descending field count. */
-  readonly descendantOwners: readonly { readonly owner: Owner; readonly fields: number }[];
+  readonly descendantOwners: readonly { readonly owner: OwningEntry; readonly fields: number }[];
 }
 
 /**
- * A managedFields entry that owns a field. `isSameVersion`: the entry has the object's apiVersion; in another version, the same path may
+ * A managedFields entry that owns a field. `hasObjectsApiVersion`: the entry has the object's apiVersion; in another version, the same path may
  * mean a different field.
  */
-export interface Owner {
+export interface OwningEntry {
   readonly entry: ManagedFieldsEntry;
-  readonly isSameVersion: boolean;
+  readonly hasObjectsApiVersion: boolean;
 }
 
 function countLeavesBelow(fields: FieldSet, path: FieldPath): number {
@@ -68,7 +68,7 @@ export function findAtomicAncestor(root: SchemaType, path: FieldPath): FieldPath
   for (const [i, element] of path.entries()) {
     if (type === undefined) return undefined;
     if (i > 0 && isAtomic(type, element.kind === "field" ? "map" : "list")) return path.slice(0, i);
-    type = typeBelow(type, element);
+    type = getChildType(type, element);
   }
   return undefined;
 }
@@ -77,7 +77,7 @@ export function findAtomicAncestor(root: SchemaType, path: FieldPath): FieldPath
 export function describeMergeStrategy(type: SchemaType | undefined, value: Value | undefined): string | undefined {
   if (type === undefined) return undefined;
   if (isList(value)) {
-    const list = resolve(type)?.list;
+    const list = resolveSchemaType(type)?.list;
     if (list === undefined) return undefined;
     if (list.relationship === "atomic") return "atomic list";
     return list.keys.length === 0 ? "set" : `list keyed by ${list.keys.join(", ")}`;
@@ -86,7 +86,7 @@ export function describeMergeStrategy(type: SchemaType | undefined, value: Value
 }
 
 function isAtomic(type: SchemaType, shape: "map" | "list"): boolean {
-  return resolve(type)?.[shape]?.relationship === "atomic";
+  return resolveSchemaType(type)?.[shape]?.relationship === "atomic";
 }
 
 /** Whether this is the manager's Apply entry for the main resource. Its Update and scale entries are separate owners. */
@@ -95,7 +95,11 @@ export function isApplyEntryOf(manager: string, entry: ManagerIdentity): boolean
 }
 
 /** The applier's managedFields entry at the manifest's apiVersion. A client-side entry also includes server defaults. */
-export function findOwnEntry({ applier, live, object }: Pick<Snapshot, "applier" | "live" | "object">): ManagedFieldsEntry | undefined {
+export function findAppliersManagedFieldsEntry({
+  applier,
+  live,
+  object,
+}: Pick<Snapshot, "applier" | "live" | "object">): ManagedFieldsEntry | undefined {
   if (!applier.decided || live.state !== "live") return undefined;
   const operation = applier.with === "server-side" ? "Apply" : "Update";
   return live.live.managedFields.find(
@@ -111,25 +115,25 @@ export function findOwnEntry({ applier, live, object }: Pick<Snapshot, "applier"
  * Whether a managedFields entry belongs to the applier but is not its Apply entry: for example its Update entry, or one under another of
  * the user's manager names.
  */
-export function isOwnButNotApply({ applier, names }: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
+export function isAppliersSecondaryEntry({ applier, names }: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
   if (!applier.decided || owner.subresource !== "" || isApplyEntryOf(applier.manager, owner)) return false;
   if (owner.manager === applier.manager || isUsersOwnManager(owner.manager, names.us)) return true;
   return applier.manager === kubectlManager && owner.manager === kubectlClientSideManager;
 }
 
 /** Whether the entry belongs to the file's applier, under any of its names or operations. */
-export function isOwnEntry(snapshot: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
+export function isEntryOfApplier(snapshot: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
   const { applier } = snapshot;
-  return isOwnButNotApply(snapshot, owner) || (applier.decided && isApplyEntryOf(applier.manager, owner));
+  return isAppliersSecondaryEntry(snapshot, owner) || (applier.decided && isApplyEntryOf(applier.manager, owner));
 }
 
 /** Whether every owner is the applier itself under a different operation or name. */
 export function isSelfConflict(snapshot: Pick<Snapshot, "applier" | "names">, managers: readonly ManagerIdentity[]): boolean {
-  return managers.length > 0 && managers.every((owner) => isOwnButNotApply(snapshot, owner));
+  return managers.length > 0 && managers.every((owner) => isAppliersSecondaryEntry(snapshot, owner));
 }
 
 /** The leaf fields that applying these objects would own, excluding identity fields and those that the endpoint resets. */
-export function listAppliedLeaves(objects: readonly Value[], kind: Pick<KindInfo, "type" | "resetFields">): FieldSet {
+export function computeAppliedLeafFields(objects: readonly Value[], kind: Pick<KindInfo, "type" | "resetFields">): FieldSet {
   const appliedFields = objects.map((object) => computeFieldSet(object, kind.type)).reduce(union, emptySet);
   return leaves(stripMeta(recursiveDifference(appliedFields, kind.resetFields)));
 }

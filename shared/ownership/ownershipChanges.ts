@@ -3,7 +3,7 @@
  * value; dropping a field does not transfer it.
  * Invariant: the history has a bounded size.
  */
-import { serializeIdentity } from "../apply/identity.ts";
+import { serializeManagerIdentity } from "../apply/identity.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { difference, emptySet, type FieldSet, intersection, isEmpty, iteratePaths, leaves } from "../fieldpath/set.ts";
@@ -62,11 +62,11 @@ function diffOwnership(
 ): readonly OwnerFieldDiff[] {
   const fieldsByOwnerId = new Map<string, { who: ManagedFieldsEntry; fieldsBefore: FieldSet; fieldsAfter: FieldSet }>();
   for (const entry of entriesBefore)
-    fieldsByOwnerId.set(serializeIdentity(entry), { who: entry, fieldsBefore: entry.fields, fieldsAfter: emptySet });
+    fieldsByOwnerId.set(serializeManagerIdentity(entry), { who: entry, fieldsBefore: entry.fields, fieldsAfter: emptySet });
   for (const entry of entriesAfter)
-    fieldsByOwnerId.set(serializeIdentity(entry), {
+    fieldsByOwnerId.set(serializeManagerIdentity(entry), {
       who: entry,
-      fieldsBefore: fieldsByOwnerId.get(serializeIdentity(entry))?.fieldsBefore ?? emptySet,
+      fieldsBefore: fieldsByOwnerId.get(serializeManagerIdentity(entry))?.fieldsBefore ?? emptySet,
       fieldsAfter: entry.fields,
     });
   return [...fieldsByOwnerId.values()].map(({ who: { fields: _, ...who }, fieldsBefore, fieldsAfter }) => ({
@@ -77,5 +77,5 @@ function diffOwnership(
 }
 
 function isSameManager(a: OwnershipChange["between"][number], b: OwnershipChange["between"][number]): boolean {
-  return serializeIdentity(a) === serializeIdentity(b);
+  return serializeManagerIdentity(a) === serializeManagerIdentity(b);
 }

@@ -6,14 +6,14 @@ import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { isList, type Value } from "../fieldpath/value.ts";
 import type { ListType, SchemaType } from "../schema/model.ts";
-import { resolve } from "../schema/resolve.ts";
-import { listValueChildren, type ValueChild, valueAtPath } from "../typed/atPath.ts";
-import { getCurrentObject, type Snapshot } from "./snapshot.ts";
+import { resolveSchemaType } from "../schema/resolve.ts";
+import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../typed/atPath.ts";
+import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 
 type KeyElement = Extract<PathElement, { kind: "key" }>;
 
 /** A manifest list item that lacks a merge key, and the item with complete keys that it was probably meant to match. */
-export interface PartialKey {
+export interface ItemWithIncompleteMergeKey {
   readonly path: FieldPath;
   readonly missing: readonly string[];
   readonly other: KeyElement;
@@ -22,17 +22,21 @@ export interface PartialKey {
 }
 
 /** Finds the manifest's list items that have an incomplete merge key. */
-export function findPartialKeys({ object, kind, live }: Pick<Snapshot, "object" | "kind" | "live">): readonly PartialKey[] {
-  const partialKeys: PartialKey[] = [];
-  const liveObject = getCurrentObject(live);
+export function findIncompleteMergeKeys({
+  object,
+  kind,
+  live,
+}: Pick<Snapshot, "object" | "kind" | "live">): readonly ItemWithIncompleteMergeKey[] {
+  const partialKeys: ItemWithIncompleteMergeKey[] = [];
+  const liveObject = getUpToDateLiveObject(live);
   const visit = (value: Value, type: SchemaType | undefined, path: FieldPath): void => {
     if (type === undefined) return;
     const children = listValueChildren(value, type);
-    const listType = isList(value) ? resolve(type)?.list : undefined;
+    const listType = isList(value) ? resolveSchemaType(type)?.list : undefined;
     const manifestItems = listKeyElements(children);
     if (listType !== undefined && manifestItems.some((element) => element.keys.length < listType.keys.length)) {
       partialKeys.push(
-        ...findPartialInList(
+        ...findIncompleteKeysInList(
           path,
           listType,
           manifestItems,
@@ -49,17 +53,17 @@ export function findPartialKeys({ object, kind, live }: Pick<Snapshot, "object" 
 /** Limits the quadratic comparison of items. */
 const maxComparedItems = 50;
 
-function findPartialInList(
+function findIncompleteKeysInList(
   path: FieldPath,
   listType: ListType,
   manifestItems: readonly KeyElement[],
   liveItems: readonly KeyElement[],
-): PartialKey[] {
+): ItemWithIncompleteMergeKey[] {
   const incompleteItems = manifestItems.filter((element) => element.keys.length < listType.keys.length);
   return incompleteItems.slice(0, maxComparedItems).flatMap((element) => {
     if (liveItems.some((liveItem) => hasSameKeys(element, liveItem))) return [];
-    const matchingLiveItem = liveItems.find((liveItem) => extendsKeys(liveItem, element));
-    const intendedItem = matchingLiveItem ?? manifestItems.find((candidate) => extendsKeys(candidate, element));
+    const matchingLiveItem = liveItems.find((liveItem) => isStrictKeySuperset(liveItem, element));
+    const intendedItem = matchingLiveItem ?? manifestItems.find((candidate) => isStrictKeySuperset(candidate, element));
     if (intendedItem === undefined) return [];
     const missingKeys = intendedItem.keys.filter(({ name }) => !element.keys.some((key) => key.name === name)).map(({ name }) => name);
     return [{ path: [...path, element], missing: missingKeys, other: intendedItem, live: matchingLiveItem !== undefined }];
@@ -70,7 +74,7 @@ function hasSameKeys(a: KeyElement, b: KeyElement): boolean {
   return a.keys.length === b.keys.length && containsKeys(b, a);
 }
 
-function extendsKeys(longer: KeyElement, shorter: KeyElement): boolean {
+function isStrictKeySuperset(longer: KeyElement, shorter: KeyElement): boolean {
   return longer.keys.length > shorter.keys.length && containsKeys(longer, shorter);
 }
 
@@ -78,6 +82,6 @@ function containsKeys(longer: KeyElement, shorter: KeyElement): boolean {
   return shorter.keys.every(({ name, value }) => longer.keys.some((key) => key.name === name && equalValues(key.value, value)));
 }
 
-function listKeyElements(children: readonly ValueChild[]): readonly KeyElement[] {
+function listKeyElements(children: readonly MapFieldOrListItem[]): readonly KeyElement[] {
   return children.flatMap(({ element }) => (element.kind === "key" ? [element] : []));
 }

@@ -6,32 +6,32 @@
 
 import { withoutLastApplied } from "../apply/lastApplied.ts";
 import { withoutManagedFields } from "../apply/liveObject.ts";
-import type { ApplyOutcome, Certainty, Conflict, ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
+import type { ApplyOutcome, Conflict, ManagedFieldsEntry, ManagerIdentity, PredictionCertainty } from "../apply/model.ts";
 import { predictApply } from "../apply/predictApply.ts";
 import { isListMergedByPatch } from "../clientside/mergesInPatch.ts";
 import { equalValues } from "../fieldpath/compare.ts";
-import { type FieldPath, fieldPath, isAtOrBelow, isMergeKey } from "../fieldpath/pathElement.ts";
+import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { fieldSetFromPaths, has, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
-import { containsPlaceholder, mayResolveToLiveValue, touchesPlaceholder } from "../manifest/placeholders.ts";
+import { containsPlaceholder, hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../manifest/placeholders.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { findExistingPrefix, valueAtPath } from "../typed/atPath.ts";
+import { findExistingPathPrefix, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { removeItems } from "../typed/remove.ts";
-import { applyClientSide, checkAnnotationSize, getClientName } from "./clientSideApply.ts";
-import { explainNotation } from "./compareValues.ts";
+import { applyClientSide, findAnnotationSizeError, getClientSideToolName } from "./clientSideApply.ts";
+import { findNotationDifferences } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
-import { getLiveAfterAdoption } from "./deployers.ts";
-import { nameManager } from "./managers.ts";
+import { getLiveWithAdoptedEntries } from "./deployers.ts";
+import { getManagerDisplayName } from "./managers.ts";
 import { memoize } from "./memoize.ts";
-import { isOwnEntry, isSelfConflict } from "./owners.ts";
+import { isEntryOfApplier, isSelfConflict } from "./owners.ts";
 import { findFatalValidationErrors, findMistypedPlaceholders, getValidationErrorPath } from "./schemaProblems.ts";
 import { convertMaskedStringData } from "./secrets.ts";
-import { getDeployedObject, getSentObject, resolveNamespace } from "./sentObject.ts";
+import { getClusterLookupNamespace, getNormalizedSentObject, getSentObject } from "./sentObject.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
-import { describeStaleness, shortenPath } from "./words.ts";
+import { describeStaleness, formatShortFieldPath } from "./words.ts";
 
 export const placeholderOnlyCaveat = "it differs from the live object only in values that are set at apply time";
 
@@ -43,11 +43,11 @@ export interface Prediction {
   /** The API server's exact error message if it rejects the apply; otherwise undefined. */
   readonly serverMessage: string | undefined;
   /** The field whose null is the reason for the refusal. */
-  readonly forbiddenNull?: FieldPath | undefined;
+  readonly forbiddenNullPath?: FieldPath | undefined;
   /** The object and its managedFields after the apply; undefined if the apply is not accepted. */
   readonly result: { readonly object: Value; readonly managedFields: readonly ManagedFieldsEntry[] } | undefined;
   /** For a conflict, the outcome of forcing the same apply. */
-  readonly forced?: () => ApplyOutcome;
+  readonly predictWithForce?: () => ApplyOutcome;
   /** The reasons why the prediction is not certain; empty if it is certain. */
   readonly uncertain: readonly string[];
 }
@@ -58,21 +58,21 @@ export interface FieldConflict {
   readonly managers: readonly ManagedFieldsEntry[];
   readonly live: Value | undefined;
   readonly sent: Value | undefined;
-  readonly certainty: Certainty;
+  readonly certainty: PredictionCertainty;
 }
 
 /** Predicts the result of applying a snapshot's manifest. Memoized. */
 export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) => {
-  const prediction = predictAsDeployed(snapshot);
+  const prediction = predictWithDeployerSteps(snapshot);
   if (prediction.verdict === "refused")
-    return { ...prediction, conflicts: findRemainingConflicts(dropRefusedFields(snapshot), listRefusedPaths(snapshot)) };
+    return { ...prediction, conflicts: findConflictsBehindErrors(dropRefusedFields(snapshot), listRefusedPaths(snapshot)) };
   const invalidPaths = prediction.verdict === "undecided" ? findMistypedPlaceholders(snapshot) : [];
-  const conflicts = findRemainingConflicts(dropFromSnapshot(snapshot, invalidPaths), invalidPaths);
+  const conflicts = findConflictsBehindErrors(dropManifestFields(snapshot, invalidPaths), invalidPaths);
   return conflicts.length === 0 ? prediction : { ...prediction, verdict: "conflict", conflicts };
 });
 
-const predictAsDeployed = memoize(
-  (snapshot: Snapshot): Prediction => computePrediction(snapshot, getDeployedObject(snapshot), getLiveAfterAdoption),
+const predictWithDeployerSteps = memoize(
+  (snapshot: Snapshot): Prediction => computePrediction(snapshot, getNormalizedSentObject(snapshot), getLiveWithAdoptedEntries),
 );
 
 /** Treats an object saved without managedFields as having none in the cluster either. */
@@ -84,7 +84,7 @@ export function assumeNoManagedFields(snapshot: Snapshot): Snapshot {
 }
 
 /** Predicts the request alone, without Flux's preparatory steps, for comparison with a dry run. */
-export const predictRequest: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
+export const predictWithoutDeployerSteps: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
   computePrediction(snapshot, getSentObject(snapshot), (_, live) => live),
 );
 
@@ -99,13 +99,14 @@ function computePrediction(
   const stalenessReason = describeStaleness(live, snapshot.now);
   if (stalenessReason !== undefined) return createUndecidedPrediction(stalenessReason);
   if (!applier.decided && applier.isExempt) return createPrediction("unchanged");
-  if (!applier.decided) return predictCreation(snapshot, createUndecidedPrediction("the tool that applies this file is not known"));
+  if (!applier.decided)
+    return refuseIfNamespaceUnavailable(snapshot, createUndecidedPrediction("the tool that applies this file is not known"));
   const isPatch = applier.with !== "server-side";
-  const annotationSizeError = isPatch ? checkAnnotationSize(snapshot) : undefined;
+  const annotationSizeError = isPatch ? findAnnotationSizeError(snapshot) : undefined;
   if (annotationSizeError !== undefined) return { ...createPrediction("refused"), serverMessage: annotationSizeError };
   // Omit the server's message, which would quote the whole patch.
   if (isPatch && findFatalValidationErrors(snapshot).length > 0) return createPrediction("refused");
-  if (isPatch && live.state === "absent") return predictCreation(snapshot, createPrediction("creates"));
+  if (isPatch && live.state === "absent") return refuseIfNamespaceUnavailable(snapshot, createPrediction("creates"));
 
   const outcome =
     isPatch && live.state === "live"
@@ -124,7 +125,8 @@ function computePrediction(
     case "accepted": {
       const result = { ...outcome, object: convertMaskedStringData(outcome.object) };
       const schemaCaveats = listSchemaCaveats(snapshot);
-      if (outcome.created) return predictCreation(snapshot, { ...createPrediction("creates"), result, uncertain: schemaCaveats });
+      if (outcome.created)
+        return refuseIfNamespaceUnavailable(snapshot, { ...createPrediction("creates"), result, uncertain: schemaCaveats });
       if (outcome.unchanged || isUnchangedAfterDefaulting(snapshot, result))
         return { ...createPrediction("unchanged"), result, uncertain: schemaCaveats };
       if (!differsOnlyInPlaceholders(snapshot, result)) return { ...createPrediction("changes"), result, uncertain: schemaCaveats };
@@ -135,17 +137,17 @@ function computePrediction(
       };
     }
     case "refused":
-      if (outcome.path !== undefined && touchesPlaceholder(snapshot.object, outcome.path, kind.type)) {
-        return createUndecidedPrediction(`${shortenPath(outcome.path)} is only known at apply time`);
+      if (outcome.path !== undefined && hasPlaceholderAtOrBelow(snapshot.object, outcome.path, kind.type)) {
+        return createUndecidedPrediction(`${formatShortFieldPath(outcome.path)} is only known at apply time`);
       }
       return {
         ...createPrediction("refused"),
         serverMessage: outcome.message,
-        forbiddenNull: outcome.isNull && outcome.path,
+        forbiddenNullPath: outcome.isForbiddenNull && outcome.path,
         uncertain: listSchemaCaveats(snapshot),
       };
     case "conflict":
-      return { ...predictConflict(snapshot, outcome.conflicts, outcome.message, []), forced: outcome.predictWithForce };
+      return { ...predictConflict(snapshot, outcome.conflicts, outcome.message, []), predictWithForce: outcome.predictWithForce };
     case "undecided":
       return predictConflict(snapshot, outcome.conflicts, undefined, outcome.reasons);
   }
@@ -155,9 +157,9 @@ function computePrediction(
  * Turns the prediction for a new object into a refusal if its namespace is missing or terminating. The server runs this admission check
  * last. Counterpart in Go: NamespaceLifecycle.
  */
-function predictCreation(snapshot: Snapshot, prediction: Prediction): Prediction {
+function refuseIfNamespaceUnavailable(snapshot: Snapshot, prediction: Prediction): Prediction {
   const { namespaceProblem, live, object } = snapshot;
-  const namespace = live.state === "absent" ? resolveNamespace(live.source) : undefined;
+  const namespace = live.state === "absent" ? getClusterLookupNamespace(live.source) : undefined;
   if (namespaceProblem === undefined || namespace === undefined) return prediction;
   const group = object.apiVersion.includes("/") ? `.${object.apiVersion.split("/")[0]}` : "";
   const resource = findBundledKind(object.apiVersion, object.kind)?.resource;
@@ -179,7 +181,7 @@ function isUnchangedAfterDefaulting(snapshot: Snapshot, { object }: NonNullable<
   const objectAfter = withDefaults(snapshot, [], object, liveObject).value;
   // Ignore the last-applied annotation: a client-side apply always writes it, and a replace or a deployer's adoption may remove it.
   const ignoresLastApplied =
-    snapshot.policy?.adoption?.includesLastAppliedOwners === true ||
+    snapshot.policy?.managerAdoption?.includesLastAppliedOwners === true ||
     (snapshot.applier.decided && ["client-side", "replace"].includes(snapshot.applier.with));
   return ignoresLastApplied
     ? equalValues(withoutLastApplied(objectAfter), withoutLastApplied(liveObject))
@@ -203,12 +205,12 @@ function differsOnlyInPlaceholders(snapshot: Snapshot, { object }: NonNullable<P
  * The conflicts that will appear once the fields at `invalidPaths` are fixed or substituted. Until then, the server fails before it checks
  * ownership.
  */
-function findRemainingConflicts(
+function findConflictsBehindErrors(
   snapshotWithoutInvalid: Snapshot | undefined,
   invalidPaths: readonly FieldPath[],
 ): readonly FieldConflict[] {
   if (snapshotWithoutInvalid === undefined) return [];
-  const { conflicts } = predictAsDeployed(snapshotWithoutInvalid);
+  const { conflicts } = predictWithDeployerSteps(snapshotWithoutInvalid);
   // An atomic list or map cannot be compared until all of it is valid.
   return conflicts.filter(({ path }) => !invalidPaths.some((invalidPath) => isAtOrBelow(invalidPath, path)));
 }
@@ -218,11 +220,11 @@ function findRemainingConflicts(
  * fields, or if nothing else remains.
  */
 export const dropRefusedFields: (snapshot: Snapshot) => Snapshot | undefined = memoize((snapshot) =>
-  dropFromSnapshot(snapshot, listRefusedPaths(snapshot)),
+  dropManifestFields(snapshot, listRefusedPaths(snapshot)),
 );
 
-function dropFromSnapshot(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot | undefined {
-  const value = paths.length === 0 ? null : withoutFields(snapshot.object.value, paths.map(widenToItem), snapshot.kind.type);
+function dropManifestFields(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot | undefined {
+  const value = paths.length === 0 ? null : withoutFields(snapshot.object.value, paths.map(widenMergeKeyToListItem), snapshot.kind.type);
   return value === null ? undefined : { ...snapshot, object: { ...snapshot.object, value } };
 }
 
@@ -230,8 +232,8 @@ function dropFromSnapshot(snapshot: Snapshot, paths: readonly FieldPath[]): Snap
  * Maps the path of a merge key to the path of its list item, because an item cannot be sent without its key. Other paths are returned
  * unchanged.
  */
-export function widenToItem(path: FieldPath): FieldPath {
-  return isMergeKey(path) ? path.slice(0, -1) : path;
+export function widenMergeKeyToListItem(path: FieldPath): FieldPath {
+  return endsInMergeKey(path) ? path.slice(0, -1) : path;
 }
 
 /** The fields that violate the schema or that only the server may write. */
@@ -294,7 +296,7 @@ function predictConflict(
 /** Builds the conflict with its values, or returns undefined if it is too uncertain to report. */
 function buildConflict(snapshot: Snapshot, path: FieldPath, managers: readonly ManagedFieldsEntry[]): FieldConflict | undefined {
   const { object, kind, live } = snapshot;
-  const sentValue = valueAtPath(getDeployedObject(snapshot), path, kind.type);
+  const sentValue = valueAtPath(getNormalizedSentObject(snapshot), path, kind.type);
   const liveValue = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
   if (mayResolveToLiveValue(object, path, kind.type, liveValue)) return undefined;
   if (kind.schemaSource !== "deduced") return { path, managers, live: liveValue, sent: sentValue, certainty: { kind: "certain" } };
@@ -351,13 +353,13 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
   if (live.state !== "live" || result === undefined) return [];
   // Compare display names too, because Argo CD writes RBAC roles under a second field manager name.
   const otherManagerEntries = live.live.managedFields.filter(
-    (entry) => !isOwnEntry(snapshot, entry) && nameManager(entry, names) !== getClientName(applier, names),
+    (entry) => !isEntryOfApplier(snapshot, entry) && getManagerDisplayName(entry, names) !== getClientSideToolName(applier, names),
   );
   const { modified, removed } = compare(withoutManagedFields(live.live.object), result.object, kind.type);
   const overwrittenByPath = new Map<string, FieldConflict & { managers: ManagedFieldsEntry[] }>();
   for (const leaf of otherManagerEntries.length === 0 ? [] : [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
     const managers = otherManagerEntries.filter((entry) => has(entry.fields, leaf));
-    const path = findExistingPrefix(object.value, leaf, kind.type);
+    const path = findExistingPathPrefix(object.value, leaf, kind.type);
     const [liveValue, storedValue] = [live.live.object, result.object].map((value) => valueAtPath(value, path, kind.type));
     // An empty string is not stored, but still overwrites the live value.
     const sentValue = storedValue === undefined ? (valueAtPath(object.value, path, kind.type) ?? undefined) : storedValue;
@@ -367,8 +369,8 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     if (
       liveValue === undefined ||
       sentValue === undefined ||
-      keepsAllEntries(liveValue, sentValue) ||
-      explainNotation(snapshot, path, liveValue, sentValue)
+      keepsAllMapEntries(liveValue, sentValue) ||
+      findNotationDifferences(snapshot, path, liveValue, sentValue)
     )
       continue;
     const existingConflict = overwrittenByPath.get(printPath(path));
@@ -380,7 +382,7 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
 }
 
 /** Whether both values are maps and the second keeps every entry of the first. Only adding keys takes nothing from other managers. */
-function keepsAllEntries(valueBefore: Value, valueAfter: Value): boolean {
+function keepsAllMapEntries(valueBefore: Value, valueAfter: Value): boolean {
   return (
     isMap(valueBefore) && isMap(valueAfter) && [...valueBefore].every(([key, value]) => equalValues(value, valueAfter.get(key) ?? null))
   );

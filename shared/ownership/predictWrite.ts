@@ -6,17 +6,17 @@
  * Counterpart in Go: apiserver's handlers for update and patch, registry's `Store.Update`.
  */
 import { equalManagedFields, serverSetMetadata } from "../apply/acceptedOutcome.ts";
-import { normalizeAsStored, normalizeStoredMetadata } from "../apply/asStored.ts";
+import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../apply/asStored.ts";
 import { refuseForbiddenNull } from "../apply/forbiddenNull.ts";
 import { restoreResetFields, validateLiveObject, withoutManagedFields } from "../apply/liveObject.ts";
-import { sortEntries } from "../apply/managedFields.ts";
+import { sortManagedFieldsEntries } from "../apply/managedFields.ts";
 import type { ApplyOutcome } from "../apply/model.ts";
 import { predictApply } from "../apply/predictApply.ts";
 import { predictUpdate } from "../apply/predictUpdate.ts";
-import { formatInvalidObjectError, formatPreconditionError, getResourceName, objectModifiedMessage } from "../apply/refusals.ts";
+import { formatInvalidObjectError, formatPreconditionError, getQualifiedResourceName, objectModifiedMessage } from "../apply/refusals.ts";
 import { getResetFields } from "../apply/resetFields.ts";
 import { fromScaleManagedFields, toScaleManagedFields } from "../apply/scaleManagedFields.ts";
-import { withServerFields } from "../apply/serverFields.ts";
+import { withServerSetFields } from "../apply/serverFields.ts";
 import { applyJsonMergePatch } from "../clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../clientside/jsonPatch.ts";
 import type { PatchProblem } from "../clientside/patching.ts";
@@ -28,12 +28,12 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value
 import { findBundledKind } from "../schema/bundled.ts";
 import { deducedType } from "../schema/deduced.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { elementType, fieldType } from "../schema/resolve.ts";
+import { getFieldType, getListItemType } from "../schema/resolve.ts";
 import { typeAtPath } from "../typed/atPath.ts";
-import { printProblems } from "../typed/problem.ts";
+import { printValidationProblems } from "../typed/problem.ts";
 import { validate } from "../typed/validate.ts";
 import { withDefaults } from "./defaults.ts";
-import { findImmutableInAtomic } from "./immutable.ts";
+import { findImmutableChangeInUpdate } from "./immutable.ts";
 import { convertMaskedStringData } from "./secrets.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 
@@ -67,7 +67,7 @@ export function predictWrite(target: WriteTarget, write: WriteRequest): WriteOut
     return createRefusal(404, "the server could not find the requested resource");
   if (how === "strategic" && isCustomKind(object)) return createRefusal(415, unsupportedPatchMessage);
   if (live === undefined && !(subresource === "" && (how === "apply" || (how === "replace" && kindsCreatedByPut.has(object.kind)))))
-    return createRefusal(404, `${getResourceName(object)} "${object.name}" not found`);
+    return createRefusal(404, `${getQualifiedResourceName(object)} "${object.name}" not found`);
   return live !== undefined && subresource === "scale" ? predictScaleWrite(target, live, write) : predictObjectWrite(target, write);
 }
 
@@ -110,13 +110,13 @@ const kindsNeedingResourceVersion: ReadonlySet<string> = new Set([
 ]);
 
 /** A rejected write. `reason` is the underlying cause, which the server's response omits. */
-type Refusal = Extract<ApplyOutcome, { verdict: "refused" }> & { readonly reason?: string };
+type WriteRefusal = Extract<ApplyOutcome, { verdict: "refused" }> & { readonly reason?: string };
 
-export type WriteOutcome = Exclude<ApplyOutcome, { verdict: "refused" }> | Refusal;
+export type WriteOutcome = Exclude<ApplyOutcome, { verdict: "refused" }> | WriteRefusal;
 
-type UnacceptedOutcome = Extract<WriteOutcome, { verdict: "refused" | "undecided" }>;
+type RefusedOrUndecidedWrite = Extract<WriteOutcome, { verdict: "refused" | "undecided" }>;
 
-function createRefusal(code: number, message: string): Refusal {
+function createRefusal(code: number, message: string): WriteRefusal {
   return { verdict: "refused", code, message };
 }
 
@@ -141,7 +141,7 @@ function predictObjectWrite(target: WriteTarget, write: WriteRequest, underlying
   if ("verdict" in requestedObject) return requestedObject;
   const objectBefore = live === undefined ? null : withoutManagedFields(live.object);
   const isCustomResource = isCustomKind(object);
-  const normalizedObject = (isCustomResource ? normalizeStoredMetadata : normalizeAsStored)(
+  const normalizedObject = (isCustomResource ? normalizeCustomResourceMetadata : normalizeAsServerStores)(
     requestedObject.object,
     objectBefore,
     kind.type,
@@ -156,7 +156,7 @@ function predictObjectWrite(target: WriteTarget, write: WriteRequest, underlying
   const objectAfter =
     isCustomResource && write.subresource === "status" && objectBefore !== null
       ? restoreResetFields(objectBefore, fullObject, createFieldSet(fieldPath("status")))
-      : withServerFields(
+      : withServerSetFields(
           restoreResetFields(withoutManagedFields(fullObject), objectBefore, union(serverSetMetadata, resetFields)),
           objectBefore,
         );
@@ -173,7 +173,7 @@ function buildRequestedObject(
   target: WriteTarget,
   writeMethod: Exclude<WriteRequest["how"], "apply">,
   body: Value,
-): { readonly object: Value } | UnacceptedOutcome {
+): { readonly object: Value } | RefusedOrUndecidedWrite {
   const { object, kind, live } = target;
   const patchResult = writeMethod === "replace" ? { value: body } : applyPatch(writeMethod, live?.object ?? null, body, kind.type);
   if ("verdict" in patchResult) return patchResult;
@@ -186,7 +186,7 @@ function buildRequestedObject(
   // Do not blame the write if the live object is already invalid.
   if (validationErrors.length === 0 || (live !== undefined && validateLiveObject(live.object, kind.type).length > 0))
     return { object: fullObject };
-  return createRefusal(writeMethod === "replace" && !isCustomKind(object) ? 400 : 422, printProblems(validationErrors));
+  return createRefusal(writeMethod === "replace" && !isCustomKind(object) ? 400 : 422, printValidationProblems(validationErrors));
 }
 
 function applyPatch(
@@ -194,7 +194,7 @@ function applyPatch(
   live: Value,
   body: Value,
   type: SchemaType,
-): { readonly value: Value } | UnacceptedOutcome {
+): { readonly value: Value } | RefusedOrUndecidedWrite {
   if (patchType === "json") {
     const patchResult = applyJsonPatch(live, body);
     return "refusal" in patchResult ? { verdict: "refused", ...patchResult.refusal } : patchResult;
@@ -206,7 +206,7 @@ function applyPatch(
 }
 
 /** Counterpart in Go: apiserver's `interpretStrategicMergePatchError`. */
-function refusePatch({ message, isUnpredictable }: PatchProblem): UnacceptedOutcome {
+function refusePatch({ message, isUnpredictable }: PatchProblem): RefusedOrUndecidedWrite {
   if (isUnpredictable) return { verdict: "undecided", reasons: [message], conflicts: [] };
   if (message.startsWith("invalid patch format")) return createRefusal(400, message);
   if (!/lists of lists|retainKeys list/.test(message)) return createRefusal(500, message);
@@ -216,20 +216,20 @@ function refusePatch({ message, isUnpredictable }: PatchProblem): UnacceptedOutc
 /** Removes undeclared fields, which the server drops with a warning. */
 function dropUndeclaredFields(value: Value, type: SchemaType): Value {
   if (isList(value)) {
-    const itemType = elementType(type);
+    const itemType = getListItemType(type);
     return itemType === undefined ? value : value.map((listItem) => dropUndeclaredFields(listItem, itemType));
   }
   if (!isMap(value)) return value;
   const declaredFields = new Map<string, Value>();
   for (const [key, child] of value) {
-    const childType = fieldType(type, key);
+    const childType = getFieldType(type, key);
     if (childType !== undefined) declaredFields.set(key, dropUndeclaredFields(child, childType));
   }
   return declaredFields;
 }
 
 /** Rejects a body that identifies a different object than the request's target. */
-function refuseIdentityMismatch(body: Value, { object, live }: WriteTarget): Refusal | undefined {
+function refuseIdentityMismatch(body: Value, { object, live }: WriteTarget): WriteRefusal | undefined {
   const [apiVersion = "", kind = ""] = [stringAt(body, "apiVersion"), stringAt(body, "kind")];
   if (apiVersion !== object.apiVersion || kind !== object.kind)
     return createRefusal(400, `invalid object type: ${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${kind}`);
@@ -242,7 +242,7 @@ function refuseIdentityMismatch(body: Value, { object, live }: WriteTarget): Ref
 }
 
 /** Rejects a write with a stale resourceVersion, or without a required one. A saved live object may have none. */
-function refuseStaleWrite({ object, live }: WriteTarget, writeMethod: WriteRequest["how"], fullObject: Value): Refusal | undefined {
+function refuseStaleWrite({ object, live }: WriteTarget, writeMethod: WriteRequest["how"], fullObject: Value): WriteRefusal | undefined {
   if (live === undefined) return undefined;
   const [uid, liveUid] = [fullObject, live.object].map((candidateObject) => stringAt(candidateObject, "metadata", "uid") ?? "");
   const [sentResourceVersion, liveResourceVersion] = [fullObject, live.object].map(
@@ -257,7 +257,7 @@ function refuseStaleWrite({ object, live }: WriteTarget, writeMethod: WriteReque
   const isUnconditional = sentResourceVersion === "" && (writeMethod === "replace" || liveResourceVersion !== "");
   if (isUnconditional && (isCustomKind(object) || kindsNeedingResourceVersion.has(object.kind))) {
     const reason = "metadata.resourceVersion: Invalid value: 0: must be specified for an update";
-    return createRefusal(422, `${getResourceName(object)} "${object.name}" is invalid: ${reason}`);
+    return createRefusal(422, `${getQualifiedResourceName(object)} "${object.name}" is invalid: ${reason}`);
   }
   if (sentResourceVersion !== "" && liveResourceVersion !== "" && sentResourceVersion !== liveResourceVersion)
     return createRefusal(409, formatPreconditionError(object, objectModifiedMessage));
@@ -266,9 +266,11 @@ function refuseStaleWrite({ object, live }: WriteTarget, writeMethod: WriteReque
     : undefined;
 }
 
-function refuseImmutableChange({ object, kind }: WriteTarget, objectAfter: Value, objectBefore: Value): Refusal | undefined {
+function refuseImmutableChange({ object, kind }: WriteTarget, objectAfter: Value, objectBefore: Value): WriteRefusal | undefined {
   const change =
-    objectBefore === null ? undefined : findImmutableInAtomic({ object: { ...object, value: objectAfter }, kind, live: objectBefore });
+    objectBefore === null
+      ? undefined
+      : findImmutableChangeInUpdate({ object: { ...object, value: objectAfter }, kind, live: objectBefore });
   return (
     change && {
       ...createRefusal(422, formatInvalidObjectError(objectAfter, `${change.immutablePath.slice(1)}: ${change.reason}`)),
@@ -306,7 +308,9 @@ function predictScaleWrite(target: WriteTarget, live: LiveObject, write: WriteRe
   if (outcome.verdict !== "accepted") return outcome;
   if (write.how === "apply" && isCustomKind(target.object)) return createRefusal(500, formatScaleApplyError(write.body));
   const object = restoreResetFields(objectBefore, outcome.object, createFieldSet(replicasPath));
-  const managedFields = sortEntries(fromScaleManagedFields(live.managedFields, outcome.managedFields, replicasPathByVersion, apiVersion));
+  const managedFields = sortManagedFieldsEntries(
+    fromScaleManagedFields(live.managedFields, outcome.managedFields, replicasPathByVersion, apiVersion),
+  );
   return {
     ...outcome,
     unchanged: equalValues(object, objectBefore) && equalManagedFields(managedFields, live.managedFields),

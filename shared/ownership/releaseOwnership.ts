@@ -1,17 +1,17 @@
 /** Helm refuses to add an existing object to a release unless it carries that release's metadata. Counterpart in Go: `checkOwnership`. */
 import { stringAt } from "../fieldpath/value.ts";
 import { isHelmManager, managedByLabel, releaseNameAnnotation, releaseNamespaceAnnotation } from "../manifest/helmMetadata.ts";
-import { getCurrentObject, type Snapshot } from "./snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 
-export interface MetadataEntry {
+export interface HelmReleaseMetadataEntry {
   readonly section: "labels" | "annotations";
   readonly key: string;
   readonly value: string;
 }
 
 /** The label and annotations that Helm sets on an existing object of the unit's release. */
-export function listReleaseMetadata({ policy, live }: Snapshot): readonly MetadataEntry[] {
-  const [release, object] = [policy?.release, getCurrentObject(live)];
+export function listHelmReleaseMetadata({ policy, live }: Snapshot): readonly HelmReleaseMetadataEntry[] {
+  const [release, object] = [policy?.release, getUpToDateLiveObject(live)];
   if (release === undefined || object === undefined) return [];
   const assumedNamespace =
     stringAt(object, "metadata", "annotations", releaseNamespaceAnnotation) ?? stringAt(object, "metadata", "namespace");
@@ -26,11 +26,11 @@ export function listReleaseMetadata({ policy, live }: Snapshot): readonly Metada
  * The missing or wrong release labels and annotations for which Helm refuses to adopt the live object. Empty if Helm's ownership check
  * passes or does not run.
  */
-export function findOwnershipErrors(snapshot: Snapshot): readonly MetadataEntry[] {
+export function findHelmOwnershipMismatches(snapshot: Snapshot): readonly HelmReleaseMetadataEntry[] {
   const { applier, policy, live, isInLastRelease } = snapshot;
-  if (!applier.decided || policy?.release?.takesOwnership !== false || !("live" in live)) return [];
+  if (!applier.decided || policy?.release?.skipsOwnershipCheck !== false || !("live" in live)) return [];
   const { object, managedFields } = live.live;
-  const mismatchedMetadata = listReleaseMetadata(snapshot).filter(
+  const mismatchedMetadata = listHelmReleaseMetadata(snapshot).filter(
     ({ section, key, value }) => stringAt(object, "metadata", section, key) !== value,
   );
   const belongsToOtherRelease = mismatchedMetadata.some(

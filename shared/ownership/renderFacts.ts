@@ -1,18 +1,18 @@
 /** What rules need to know about how an object was rendered. */
 export interface RenderFacts {
-  readonly unknownInputs?: readonly UnknownInput[];
+  readonly unknownInputs?: readonly UnknownTemplateInput[];
   /** The variables that have no value. Defined, though possibly empty, whenever the deployer substitutes variables in the object. */
   readonly unsetVariables?: readonly UnsetVariables[];
   /** Why the deployer rejects the whole apply unit. Set on only one of the unit's objects. */
-  readonly rejections?: readonly Rejection[];
+  readonly rejections?: readonly DeployerRejection[];
   /** What a Helm upgrade does with the object's CRD, if the CRD is in the chart's `crds/` folder. */
   readonly crdOnUpgrade?: "skip" | "create" | "replace";
   /** Set if the chart's first install creates the object's CRD when the cluster lacks it. */
-  readonly isCrdInstalled?: true;
+  readonly isCrdInstalledByChart?: true;
 }
 
 /** An input of a template that is only available at apply time. */
-export interface UnknownInput {
+export interface UnknownTemplateInput {
   /** The input's name, worded to follow "depends on" in a message. */
   readonly name: string;
   /** The JSON pointers of the fields whose values, including all descendants, depend on this input. */
@@ -24,10 +24,10 @@ export interface UnknownInput {
   /** Set if the input may differ from that of the last apply, so that a rendering that equals the live object proves nothing. */
   readonly isVolatile?: true;
   /** The keys that the chart may require the live Secret to have. `isGenerated`: no chart value supplies the key instead. */
-  readonly demandedKeys?: readonly { readonly key: string; readonly isGenerated: boolean }[];
+  readonly requiredSecretKeys?: readonly { readonly key: string; readonly isGenerated: boolean }[];
 }
 
-export interface Rejection {
+export interface DeployerRejection {
   /** The path of the rejected Helm value, as a list of keys. */
   readonly keys: readonly string[];
   readonly message: string;

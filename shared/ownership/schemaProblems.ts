@@ -7,54 +7,54 @@ import { findUnparsableValues } from "../apply/goValues.ts";
 import { withoutNulls } from "../clientside/jsonMerge.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isMap } from "../fieldpath/value.ts";
-import { touchesPlaceholder } from "../manifest/placeholders.ts";
-import { bundledVersion, findBundledKind } from "../schema/bundled.ts";
-import { resolve } from "../schema/resolve.ts";
+import { hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
+import { bundledKubernetesVersion, findBundledKind } from "../schema/bundled.ts";
+import { resolveSchemaType } from "../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
-import type { Problem } from "../typed/problem.ts";
+import type { ValidationProblem } from "../typed/problem.ts";
 import { listValidationErrors, type ValidationError } from "../typed/validate.ts";
 import type { Finding } from "./finding.ts";
 import { memoize } from "./memoize.ts";
-import { findNearestName } from "./nearestName.ts";
+import { findMostSimilarName } from "./nearestName.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A schema violation, or a value that a built-in type cannot parse, such as the quantity `1GiB`. */
-export type SchemaProblem = ValidationError | (Problem & { readonly kind: "unreadable"; readonly item?: undefined });
+export type SchemaProblem = ValidationError | (ValidationProblem & { readonly kind: "unreadable"; readonly item?: undefined });
 
 /** All schema violations up to a limit, including those after the one at which the server stops. Memoized. */
 export const findValidationErrors: (snapshot: Snapshot) => readonly SchemaProblem[] = memoize((snapshot) =>
-  validateAsWritten(snapshot).filter((validationError) => !isAtPlaceholder(snapshot, validationError)),
+  validateWithPlaceholders(snapshot).filter((validationError) => !isAtPlaceholder(snapshot, validationError)),
 );
 
 /** The fields that fit their type only once they are substituted, like `replicas: ${COUNT}`. */
 export function findMistypedPlaceholders(snapshot: Snapshot): readonly FieldPath[] {
-  return validateAsWritten(snapshot)
+  return validateWithPlaceholders(snapshot)
     .filter((validationError) => isAtPlaceholder(snapshot, validationError))
     .map(getValidationErrorPath);
 }
 
 function isAtPlaceholder({ object, kind }: Snapshot, validationError: SchemaProblem): boolean {
-  return touchesPlaceholder(object, getValidationErrorPath(validationError), kind.type);
+  return hasPlaceholderAtOrBelow(object, getValidationErrorPath(validationError), kind.type);
 }
 
-const validateAsWritten = memoize((snapshot: Snapshot): readonly SchemaProblem[] => {
+const validateWithPlaceholders = memoize((snapshot: Snapshot): readonly SchemaProblem[] => {
   const { object, kind } = snapshot;
   if (kind.schemaSource === "deduced") return [];
   // In a client-side patch, null only deletes a field, so nulls are not validated.
-  const sentObject = isServerSide(snapshot) ? object.value : withoutNulls(object.value);
+  const sentObject = isServerSideOrUnknownApplier(snapshot) ? object.value : withoutNulls(object.value);
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
   const unparsableValues = isBuiltIn ? findUnparsableValues(sentObject, kind.type) : [];
   const problems = [
     ...listValidationErrors(sentObject, kind.type),
     ...unparsableValues.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
   ];
-  return problems.slice(0, maxValidationErrors).filter((validationError) => !isDirectiveKey(validationError.path));
+  return problems.slice(0, maxValidationErrors).filter((validationError) => !isUnderPatchDirective(validationError.path));
 });
 
 /** The violations that make the apply fail. A patch may contain duplicate items, and unknown fields from Helm 3 are dropped. */
 export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaProblem[] {
   const problems = findValidationErrors(snapshot);
-  if (isServerSide(snapshot)) return problems;
+  if (isServerSideOrUnknownApplier(snapshot)) return problems;
   return problems.filter(
     ({ kind }) => kind === "wrongType" || kind === "unreadable" || (kind === "undeclared" && !dropsUnknownFields(snapshot)),
   );
@@ -71,7 +71,7 @@ export function dropsUnknownFields({ applier, policy }: Pick<Snapshot, "applier"
 /** The number of errors is limited because locating each one takes time linear in the size of its map or list. */
 const maxValidationErrors = 100;
 
-function isDirectiveKey(path: FieldPath): boolean {
+function isUnderPatchDirective(path: FieldPath): boolean {
   return path.some((element) => element.kind === "field" && /^[$(]/.test(element.name));
 }
 
@@ -84,11 +84,11 @@ export function getValidationErrorPath({ path, item }: SchemaProblem): FieldPath
  * The severity and certainty of a schema violation. The target cluster's schema is authoritative. Any other schema may lack fields that the
  * cluster has, so an unknown field is only a warning; types and merge keys do not change in newer versions.
  */
-export function getSchemaCertainty(
+export function getSchemaErrorCertainty(
   { kind }: Snapshot,
   errorKind: SchemaProblem["kind"] = "undeclared",
 ): Pick<Finding, "severity" | "certainty"> {
-  const source = nameSchemaSource(kind.schemaSource);
+  const source = getSchemaSourceDisplayName(kind.schemaSource);
   if (source === undefined || (errorKind !== "undeclared" && kind.schemaSource === "bundled"))
     return { severity: "error", certainty: { kind: "certain" } };
   return {
@@ -99,21 +99,21 @@ export function getSchemaCertainty(
 
 /** A message suffix that names the schema's source if it may differ from the server's. */
 export function describeSchemaSource(snapshot: Snapshot, errorKind?: SchemaProblem["kind"]): string {
-  return getSchemaCertainty(snapshot, errorKind).certainty.kind === "certain"
+  return getSchemaErrorCertainty(snapshot, errorKind).certainty.kind === "certain"
     ? ""
-    : ` (by ${nameSchemaSource(snapshot.kind.schemaSource)})`;
+    : ` (by ${getSchemaSourceDisplayName(snapshot.kind.schemaSource)})`;
 }
 
-function nameSchemaSource(source: Snapshot["kind"]["schemaSource"]): string | undefined {
+function getSchemaSourceDisplayName(source: Snapshot["kind"]["schemaSource"]): string | undefined {
   if (source === "server") return undefined;
-  return source === "workspace" ? "the CRD in this workspace" : `Kubernetes ${bundledVersion}`;
+  return source === "workspace" ? "the CRD in this workspace" : `Kubernetes ${bundledKubernetesVersion}`;
 }
 
 /**
  * Whether the applier is server-side or unknown, so that the server validates the whole object as sent. Client-side kubectl and Helm 3 send
  * patches instead, in which the server accepts duplicate items.
  */
-export function isServerSide({ applier }: Snapshot): boolean {
+export function isServerSideOrUnknownApplier({ applier }: Snapshot): boolean {
   return !applier.decided || applier.with === "server-side";
 }
 
@@ -122,15 +122,15 @@ export function suggestFieldName({ object, kind }: Snapshot, path: FieldPath): s
   const lastElement = path.at(-1);
   const parentPath = path.slice(0, -1);
   const type = typeAtPath(kind.type, parentPath);
-  const fields = type === undefined ? undefined : resolve(type)?.map?.fields;
+  const fields = type === undefined ? undefined : resolveSchemaType(type)?.map?.fields;
   if (lastElement?.kind !== "field" || fields === undefined) return undefined;
   const parentValue = valueAtPath(object.value, parentPath, kind.type);
   const unusedFieldNames = [...fields.keys()].filter((name) => !isMap(parentValue) || !parentValue.has(name));
-  return findNearestName(lastElement.name, unusedFieldNames);
+  return findMostSimilarName(lastElement.name, unusedFieldNames);
 }
 
 /** The intended paths of misspelled fields, so that they are not reported as removed. */
-export function listMisspelledFields(snapshot: Snapshot): readonly FieldPath[] {
+export function listIntendedPathsOfTypos(snapshot: Snapshot): readonly FieldPath[] {
   return findValidationErrors(snapshot).flatMap(({ kind, path }) => {
     const intendedName = kind === "undeclared" ? suggestFieldName(snapshot, path) : undefined;
     return intendedName === undefined ? [] : [[...path.slice(0, -1), field(intendedName)]];

@@ -14,13 +14,13 @@ import { type MapNode, resolveAlias } from "../yaml/node.ts";
 import { decodeBase64Bytes } from "../yaml/resolveScalar.ts";
 
 /** Hashes bytes with a secret key and returns printable text. The key must not outlive the process. */
-export type Digest = (bytes: Uint8Array) => string;
+export type KeyedHashFunction = (bytes: Uint8Array) => string;
 
 /**
  * Masks all Secrets in a value, including those in lists, custom resources and last-applied annotations, and those with a mistyped
  * apiVersion. Returns the same value if it has none. `isSecret`: the source text declares a Secret, even if the parsed value does not.
  */
-export function maskSecret(value: Value, digest: Digest, isSecret = false): Value {
+export function maskSecret(value: Value, digest: KeyedHashFunction, isSecret = false): Value {
   return isMap(value) && (isSecret || isSecretKind(value.get("kind")))
     ? maskSecretObject(value, digest)
     : maskNestedSecrets(value, digest, false);
@@ -39,7 +39,7 @@ function isSecretKind(kind: Value | undefined): boolean {
 }
 
 /** Whether objects of this kind hold a template from which a Secret is made: ExternalSecret, SealedSecret. */
-function generatesSecrets(kind: Value | undefined): boolean {
+function isSecretGeneratorKind(kind: Value | undefined): boolean {
   return typeof kind === "string" && kind.endsWith("Secret");
 }
 
@@ -60,24 +60,24 @@ const readableDepthByMetadataKey: ReadonlyMap<string, number> = new Map([
 /** Annotations in these domains are plain metadata. Others may hold a JSON or encoded copy of the secret values. */
 const publicAnnotationDomains = /(?:^|\.)(?:kubernetes\.io|k8s\.io|helm\.sh|fluxcd\.io|argoproj\.io|cert-manager\.io)\//;
 
-const plainAnnotationValue = /^[\w./:,=@ -]{0,100}$/;
+const publicAnnotationValuePattern = /^[\w./:,=@ -]{0,100}$/;
 
 /** A valid Secret key. Anything else may be a misplaced secret value. */
 const secretKeyPattern = /^[\w.-]{1,253}$/;
 
 /** The byte length of the Secret value that a mask token replaces; undefined if the text is not a mask token. */
-export function readMaskedLength(text: string): number | undefined {
+export function readMaskedByteLength(text: string): number | undefined {
   return text.startsWith(maskTokenPrefix) ? Number.parseInt(text.slice(maskTokenPrefix.length), 10) : undefined;
 }
 
 /** Whether a string, masked or not, is invalid base64. Placeholders that a tool may substitute are exempt. */
 export function isInvalidBase64(text: string): boolean {
-  if (readMaskedLength(text) !== undefined) return text.endsWith(invalidBase64Suffix);
+  if (readMaskedByteLength(text) !== undefined) return text.endsWith(invalidBase64Suffix);
   return decodeBase64Bytes(text) === undefined && !/[<>{}[\]()$%@#:_]/.test(text);
 }
 
 /** Masks the Secrets nested anywhere in a value. Returns the same instance if there are none. */
-function maskNestedSecrets(value: Value, digest: Digest, inSecretGenerator: boolean): Value {
+function maskNestedSecrets(value: Value, digest: KeyedHashFunction, inSecretGenerator: boolean): Value {
   if (isList(value)) {
     const items = value.map((item) => maskNestedSecrets(item, digest, inSecretGenerator));
     return items.some((item, index) => item !== value[index]) ? items : value;
@@ -85,10 +85,10 @@ function maskNestedSecrets(value: Value, digest: Digest, inSecretGenerator: bool
   if (!isMap(value)) return value;
   const kind = value.get("kind");
   if (isSecretKind(kind)) return isSecretReference(value) ? value : maskSecretObject(value, digest);
-  const isGenerator = inSecretGenerator || generatesSecrets(kind);
+  const isGenerator = inSecretGenerator || isSecretGeneratorKind(kind);
   let maskedCopy: Map<string, Value> | undefined;
   for (const [key, item] of value) {
-    const maskedItem = maskChild(key, item, digest, isGenerator);
+    const maskedItem = maskSecretsInMapEntry(key, item, digest, isGenerator);
     if (maskedItem !== item) maskedCopy = (maskedCopy ?? new Map(value)).set(key, maskedItem);
   }
   return maskedCopy ?? value;
@@ -96,17 +96,17 @@ function maskNestedSecrets(value: Value, digest: Digest, inSecretGenerator: bool
 
 /** Whether the map is only a reference to a Secret. References can have a `kind` too, though some leave it to a default. */
 function isSecretReference(value: ValueMap): boolean {
-  return [...value].every(([key, fieldValue]) => referenceFields.has(key) && !isMap(fieldValue) && !isList(fieldValue));
+  return [...value].every(([key, fieldValue]) => secretReferenceFieldNames.has(key) && !isMap(fieldValue) && !isList(fieldValue));
 }
 
-const referenceFields: ReadonlySet<string> = new Set([
+const secretReferenceFieldNames: ReadonlySet<string> = new Set([
   ...["kind", "name", "namespace", "apiVersion", "apiGroup", "group", "key", "optional", "valuesKey", "targetPath", "sectionName"],
   ...["uid", "resourceVersion", "fieldPath", "controller", "blockOwnerDeletion"],
   // Fields of the resource list in an Argo CD Application's status.
   ...["version", "status", "hook", "syncWave", "requiresPruning", "requiresDeletionConfirmation"],
 ]);
 
-function maskChild(key: string, value: Value, digest: Digest, inSecretGenerator: boolean): Value {
+function maskSecretsInMapEntry(key: string, value: Value, digest: KeyedHashFunction, inSecretGenerator: boolean): Value {
   if (key === lastAppliedAnnotation && typeof value === "string") return maskLastApplied(value, digest);
   if (isMap(value) && inSecretGenerator && key === "template") return maskSecretObject(value, digest, maskText);
   // Only Secrets have a stringData field, so mask it even if the object's kind is misspelled.
@@ -118,27 +118,27 @@ function maskChild(key: string, value: Value, digest: Digest, inSecretGenerator:
  * Masks every field of a Secret that is not known to be public. `maskData` masks the values of `data`, which are base64 in a Secret and
  * plain text in a template.
  */
-function maskSecretObject(secret: ValueMap, digest: Digest, maskData: typeof maskText = maskBase64): Value {
+function maskSecretObject(secret: ValueMap, digest: KeyedHashFunction, maskData: typeof maskText = maskBase64): Value {
   return new Map(
     [...secret].map(([key, value]) => {
       if (key === "metadata" && isMap(value)) return [key, maskMetadata(value, digest)];
       const maskString = key === "data" ? maskData : maskText;
-      return [key, maskField(value, readableDepthByField.get(key), (text) => maskString(text, digest))];
+      return [key, maskUnlessPublic(value, readableDepthByField.get(key), (text) => maskString(text, digest))];
     }),
   );
 }
 
-function maskMetadata(metadata: ValueMap, digest: Digest): Value {
+function maskMetadata(metadata: ValueMap, digest: KeyedHashFunction): Value {
   return new Map(
     [...metadata].map(([key, value]) => {
       if (key === "annotations" && isMap(value))
         return [key, new Map([...value].map(([name, text]) => [name, maskAnnotation(name, text, digest)]))];
-      return [key, maskField(value, readableDepthByMetadataKey.get(key), (text) => maskText(text, digest))];
+      return [key, maskUnlessPublic(value, readableDepthByMetadataKey.get(key), (text) => maskText(text, digest))];
     }),
   );
 }
 
-function maskField(value: Value, readableDepth: number | undefined, maskString: (text: string) => string): Value {
+function maskUnlessPublic(value: Value, readableDepth: number | undefined, maskString: (text: string) => string): Value {
   return readableDepth !== undefined && isWithinDepth(value, readableDepth) ? value : maskValues(value, maskString);
 }
 
@@ -163,7 +163,7 @@ function maskValue(value: Value, maskString: (text: string) => string): Value {
 }
 
 /** Masks Secrets in a last-applied annotation; returns it unchanged if it has none. */
-function maskLastApplied(text: string, digest: Digest): string {
+function maskLastApplied(text: string, digest: KeyedHashFunction): string {
   if (!/"kind":\s*"[^"]*secret/i.test(text)) return text;
   const { value, problem } = parseJson(text);
   if (problem !== undefined) return maskText(text, digest);
@@ -171,27 +171,27 @@ function maskLastApplied(text: string, digest: Digest): string {
   return maskedObject === value ? text : printJson(maskedObject);
 }
 
-function maskAnnotation(name: string, text: Value, digest: Digest): Value {
+function maskAnnotation(name: string, text: Value, digest: KeyedHashFunction): Value {
   if (name === lastAppliedAnnotation && typeof text === "string") {
     const maskedAnnotation = maskLastApplied(text, digest);
     return maskedAnnotation === text ? maskText(text, digest) : maskedAnnotation;
   }
-  const isPublic = typeof text === "string" && plainAnnotationValue.test(text) && publicAnnotationDomains.test(name);
+  const isPublic = typeof text === "string" && publicAnnotationValuePattern.test(text) && publicAnnotationDomains.test(name);
   return isPublic ? text : maskValue(text, (secretText) => maskText(secretText, digest));
 }
 
-function maskText(text: string, digest: Digest): string {
+function maskText(text: string, digest: KeyedHashFunction): string {
   return createMaskToken(encodeUtf8(text), digest);
 }
 
 /** Invalid base64 is masked as plain text, with a suffix that flags it. */
-function maskBase64(text: string, digest: Digest): string {
+function maskBase64(text: string, digest: KeyedHashFunction): string {
   const bytes = decodeBase64Bytes(text);
   if (bytes === undefined) return `${maskText(text, digest)}${isInvalidBase64(text) ? invalidBase64Suffix : ""}`;
   return `${createMaskToken(Uint8Array.from(bytes), digest)}${/[\r\n]/.test(text) ? "\n" : ""}`;
 }
 
-function createMaskToken(bytes: Uint8Array, digest: Digest): string {
+function createMaskToken(bytes: Uint8Array, digest: KeyedHashFunction): string {
   return `${maskTokenPrefix}${bytes.length}:${digest(bytes)}`;
 }
 
@@ -213,14 +213,14 @@ const maskTokenPrefix = "\u0001hidden:";
 const invalidBase64Suffix = "!";
 
 /** Replaces each mask token in a string with a description. A last-applied annotation has tokens inside its JSON. */
-export function describeTokens(text: string, describeByteCount: (bytes: number) => string): string {
+export function describeMaskTokens(text: string, describeByteCount: (bytes: number) => string): string {
   return text.includes("hidden:") ? text.replace(maskTokenPattern, (_, byteCount: string) => describeByteCount(Number(byteCount))) : text;
 }
 
 const maskTokenPattern = new RegExp(`(?:${maskTokenPrefix}|\\\\u0001hidden:)(\\d+):[\\w-]*(?:${invalidBase64Suffix}|\\\\n|\\n)?`, "g");
 
 /** Renames `stringData` to `data` in a field set. */
-export function renameStringData(set: FieldSet): FieldSet {
+export function renameStringDataToData(set: FieldSet): FieldSet {
   const stringDataFields = childAt(set, stringDataElement);
   if (stringDataFields === undefined) return set;
   const dataPaths = [...iteratePaths(stringDataFields)].map((path): FieldPath => [...fieldPath("data"), ...path]);
@@ -228,7 +228,7 @@ export function renameStringData(set: FieldSet): FieldSet {
 }
 
 /** Merges a Secret's stringData into data, as the server does. Equal values have equal tokens in both. */
-export function withStringData(object: Value): Value {
+export function mergeStringDataIntoData(object: Value): Value {
   if (!isMap(object) || object.get("kind") !== "Secret") return object;
   const [data, stringDataMap] = [object.get("data"), object.get("stringData")];
   if (!isMap(stringDataMap)) return object;
@@ -240,8 +240,8 @@ export function convertMaskedStringData(object: Value): Value {
   const stringDataMap = valueAt(object, "stringData");
   const isFullyMasked =
     isMap(stringDataMap) &&
-    [...stringDataMap.values()].every((value) => !value || (typeof value === "string" && readMaskedLength(value) !== undefined));
-  const convertedObject = isFullyMasked ? withStringData(object) : object;
+    [...stringDataMap.values()].every((value) => !value || (typeof value === "string" && readMaskedByteLength(value) !== undefined));
+  const convertedObject = isFullyMasked ? mergeStringDataIntoData(object) : object;
   return convertedObject === object || !isMap(convertedObject)
     ? object
     : new Map([...convertedObject].filter(([key]) => key !== "stringData"));

@@ -4,7 +4,7 @@
  * Invariant: apart from tracking labels, only what the applier owns already is added, with the values that the live object has.
  */
 
-import { normalizeAsSent } from "../apply/asStored.ts";
+import { normalizeAsGoClientSends } from "../apply/asStored.ts";
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
@@ -14,16 +14,16 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value
 import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
-import { mergeValid } from "../typed/merge.ts";
+import { mergeValidatedValues } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
 import type { ApplyPolicy } from "./applyPolicy.ts";
-import { compareWithDefault, wasSentEmpty } from "./defaults.ts";
-import { isAddedByManager, isAdopted } from "./deployers.ts";
-import { restoreIgnoredValues } from "./ignoredFields.ts";
+import { compareLiveValueWithDefault, wasSentEmpty } from "./defaults.ts";
+import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "./deployers.ts";
+import { withIgnoredFieldsFromLive } from "./ignoredFields.ts";
 import { memoize } from "./memoize.ts";
-import { findOwnEntry } from "./owners.ts";
-import { listReleaseMetadata } from "./releaseOwnership.ts";
+import { findAppliersManagedFieldsEntry } from "./owners.ts";
+import { listHelmReleaseMetadata } from "./releaseOwnership.ts";
 import { convertMaskedStringData } from "./secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
@@ -34,9 +34,9 @@ export const getSentObject: (snapshot: Snapshot) => Value = memoize(buildSentObj
  * `getSentObject` after the deployer's normalization: Flux converts stringData to data and omits what its Go types
  * omit.
  */
-export const getDeployedObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
+export const getNormalizedSentObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
   const sentObject = getSentObject(snapshot);
-  return isNormalizedByDeployer(snapshot) ? normalizeAsSent(convertMaskedStringData(sentObject), snapshot.kind.type) : sentObject;
+  return isNormalizedByDeployer(snapshot) ? normalizeAsGoClientSends(convertMaskedStringData(sentObject), snapshot.kind.type) : sentObject;
 });
 
 /**
@@ -44,44 +44,47 @@ export const getDeployedObject: (snapshot: Snapshot) => Value = memoize((snapsho
  * defaults and empty maps.
  */
 export function isNormalizedByDeployer({ policy, object }: Snapshot): boolean {
-  return policy?.normalizesObjects === true && findBundledKind(object.apiVersion, object.kind) !== undefined;
+  return policy?.roundTripsThroughGoTypes === true && findBundledKind(object.apiVersion, object.kind) !== undefined;
 }
 
 function buildSentObject(snapshot: Snapshot): Value {
   const { applier, live, policy } = snapshot;
-  let sentObject = setNamespace(snapshot);
-  for (const [key, value] of policy?.trackingLabels ?? []) sentObject = setNested(sentObject, ["metadata", "labels", key], value);
-  for (const [key, value] of policy?.newAnnotations ?? []) sentObject = setNested(sentObject, ["metadata", "annotations", key], value);
-  for (const { section, key, value } of listReleaseMetadata(snapshot))
-    sentObject = setNested(sentObject, ["metadata", section, key], value);
+  let sentObject = withResolvedNamespace(snapshot);
+  for (const [key, value] of policy?.trackingLabels ?? []) sentObject = setNestedValue(sentObject, ["metadata", "labels", key], value);
+  for (const [key, value] of policy?.initialTrackingAnnotations ?? [])
+    sentObject = setNestedValue(sentObject, ["metadata", "annotations", key], value);
+  for (const { section, key, value } of listHelmReleaseMetadata(snapshot))
+    sentObject = setNestedValue(sentObject, ["metadata", section, key], value);
   if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return sentObject;
-  const adoptedEntry = live.live.managedFields.find((entry) => entry.manager === applier.manager && isAdopted(snapshot, entry));
+  const adoptedEntry = live.live.managedFields.find(
+    (entry) => entry.manager === applier.manager && isEntryAdoptedByApplier(snapshot, entry),
+  );
   if (adoptedEntry !== undefined) sentObject = addTrackingMetadata(sentObject, adoptedEntry, live.live.object, policy);
-  const applierEntry = findOwnEntry(snapshot);
+  const applierEntry = findAppliersManagedFieldsEntry(snapshot);
   // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
   const objectWithTracking = live.live.managedFields
     .filter(({ manager }) => manager === applier.manager)
     .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), sentObject);
   return applierEntry !== undefined && isNormalizedByDeployer(snapshot)
-    ? addOwnedDefaults(snapshot, objectWithTracking, applierEntry, live.live)
+    ? addDefaultsOwnedByApplier(snapshot, objectWithTracking, applierEntry, live.live)
     : objectWithTracking;
 }
 
 /** The namespace in which the live object was looked up in the cluster; undefined if it is unknown or the object was read from a file. */
-export function resolveNamespace(source: LiveSource): string | undefined {
+export function getClusterLookupNamespace(source: LiveSource): string | undefined {
   return source.from === "cluster" ? source.namespace : undefined;
 }
 
-function setNamespace(snapshot: Snapshot): Value {
+function withResolvedNamespace(snapshot: Snapshot): Value {
   const { object, kind, live } = snapshot;
-  const manifest = restoreIgnoredValues(snapshot);
+  const manifest = withIgnoredFieldsFromLive(snapshot);
   const metadata = valueAt(manifest, "metadata");
   if (!kind.namespaced || object.namespace !== undefined || !isMap(manifest) || !isMap(metadata)) return manifest;
   const namespace =
     live.state === "live"
       ? stringAt(live.live.object, "metadata", "namespace")
       : live.state === "absent"
-        ? resolveNamespace(live.source)
+        ? getClusterLookupNamespace(live.source)
         : undefined;
   return namespace === undefined ? manifest : new Map(manifest).set("metadata", new Map(metadata).set("namespace", namespace));
 }
@@ -101,27 +104,32 @@ export function addTrackingMetadata(
       if (
         ownedKey.kind !== "field" ||
         ownedKey.name === lastAppliedAnnotation ||
-        !isAddedByManager(applierEntry.manager, fieldPath("metadata", section, ownedKey.name), policy)
+        !isMetadataAddedByManager(applierEntry.manager, fieldPath("metadata", section, ownedKey.name), policy)
       )
         continue;
       const value = valueAt(liveObject, "metadata", section, ownedKey.name);
       if (value === undefined || valueAt(objectWithTracking, "metadata", section, ownedKey.name) !== undefined) continue;
-      objectWithTracking = setNested(objectWithTracking, ["metadata", section, ownedKey.name], value);
+      objectWithTracking = setNestedValue(objectWithTracking, ["metadata", section, ownedKey.name], value);
     }
   }
   return objectWithTracking;
 }
 
 /** Sets a value at a path of map keys. Returns the object unchanged if an ancestor is not a map. */
-function setNested(object: Value, [key, ...remainingKeys]: readonly string[], value: Value): Value {
+function setNestedValue(object: Value, [key, ...remainingKeys]: readonly string[], value: Value): Value {
   if (key === undefined) return value;
   if (!isMap(object) && object !== null) return object;
   const map = new Map(object);
-  return map.set(key, setNested(map.get(key) ?? null, remainingKeys, value));
+  return map.set(key, setNestedValue(map.get(key) ?? null, remainingKeys, value));
 }
 
 /** Adds the defaults and empty maps that the applier owns below the manifest's fields. */
-function addOwnedDefaults(snapshot: Snapshot, object: Value, applierEntry: ManagedFieldsEntry, { object: live }: LiveObject): Value {
+function addDefaultsOwnedByApplier(
+  snapshot: Snapshot,
+  object: Value,
+  applierEntry: ManagedFieldsEntry,
+  { object: live }: LiveObject,
+): Value {
   const { type } = snapshot.kind;
   const sentFields = stripMeta(computeFieldSet(object, type));
   const ownedUnsentPaths = [...iteratePaths(leaves(difference(applierEntry.fields, sentFields)))].filter(
@@ -129,27 +137,29 @@ function addOwnedDefaults(snapshot: Snapshot, object: Value, applierEntry: Manag
   );
   const emptyValuePaths = ownedUnsentPaths.filter((path) => wasSentEmpty(snapshot, path));
   const defaultedFields = fieldSetFromPaths(
-    ownedUnsentPaths.filter((path) => !wasSentEmpty(snapshot, path) && compareWithDefault(snapshot, path) === "default"),
+    ownedUnsentPaths.filter((path) => !wasSentEmpty(snapshot, path) && compareLiveValueWithDefault(snapshot, path) === "default"),
   );
-  const emptyValueObjects = emptyValuePaths.map((path) => buildMinimalObject(path, isList(valueAtPath(live, path, type)) ? [] : new Map()));
+  const emptyValueObjects = emptyValuePaths.map((path) =>
+    buildObjectWithValueAt(path, isList(valueAtPath(live, path, type)) ? [] : new Map()),
+  );
   const [mergedAdditions] = mergePairwise(
     isEmpty(defaultedFields) ? emptyValueObjects : [extractItems(live, defaultedFields, type, true), ...emptyValueObjects],
     type,
   );
-  return mergedAdditions === undefined ? object : mergeValid(mergedAdditions, object, type);
+  return mergedAdditions === undefined ? object : mergeValidatedValues(mergedAdditions, object, type);
 }
 
 /** Merges objects into a list of at most one. They are merged in pairs, because merging them one by one would take quadratic time. */
 function mergePairwise(objects: readonly Value[], type: SchemaType): readonly Value[] {
   if (objects.length < 2) return objects;
   const mergedPairs = objects.flatMap((object, i) =>
-    i % 2 === 1 ? [] : [i + 1 < objects.length ? mergeValid(object, objects[i + 1] ?? null, type) : object],
+    i % 2 === 1 ? [] : [i + 1 < objects.length ? mergeValidatedValues(object, objects[i + 1] ?? null, type) : object],
   );
   return mergePairwise(mergedPairs, type);
 }
 
 /** Builds a minimal object with the value at the path, including the merge keys of enclosing items. */
-function buildMinimalObject(path: FieldPath, value: Value): Value {
+function buildObjectWithValueAt(path: FieldPath, value: Value): Value {
   return path.reduceRight<Value>((childValue, element) => {
     if (element.kind === "field") return new Map([[element.name, childValue]]);
     if (element.kind !== "key") return isList(childValue) ? childValue : [childValue];

@@ -1,5 +1,5 @@
 import { decodeManagedFields } from "../apply/managedFields.ts";
-import type { DecodedObject, ManagedFieldsEntry } from "../apply/model.ts";
+import type { ManagedFieldsEntry, ObjectWithManagedFields } from "../apply/model.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
@@ -13,7 +13,7 @@ import type { RenderFacts } from "./renderFacts.ts";
 export interface Snapshot {
   readonly document: ManifestDocument;
   readonly object: ManifestObject;
-  readonly live: LiveAnswer;
+  readonly live: LiveLookupResult;
   readonly kind: KindInfo;
   readonly applier: Applier;
   /** How the deployer applies this object; absent for kubectl and unknown tools. */
@@ -54,7 +54,7 @@ export interface Snapshot {
   /** The severities that the user chose, by the rule's code. */
   readonly levels: SeverityByRuleCode;
   /** The findings to suppress in this file. */
-  readonly ignores: readonly Suppression[];
+  readonly ignores: readonly RuleSuppression[];
   readonly names: ManagerNameSettings;
 }
 
@@ -71,7 +71,7 @@ export type SeverityByRuleCode = Readonly<Record<string, SeverityOrOff>>;
 export type SeverityOrOff = Severity | "off";
 
 /** Suppresses a rule for one field or for all fields. */
-export interface Suppression {
+export interface RuleSuppression {
   readonly code: string;
   /** The field path in kubectl's notation. */
   readonly field: string | undefined;
@@ -117,10 +117,10 @@ export type LiveSource =
   | { readonly from: "file"; readonly file: string };
 
 /** A live object with its ownership decoded. */
-export type LiveObject = DecodedObject;
+export type LiveObject = ObjectWithManagedFields;
 
 /** The result of looking up the live object: the object, or the reason why it is unavailable, with the details to show to the user. */
-export type LiveAnswer =
+export type LiveLookupResult =
   | {
       readonly state: "live";
       readonly live: LiveObject;
@@ -231,7 +231,7 @@ export interface StatusCause {
 }
 
 /** The live object, with or without managedFields; undefined if it is unavailable or may be out of date. */
-export function getCurrentObject(live: LiveAnswer): Value | undefined {
+export function getUpToDateLiveObject(live: LiveLookupResult): Value | undefined {
   return live.state === "ownersUnknown" || (live.state === "live" && live.stale === undefined) ? live.live.object : undefined;
 }
 

@@ -15,17 +15,17 @@ import type { Finding, FindingVerdict } from "./finding.ts";
 import { type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import type { SeverityOrOff, Snapshot } from "./snapshot.ts";
-import { shortenPath } from "./words.ts";
+import { formatShortFieldPath } from "./words.ts";
 
 type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
 /** The name of the unknown input that a field, or its absence, depends on. */
-export function findUnknownInput(snapshot: Snapshot, path: FieldPath): string | undefined {
+export function findUnknownInputAffecting(snapshot: Snapshot, path: FieldPath): string | undefined {
   const { unknownInputs: inputs, crdOnUpgrade } = snapshot.renderFacts ?? {};
   if (crdOnUpgrade === "replace" && findValidationErrors(snapshot).some((error) => equalPaths(getValidationErrorPath(error), path)))
     return "the CRD that the upgrade installs first";
   if (inputs === undefined) return undefined;
-  const { pointer, exists } = findPointer(snapshot, path);
+  const { pointer, exists } = findNearestJsonPointer(snapshot, path);
   const isAtOrBelow = (innerPointer: string, outerPointer: string): boolean =>
     innerPointer === outerPointer || innerPointer.startsWith(`${outerPointer}/`);
   // If a list item's name depends on an unknown input, that item may turn out to be the missing one.
@@ -41,14 +41,14 @@ export function findUnknownInput(snapshot: Snapshot, path: FieldPath): string | 
  * Finds a key that the chart may require the live Secret to have, but that it lacks. For a Secret that does not exist yet, only keys that
  * no chart value supplies count.
  */
-export function findMissingDemandedKey({ renderFacts, live }: Snapshot): string | undefined {
-  const requiredKeys = renderFacts?.unknownInputs?.flatMap(({ demandedKeys = [] }) => demandedKeys) ?? [];
+export function findMissingRequiredSecretKey({ renderFacts, live }: Snapshot): string | undefined {
+  const requiredKeys = renderFacts?.unknownInputs?.flatMap(({ requiredSecretKeys = [] }) => requiredSecretKeys) ?? [];
   if (live.state === "absent") return requiredKeys.find(({ isGenerated }) => isGenerated)?.key;
   return live.state === "live" ? requiredKeys.find(({ key }) => valueAt(live.live.object, "data", key) === undefined)?.key : undefined;
 }
 
 /** The JSON pointer of a field, or of its nearest ancestor that the object has. */
-function findPointer({ object, kind }: Snapshot, livePath: FieldPath): { readonly pointer: string; readonly exists: boolean } {
+function findNearestJsonPointer({ object, kind }: Snapshot, livePath: FieldPath): { readonly pointer: string; readonly exists: boolean } {
   // The server moves a Secret's stringData into data.
   const stringDataPath = [...fieldPath("stringData"), ...livePath.slice(1)];
   const isSecretDataKey = object.kind === "Secret" && livePath.length === 2 && equalPaths(livePath.slice(0, 1), fieldPath("data"));
@@ -67,7 +67,7 @@ function findPointer({ object, kind }: Snapshot, livePath: FieldPath): { readonl
   return { pointer, exists: true };
 }
 
-const uncertainVerdicts: Partial<Record<FindingVerdict, FindingVerdict>> = {
+const uncertainVerdictByCertain: Partial<Record<FindingVerdict, FindingVerdict>> = {
   fails: "possiblyFails",
   failsEvenForced: "mayFail",
   changes: "possiblyChanges",
@@ -77,24 +77,24 @@ const uncertainVerdicts: Partial<Record<FindingVerdict, FindingVerdict>> = {
  * Lowers a finding to at most a warning if its field depends on an unknown input. Drops the finding if the field is absent and the input
  * may add it.
  */
-export function qualifyFinding<F extends Pick<Finding, "path" | "verdict" | "detail"> & Partial<Finding>>(
+export function softenFindingForUnknownInputs<F extends Pick<Finding, "path" | "verdict" | "detail"> & Partial<Finding>>(
   snapshot: Snapshot,
   finding: F,
   defaultSeverity: SeverityOrOff,
 ): F | undefined {
-  const input = findUnknownInput(snapshot, finding.path);
+  const input = findUnknownInputAffecting(snapshot, finding.path);
   if (input === undefined || snapshot.renderFacts?.rejections?.some(({ message }) => message === finding.detail)) return finding;
-  if (!findPointer(snapshot, finding.path).exists && !isWhollyUnknown(snapshot)) return undefined;
+  if (!findNearestJsonPointer(snapshot, finding.path).exists && !dependsWhollyOnUnknownInput(snapshot)) return undefined;
   return {
     ...finding,
-    verdict: uncertainVerdicts[finding.verdict] ?? finding.verdict,
+    verdict: uncertainVerdictByCertain[finding.verdict] ?? finding.verdict,
     detail: `${finding.detail}. This depends on ${input}`,
     ...((finding.severity ?? defaultSeverity) === "error" && { severity: "warning" }),
     certainty: { kind: "serverDecides", reason: `it depends on ${input}` },
   };
 }
 
-function isWhollyUnknown({ renderFacts }: Snapshot): boolean {
+function dependsWhollyOnUnknownInput({ renderFacts }: Snapshot): boolean {
   return renderFacts?.unknownInputs?.some(({ fields }) => fields.includes("")) === true;
 }
 
@@ -102,7 +102,7 @@ function isWhollyUnknown({ renderFacts }: Snapshot): boolean {
  * Changes the verdict to "undecided" if it rests only on fields that depend on unknown inputs, or if it is "unchanged" and a field depends
  * on a volatile one. `findRefusedPaths` lists the fields that the server rejects.
  */
-export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefusedPaths: () => readonly FieldPath[]): Outcome {
+export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outcome, findRefusedPaths: () => readonly FieldPath[]): Outcome {
   if (snapshot.renderFacts === undefined) return outcome;
   const { unknownInputs = [], rejections } = snapshot.renderFacts;
   if (rejections !== undefined) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
@@ -127,7 +127,7 @@ export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefused
     outcome.verdict === "changes"
       ? listChangedPaths(snapshot)
       : [...predict(snapshot).conflicts.map(({ path }) => path), ...findRefusedPaths()];
-  const inputNames = paths.map((path) => findUnknownInput(snapshot, path));
+  const inputNames = paths.map((path) => findUnknownInputAffecting(snapshot, path));
   const [firstPath] = paths;
   if (firstPath === undefined) {
     const wholeObjectInput = unknownInputs.find(({ fields }) => fields.includes(""));
@@ -135,8 +135,8 @@ export function qualifyOutcome(snapshot: Snapshot, outcome: Outcome, findRefused
   }
   if (inputNames.includes(undefined))
     return inputNames.some((input) => input !== undefined) ? { ...outcome, serverMessage: undefined } : outcome;
-  if (outcome.verdict === "changes" && paths.every((path) => lacksBuildMetadata(snapshot, path))) return qualifyUnchanged();
-  return createUndecidedOutcome(`${shortenPath(firstPath)} depends on ${inputNames[0]}`);
+  if (outcome.verdict === "changes" && paths.every((path) => differsOnlyByFluxVersionSuffix(snapshot, path))) return qualifyUnchanged();
+  return createUndecidedOutcome(`${formatShortFieldPath(firstPath)} depends on ${inputNames[0]}`);
 }
 
 /** Lists the fields that the apply changes, except placeholders that may resolve to the live value. */
@@ -152,7 +152,7 @@ function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
 }
 
 /** Whether the live value is the rendered chart version plus the digest or generation that Flux appends. Labels have `_` for the `+`. */
-function lacksBuildMetadata({ live, object, kind }: Snapshot, path: FieldPath): boolean {
+function differsOnlyByFluxVersionSuffix({ live, object, kind }: Snapshot, path: FieldPath): boolean {
   const liveValue = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
   return (
     typeof liveValue === "string" &&

@@ -3,25 +3,25 @@ import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { iteratePaths } from "../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import { touchesPlaceholder } from "../manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { memoize } from "./memoize.ts";
-import { listAppliedLeaves } from "./owners.ts";
+import { computeAppliedLeafFields } from "./owners.ts";
 import { predict } from "./predict.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 export const unknownLastReleaseCaveat = "Helm 3 patches a custom resource only where the chart changed, and the last release was not read";
 
-interface UnpatchedField {
+interface FieldHelm3LeavesDrifted {
   readonly path: FieldPath;
   readonly live: Value | undefined;
   readonly sent: Value;
 }
 
 /** The fields that still differ from the manifest after the upgrade. */
-export const findUnpatchedFields: (snapshot: Snapshot) => readonly UnpatchedField[] = memoize((snapshot) => {
+export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly FieldHelm3LeavesDrifted[] = memoize((snapshot) => {
   const { applier, object, kind, policy } = snapshot;
   if (
     !applier.decided ||
@@ -33,9 +33,9 @@ export const findUnpatchedFields: (snapshot: Snapshot) => readonly UnpatchedFiel
   const objectAfter = predict(snapshot).result?.object;
   if (objectAfter === undefined) return [];
   const invalidPaths = findValidationErrors(snapshot).map(getValidationErrorPath);
-  return [...iteratePaths(listAppliedLeaves([object.value], kind))].flatMap((path) => {
+  return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].flatMap((path) => {
     const [sentValue = null, live] = [object.value, objectAfter].map((value) => valueAtPath(value, path, kind.type));
-    if (isSatisfiedByLive(sentValue, live) || touchesPlaceholder(object, path, kind.type)) return [];
+    if (isSatisfiedByLive(sentValue, live) || hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
     return invalidPaths.some((invalidPath) => isAtOrBelow(path, invalidPath) || isAtOrBelow(invalidPath, path))
       ? []
       : { path, live, sent: sentValue };

@@ -3,7 +3,7 @@
  * Invariant: metadata set by the write itself (resourceVersion, uid, generation, timestamps) is never a difference.
  */
 import { formatConflictCause } from "../apply/conflictText.ts";
-import { serializeIdentity } from "../apply/identity.ts";
+import { serializeManagerIdentity } from "../apply/identity.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
@@ -13,11 +13,11 @@ import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
-import { explainScalarNotation } from "./compareValues.ts";
+import { findScalarNotationDifference } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
-import { type Prediction, predictRequest } from "./predict.ts";
+import { type Prediction, predictWithoutDeployerSteps } from "./predict.ts";
 import { type DryRunOutcome, decodeLiveObject, type Snapshot, type StatusCause } from "./snapshot.ts";
-import { formatList, shortenValue } from "./words.ts";
+import { formatList, formatShortValue } from "./words.ts";
 
 /** One difference between the server's response and the prediction. */
 export type DryRunDifference =
@@ -35,7 +35,7 @@ export type DryRunDifference =
   /** A manager's fields differ from the prediction. */
   | { readonly cause: "owners"; readonly manager: ManagedFieldsEntry; readonly paths: readonly FieldPath[] };
 
-export interface Verification {
+export interface DryRunVerification {
   /**
    * `decided`: the prediction was undecided, so only the dry run gives an answer. The outcome is `agrees` even if there are expected
    * differences, such as server defaults.
@@ -46,21 +46,21 @@ export interface Verification {
 }
 
 /** Compares a dry run's answer with the prediction of the snapshot whose object was sent. */
-export function verifyPrediction(snapshot: Snapshot, dryRunOutcome: DryRunOutcome): Verification {
-  const prediction = predictRequest(snapshot);
+export function verifyPrediction(snapshot: Snapshot, dryRunOutcome: DryRunOutcome): DryRunVerification {
+  const prediction = predictWithoutDeployerSteps(snapshot);
   const differences =
     dryRunOutcome.kind === "accepted"
-      ? compareAcceptance(snapshot, prediction, dryRunOutcome.object)
-      : compareRefusal(prediction, dryRunOutcome);
+      ? diffAcceptedDryRun(snapshot, prediction, dryRunOutcome.object)
+      : diffRefusedDryRun(prediction, dryRunOutcome);
   if (prediction.verdict === "undecided") return { outcome: "decided", answer: dryRunOutcome, differences };
   const isVerdictPredicted =
     dryRunOutcome.kind === "accepted" ? prediction.result !== undefined : isPredictedRefusal(prediction, dryRunOutcome.code);
-  const matchesPrediction = isVerdictPredicted && differences.every(isExpectedDifference);
+  const matchesPrediction = isVerdictPredicted && differences.every(isExpectedDryRunDifference);
   return { outcome: matchesPrediction ? "agrees" : "differs", answer: dryRunOutcome, differences };
 }
 
 /** Whether the difference is outside the prediction's scope: a server-added value or a canonicalized one. */
-export function isExpectedDifference({ cause }: DryRunDifference): boolean {
+export function isExpectedDryRunDifference({ cause }: DryRunDifference): boolean {
   return cause === "defaulted" || cause === "admitted" || cause === "filledIn" || cause === "canonical";
 }
 
@@ -69,7 +69,7 @@ function isPredictedRefusal({ verdict }: Prediction, code: number): boolean {
   return code === 409 ? verdict === "conflict" || verdict === "refused" : verdict === "refused";
 }
 
-function compareRefusal(
+function diffRefusedDryRun(
   { conflicts }: Prediction,
   { code, causes }: Extract<DryRunOutcome, { kind: "refused" }>,
 ): readonly DryRunDifference[] {
@@ -86,7 +86,7 @@ function subtractCauses(causes: readonly StatusCause[], excludedCauses: readonly
   return causes.filter(({ field, message }) => !otherKeys.has(`${field}\n${message}`));
 }
 
-function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction, object: Value): readonly DryRunDifference[] {
+function diffAcceptedDryRun(snapshot: Snapshot, { conflicts, result }: Prediction, object: Value): readonly DryRunDifference[] {
   const falseConflicts = conflicts.flatMap(({ path, managers }) =>
     managers.map((manager) => ({ cause: "conflictNotThere" as const, conflict: formatConflictCause({ manager, path }) })),
   );
@@ -104,28 +104,28 @@ function compareAcceptance(snapshot: Snapshot, { conflicts, result }: Prediction
       const predictedValue = valueAtPath(result.object, path, type);
       const serverValue = valueAtPath(object, path, type);
       const isResetField = serverValue === undefined && [...iteratePaths(resetFields)].some((root) => isAtOrBelow(path, root));
-      const isEquivalent = explainScalarNotation(predictedValue, serverValue, typeAtPath(type, path)) !== undefined;
+      const isEquivalent = findScalarNotationDifference(predictedValue, serverValue, typeAtPath(type, path)) !== undefined;
       const cause = isResetField
         ? "reset"
-        : (predictedValue ?? null) === null || (!isEquivalent && isDefaulted(defaultingResult.value, path, serverValue, type))
-          ? classifyAddition(defaultingResult, path, serverValue, type)
+        : (predictedValue ?? null) === null || (!isEquivalent && isExplainedByDefaulting(defaultingResult.value, path, serverValue, type))
+          ? classifyServerAddedValue(defaultingResult, path, serverValue, type)
           : isEquivalent
             ? "canonical"
             : "changed";
       return { cause, path, predictedValue, serverValue };
     }),
-    ...compareOwners(result.managedFields, decodeLiveObject(object).managedFields),
+    ...diffManagedFieldsEntries(result.managedFields, decodeLiveObject(object).managedFields),
   ];
 }
 
 /** Classifies a value that the server added. */
-function classifyAddition(
+function classifyServerAddedValue(
   { value, isCertain }: ReturnType<typeof withDefaults>,
   path: FieldPath,
   serverValue: Value | undefined,
   type: SchemaType,
 ): "defaulted" | "admitted" | "filledIn" {
-  if (isDefaulted(value, path, serverValue, type)) return "defaulted";
+  if (isExplainedByDefaulting(value, path, serverValue, type)) return "defaulted";
   return isCertain ? "admitted" : "filledIn";
 }
 
@@ -133,7 +133,7 @@ function classifyAddition(
  * Whether the server's value equals the predicted value after defaulting. This also covers an atomic list or map, which differs as a whole
  * if a default was added inside it.
  */
-function isDefaulted(defaultedObject: Value, path: FieldPath, serverValue: Value | undefined, type: SchemaType): boolean {
+function isExplainedByDefaulting(defaultedObject: Value, path: FieldPath, serverValue: Value | undefined, type: SchemaType): boolean {
   const defaultedValue = valueAtPath(defaultedObject, path, type);
   return defaultedValue !== undefined && serverValue !== undefined && equalValues(defaultedValue, serverValue);
 }
@@ -149,12 +149,12 @@ export const serverSetMetadataPaths: readonly FieldPath[] = [
 ].map((name) => fieldPath("metadata", name));
 
 /** Finds, per manager, the paths that it owns in only one of the prediction and the response. */
-function compareOwners(
+function diffManagedFieldsEntries(
   predictedEntries: readonly ManagedFieldsEntry[],
   serverEntries: readonly ManagedFieldsEntry[],
 ): readonly DryRunDifference[] {
-  const predictedEntriesById = new Map(predictedEntries.map((entry) => [serializeIdentity(entry), entry]));
-  const serverEntriesById = new Map(serverEntries.map((entry) => [serializeIdentity(entry), entry]));
+  const predictedEntriesById = new Map(predictedEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
+  const serverEntriesById = new Map(serverEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
   return [...new Map([...predictedEntriesById, ...serverEntriesById])].flatMap(([id, manager]): readonly DryRunDifference[] => {
     const [predictedFields, serverFields] = [
       predictedEntriesById.get(id)?.fields ?? emptySet,
@@ -166,7 +166,7 @@ function compareOwners(
 }
 
 /** Describes a difference between the dry run and the prediction in one sentence. Secret values are shown only as their length. */
-export function describeDifference(mismatch: DryRunDifference): string {
+export function describeDryRunDifference(mismatch: DryRunDifference): string {
   switch (mismatch.cause) {
     case "conflictMissed":
       return `${mismatch.conflict.field}: ${mismatch.conflict.message}, which was not predicted`;
@@ -190,5 +190,5 @@ export function describeDifference(mismatch: DryRunDifference): string {
 }
 
 function formatValue(value: Value | undefined): string {
-  return value === undefined ? "nothing" : shortenValue(value);
+  return value === undefined ? "nothing" : formatShortValue(value);
 }

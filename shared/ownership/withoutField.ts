@@ -7,13 +7,13 @@
 
 import { lastAppliedAnnotation, lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
-import { type FieldPath, isMergeKey } from "../fieldpath/pathElement.ts";
+import { endsInMergeKey, type FieldPath } from "../fieldpath/pathElement.ts";
 import { has } from "../fieldpath/set.ts";
 import { stringAt } from "../fieldpath/value.ts";
 import type { ManifestObject } from "../manifest/model.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { typeAtPath } from "../typed/atPath.ts";
-import { getLiveAfterAdoption } from "./deployers.ts";
+import { getLiveWithAdoptedEntries } from "./deployers.ts";
 import { memoize } from "./memoize.ts";
 import { isApplyEntryOf } from "./owners.ts";
 import type { FieldConflict } from "./predict.ts";
@@ -23,7 +23,7 @@ import { listRequiredFields } from "./validation/builtIn.ts";
 /** The other owners of a conflicting path, split by whether they keep it after the apply. */
 export function findRemainingOwners(snapshot: Snapshot, { path, managers }: Pick<FieldConflict, "path" | "managers">): RemainingOwners {
   const { live, applier } = snapshot;
-  const entries = listEntriesForApply(snapshot);
+  const entries = listEntriesAfterAdoption(snapshot);
   const hasLastApplied =
     live.state === "live" && stringAt(live.live.object, "metadata", "annotations", lastAppliedAnnotation) !== undefined;
   const otherOwners = entries.filter((entry) => has(entry.fields, path) && !(applier.decided && isApplyEntryOf(applier.manager, entry)));
@@ -35,7 +35,7 @@ export function findRemainingOwners(snapshot: Snapshot, { path, managers }: Pick
     (entries.some((other) => isUpdateBySameManager(other, entry) && has(other.fields, lastAppliedPath)) ||
       (hasLastApplied && unrecordedOwners.includes(entry)));
   const allOtherOwners = [...otherOwners, ...unrecordedOwners];
-  return { keepingEntries: allOtherOwners.filter((entry) => !isMigrated(entry)), migratedEntries: allOtherOwners.filter(isMigrated) };
+  return { entriesKeepingField: allOtherOwners.filter((entry) => !isMigrated(entry)), migratedEntries: allOtherOwners.filter(isMigrated) };
 }
 
 /**
@@ -43,13 +43,13 @@ export function findRemainingOwners(snapshot: Snapshot, { path, managers }: Pick
  * them.
  */
 interface RemainingOwners {
-  readonly keepingEntries: readonly ManagedFieldsEntry[];
+  readonly entriesKeepingField: readonly ManagedFieldsEntry[];
   readonly migratedEntries: readonly ManagedFieldsEntry[];
 }
 
-const listEntriesForApply: (snapshot: Snapshot) => readonly ManagedFieldsEntry[] = memoize((snapshot) => {
+const listEntriesAfterAdoption: (snapshot: Snapshot) => readonly ManagedFieldsEntry[] = memoize((snapshot) => {
   const { live } = snapshot;
-  return live.state === "live" ? getLiveAfterAdoption(snapshot, live.live).managedFields : [];
+  return live.state === "live" ? getLiveWithAdoptedEntries(snapshot, live.live).managedFields : [];
 });
 
 function isUpdateBySameManager(a: ManagedFieldsEntry, b: ManagedFieldsEntry): boolean {
@@ -57,21 +57,21 @@ function isUpdateBySameManager(a: ManagedFieldsEntry, b: ManagedFieldsEntry): bo
 }
 
 /** Whether the object needs this field to be valid on its own. */
-export function isRequired({ apiVersion, kind }: ManifestObject, path: FieldPath): boolean {
+export function isRequiredField({ apiVersion, kind }: ManifestObject, path: FieldPath): boolean {
   const lastElement = path.at(-1);
   const rootType = findBundledKind(apiVersion, kind)?.type;
   const parentType = rootType && typeAtPath(rootType, path.slice(0, -1));
-  if (isMergeKey(path)) return true;
+  if (endsInMergeKey(path)) return true;
   if (lastElement?.kind !== "field" || parentType === undefined) return false;
   const pattern = path.map((element) => (element.kind === "field" ? `.${element.name}` : "*")).join("");
   return (
     [...listRequiredFields(parentType)].some(([name]) => name === lastElement.name) ||
-    extraRequiredPaths.some(({ kinds, paths }) => kinds.test(kind) && paths.includes(pattern))
+    extraRequiredPathsByKind.some(({ kinds, paths }) => kinds.test(kind) && paths.includes(pattern))
   );
 }
 
 /** Paths, by kind, that are conditionally required or that the server reports under a different name. */
-const extraRequiredPaths: readonly { readonly kinds: RegExp; readonly paths: readonly string[] }[] = [
+const extraRequiredPathsByKind: readonly { readonly kinds: RegExp; readonly paths: readonly string[] }[] = [
   { kinds: /^CustomResourceDefinition$/, paths: [".spec.group", ".spec.names", ".spec.scope", ".spec.versions"] },
   { kinds: /^DaemonSet$/, paths: [".spec.selector"] },
   { kinds: /^Service$/, paths: [".spec.ports"] },

@@ -6,23 +6,23 @@
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagerIdentity } from "../apply/model.ts";
 import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
-import { printElement } from "../fieldpath/printPath.ts";
+import { printPathElement } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import type { FindingStatement, FindingVerdict } from "./finding.ts";
-import { nameManager } from "./managers.ts";
-import { isOwnEntry } from "./owners.ts";
-import { readMaskedLength } from "./secrets.ts";
-import type { LiveAnswer, LiveSource, Snapshot } from "./snapshot.ts";
+import { getManagerDisplayName } from "./managers.ts";
+import { isEntryOfApplier } from "./owners.ts";
+import { readMaskedByteLength } from "./secrets.ts";
+import type { LiveLookupResult, LiveSource, Snapshot } from "./snapshot.ts";
 
 /** An object's display name, "Deployment shop/web". An assumed namespace or context is shown with its source. */
-export function nameObject(snapshot: Pick<Snapshot, "object" | "live" | "kind">): string {
+export function getObjectDisplayName(snapshot: Pick<Snapshot, "object" | "live" | "kind">): string {
   const source = getClusterSource(snapshot);
-  const name = nameInNamespace(snapshot);
+  const name = getObjectNameWithoutContext(snapshot);
   return source?.contextAssumed && !(snapshot.kind.namespaced && source.namespaceAssumed) ? `${name} in context ${source.context}` : name;
 }
 
-/** Like `nameObject`, for messages that already name the context. */
-export function nameInNamespace({ object, live, kind }: Pick<Snapshot, "object" | "live" | "kind">): string {
+/** Like `getObjectDisplayName`, for messages that already name the context. */
+export function getObjectNameWithoutContext({ object, live, kind }: Pick<Snapshot, "object" | "live" | "kind">): string {
   const name = object.name ?? object.generateName ?? "";
   const source = getClusterSource({ live });
   if (kind.namespaced && source?.namespaceAssumed) {
@@ -45,9 +45,9 @@ function getClusterSource({ live }: Pick<Snapshot, "live">) {
  * Lists owners for a sentence: "the autoscaler", "Flux and kubectl edit". The file's applier is always "this file".
  * `max` as in `formatList`.
  */
-export function nameOwners(snapshot: Pick<Snapshot, "applier" | "names">, owners: readonly ManagerIdentity[], max?: number): string {
+export function formatOwnerNames(snapshot: Pick<Snapshot, "applier" | "names">, owners: readonly ManagerIdentity[], max?: number): string {
   return formatList(
-    [...new Set(owners.map((owner) => (isOwnEntry(snapshot, owner) ? "this file" : nameManager(owner, snapshot.names))))],
+    [...new Set(owners.map((owner) => (isEntryOfApplier(snapshot, owner) ? "this file" : getManagerDisplayName(owner, snapshot.names))))],
     max,
   );
 }
@@ -56,14 +56,14 @@ export function nameOwners(snapshot: Pick<Snapshot, "applier" | "names">, owners
  * The verdict for an error that only server-side apply raises: `failsServerSide` instead of `fails` if the applier is unknown or is
  * inferred to be kubectl, whose user chooses the apply method per command.
  */
-export function getServerSideVerdict({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
+export function getServerSideFailureVerdict({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
   const mayBeClientSide = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
   return mayBeClientSide ? "failsServerSide" : "fails";
 }
 
 /** Describes the evidence for a candidate when the applier is unknown. */
-export function describeLikelyApplier({ manager, fields }: { readonly manager: string; readonly fields: number }): string {
-  return `"${manager}" set ${formatCount(fields, "field")} of it`;
+export function describeLikelyApplier({ manager, fields: fieldCount }: { readonly manager: string; readonly fields: number }): string {
+  return `"${manager}" set ${formatCount(fieldCount, "field")} of it`;
 }
 
 export function describeUnknownApplier({ isExempt, evidence }: { readonly isExempt?: true; readonly evidence: string }): string {
@@ -71,7 +71,7 @@ export function describeUnknownApplier({ isExempt, evidence }: { readonly isExem
 }
 
 /** Describes where a live object was read, such as "context prod, namespace shop" or "the live object saved in live/web.yaml". */
-export function nameLiveSource(source: LiveSource): string {
+export function describeLiveSource(source: LiveSource): string {
   if (source.from === "file") return `the live object saved in ${source.file}`;
   if (source.namespace === undefined) return `context ${source.context}`;
   return source.namespaceAssumed
@@ -104,31 +104,31 @@ export function describeNamespaceOrigin({
  * Describes why a live object may be out of date, such as "stale, read 5 minutes ago: 10.0.0.1:6443 cannot be reached". Undefined if it is
  * not stale.
  */
-export function describeStaleness(live: LiveAnswer, now: number): string | undefined {
+export function describeStaleness(live: LiveLookupResult, now: number): string | undefined {
   if (live.state !== "live" || live.stale === undefined) return undefined;
   return `stale, read ${formatAge(live.readAt, now)}: ${live.stale.message}`;
 }
 
 /** Describes when the live object was read ("read 5 minutes ago") or, for a saved object, when its file was written. */
-export function describeReadTime({ source, readAt }: Extract<LiveAnswer, { readonly state: "live" }>, now: number): string {
+export function describeReadTime({ source, readAt }: Extract<LiveLookupResult, { readonly state: "live" }>, now: number): string {
   return source.from === "file" ? `written ${formatAge(readAt, now)}` : `read ${formatAge(readAt, now)}`;
 }
 
 export const ignoredStatusStatement: FindingStatement = { verdict: "ignores", detail: "status: only controllers write it" };
 
 /** A short field name for use next to its line: `replicas`, `data.level`, or from the innermost list item, `containers[web].image`. */
-export function shortenPath(path: FieldPath): string {
+export function formatShortFieldPath(path: FieldPath): string {
   const lastItemIndex = path.findLastIndex(({ kind }) => kind !== "field");
   const start =
     lastItemIndex < 1 ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1 : lastItemIndex - 1;
   const steps = path.slice(Math.min(start, path.length - 1));
-  return steps.map(shortenStep).join("").replace(/^\./, "");
+  return steps.map(formatShortPathElement).join("").replace(/^\./, "");
 }
 
-function shortenStep(step: PathElement): string {
-  if (step.kind === "field" || step.kind === "index") return printElement(step);
+function formatShortPathElement(step: PathElement): string {
+  if (step.kind === "field" || step.kind === "index") return printPathElement(step);
   const values = step.kind === "value" ? [step.value] : step.keys.map(({ value }) => value);
-  const name = values.map((value) => (typeof value === "string" ? value : shortenValue(value))).join("/");
+  const name = values.map((value) => (typeof value === "string" ? value : formatShortValue(value))).join("/");
   return `[${name.length > maxItemNameLength ? `${name.slice(0, maxItemNameLength - 1)}…` : name}]`;
 }
 
@@ -136,25 +136,32 @@ function shortenStep(step: PathElement): string {
 const maxItemNameLength = 30;
 
 /** A value in one short line, as compact JSON. Secret values print as their length. */
-export function shortenValue(value: Value, maxLength = 60): string {
-  const text = printCompact(value, maxLength);
+export function formatShortValue(value: Value, maxLength = 60): string {
+  const text = printValueWithinLength(value, maxLength);
   if (text.length <= maxLength) return text;
   return typeof value === "string" ? `${text.slice(0, maxLength - 2)}…"` : `${text.slice(0, maxLength - 1)}…`;
 }
 
 /** Prints a value, and stops traversing it once the length budget is used up. */
-function printCompact(value: Value, lengthBudget: number): string {
+function printValueWithinLength(value: Value, lengthBudget: number): string {
   if (typeof value === "string") {
-    const byteCount = readMaskedLength(value);
+    const byteCount = readMaskedByteLength(value);
     return byteCount === undefined ? JSON.stringify(value.slice(0, lengthBudget + 1)) : `(hidden, ${formatCount(byteCount, "byte")})`;
   }
-  if (isList(value)) return printEnclosed("[", value, "]", lengthBudget, (item, remainingLength) => printCompact(item, remainingLength));
+  if (isList(value))
+    return printBracketedItems("[", value, "]", lengthBudget, (item, remainingLength) => printValueWithinLength(item, remainingLength));
   if (isMap(value))
-    return printEnclosed("{", value, "}", lengthBudget, ([key, item], remainingLength) => `${key}: ${printCompact(item, remainingLength)}`);
+    return printBracketedItems(
+      "{",
+      value,
+      "}",
+      lengthBudget,
+      ([key, item], remainingLength) => `${key}: ${printValueWithinLength(item, remainingLength)}`,
+    );
   return String(value);
 }
 
-function printEnclosed<T>(
+function printBracketedItems<T>(
   openingBracket: string,
   items: Iterable<T>,
   closingBracket: string,
@@ -173,13 +180,13 @@ function printEnclosed<T>(
  * Sanitizes untrusted text for display. Replaces control characters, which could move the cursor or recolour a terminal, and invisible or
  * bidirectional characters, which could disguise the text.
  */
-export function sanitizeText(text: string): string {
+export function replaceUnsafeCharacters(text: string): string {
   return text.replace(/[\p{Cc}\u061c\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]/gu, "\ufffd");
 }
 
 /** Sanitizes untrusted text and collapses it to one line. */
-export function toOneLine(text: string): string {
-  return sanitizeText(text.replace(/\s+/g, " "));
+export function toSanitizedLine(text: string): string {
+  return replaceUnsafeCharacters(text.replace(/\s+/g, " "));
 }
 
 /** How long ago: "just now", "5 minutes ago", "3 hours ago", "12 days ago". An invalid timestamp is returned unchanged. */
@@ -212,7 +219,7 @@ export function pluralize(count: number, singular: string, plural: string): stri
 }
 
 /** The most frequent string and its count; the first wins a tie. */
-export function findMostCommon(texts: readonly string[]): { readonly text: string; readonly count: number } {
+export function findMostCommonString(texts: readonly string[]): { readonly text: string; readonly count: number } {
   const countsByText = new Map<string, number>();
   for (const text of texts) countsByText.set(text, (countsByText.get(text) ?? 0) + 1);
   let mostCommon = { text: "", count: 0 };

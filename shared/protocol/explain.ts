@@ -14,19 +14,19 @@ export interface ExplainedError {
   readonly advice: string;
   readonly path?: string;
   readonly manager?: string;
-  readonly sources: readonly ErrorSource[];
+  readonly sources: readonly ApplyErrorSourceLocation[];
 }
 
-export interface ErrorSource extends FileLocation {
+export interface ApplyErrorSourceLocation extends FileLocation {
   readonly object: string;
   /** False if the error text names no object, and this object matches only because it has the field in question. */
   readonly isCertain: boolean;
 }
 
 /** Reads a live object by type and name. Afterwards `uri` identifies it in other requests, as a manifest's URI would. */
-export const namedObjectRequest: RequestType<NamedObjectParams, LiveObjectResponse> = { method: "fieldOwnership/namedObject" };
+export const liveObjectByNameRequest: RequestType<LiveObjectByNameParams, LiveObjectResponse> = { method: "fieldOwnership/namedObject" };
 
-export interface NamedObjectParams {
+export interface LiveObjectByNameParams {
   readonly uri: string;
   /** The resource type as kubectl takes it: "deploy", "widgets.example.org". */
   readonly type: string;

@@ -5,7 +5,7 @@ import type { RequestType } from "./request.ts";
 /**
  * The command that opens a diff of the fields to remove. Its optional argument is an `UnownedFieldsScope`; the default is the active file.
  */
-export const removeUnownedCommand = "fieldOwnership.removeUnownedFields";
+export const removeUnownedFieldsCommand = "fieldOwnership.removeUnownedFields";
 
 export interface UnownedFieldsScope {
   readonly uri: string;

@@ -1,5 +1,5 @@
 /** Messages for the Preview Apply command, which shows diffs between live objects and their predicted state after the apply. */
-import type { NoLiveObject, TextPosition } from "../messages.ts";
+import type { LiveObjectUnavailable, TextPosition } from "../messages.ts";
 import type { RequestType } from "./request.ts";
 
 /** The Preview Apply command. Its optional argument is a `PreviewTarget`; the default is the apply unit of the active editor. */
@@ -14,7 +14,9 @@ export interface PreviewTarget {
   readonly object?: string;
 }
 
-export const previewRequest: RequestType<PreviewApplyParams, ApplyPreview | NoLiveObject> = { method: "fieldOwnership/preview" };
+export const previewApplyRequest: RequestType<PreviewApplyParams, ApplyPreview | LiveObjectUnavailable> = {
+  method: "fieldOwnership/preview",
+};
 
 export interface PreviewApplyParams extends PreviewTarget {
   /** Selects the object by its position in the file. */

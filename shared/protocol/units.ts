@@ -11,12 +11,12 @@ export interface OpenFilesParams {
 }
 
 /** The units of the open files and of the last workspace check, with their objects. */
-export const unitTreeRequest: RequestType<OpenFilesParams, readonly TreeNode[]> = { method: "fieldOwnership/unitTree" };
+export const applyUnitTreeRequest: RequestType<OpenFilesParams, readonly OwnershipTreeNode[]> = { method: "fieldOwnership/unitTree" };
 
 /** The field managers of one object, with their fields. */
-export const managerTreeRequest: RequestType<PreviewTarget, readonly TreeNode[]> = { method: "fieldOwnership/managerTree" };
+export const fieldManagerTreeRequest: RequestType<PreviewTarget, readonly OwnershipTreeNode[]> = { method: "fieldOwnership/managerTree" };
 
-export interface TreeNode {
+export interface OwnershipTreeNode {
   /** Unique among its siblings. */
   readonly id: string;
   readonly kind: "unit" | "object" | "manager" | "field" | "note";
@@ -32,16 +32,16 @@ export interface TreeNode {
   readonly isOwn?: boolean;
   /** For a field node that exists only in the live object: the field's path in that object. */
   readonly livePath?: readonly string[];
-  readonly children?: readonly TreeNode[];
+  readonly children?: readonly OwnershipTreeNode[];
 }
 
 /**
  * Requests the findings for the units of the open files and of the last workspace check, except the diagnostics that the editor pulls
  * itself.
  */
-export const unitProblemsRequest: RequestType<OpenFilesParams, readonly UnitProblem[]> = { method: "fieldOwnership/unitProblems" };
+export const unitProblemsRequest: RequestType<OpenFilesParams, readonly ApplyUnitDiagnostic[]> = { method: "fieldOwnership/unitProblems" };
 
-export interface UnitProblem extends FileLocation {
+export interface ApplyUnitDiagnostic extends FileLocation {
   readonly code: string;
   readonly severity: "error" | "warning" | "information" | "hint";
   readonly message: string;
@@ -54,17 +54,17 @@ export const checkWorkspaceRequest: RequestType<{ readonly uris: readonly string
 
 export const checkProgressNotification = "fieldOwnership/checkProgress";
 
-export interface CheckProgress {
+export interface WorkspaceCheckProgress {
   readonly done: number;
   readonly total: number;
 }
 
 /** Requests the live object of a tree node as a document, with the position of a field to reveal. */
-export const plannedLiveObjectRequest: RequestType<PlannedLiveObjectParams, LiveObjectResponse> = {
+export const treeNodeLiveObjectRequest: RequestType<TreeNodeLiveObjectParams, LiveObjectResponse> = {
   method: "fieldOwnership/plannedLiveObject",
 };
 
-export interface PlannedLiveObjectParams extends PreviewTarget {
+export interface TreeNodeLiveObjectParams extends PreviewTarget {
   readonly path?: readonly string[];
   readonly manager?: string;
 }

@@ -4,7 +4,7 @@
  */
 
 /** Whether a field of a named type holds base64 bytes, or a map of base64 values. */
-export function isBase64(typeName: string | undefined, field: string): boolean {
+export function isBase64SchemaField(typeName: string | undefined, field: string): boolean {
   if (typeName === undefined || !base64FieldNames.has(field)) return false;
   return base64FieldsWithType.has(`${typeName.replace(/^io\.k8s\./, "").replace(/\.v\d+(?:(?:alpha|beta)\d+)?\./, ".")} ${field}`);
 }

@@ -6,7 +6,7 @@
 import { compareValues, equalValues } from "../fieldpath/compare.ts";
 import { printJson } from "../fieldpath/json.ts";
 import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
-import { matchesPattern } from "./pattern.ts";
+import { matchesGoRegexp } from "./pattern.ts";
 
 export const constraintKeywords: ReadonlySet<string> = new Set([
   ...["enum", "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum"],
@@ -22,19 +22,19 @@ export interface ConstraintViolation {
   readonly serverError: string;
 }
 
-/** The first schema constraint that a value violates. `name`: the field's path as the server prints it in errors. */
-export function findViolatedBound(value: Value, bounds: ValueMap, name: string): ConstraintViolation | undefined {
+/** The first schema constraint that a value violates. `serverFieldPath`: the field's path as the server prints it in errors. */
+export function findViolatedConstraint(value: Value, bounds: ValueMap, serverFieldPath: string): ConstraintViolation | undefined {
   if (value === null) return undefined;
   for (const [keyword, bound] of bounds) {
-    const serverError = checkConstraint(value, keyword, bound, bounds, name);
+    const serverError = checkConstraint(value, keyword, bound, bounds, serverFieldPath);
     if (serverError !== undefined) return { value, keyword, bound, serverError };
   }
   return undefined;
 }
 
-function checkConstraint(value: Value, keyword: string, bound: Value, bounds: ValueMap, name: string): string | undefined {
+function checkConstraint(value: Value, keyword: string, bound: Value, bounds: ValueMap, serverFieldPath: string): string | undefined {
   const formatInvalidValue = (invalidValue: Value, requirement: string): string =>
-    `Invalid value: ${printJson(invalidValue)}: ${name} in body should ${requirement}`;
+    `Invalid value: ${printJson(invalidValue)}: ${serverFieldPath} in body should ${requirement}`;
   const isNumber = (candidate: Value): boolean => typeof candidate === "number" || typeof candidate === "bigint";
   const size = isList(value) ? value.length : isMap(value) ? value.size : typeof value === "string" ? [...value].length : 0;
   const sizeLimit = Number(bound);
@@ -72,7 +72,7 @@ function checkConstraint(value: Value, keyword: string, bound: Value, bounds: Va
     case "maxProperties":
       return isMap(value) && size > sizeLimit ? `Too many: ${size}: must have at most ${sizeLimit} items` : undefined;
     case "pattern":
-      if (typeof value !== "string" || typeof bound !== "string" || matchesPattern(bound, value) !== false) return undefined;
+      if (typeof value !== "string" || typeof bound !== "string" || matchesGoRegexp(bound, value) !== false) return undefined;
       return formatInvalidValue(value, `match '${bound}'`);
     default:
       return undefined;

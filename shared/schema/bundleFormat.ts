@@ -5,7 +5,7 @@
  */
 import { parseJson, printJson } from "../fieldpath/json.ts";
 import type { Value, ValueMap } from "../fieldpath/value.ts";
-import { deducedRef, untypedRef } from "./deduced.ts";
+import { deducedTypeRef, untypedAtomicTypeRef } from "./deduced.ts";
 import type { Atom, MapType, PatchMeta, StructField, TypeRef } from "./model.ts";
 
 export interface SchemaBundle {
@@ -17,41 +17,41 @@ export interface SchemaBundle {
    */
   readonly kinds: Readonly<Record<string, Readonly<Record<string, readonly [number, string, 0 | 1, readonly string[]]>>>>;
   readonly names: readonly string[];
-  readonly types: readonly EncodedAtom[];
+  readonly types: readonly EncodedTypeDefinition[];
 }
 
 /**
  * An encoded type reference. A number is an index into the bundle's types, and a letter is a scalar or one of the common types. An object
  * is an inline type, a reference with an overridden relationship (`as`), or a reference with value constraints as JSON text (`in`).
  */
-export type EncodedRef =
+export type EncodedTypeRef =
   | number
   | string
-  | EncodedAtom
-  | { readonly of: EncodedRef; readonly as: NonNullable<TypeRef["relationship"]> }
-  | { readonly of: EncodedRef; readonly in: string };
+  | EncodedTypeDefinition
+  | { readonly of: EncodedTypeRef; readonly as: NonNullable<TypeRef["relationship"]> }
+  | { readonly of: EncodedTypeRef; readonly in: string };
 
 /**
  * A field's type, optionally with its default as JSON ("" for none), 1 if required, and its patch metadata if the type does not imply it:
  * strategy and merge key separated by a space, or "" for none.
  */
-export type EncodedField = EncodedRef | readonly [EncodedRef, string, (0 | 1)?, string?];
+export type EncodedField = EncodedTypeRef | readonly [EncodedTypeRef, string, (0 | 1)?, string?];
 
-export interface EncodedAtom {
+export interface EncodedTypeDefinition {
   readonly s?: string;
   /** A list's element type, plus its keys for a keyed list or set. */
-  readonly l?: readonly [EncodedRef] | readonly [EncodedRef, readonly string[]];
+  readonly l?: readonly [EncodedTypeRef] | readonly [EncodedTypeRef, readonly string[]];
   readonly m?: Readonly<Record<string, EncodedField>>;
-  readonly e?: EncodedRef;
+  readonly e?: EncodedTypeRef;
   /** 1 if the map is atomic. */
   readonly a?: 1;
 }
 
 /** Decodes one type. `typeNames`: the bundle's type names, by index. */
-export function decodeAtom(encoded: EncodedAtom, typeNames: readonly string[]): Atom {
+export function decodeAtom(encoded: EncodedTypeDefinition, typeNames: readonly string[]): Atom {
   const { s, l, m } = encoded;
   return {
-    ...(s !== undefined && { scalar: scalarsByLetter[s] as NonNullable<Atom["scalar"]> }),
+    ...(s !== undefined && { scalar: scalarTypesByLetter[s] as NonNullable<Atom["scalar"]> }),
     ...(l !== undefined && {
       list: { element: decodeRef(l[0], typeNames), relationship: l[1] === undefined ? "atomic" : "associative", keys: l[1] ?? [] },
     }),
@@ -60,7 +60,7 @@ export function decodeAtom(encoded: EncodedAtom, typeNames: readonly string[]): 
 }
 
 /** Encodes one type. `getTypeIndex` returns a named type's index in the bundle. */
-export function encodeAtom(atom: Atom, getTypeIndex: (name: string) => number): EncodedAtom {
+export function encodeAtom(atom: Atom, getTypeIndex: (name: string) => number): EncodedTypeDefinition {
   const { scalar, list, map } = atom;
   const element = list && encodeRef(list.element, getTypeIndex);
   return {
@@ -74,14 +74,23 @@ export function encodeAtom(atom: Atom, getTypeIndex: (name: string) => number): 
   };
 }
 
-const scalarsByLetter: Readonly<Record<string, NonNullable<Atom["scalar"]>>> = { n: "numeric", s: "string", b: "boolean", u: "untyped" };
+const scalarTypesByLetter: Readonly<Record<string, NonNullable<Atom["scalar"]>>> = {
+  n: "numeric",
+  s: "string",
+  b: "boolean",
+  u: "untyped",
+};
 const typeRefsByLetter: ReadonlyMap<string, TypeRef> = new Map<string, TypeRef>([
-  ...Object.entries(scalarsByLetter).map(([letter, scalar]) => [letter, { inlined: { scalar } }] as [string, TypeRef]),
-  ["d", deducedRef],
-  ["a", untypedRef],
+  ...Object.entries(scalarTypesByLetter).map(([letter, scalar]) => [letter, { inlined: { scalar } }] as [string, TypeRef]),
+  ["d", deducedTypeRef],
+  ["a", untypedAtomicTypeRef],
 ]);
 
-function decodeMap(encoded: EncodedAtom, encodedFields: NonNullable<EncodedAtom["m"]>, typeNames: readonly string[]): MapType {
+function decodeMap(
+  encoded: EncodedTypeDefinition,
+  encodedFields: NonNullable<EncodedTypeDefinition["m"]>,
+  typeNames: readonly string[],
+): MapType {
   const fields = new Map<string, StructField>();
   for (const [name, entry] of Object.entries(encodedFields)) {
     const [ref, defaultJson, required, patchText] = Array.isArray(entry) ? entry : [entry, ""];
@@ -90,7 +99,7 @@ function decodeMap(encoded: EncodedAtom, encodedFields: NonNullable<EncodedAtom[
     fields.set(name, {
       name,
       type,
-      ...(defaultJson !== "" && { default: parseDefault(defaultJson) }),
+      ...(defaultJson !== "" && { default: parseDefaultValue(defaultJson) }),
       ...(required === 1 && { required: true }),
       ...(patch !== undefined && { patch }),
     });
@@ -102,7 +111,7 @@ function decodeMap(encoded: EncodedAtom, encodedFields: NonNullable<EncodedAtom[
   };
 }
 
-function decodeRef(ref: EncodedRef, typeNames: readonly string[]): TypeRef {
+function decodeRef(ref: EncodedTypeRef, typeNames: readonly string[]): TypeRef {
   if (typeof ref === "number") return { named: typeNames[ref] as string };
   if (typeof ref === "string") return typeRefsByLetter.get(ref) as TypeRef;
   if (!("of" in ref)) return { inlined: decodeAtom(ref, typeNames) };
@@ -110,7 +119,7 @@ function decodeRef(ref: EncodedRef, typeNames: readonly string[]): TypeRef {
   return "as" in ref ? { ...baseRef, relationship: ref.as } : { ...baseRef, bounds: parseJson(ref.in).value as ValueMap };
 }
 
-function encodeRef(ref: TypeRef, getTypeIndex: (name: string) => number): EncodedRef {
+function encodeRef(ref: TypeRef, getTypeIndex: (name: string) => number): EncodedTypeRef {
   if (ref.bounds !== undefined) {
     const { bounds, ...refWithoutBounds } = ref;
     return { of: encodeRef(refWithoutBounds, getTypeIndex), in: printJson(bounds) };
@@ -119,8 +128,8 @@ function encodeRef(ref: TypeRef, getTypeIndex: (name: string) => number): Encode
     const { relationship, ...refWithoutRelationship } = ref;
     return { of: encodeRef(refWithoutRelationship, getTypeIndex), as: relationship };
   }
-  if (ref.named === deducedRef.named) return "d";
-  if (ref.named === untypedRef.named) return "a";
+  if (ref.named === deducedTypeRef.named) return "d";
+  if (ref.named === untypedAtomicTypeRef.named) return "a";
   if (ref.named !== undefined) return getTypeIndex(ref.named);
   const encodedAtom = encodeAtom(ref.inlined ?? {}, getTypeIndex);
   return encodedAtom.s !== undefined && encodedAtom.l === undefined && encodedAtom.m === undefined ? encodedAtom.s : encodedAtom;
@@ -154,6 +163,6 @@ function decodePatchMeta(text: string): PatchMeta | undefined {
   return text === "" ? undefined : { strategy, mergeKey };
 }
 
-function parseDefault(text: string): Value {
+function parseDefaultValue(text: string): Value {
   return parseJson(text).value;
 }

@@ -4,8 +4,8 @@
  * No counterpart in Go: the API server has its types compiled in.
  */
 import data from "./bundled.json" with { type: "json" };
-import { decodeAtom, type EncodedAtom, type SchemaBundle } from "./bundleFormat.ts";
-import { commonTypes } from "./deduced.ts";
+import { decodeAtom, type EncodedTypeDefinition, type SchemaBundle } from "./bundleFormat.ts";
+import { schemalessTypesByName } from "./deduced.ts";
 import type { Atom, SchemaType, TypeRef } from "./model.ts";
 
 export interface BundledKind {
@@ -16,19 +16,19 @@ export interface BundledKind {
   readonly subresources: readonly string[];
 }
 
-const bundle = data as unknown as SchemaBundle;
+const builtInSchemaBundle = data as unknown as SchemaBundle;
 
 /** The Kubernetes version that the bundled schemas were taken from, such as "1.37". */
-export const bundledVersion: string = bundle.version;
+export const bundledKubernetesVersion: string = builtInSchemaBundle.version;
 
 /** A built-in kind; undefined for all others and for versions that are no longer served. */
 export function findBundledKind(apiVersion: string, kind: string): BundledKind | undefined {
   const cached = decodedKinds.get(apiVersion)?.get(kind);
   if (cached !== undefined) return cached;
-  const entry = getOwnProperty(getOwnProperty(bundle.kinds, apiVersion) ?? {}, kind);
+  const entry = getOwnProperty(getOwnProperty(builtInSchemaBundle.kinds, apiVersion) ?? {}, kind);
   if (entry === undefined) return undefined;
   const [index, resource, namespaced, subresources] = entry;
-  const type = { schema: { types: decodedTypes }, type: decodeWithReferences(index) };
+  const type = { schema: { types: decodedTypes }, type: decodeTypeWithReferences(index) };
   const bundledKind = { type, namespaced: namespaced === 1, resource, subresources };
   decodedKinds.set(apiVersion, (decodedKinds.get(apiVersion) ?? new Map<string, BundledKind>()).set(kind, bundledKind));
   return bundledKind;
@@ -37,49 +37,51 @@ export function findBundledKind(apiVersion: string, kind: string): BundledKind |
 /** A type that the bundled schemas define by this name. */
 export function findBundledType(name: string): SchemaType | undefined {
   const index = getTypeIndexesByName().get(name);
-  return index === undefined ? undefined : { schema: { types: decodedTypes }, type: decodeWithReferences(index) };
+  return index === undefined ? undefined : { schema: { types: decodedTypes }, type: decodeTypeWithReferences(index) };
 }
 
 /** Every built-in kind as apiVersion and kind. */
 export function listBundledKinds(): readonly { readonly apiVersion: string; readonly kind: string }[] {
-  return Object.entries(bundle.kinds).flatMap(([apiVersion, kinds]) => Object.keys(kinds).map((kind) => ({ apiVersion, kind })));
+  return Object.entries(builtInSchemaBundle.kinds).flatMap(([apiVersion, kinds]) =>
+    Object.keys(kinds).map((kind) => ({ apiVersion, kind })),
+  );
 }
 
 /** Caches of the lazily decoded bundle. */
 const decodedKinds = new Map<string, Map<string, BundledKind>>();
-const decodedTypes = new Map<string, Atom>(commonTypes);
+const decodedTypes = new Map<string, Atom>(schemalessTypesByName);
 
 /** Decodes a type and everything that it refers to, each once. */
-function decodeWithReferences(index: number): TypeRef {
+function decodeTypeWithReferences(index: number): TypeRef {
   const indexesByName = getTypeIndexesByName();
   const pendingIndexes = [index];
   for (let typeIndex = pendingIndexes.pop(); typeIndex !== undefined; typeIndex = pendingIndexes.pop()) {
-    const name = bundle.names[typeIndex] as string;
+    const name = builtInSchemaBundle.names[typeIndex] as string;
     if (decodedTypes.has(name)) continue;
-    const atom = decodeAtom(bundle.types[typeIndex] as EncodedAtom, bundle.names);
+    const atom = decodeAtom(builtInSchemaBundle.types[typeIndex] as EncodedTypeDefinition, builtInSchemaBundle.names);
     decodedTypes.set(name, atom);
-    for (const referencedName of listNamesInAtom(atom))
+    for (const referencedName of listTypeNamesUsedByAtom(atom))
       if (!decodedTypes.has(referencedName)) pendingIndexes.push(indexesByName.get(referencedName) as number);
   }
-  return { named: bundle.names[index] as string };
+  return { named: builtInSchemaBundle.names[index] as string };
 }
 
 let cachedIndexesByName: ReadonlyMap<string, number> | undefined;
 
 function getTypeIndexesByName(): ReadonlyMap<string, number> {
-  cachedIndexesByName ??= new Map(bundle.names.map((name, index) => [name, index]));
+  cachedIndexesByName ??= new Map(builtInSchemaBundle.names.map((name, index) => [name, index]));
   return cachedIndexesByName;
 }
 
-function* listNamesInAtom({ list, map }: Atom): Generator<string, void, undefined> {
-  if (list !== undefined) yield* listReferencedNames(list.element);
-  if (map?.element !== undefined) yield* listReferencedNames(map.element);
-  for (const { type } of map?.fields.values() ?? []) yield* listReferencedNames(type);
+function* listTypeNamesUsedByAtom({ list, map }: Atom): Generator<string, void, undefined> {
+  if (list !== undefined) yield* listReferencedTypeNames(list.element);
+  if (map?.element !== undefined) yield* listReferencedTypeNames(map.element);
+  for (const { type } of map?.fields.values() ?? []) yield* listReferencedTypeNames(type);
 }
 
-function* listReferencedNames(ref: TypeRef): Generator<string, void, undefined> {
+function* listReferencedTypeNames(ref: TypeRef): Generator<string, void, undefined> {
   if (ref.named !== undefined) yield ref.named;
-  else if (ref.inlined !== undefined) yield* listNamesInAtom(ref.inlined);
+  else if (ref.inlined !== undefined) yield* listTypeNamesUsedByAtom(ref.inlined);
 }
 
 /** Looks up an own property, ignoring inherited ones. */

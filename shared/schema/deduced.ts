@@ -5,34 +5,34 @@
  */
 import type { Atom, Schema, SchemaType, TypeRef } from "./model.ts";
 
-const untypedName = "__untyped_atomic_";
-const deducedName = "__untyped_deduced_";
+const untypedAtomicTypeName = "__untyped_atomic_";
+const deducedTypeName = "__untyped_deduced_";
 
 /** A reference to the type of untyped, atomic content. */
-export const untypedRef: TypeRef = { named: untypedName };
+export const untypedAtomicTypeRef: TypeRef = { named: untypedAtomicTypeName };
 
 /** A reference to the type deduced from the value. */
-export const deducedRef: TypeRef = { named: deducedName };
+export const deducedTypeRef: TypeRef = { named: deducedTypeName };
 
 const untypedAtom: Atom = {
   scalar: "untyped",
-  list: { element: untypedRef, relationship: "atomic", keys: [] },
-  map: { fields: new Map(), element: untypedRef, relationship: "atomic" },
+  list: { element: untypedAtomicTypeRef, relationship: "atomic", keys: [] },
+  map: { fields: new Map(), element: untypedAtomicTypeRef, relationship: "atomic" },
 };
 
 const deducedAtom: Atom = {
   scalar: "untyped",
-  list: { element: untypedRef, relationship: "atomic", keys: [] },
-  map: { fields: new Map(), element: deducedRef, relationship: "separable" },
+  list: { element: untypedAtomicTypeRef, relationship: "atomic", keys: [] },
+  map: { fields: new Map(), element: deducedTypeRef, relationship: "separable" },
 };
 
-/** The definitions that `untypedRef` and `deducedRef` refer to; every schema made from OpenAPI holds them. */
-export const commonTypes: ReadonlyMap<string, Atom> = new Map([
-  [untypedName, untypedAtom],
-  [deducedName, deducedAtom],
+/** The definitions that `untypedAtomicTypeRef` and `deducedTypeRef` refer to; every schema made from OpenAPI holds them. */
+export const schemalessTypesByName: ReadonlyMap<string, Atom> = new Map([
+  [untypedAtomicTypeName, untypedAtom],
+  [deducedTypeName, deducedAtom],
 ]);
 
-const deducedSchema: Schema = { types: commonTypes };
+const deducedSchema: Schema = { types: schemalessTypesByName };
 
 /** The type of an object whose kind has no schema. */
-export const deducedType: SchemaType = { schema: deducedSchema, type: deducedRef };
+export const deducedType: SchemaType = { schema: deducedSchema, type: deducedTypeRef };

@@ -9,7 +9,7 @@ import { constraintKeywords } from "./bounds.ts";
 import { findBundledType } from "./bundled.ts";
 import { deducedType } from "./deduced.ts";
 import { schemaFromDefinitions } from "./fromOpenApi.ts";
-import { hasCelRules, readImmutabilityRules } from "./immutableRules.ts";
+import { detectCelRules, readImmutabilityRules } from "./immutableRules.ts";
 import type { Atom, SchemaType } from "./model.ts";
 
 export interface CustomKind {
@@ -49,14 +49,14 @@ const rootTypeName = "root";
 function convertVersionSchema(schema: Value | undefined, preservesUnknownFields: boolean): SchemaType {
   if (!isMap(schema)) return deducedType;
   const { schema: converted, problems } = schemaFromDefinitions(
-    new Map([[rootTypeName, toServedSchema(schema, 0)]]),
+    new Map([[rootTypeName, toSchemaAsServerPublishes(schema, 0)]]),
     preservesUnknownFields,
   );
   if (problems.length > 0) return deducedType;
   const bundledTypes = findBundledType(objectMetaTypeName)?.schema.types ?? new Map<string, Atom>();
   return {
     schema: { types: new Map([...bundledTypes, ...converted.types]) },
-    type: { named: rootTypeName, ...readImmutabilityRules(schema), ...hasCelRules(schema) },
+    type: { named: rootTypeName, ...readImmutabilityRules(schema), ...detectCelRules(schema) },
   };
 }
 
@@ -82,10 +82,10 @@ const standardObjectProperties: ValueMap = new Map<string, Value>([
 ]);
 
 /** The schema as the server publishes it, with apiVersion, kind and metadata added to the root and to embedded resources. */
-function toServedSchema(schema: Value, depth: number): Value {
+function toSchemaAsServerPublishes(schema: Value, depth: number): Value {
   // Excessive nesting is reported later, during conversion.
   if (!isMap(schema) || depth > maxNestingDepth) return schema;
-  const convertChild = (value: Value): Value => toServedSchema(value, depth + 1);
+  const convertChild = (value: Value): Value => toSchemaAsServerPublishes(value, depth + 1);
   const servedSchema = new Map<string, Value>();
   for (const [key, value] of schema) {
     if (supportedKeywords.has(key)) servedSchema.set(key, value);

@@ -6,11 +6,11 @@
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { constraintKeywords } from "./bounds.ts";
-import { commonTypes, deducedRef, untypedRef } from "./deduced.ts";
-import { hasCelRules, readImmutabilityRules } from "./immutableRules.ts";
+import { deducedTypeRef, schemalessTypesByName, untypedAtomicTypeRef } from "./deduced.ts";
+import { detectCelRules, readImmutabilityRules } from "./immutableRules.ts";
 import { type ProblemReporter, reportMalformedKeywords } from "./malformedKeywords.ts";
 import type { Atom, ListType, MapType, Schema, SchemaType, StructField, TypeRef } from "./model.ts";
-import { getReferenceName } from "./reference.ts";
+import { getTypeNameFromRef } from "./reference.ts";
 import { readListRelationship, readMapRelationship, readPatchMeta } from "./relationships.ts";
 
 export interface OpenApiSchema {
@@ -18,12 +18,12 @@ export interface OpenApiSchema {
   /** The type of each kind that the document declares, keyed by `toKindKey(apiVersion, kind)`. */
   readonly kinds: ReadonlyMap<string, SchemaType>;
   /** Conversion errors. Any of them makes the server discard the schema of the affected kinds and deduce their types. */
-  readonly problems: readonly SchemaProblem[];
+  readonly problems: readonly SchemaConversionProblem[];
 }
 
-interface SchemaProblem {
+interface SchemaConversionProblem {
   /** The name of the definition that has the problem. */
-  readonly definition: string;
+  readonly definitionName: string;
   readonly message: string;
 }
 
@@ -37,22 +37,22 @@ export function schemaFromDefinitions(definitions: Value, preservesUnknownFields
   const types = new Map<string, Atom>();
   const schema: Schema = { types };
   const typesByKindKey = new Map<string, SchemaType>();
-  const problems: SchemaProblem[] = [];
+  const problems: SchemaConversionProblem[] = [];
   for (const [name, definition] of isMap(definitions) ? definitions : []) {
     const report: ProblemReporter = (steps, message) =>
-      problems.push({ definition: name, message: `${formatSchemaPath([name, ...steps])}: ${message}` });
+      problems.push({ definitionName: name, message: `${formatSchemaPath([name, ...steps])}: ${message}` });
     const isMalformed = reportMalformedKeywords(definition, report);
     if (isReference(definition)) continue;
     types.set(
       name,
       isMalformed
         ? { scalar: "untyped" }
-        : (atomOverridesByName.get(name) ?? new DefinitionConverter(report).convertAtom(definition, preservesUnknownFields)),
+        : (atomOverridesByName.get(name) ?? new OpenApiDefinitionConverter(report).convertAtom(definition, preservesUnknownFields)),
     );
     for (const kind of listKindKeys(definition))
-      typesByKindKey.set(kind, { schema, type: { named: name, ...readImmutabilityRules(definition), ...hasCelRules(definition) } });
+      typesByKindKey.set(kind, { schema, type: { named: name, ...readImmutabilityRules(definition), ...detectCelRules(definition) } });
   }
-  for (const [name, atom] of commonTypes) types.set(name, atom);
+  for (const [name, atom] of schemalessTypesByName) types.set(name, atom);
   return { schema, kinds: typesByKindKey, problems };
 }
 
@@ -64,11 +64,11 @@ export function toKindKey(apiVersion: string, kind: string): string {
 /** Overrides for types whose OpenAPI definitions are inaccurate: a Quantity may also be a number, and a RawExtension is atomic. */
 const atomOverridesByName: ReadonlyMap<string, Atom> = new Map([
   ["io.k8s.apimachinery.pkg.api.resource.Quantity", { scalar: "untyped" }],
-  ["io.k8s.apimachinery.pkg.runtime.RawExtension", commonTypes.get(untypedRef.named as string) as Atom],
+  ["io.k8s.apimachinery.pkg.runtime.RawExtension", schemalessTypesByName.get(untypedAtomicTypeRef.named as string) as Atom],
 ]);
 
 /** Converts a definition whose keywords are well formed. */
-class DefinitionConverter {
+class OpenApiDefinitionConverter {
   readonly #reportProblemAt: ProblemReporter;
   /** The path from the definition to the schema that is being converted. */
   readonly #schemaPath: string[] = [];
@@ -154,12 +154,15 @@ class DefinitionConverter {
   #convertAdditionalProperties(definition: Value, allowsUndeclaredKeys: boolean, preservesUnknownFields: boolean): TypeRef | undefined {
     const additionalProperties = valueAt(definition, "additionalProperties");
     if (isMap(additionalProperties)) return this.#convertChildTypeRef("additionalProperties", additionalProperties, preservesUnknownFields);
-    if (typeof additionalProperties === "boolean") return additionalProperties ? deducedRef : undefined;
-    return allowsUndeclaredKeys ? deducedRef : undefined;
+    if (typeof additionalProperties === "boolean") return additionalProperties ? deducedTypeRef : undefined;
+    return allowsUndeclaredKeys ? deducedTypeRef : undefined;
   }
 
   #convertListType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): ListType {
-    return { element: this.#convertItemType(definition, preservesUnknownFields, itemsRequired), ...readListRelationship(definition, this.#reportProblem) };
+    return {
+      element: this.#convertItemType(definition, preservesUnknownFields, itemsRequired),
+      ...readListRelationship(definition, this.#reportProblem),
+    };
   }
 
   #convertItemType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): TypeRef {
@@ -167,7 +170,7 @@ class DefinitionConverter {
     if (isMap(items)) return this.#convertChildTypeRef("items", items, preservesUnknownFields);
     if (items !== null) this.#reportProblem("arrays must have exactly one type of item");
     else if (itemsRequired) this.#reportProblem("`items` must be specified on arrays");
-    return items === null ? untypedRef : deducedRef;
+    return items === null ? untypedAtomicTypeRef : deducedTypeRef;
   }
 
   readonly #reportProblem = (message: string): void => {
@@ -195,7 +198,7 @@ function findReferencedTypeName(definition: Value): string | undefined {
   const directRef = stringAt(definition, "$ref") ?? "";
   const allOf = valueAt(definition, "allOf");
   const soleAllOfRef = isList(allOf) && allOf.length === 1 ? stringAt(allOf[0], "$ref") : undefined;
-  return getReferenceName(directRef || (soleAllOfRef ?? ""));
+  return getTypeNameFromRef(directRef || (soleAllOfRef ?? ""));
 }
 
 /** Whether a string format is stored exactly as written. Other formats, such as date-time, may be stored in a different notation. */

@@ -3,7 +3,7 @@
  * Invariant: what is printed and read again is the same schema; unknown or malformed parts are read as absent.
  * Counterpart in Go: schema `Schema` with its YAML tags.
  */
-import { compareNames } from "../fieldpath/compare.ts";
+import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../fieldpath/value.ts";
 import type { Atom, ListType, MapType, Schema, StructField, TypeRef } from "./model.ts";
 
@@ -20,7 +20,7 @@ export function schemaFromSmd(document: Value): Schema {
 
 /** Serializes a schema in structured-merge-diff's notation, with types and fields sorted by name. */
 export function schemaToSmd(schema: Schema): Value {
-  const names = [...schema.types.keys()].sort(compareNames);
+  const names = [...schema.types.keys()].sort(compareUtf8Strings);
   return toMapOfDefinedValues([
     ["types", names.map((name) => toMapOfDefinedValues([["name", name], ...encodeAtomEntries(schema.types.get(name) as Atom)]))],
   ]);
@@ -31,28 +31,28 @@ function readAtom(value: Value): Atom {
   const list = valueAt(value, "list");
   const map = valueAt(value, "map");
   return {
-    ...(isScalar(scalar) && { scalar }),
-    ...(isMap(list) && { list: readList(list) }),
-    ...(isMap(map) && { map: readMap(map) }),
+    ...(isScalarTypeName(scalar) && { scalar }),
+    ...(isMap(list) && { list: readListType(list) }),
+    ...(isMap(map) && { map: readMapType(map) }),
   };
 }
 
-function readList(value: Value): ListType {
+function readListType(value: Value): ListType {
   return {
-    element: readRef(valueAt(value, "elementType") ?? null),
-    relationship: readRelationship(value) ?? "separable",
+    element: readTypeRef(valueAt(value, "elementType") ?? null),
+    relationship: readElementRelationship(value) ?? "separable",
     keys: stringsAt(value, "keys"),
   };
 }
 
-function readMap(value: Value): MapType {
+function readMapType(value: Value): MapType {
   const fields = new Map<string, StructField>();
   for (const entry of listAt(value, "fields")) {
     const name = stringAt(entry, "name") ?? "";
     const defaultValue = valueAt(entry, "default");
     fields.set(name, {
       name,
-      type: readRef(valueAt(entry, "type") ?? null),
+      type: readTypeRef(valueAt(entry, "type") ?? null),
       ...(defaultValue !== undefined && defaultValue !== null && { default: defaultValue }),
     });
   }
@@ -60,14 +60,14 @@ function readMap(value: Value): MapType {
   return {
     fields,
     ...(fields.size === 0 && isList(valueAt(value, "fields")) && { emptyStruct: true }),
-    ...(isMap(element) && element.size > 0 && { element: readRef(element) }),
-    relationship: readRelationship(value) === "atomic" ? "atomic" : "separable",
+    ...(isMap(element) && element.size > 0 && { element: readTypeRef(element) }),
+    relationship: readElementRelationship(value) === "atomic" ? "atomic" : "separable",
   };
 }
 
-function readRef(value: Value): TypeRef {
+function readTypeRef(value: Value): TypeRef {
   const named = stringAt(value, "namedType");
-  const relationship = readRelationship(value);
+  const relationship = readElementRelationship(value);
   return {
     ...(named === undefined ? { inlined: readAtom(value) } : { named }),
     ...(relationship !== undefined && { relationship }),
@@ -75,12 +75,12 @@ function readRef(value: Value): TypeRef {
 }
 
 /** Like Go, treats an unknown relationship as neither atomic nor associative. */
-function readRelationship(value: Value): TypeRef["relationship"] {
+function readElementRelationship(value: Value): TypeRef["relationship"] {
   const relationship = stringAt(value, "elementRelationship");
   return relationship === undefined || relationship === "associative" || relationship === "atomic" ? relationship : "separable";
 }
 
-function encodeAtomEntries({ scalar, list, map }: Atom): readonly OptionalEntry[] {
+function encodeAtomEntries({ scalar, list, map }: Atom): readonly OptionalMapEntry[] {
   return [
     ["scalar", scalar],
     [
@@ -105,7 +105,7 @@ function encodeAtomEntries({ scalar, list, map }: Atom): readonly OptionalEntry[
 }
 
 function encodeFields(map: MapType): Value {
-  const fields = [...map.fields.values()].sort((a, b) => compareNames(a.name, b.name));
+  const fields = [...map.fields.values()].sort((a, b) => compareUtf8Strings(a.name, b.name));
   return fields.map((field) =>
     toMapOfDefinedValues([
       ["name", field.name],
@@ -123,15 +123,15 @@ function encodeRef(ref: TypeRef): Value {
   ]);
 }
 
-type OptionalEntry = readonly [string, Value | undefined];
+type OptionalMapEntry = readonly [string, Value | undefined];
 
 /** A map of the entries that have a value. */
-function toMapOfDefinedValues(list: readonly OptionalEntry[]): Value {
+function toMapOfDefinedValues(list: readonly OptionalMapEntry[]): Value {
   const map = new Map<string, Value>();
   for (const [key, value] of list) if (value !== undefined) map.set(key, value);
   return map;
 }
 
-function isScalar(text: string | undefined): text is NonNullable<Atom["scalar"]> {
+function isScalarTypeName(text: string | undefined): text is NonNullable<Atom["scalar"]> {
   return text === "numeric" || text === "string" || text === "boolean" || text === "untyped";
 }

@@ -7,7 +7,7 @@ import { fromPlainJson, type Value } from "../fieldpath/value.ts";
 import data from "./goFields.json" with { type: "json" };
 import type { SchemaType, TypeRef } from "./model.ts";
 
-export interface GoFields {
+export interface GoSerializationRules {
   /** Fields that are always serialized, with their zero values. */
   readonly zeroValuesByField: ReadonlyMap<string, Value>;
   /** Scalars that are left out where they hold 0, "" or false. */
@@ -15,12 +15,12 @@ export interface GoFields {
 }
 
 /** The serialization rules for the fields of a named type. */
-export function getGoFields({ named }: TypeRef): GoFields {
-  if (named === undefined) return emptyGoFields;
+export function getGoSerializationRules({ named }: TypeRef): GoSerializationRules {
+  if (named === undefined) return noSerializationRules;
   const cached = decodedFieldsByType.get(named);
   if (cached !== undefined) return cached;
   const entry = Object.hasOwn(goFieldsByTypeName, named) ? goFieldsByTypeName[named] : undefined;
-  const fields: GoFields = {
+  const fields: GoSerializationRules = {
     zeroValuesByField: new Map(Object.entries(entry?.written ?? {}).map(([name, zeroValue]) => [name, fromPlainJson(zeroValue)])),
     omitEmptyFields: new Set(entry?.omitted),
   };
@@ -31,13 +31,13 @@ export function getGoFields({ named }: TypeRef): GoFields {
 const goFieldsByTypeName = data as Readonly<
   Record<string, { readonly written?: Readonly<Record<string, unknown>>; readonly omitted?: readonly string[] }>
 >;
-const emptyGoFields: GoFields = { zeroValuesByField: new Map(), omitEmptyFields: new Set() };
-const decodedFieldsByType = new Map<string, GoFields>();
+const noSerializationRules: GoSerializationRules = { zeroValuesByField: new Map(), omitEmptyFields: new Set() };
+const decodedFieldsByType = new Map<string, GoSerializationRules>();
 
 /**
  * The empty object: the fields that a built-in Go type always serializes, or nothing for a custom kind.
  * Counterpart in Go: the empty object of managedfields/internal skipnonapplied.go.
  */
-export function getZeroValue({ type }: SchemaType): Value {
-  return getGoFields(type).zeroValuesByField;
+export function getGoZeroValue({ type }: SchemaType): Value {
+  return getGoSerializationRules(type).zeroValuesByField;
 }

@@ -4,33 +4,35 @@
  * Invariant: all other rules, and rules with `optionalOldSelf`, are ignored.
  */
 import { isList, isMap, maxNestingDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
-import type { ImmutableRule, TypeRef } from "./model.ts";
+import type { CelImmutabilityRule, TypeRef } from "./model.ts";
 
 /** A schema's immutability rules as TypeRef properties; empty if it has none. */
 export function readImmutabilityRules(definition: Value): Pick<TypeRef, "frozen"> {
   const rules = valueAt(definition, "x-kubernetes-validations");
-  const immutableRules = (isList(rules) ? rules : []).flatMap(readRule);
+  const immutableRules = (isList(rules) ? rules : []).flatMap(readImmutabilityRule);
   return immutableRules.length === 0 ? {} : { frozen: immutableRules };
 }
 
 /** Whether a schema contains any CEL validation rule. */
-export function hasCelRules(definition: Value, depth = 0): Pick<TypeRef, "ruled"> {
+export function detectCelRules(definition: Value, depth = 0): Pick<TypeRef, "ruled"> {
   const children = isMap(definition) ? [...definition.values()] : isList(definition) ? definition : [];
   const hasOwnRules = valueAt(definition, "x-kubernetes-validations") !== undefined;
-  return hasOwnRules || (depth < maxNestingDepth && children.some((child) => hasCelRules(child, depth + 1).ruled)) ? { ruled: true } : {};
+  return hasOwnRules || (depth < maxNestingDepth && children.some((child) => detectCelRules(child, depth + 1).ruled))
+    ? { ruled: true }
+    : {};
 }
 
-function readRule(rule: Value): readonly ImmutableRule[] {
+function readImmutabilityRule(rule: Value): readonly CelImmutabilityRule[] {
   if (valueAt(rule, "optionalOldSelf") === true) return [];
   const message = valueAt(rule, "messageExpression") === undefined ? stringAt(rule, "message") : undefined;
-  const comparedPaths = (stringAt(rule, "rule") ?? "").split("&&").map(parseComparedField);
+  const comparedPaths = (stringAt(rule, "rule") ?? "").split("&&").map(parseSelfEqualsOldSelfPath);
   return comparedPaths.every((fieldNames) => fieldNames !== undefined)
     ? comparedPaths.map((fieldNames) => ({ at: fieldNames, message }))
     : [];
 }
 
 /** The path of the field that a CEL comparison makes immutable; undefined if the text is not such a comparison. */
-function parseComparedField(text: string): readonly string[] | undefined {
+function parseSelfEqualsOldSelfPath(text: string): readonly string[] | undefined {
   const comparisonPattern =
     /^\(?\s*(?:!\s*has\(\s*oldSelf((?:\.\w+)+)\s*\)\s*\|\|\s*)?(self|oldSelf)((?:\.\w+)*)\s*==\s*(self|oldSelf)((?:\.\w+)*)\s*\)?$/;
   const [, guardedPath, leftVariable, leftPath, rightVariable, rightPath] = comparisonPattern.exec(text.trim()) ?? [];

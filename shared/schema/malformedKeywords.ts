@@ -13,44 +13,44 @@ export type ProblemReporter = (steps: readonly string[], message: string) => voi
 /** Reports all malformed keywords of a definition, and returns whether there were any. */
 export function reportMalformedKeywords(definition: Value, report: ProblemReporter): boolean {
   let hasProblems = false;
-  const walk: CheckContext = {
-    steps: [],
+  const walk: KeywordCheckContext = {
+    schemaPath: [],
     report(message) {
       hasProblems = true;
-      report(walk.steps, message);
+      report(walk.schemaPath, message);
     },
   };
   if (definition !== null) checkSchema(definition, walk);
   return hasProblems;
 }
 
-interface CheckContext {
-  readonly steps: string[];
+interface KeywordCheckContext {
+  readonly schemaPath: string[];
   readonly report: (message: string) => void;
 }
 
 /** Checks the non-null value of an OpenAPI keyword, and reports problems to the context. */
-type KeywordCheck = (value: Value, walk: CheckContext) => void;
+type KeywordCheck = (value: Value, walk: KeywordCheckContext) => void;
 
-function checkSchema(value: Value, walk: CheckContext): void {
+function checkSchema(value: Value, walk: KeywordCheckContext): void {
   if (!isMap(value)) {
     walk.report("a schema must be an object");
     return;
   }
-  if (walk.steps.length > maxNestingDepth) {
+  if (walk.schemaPath.length > maxNestingDepth) {
     walk.report(`nested deeper than ${maxNestingDepth} levels`);
     return;
   }
   for (const [keyword, keywordValue] of value) {
     const check = checksByKeyword.get(keyword);
-    if (check !== undefined && keywordValue !== null) checkAt(keyword, keywordValue, check, walk);
+    if (check !== undefined && keywordValue !== null) checkSchemaChild(keyword, keywordValue, check, walk);
   }
 }
 
-function checkAt(step: string, value: Value, check: KeywordCheck, walk: CheckContext): void {
-  walk.steps.push(step);
+function checkSchemaChild(step: string, value: Value, check: KeywordCheck, walk: KeywordCheckContext): void {
+  walk.schemaPath.push(step);
   check(value, walk);
-  walk.steps.pop();
+  walk.schemaPath.pop();
 }
 
 const checkString: KeywordCheck = (value, walk) => {
@@ -77,7 +77,7 @@ function createListCheck(check: KeywordCheck): KeywordCheck {
       walk.report("must be a list");
       return;
     }
-    for (const [index, item] of value.entries()) if (item !== null) checkAt(String(index), item, check, walk);
+    for (const [index, item] of value.entries()) if (item !== null) checkSchemaChild(String(index), item, check, walk);
   };
 }
 
@@ -88,9 +88,9 @@ function createMapCheck(check: KeywordCheck): KeywordCheck {
       walk.report("must be an object");
       return;
     }
-    const keyword = walk.steps.pop() ?? "";
-    for (const [key, item] of value) if (item !== null) checkAt(`${keyword}.${key}`, item, check, walk);
-    walk.steps.push(keyword);
+    const keyword = walk.schemaPath.pop() ?? "";
+    for (const [key, item] of value) if (item !== null) checkSchemaChild(`${keyword}.${key}`, item, check, walk);
+    walk.schemaPath.push(keyword);
   };
 }
 
@@ -116,7 +116,7 @@ const checkExternalDocs: KeywordCheck = (value, walk) => {
   }
   for (const key of ["description", "url"]) {
     const fieldValue = value.get(key) ?? null;
-    if (fieldValue !== null) checkAt(key, fieldValue, checkString, walk);
+    if (fieldValue !== null) checkSchemaChild(key, fieldValue, checkString, walk);
   }
 };
 
@@ -124,21 +124,21 @@ const checkReference: KeywordCheck = (value, walk) => {
   if (typeof value === "string" && isMalformedReference(value)) walk.report(`${JSON.stringify(value)} has a malformed % escape`);
 };
 
-function pairWithKeywords(check: KeywordCheck, ...names: readonly string[]): readonly (readonly [string, KeywordCheck])[] {
-  return names.map((name) => [name, check]);
+function assignCheckToKeywords(check: KeywordCheck, ...keywords: readonly string[]): readonly (readonly [string, KeywordCheck])[] {
+  return keywords.map((name) => [name, check]);
 }
 
 const checksByKeyword: ReadonlyMap<string, KeywordCheck> = new Map([
-  ...pairWithKeywords(checkString, "id", "description", "format", "title", "pattern", "discriminator"),
-  ...pairWithKeywords(checkBoolean, "nullable", "exclusiveMaximum", "exclusiveMinimum", "uniqueItems", "readOnly"),
-  ...pairWithKeywords(checkNumber, "maximum", "minimum", "multipleOf"),
-  ...pairWithKeywords(checkInteger, "maxLength", "minLength", "maxItems", "minItems", "maxProperties", "minProperties"),
-  ...pairWithKeywords(createListCheck(acceptAnything), "enum"),
-  ...pairWithKeywords(createListCheck(checkString), "required"),
-  ...pairWithKeywords(createListCheck(checkSchema), "allOf", "oneOf", "anyOf"),
-  ...pairWithKeywords(createMapCheck(checkSchema), "properties", "patternProperties", "definitions"),
-  ...pairWithKeywords(createMapCheck(chooseCheckByType(checkSchema, createListCheck(checkString), acceptAnything)), "dependencies"),
-  ...pairWithKeywords(checkSchemaOrBoolean, "additionalProperties", "additionalItems"),
+  ...assignCheckToKeywords(checkString, "id", "description", "format", "title", "pattern", "discriminator"),
+  ...assignCheckToKeywords(checkBoolean, "nullable", "exclusiveMaximum", "exclusiveMinimum", "uniqueItems", "readOnly"),
+  ...assignCheckToKeywords(checkNumber, "maximum", "minimum", "multipleOf"),
+  ...assignCheckToKeywords(checkInteger, "maxLength", "minLength", "maxItems", "minItems", "maxProperties", "minProperties"),
+  ...assignCheckToKeywords(createListCheck(acceptAnything), "enum"),
+  ...assignCheckToKeywords(createListCheck(checkString), "required"),
+  ...assignCheckToKeywords(createListCheck(checkSchema), "allOf", "oneOf", "anyOf"),
+  ...assignCheckToKeywords(createMapCheck(checkSchema), "properties", "patternProperties", "definitions"),
+  ...assignCheckToKeywords(createMapCheck(chooseCheckByType(checkSchema, createListCheck(checkString), acceptAnything)), "dependencies"),
+  ...assignCheckToKeywords(checkSchemaOrBoolean, "additionalProperties", "additionalItems"),
   ["type", checkTypeNames],
   ["items", chooseCheckByType(checkSchema, createListCheck(checkSchema), acceptAnything)],
   ["not", checkSchema],

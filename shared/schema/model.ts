@@ -64,11 +64,11 @@ export interface TypeRef {
   /** Set on a root type whose CRD has CEL validation rules. Not used for merging. */
   readonly ruled?: true;
   /** The CRD's immutability rules at this type. Not used for merging. */
-  readonly frozen?: readonly ImmutableRule[];
+  readonly frozen?: readonly CelImmutabilityRule[];
 }
 
 /** A validation rule that makes a value immutable while it is set. */
-export interface ImmutableRule {
+export interface CelImmutabilityRule {
   /** The path from the rule's schema to the immutable field; empty for the value itself. */
   readonly at: readonly string[];
   /** The server's error message; undefined if it cannot be predicted. */

@@ -6,40 +6,40 @@
  */
 
 /** Returns undefined if the pattern is unsupported or too expensive. */
-export function matchesPattern(pattern: string, text: string): boolean | undefined {
+export function matchesGoRegexp(pattern: string, text: string): boolean | undefined {
   const program = programsByPattern.get(pattern) ?? compilePattern(pattern);
-  if (programsByPattern.size >= maxCachedPrograms) programsByPattern.clear();
+  if (programsByPattern.size >= maxCachedNfaPrograms) programsByPattern.clear();
   programsByPattern.set(pattern, program);
-  return program === "unknown" || program.length * text.length > maxMatchCost ? undefined : runProgram(program, text);
+  return program === "unknown" || program.length * text.length > maxMatchCost ? undefined : runNfaProgram(program, text);
 }
 
-const maxCachedPrograms = 500;
+const maxCachedNfaPrograms = 500;
 const maxPatternLength = 2_000;
-const maxInstructions = 5_000;
-const maxDepth = 50;
+const maxNfaInstructions = 5_000;
+const maxGroupNestingDepth = 50;
 const maxMatchCost = 2_000_000;
 const programsByPattern = new Map<string, NfaProgram | "unknown">();
 
 /** An NFA instruction: a character test, a fork or an anchor. `next` is the index of its successor. */
-type Instruction =
+type NfaInstruction =
   | { readonly kind: "character"; readonly characterTest: RegExp; readonly next: number }
   | { readonly kind: "fork"; readonly next: readonly number[] }
   | { readonly kind: "start" | "end"; readonly next: number }
   | { readonly kind: "match" };
-type NfaProgram = readonly Instruction[];
+type NfaProgram = readonly NfaInstruction[];
 
-type PatternNode =
+type RegexpSyntaxNode =
   | { readonly kind: "character"; readonly characterTest: RegExp }
   | { readonly kind: "start" | "end" }
-  | { readonly kind: "all" | "any"; readonly parts: readonly PatternNode[] }
-  | { readonly kind: "repeat"; readonly part: PatternNode; readonly min: number; readonly max: number };
+  | { readonly kind: "all" | "any"; readonly children: readonly RegexpSyntaxNode[] }
+  | { readonly kind: "repeat"; readonly repeatedNode: RegexpSyntaxNode; readonly min: number; readonly max: number };
 
 class UnsupportedPatternError extends Error {}
 
 function compilePattern(pattern: string): NfaProgram | "unknown" {
   try {
     if (pattern.length > maxPatternLength) throw new UnsupportedPatternError();
-    const instructions: Instruction[] = [{ kind: "match" }];
+    const instructions: NfaInstruction[] = [{ kind: "match" }];
     const entryIndex = compileNode(instructions, new PatternParser(pattern).parsePattern(), 0);
     return [...instructions, { kind: "fork", next: [entryIndex] }];
   } catch (error) {
@@ -50,8 +50,8 @@ function compilePattern(pattern: string): NfaProgram | "unknown" {
 }
 
 /** Compiles a pattern node that continues at `next`, and returns the index of its first instruction. */
-function compileNode(instructions: Instruction[], node: PatternNode, nextIndex: number): number {
-  if (instructions.length > maxInstructions) throw new UnsupportedPatternError();
+function compileNode(instructions: NfaInstruction[], node: RegexpSyntaxNode, nextIndex: number): number {
+  if (instructions.length > maxNfaInstructions) throw new UnsupportedPatternError();
   switch (node.kind) {
     case "character":
       return instructions.push({ ...node, next: nextIndex }) - 1;
@@ -59,37 +59,37 @@ function compileNode(instructions: Instruction[], node: PatternNode, nextIndex: 
     case "end":
       return instructions.push({ kind: node.kind, next: nextIndex }) - 1;
     case "all":
-      return node.parts.reduceRight((successorIndex, child) => compileNode(instructions, child, successorIndex), nextIndex);
+      return node.children.reduceRight((successorIndex, child) => compileNode(instructions, child, successorIndex), nextIndex);
     case "any":
       return (
-        instructions.push({ kind: "fork", next: node.parts.map((alternative) => compileNode(instructions, alternative, nextIndex)) }) - 1
+        instructions.push({ kind: "fork", next: node.children.map((alternative) => compileNode(instructions, alternative, nextIndex)) }) - 1
       );
     case "repeat": {
       let entryIndex = nextIndex;
       if (node.max === Number.POSITIVE_INFINITY) {
         const loopTargets: number[] = [nextIndex];
         entryIndex = instructions.push({ kind: "fork", next: loopTargets }) - 1;
-        loopTargets.push(compileNode(instructions, node.part, entryIndex));
+        loopTargets.push(compileNode(instructions, node.repeatedNode, entryIndex));
       } else {
         for (let repetition = node.min; repetition < node.max; repetition++) {
-          entryIndex = instructions.push({ kind: "fork", next: [nextIndex, compileNode(instructions, node.part, entryIndex)] }) - 1;
+          entryIndex = instructions.push({ kind: "fork", next: [nextIndex, compileNode(instructions, node.repeatedNode, entryIndex)] }) - 1;
         }
       }
-      for (let i = 0; i < node.min; i++) entryIndex = compileNode(instructions, node.part, entryIndex);
+      for (let i = 0; i < node.min; i++) entryIndex = compileNode(instructions, node.repeatedNode, entryIndex);
       return entryIndex;
     }
   }
 }
 
 /** Simulates the NFA on all states at once. A match may start anywhere. */
-function runProgram(program: NfaProgram, text: string): boolean {
+function runNfaProgram(program: NfaProgram, text: string): boolean {
   const characters = [...text];
   let activeStates = new Set<number>();
   for (let position = 0; position <= characters.length; position++) {
     const reachedStates = new Set<number>();
     for (const pendingStates = [...activeStates, program.length - 1]; pendingStates.length > 0; ) {
       const index = pendingStates.pop() as number;
-      const instruction = program[index] as Instruction;
+      const instruction = program[index] as NfaInstruction;
       if (reachedStates.has(index)) continue;
       reachedStates.add(index);
       if (instruction.kind === "match") return true;
@@ -99,7 +99,7 @@ function runProgram(program: NfaProgram, text: string): boolean {
     }
     activeStates = new Set();
     for (const index of reachedStates) {
-      const instruction = program[index] as Instruction;
+      const instruction = program[index] as NfaInstruction;
       if (instruction.kind === "character" && instruction.characterTest.test(characters[position] ?? ""))
         activeStates.add(instruction.next);
     }
@@ -117,7 +117,7 @@ class PatternParser {
     this.#pattern = pattern;
   }
 
-  parsePattern(): PatternNode {
+  parsePattern(): RegexpSyntaxNode {
     const rootNode = this.#parseAlternatives();
     if (this.#offset < this.#pattern.length) throw new UnsupportedPatternError();
     return rootNode;
@@ -131,33 +131,39 @@ class PatternParser {
     return match;
   }
 
-  #parseAlternatives(): PatternNode {
-    if (++this.#groupDepth > maxDepth) throw new UnsupportedPatternError();
+  #parseAlternatives(): RegexpSyntaxNode {
+    if (++this.#groupDepth > maxGroupNestingDepth) throw new UnsupportedPatternError();
     const alternatives = [this.#parseSequence()];
     while (this.#consumeMatch(/\|/y) !== undefined) alternatives.push(this.#parseSequence());
     this.#groupDepth--;
-    return { kind: "any", parts: alternatives };
+    return { kind: "any", children: alternatives };
   }
 
-  #parseSequence(): PatternNode {
-    const nodes: PatternNode[] = [];
-    while (this.#offset < this.#pattern.length && !/[|)]/.test(this.#pattern[this.#offset] ?? "")) nodes.push(this.#parseQuantifier(this.#parseAtom()));
-    return { kind: "all", parts: nodes };
+  #parseSequence(): RegexpSyntaxNode {
+    const nodes: RegexpSyntaxNode[] = [];
+    while (this.#offset < this.#pattern.length && !/[|)]/.test(this.#pattern[this.#offset] ?? ""))
+      nodes.push(this.#parseQuantifier(this.#parseAtom()));
+    return { kind: "all", children: nodes };
   }
 
-  #parseQuantifier(part: PatternNode): PatternNode {
+  #parseQuantifier(part: RegexpSyntaxNode): RegexpSyntaxNode {
     const match = this.#consumeMatch(/(?:([*+?])|\{(\d+)(?:(,)(\d*))?\})\??/y);
     if (match === undefined) return part;
     const [, quantifier, min = "", comma = "", max = ""] = match;
     if (quantifier !== undefined) {
-      return { kind: "repeat", part, min: quantifier === "+" ? 1 : 0, max: quantifier === "?" ? 1 : Number.POSITIVE_INFINITY };
+      return {
+        kind: "repeat",
+        repeatedNode: part,
+        min: quantifier === "+" ? 1 : 0,
+        max: quantifier === "?" ? 1 : Number.POSITIVE_INFINITY,
+      };
     }
     const maxRepetitions = comma === "" ? Number(min) : max === "" ? Number.POSITIVE_INFINITY : Number(max);
     if (Number(min) > 1_000 || (maxRepetitions > 1_000 && max !== "")) throw new UnsupportedPatternError();
-    return { kind: "repeat", part, min: Number(min), max: maxRepetitions };
+    return { kind: "repeat", repeatedNode: part, min: Number(min), max: maxRepetitions };
   }
 
-  #parseAtom(): PatternNode {
+  #parseAtom(): RegexpSyntaxNode {
     if (this.#consumeMatch(/\((?:\?:|\?P?<\w+>|(?!\?))/y) !== undefined) {
       const part = this.#parseAlternatives();
       if (this.#consumeMatch(/\)/y) === undefined) throw new UnsupportedPatternError();

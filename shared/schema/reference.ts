@@ -5,7 +5,7 @@
  */
 
 /** The last path segment of a `$ref`; undefined if it is empty. */
-export function getReferenceName(reference: string): string | undefined {
+export function getTypeNameFromRef(reference: string): string | undefined {
   const [baseUri = "", fragment = ""] = reference.split(/#(.*)/s);
   const normalizedReference = (fragment || baseUri).replace(escapeOrUnsafePattern, (matchedText: string, hexCode: string | undefined) => {
     if (hexCode === undefined) return encodeURIComponent(matchedText).replace("'", "%27");

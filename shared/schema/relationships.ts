@@ -15,7 +15,7 @@ const atomicList: ListRelationship = { relationship: "atomic", keys: [] };
 /** Whether a list is keyed, a set or atomic. */
 export function readListRelationship(definition: Value, report: ReportProblem): ListRelationship {
   const type = valueAt(definition, "x-kubernetes-list-type");
-  if (type === undefined) return inferFromPatchStrategy(definition, report);
+  if (type === undefined) return inferListTypeFromPatchStrategy(definition, report);
   if (type === "set") return { relationship: "associative", keys: [] };
   if (type === "map") return { relationship: "associative", keys: readListMapKeys(definition, report) };
   if (type !== "atomic") report("unknown x-kubernetes-list-type");
@@ -38,7 +38,7 @@ export function readPatchMeta(definition: Value): PatchMeta | undefined {
   return strategy === undefined && mergeKey === undefined ? undefined : { strategy: strategy ?? "", mergeKey: mergeKey ?? "" };
 }
 
-function inferFromPatchStrategy(definition: Value, report: ReportProblem): ListRelationship {
+function inferListTypeFromPatchStrategy(definition: Value, report: ReportProblem): ListRelationship {
   const strategy = valueAt(definition, "x-kubernetes-patch-strategy");
   if (strategy === "merge" || strategy === "merge,retainKeys") {
     const key = valueAt(definition, "x-kubernetes-patch-merge-key");

@@ -8,12 +8,12 @@ import type { Value } from "../fieldpath/value.ts";
 import type { Atom, ListType, MapType, Schema, SchemaType, TypeRef } from "./model.ts";
 
 /** Resolves a type reference to its definition (atom); undefined if the schema does not define it. */
-export function resolve(schemaType: SchemaType): Atom | undefined {
-  return resolveRef(schemaType.schema, schemaType.type);
+export function resolveSchemaType(schemaType: SchemaType): Atom | undefined {
+  return resolveTypeRef(schemaType.schema, schemaType.type);
 }
 
-/** Like `resolve`, but takes the schema and the reference as separate arguments. */
-export function resolveRef(schema: Schema, ref: TypeRef): Atom | undefined {
+/** Like `resolveSchemaType`, but takes the schema and the reference as separate arguments. */
+export function resolveTypeRef(schema: Schema, ref: TypeRef): Atom | undefined {
   if (ref.relationship === undefined) return ref.named === undefined ? (ref.inlined ?? emptyAtom) : schema.types.get(ref.named);
   const atomsByRef = overriddenAtomsBySchema.get(schema) ?? new WeakMap<TypeRef, { readonly atom: Atom | undefined }>();
   const cached = atomsByRef.get(ref);
@@ -24,25 +24,25 @@ export function resolveRef(schema: Schema, ref: TypeRef): Atom | undefined {
 }
 
 /** The type of the value under a map key: the declared field's type, or else the map's element type. */
-export function findKeyType(map: MapType, key: string): TypeRef | undefined {
+export function findValueTypeForKey(map: MapType, key: string): TypeRef | undefined {
   return map.fields.get(key)?.type ?? map.element;
 }
 
-/** The type of the value under a map key. Like `findKeyType`, but takes and returns a `SchemaType`. */
-export function fieldType(mapType: SchemaType, key: string): SchemaType | undefined {
-  const map = resolve(mapType)?.map;
-  const type = map === undefined ? undefined : findKeyType(map, key);
+/** The type of the value under a map key. Like `findValueTypeForKey`, but takes and returns a `SchemaType`. */
+export function getFieldType(mapType: SchemaType, key: string): SchemaType | undefined {
+  const map = resolveSchemaType(mapType)?.map;
+  const type = map === undefined ? undefined : findValueTypeForKey(map, key);
   return type === undefined ? undefined : { schema: mapType.schema, type };
 }
 
 /** The type of a list's items; undefined if the type is not a list. */
-export function elementType(listType: SchemaType): SchemaType | undefined {
-  const list = resolve(listType)?.list;
+export function getListItemType(listType: SchemaType): SchemaType | undefined {
+  const list = resolveSchemaType(listType)?.list;
   return list === undefined ? undefined : { schema: listType.schema, type: list.element };
 }
 
 /** The form in which a value uses its type: as a map, a scalar or a list. An atom may allow several forms. */
-export type Shape =
+export type ScalarListOrMapType =
   | { readonly kind: "map"; readonly map: MapType }
   | { readonly kind: "scalar"; readonly scalar: NonNullable<Atom["scalar"]> }
   | { readonly kind: "list"; readonly list: ListType };
@@ -51,7 +51,7 @@ export type Shape =
  * Selects the alternative that matches the value. For null or a mismatch, prefers map, then scalar, then list. Undefined if the atom allows
  * nothing.
  */
-export function selectShape(atom: Atom, value: Value | undefined): Shape | undefined {
+export function selectTypeMatchingValue(atom: Atom, value: Value | undefined): ScalarListOrMapType | undefined {
   const { map, scalar, list } = atom;
   if (value !== null && value !== undefined) {
     if (value instanceof Map) {

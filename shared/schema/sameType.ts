@@ -4,7 +4,7 @@
  * Counterpart in Go: schema `Schema.Equals`, which compares names too.
  */
 import { equalValues } from "../fieldpath/compare.ts";
-import type { Atom, ImmutableRule, ListType, MapType, PatchMeta, SchemaType, StructField, TypeRef } from "./model.ts";
+import type { Atom, CelImmutabilityRule, ListType, MapType, PatchMeta, SchemaType, StructField, TypeRef } from "./model.ts";
 
 /** Whether the types are equal, with all that they refer to. */
 export function equalTypes(a: SchemaType, b: SchemaType): boolean {
@@ -50,7 +50,7 @@ function equalPatchMeta(x: PatchMeta, y: PatchMeta): boolean {
   return x.strategy === y.strategy && x.mergeKey === y.mergeKey;
 }
 
-function equalImmutableRules(x: readonly ImmutableRule[], y: readonly ImmutableRule[]): boolean {
+function equalImmutableRules(x: readonly CelImmutabilityRule[], y: readonly CelImmutabilityRule[]): boolean {
   return JSON.stringify(x) === JSON.stringify(y);
 }
 

@@ -6,19 +6,19 @@
 import { type FieldPath, field, type PathElement, serializePathElement } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import type { ListType, SchemaType } from "../schema/model.ts";
-import { elementType, fieldType, resolve } from "../schema/resolve.ts";
-import { indexItems, listItemElements } from "./listItem.ts";
+import { getFieldType, getListItemType, resolveSchemaType } from "../schema/resolve.ts";
+import { groupItemsByPathElement, listItemPathElements } from "./listItem.ts";
 
 /** The type at a field path; undefined if the schema does not cover the path. */
 export function typeAtPath(root: SchemaType, path: FieldPath): SchemaType | undefined {
   let type: SchemaType | undefined = root;
-  for (const element of path) type = type && typeBelow(type, element);
+  for (const element of path) type = type && getChildType(type, element);
   return type;
 }
 
 /** The type of a direct child. */
-export function typeBelow(type: SchemaType, element: PathElement): SchemaType | undefined {
-  return element.kind === "field" ? fieldType(type, element.name) : elementType(type);
+export function getChildType(type: SchemaType, element: PathElement): SchemaType | undefined {
+  return element.kind === "field" ? getFieldType(type, element.name) : getListItemType(type);
 }
 
 /** The value at a path. */
@@ -27,53 +27,54 @@ export function valueAtPath(root: Value | undefined, path: FieldPath, rootType: 
   let type: SchemaType | undefined = rootType;
   for (const element of path) {
     if (value === undefined) return undefined;
-    value = valueBelow(value, element, type);
-    type = type && typeBelow(type, element);
+    value = getChildValue(value, element, type);
+    type = type && getChildType(type, element);
   }
   return value;
 }
 
 /** The longest prefix of a path that exists in the value. */
-export function findExistingPrefix(root: Value, path: FieldPath, type: SchemaType): FieldPath {
+export function findExistingPathPrefix(root: Value, path: FieldPath, type: SchemaType): FieldPath {
   let prefix = path;
   while (prefix.length > 0 && valueAtPath(root, prefix, type) === undefined) prefix = prefix.slice(0, -1);
   return prefix;
 }
 
 /** A field of a map, or an item of a list. */
-export interface ValueChild {
+export interface MapFieldOrListItem {
   readonly element: PathElement;
   readonly value: Value;
   readonly type: SchemaType | undefined;
 }
 
 /** The children of a map or list; none for scalars. Items without a key are addressed by index. */
-export function listValueChildren(value: Value | undefined, type: SchemaType | undefined): readonly ValueChild[] {
-  if (isMap(value)) return [...value].map(([name, child]) => ({ element: field(name), value: child, type: type && fieldType(type, name) }));
+export function listValueChildren(value: Value | undefined, type: SchemaType | undefined): readonly MapFieldOrListItem[] {
+  if (isMap(value))
+    return [...value].map(([name, child]) => ({ element: field(name), value: child, type: type && getFieldType(type, name) }));
   if (!isList(value)) return [];
-  const elements = listItemElements(value, type);
-  const itemType = type && elementType(type);
+  const elements = listItemPathElements(value, type);
+  const itemType = type && getListItemType(type);
   return value.map((item, index) => ({ element: elements[index] as PathElement, value: item, type: itemType }));
 }
 
 /** The value of a direct child. */
-export function valueBelow(value: Value, element: PathElement, type: SchemaType | undefined): Value | undefined {
+export function getChildValue(value: Value, element: PathElement, type: SchemaType | undefined): Value | undefined {
   if (element.kind === "field") return isMap(value) ? value.get(element.name) : undefined;
   if (!isList(value)) return undefined;
   if (element.kind === "index") return value[Number(element.index)];
-  const list = type && resolve(type)?.list;
+  const list = type && resolveSchemaType(type)?.list;
   return type === undefined || list === undefined
     ? undefined
-    : getItemIndex(value, list, type).get(serializePathElement(element))?.items[0];
+    : getItemsByPathElement(value, list, type).get(serializePathElement(element))?.items[0];
 }
 
 /** Indexes a list's items by path element. Cached, because many paths are looked up in the same list. */
-function getItemIndex(value: ValueList, list: ListType, { schema }: SchemaType): ReturnType<typeof indexItems> {
+function getItemsByPathElement(value: ValueList, list: ListType, { schema }: SchemaType): ReturnType<typeof groupItemsByPathElement> {
   const cached = itemIndexCache.get(value);
   if (cached?.list === list) return cached.items;
-  const items = indexItems(value, list, schema);
+  const items = groupItemsByPathElement(value, list, schema);
   itemIndexCache.set(value, { list, items });
   return items;
 }
 
-const itemIndexCache = new WeakMap<ValueList, { readonly list: ListType; readonly items: ReturnType<typeof indexItems> }>();
+const itemIndexCache = new WeakMap<ValueList, { readonly list: ListType; readonly items: ReturnType<typeof groupItemsByPathElement> }>();

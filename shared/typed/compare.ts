@@ -10,9 +10,9 @@ import type { FieldSet } from "../fieldpath/set.ts";
 import { FieldSetBuilder } from "../fieldpath/setBuilder.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
-import { indexItems } from "./listItem.ts";
-import { holdsUnmergeable, mayHoldUnmergeable } from "./unmergeable.ts";
+import { findValueTypeForKey, resolveTypeRef, type ScalarListOrMapType, selectTypeMatchingValue } from "../schema/resolve.ts";
+import { groupItemsByPathElement } from "./listItem.ts";
+import { holdsUnmergeableList, mayHoldUnmergeableList } from "./unmergeable.ts";
 
 export interface Comparison {
   readonly removed: FieldSet;
@@ -30,10 +30,10 @@ interface CompareContext {
 /** Compares two values that fit `type`. */
 export function compare(lhs: Value, rhs: Value, rootType: SchemaType): Comparison {
   const { schema, type } = rootType;
-  const rootDifferences = new Differences();
-  const isValid = !mayHoldUnmergeable(rootType) || !(holdsUnmergeable(lhs, rootType) || holdsUnmergeable(rhs, rootType));
+  const rootDifferences = new FieldDifferencesBuilder();
+  const isValid = !mayHoldUnmergeableList(rootType) || !(holdsUnmergeableList(lhs, rootType) || holdsUnmergeableList(rhs, rootType));
   const context: CompareContext = { schema, isValid };
-  compareContent(lhs, rhs, type, context, undefined, new Differences(), rootDifferences);
+  compareContent(lhs, rhs, type, context, undefined, new FieldDifferencesBuilder(), rootDifferences);
   return {
     removed: rootDifferences.removed.build(),
     modified: rootDifferences.modified.build(),
@@ -43,12 +43,12 @@ export function compare(lhs: Value, rhs: Value, rootType: SchemaType): Compariso
 }
 
 /** The differences at and below one node. */
-class Differences {
+class FieldDifferencesBuilder {
   readonly removed = new FieldSetBuilder();
   readonly modified = new FieldSetBuilder();
   readonly added = new FieldSetBuilder();
 
-  attachChild(element: PathElement, childDifferences: Differences): void {
+  attachChild(element: PathElement, childDifferences: FieldDifferencesBuilder): void {
     this.removed.addChild(element, childDifferences.removed.build());
     this.modified.addChild(element, childDifferences.modified.build());
     this.added.addChild(element, childDifferences.added.build());
@@ -58,16 +58,16 @@ class Differences {
 type OptionalValue = Value | undefined;
 
 /** Compares a container's child at `element`, and records the result in `parentDifferences`. */
-function compareAt(
+function compareChild(
   element: PathElement,
   lhs: OptionalValue,
   rhs: OptionalValue,
   ref: TypeRef,
   context: CompareContext,
-  parentDifferences: Differences,
+  parentDifferences: FieldDifferencesBuilder,
 ): void {
   if (lhs === rhs) return;
-  const childDifferences = new Differences();
+  const childDifferences = new FieldDifferencesBuilder();
   compareContent(lhs, rhs, ref, context, element, parentDifferences, childDifferences);
   parentDifferences.attachChild(element, childDifferences);
 }
@@ -79,27 +79,32 @@ function compareContent(
   ref: TypeRef,
   context: CompareContext,
   element: PathElement | undefined,
-  parentDifferences: Differences,
-  childDifferences: Differences,
+  parentDifferences: FieldDifferencesBuilder,
+  childDifferences: FieldDifferencesBuilder,
 ): void {
-  const atom = resolveRef(context.schema, ref);
+  const atom = resolveTypeRef(context.schema, ref);
   if (lhs === rhs || atom === undefined) return;
-  const leftShape = selectShape(atom, lhs);
-  const rightShape = selectShape(atom, rhs);
+  const leftShape = selectTypeMatchingValue(atom, lhs);
+  const rightShape = selectTypeMatchingValue(atom, rhs);
   if (lhs !== undefined && rhs !== undefined && leftShape?.kind !== rightShape?.kind) {
-    const isLeaf = leftShape === undefined || compareShape(leftShape, lhs, rhs, context, childDifferences);
+    const isLeaf = leftShape === undefined || compareAsMapListOrScalar(leftShape, lhs, rhs, context, childDifferences);
     if (isLeaf) recordLeafDifference(element, lhs, rhs, parentDifferences);
   }
   const shape = rhs === undefined ? leftShape : rightShape;
   if (shape === undefined) return;
-  if (compareShape(shape, lhs, rhs, context, childDifferences)) recordLeafDifference(element, lhs, rhs, parentDifferences);
+  if (compareAsMapListOrScalar(shape, lhs, rhs, context, childDifferences)) recordLeafDifference(element, lhs, rhs, parentDifferences);
   else if (element !== undefined) {
     if (lhs === undefined) parentDifferences.added.addMember(element);
     if (rhs === undefined) parentDifferences.removed.addMember(element);
   }
 }
 
-function recordLeafDifference(element: PathElement | undefined, lhs: OptionalValue, rhs: OptionalValue, differences: Differences): void {
+function recordLeafDifference(
+  element: PathElement | undefined,
+  lhs: OptionalValue,
+  rhs: OptionalValue,
+  differences: FieldDifferencesBuilder,
+): void {
   if (element === undefined) return;
   if (lhs === undefined) differences.added.addMember(element);
   else if (rhs === undefined) differences.removed.addMember(element);
@@ -107,7 +112,13 @@ function recordLeafDifference(element: PathElement | undefined, lhs: OptionalVal
 }
 
 /** Compares content in one shape. Returns true if the value is a leaf. */
-function compareShape(shape: Shape, lhs: OptionalValue, rhs: OptionalValue, context: CompareContext, differences: Differences): boolean {
+function compareAsMapListOrScalar(
+  shape: ScalarListOrMapType,
+  lhs: OptionalValue,
+  rhs: OptionalValue,
+  context: CompareContext,
+  differences: FieldDifferencesBuilder,
+): boolean {
   if (shape.kind === "map") {
     const left = lhs instanceof Map ? (lhs as ValueMap) : emptyMap;
     const right = rhs instanceof Map ? (rhs as ValueMap) : emptyMap;
@@ -128,38 +139,44 @@ function compareShape(shape: Shape, lhs: OptionalValue, rhs: OptionalValue, cont
 const emptyMap: ValueMap = new Map();
 const emptyList: ValueList = [];
 
-function compareMaps(left: ValueMap, right: ValueMap, map: MapType, context: CompareContext, differences: Differences): void {
+function compareMaps(left: ValueMap, right: ValueMap, map: MapType, context: CompareContext, differences: FieldDifferencesBuilder): void {
   for (const [key, value] of left) {
     const rightValue = right.get(key);
-    if (value !== rightValue) compareAt(field(key), value, rightValue, findKeyType(map, key) ?? {}, context, differences);
+    if (value !== rightValue) compareChild(field(key), value, rightValue, findValueTypeForKey(map, key) ?? {}, context, differences);
   }
   for (const [key, value] of right)
-    if (!left.has(key)) compareAt(field(key), undefined, value, findKeyType(map, key) ?? {}, context, differences);
+    if (!left.has(key)) compareChild(field(key), undefined, value, findValueTypeForKey(map, key) ?? {}, context, differences);
 }
 
-function compareLists(left: ValueList, right: ValueList, list: ListType, context: CompareContext, differences: Differences): void {
+function compareLists(
+  left: ValueList,
+  right: ValueList,
+  list: ListType,
+  context: CompareContext,
+  differences: FieldDifferencesBuilder,
+): void {
   const onInvalid = (): void => {
     context.isValid = false;
   };
-  const leftItems = indexItems(left, list, context.schema, onInvalid);
-  const rightItems = indexItems(right, list, context.schema, onInvalid);
+  const leftItems = groupItemsByPathElement(left, list, context.schema, onInvalid);
+  const rightItems = groupItemsByPathElement(right, list, context.schema, onInvalid);
   for (const [id, { element, items }] of leftItems)
-    compareItems(element, items, rightItems.get(id)?.items ?? emptyList, list, context, differences);
+    compareItemsWithSameKey(element, items, rightItems.get(id)?.items ?? emptyList, list, context, differences);
   for (const [id, { element, items }] of rightItems)
-    if (!leftItems.has(id)) compareItems(element, emptyList, items, list, context, differences);
+    if (!leftItems.has(id)) compareItemsWithSameKey(element, emptyList, items, list, context, differences);
 }
 
 /**
  * Compares the items that have the same key in both lists. Duplicates are compared as a group; if only one side has duplicates, the other
  * side's single item counts as removed or added.
  */
-function compareItems(
+function compareItemsWithSameKey(
   element: PathElement,
   left: ValueList,
   right: ValueList,
   list: ListType,
   context: CompareContext,
-  differences: Differences,
+  differences: FieldDifferencesBuilder,
 ): void {
   if (left.length > 1 && right.length > 1) {
     if (!equalValues(left, right)) differences.modified.addMember(element);
@@ -169,5 +186,5 @@ function compareItems(
   if (right.length > 1) differences.added.addMember(element);
   const leftItem = left.length > 1 ? undefined : left[0];
   const rightItem = right.length > 1 ? undefined : right[0];
-  compareAt(element, leftItem, rightItem, list.element, context, differences);
+  compareChild(element, leftItem, rightItem, list.element, context, differences);
 }

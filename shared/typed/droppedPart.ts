@@ -8,15 +8,15 @@ import { field, type PathElement } from "../fieldpath/pathElement.ts";
 import { childAt, emptySet, type FieldSet, hasMember, isEmpty } from "../fieldpath/set.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef, selectShape } from "../schema/resolve.ts";
-import { getItemElements, isElementProblem } from "./listItem.ts";
+import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
+import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
 
 /**
  * Reduces a value to the entries that matter for pruning `droppedFields`. `appliedFields`: the field set of the current manifest, all of
  * which is present in `value`.
  */
 export function reduceForPruning(value: Value, droppedFields: FieldSet, appliedFields: FieldSet, { schema, type }: SchemaType): Value {
-  return new PruningReducer(schema).reduceValue(value, { dropped: droppedFields, applied: appliedFields }, type, []).value;
+  return new PruningReducer(schema).reduceValue(value, { droppedFields, appliedFields }, type, []).value;
 }
 
 interface ReducedValue {
@@ -26,9 +26,9 @@ interface ReducedValue {
 }
 
 /** The dropped and applied subsets below a node. */
-interface PruningSets {
-  readonly dropped: FieldSet;
-  readonly applied: FieldSet;
+interface DroppedAndAppliedFields {
+  readonly droppedFields: FieldSet;
+  readonly appliedFields: FieldSet;
 }
 
 class PruningReducer {
@@ -42,9 +42,9 @@ class PruningReducer {
    * Reduces a value that is still applied. A container with no field that is sure to survive may be pruned entirely, so it is returned
    * whole.
    */
-  reduceValue(value: Value, sets: PruningSets, ref: TypeRef, mergeKeys: readonly string[]): ReducedValue {
-    const atom = resolveRef(this.#schema, ref);
-    const shape = atom && selectShape(atom, value);
+  reduceValue(value: Value, sets: DroppedAndAppliedFields, ref: TypeRef, mergeKeys: readonly string[]): ReducedValue {
+    const atom = resolveTypeRef(this.#schema, ref);
+    const shape = atom && selectTypeMatchingValue(atom, value);
     let reducedValue: ReducedValue = { value, survivesPruning: true };
     if (shape?.kind === "map" && shape.map.relationship !== "atomic" && value instanceof Map && value.size > 0) {
       reducedValue = this.#reduceMap(value, sets, shape.map, mergeKeys);
@@ -55,11 +55,18 @@ class PruningReducer {
   }
 
   /** List items keep their merge keys, so that their paths stay the same. */
-  #reduceMap(value: ValueMap, sets: PruningSets, map: MapType, mergeKeys: readonly string[]): ReducedValue {
+  #reduceMap(value: ValueMap, sets: DroppedAndAppliedFields, map: MapType, mergeKeys: readonly string[]): ReducedValue {
     const keptEntries = new Map<string, Value>();
     let survivesPruning = false;
     for (const [key, child] of value) {
-      const reducedChild: ReducedValue | undefined = this.#reduceChild(field(key), child, sets, findKeyType(map, key) ?? {}, [], survivesPruning);
+      const reducedChild: ReducedValue | undefined = this.#reduceChild(
+        field(key),
+        child,
+        sets,
+        findValueTypeForKey(map, key) ?? {},
+        [],
+        survivesPruning,
+      );
       if (reducedChild !== undefined) keptEntries.set(key, reducedChild.value);
       else if (mergeKeys.includes(key)) keptEntries.set(key, child);
       survivesPruning ||= reducedChild?.survivesPruning === true;
@@ -67,11 +74,11 @@ class PruningReducer {
     return { value: keptEntries, survivesPruning };
   }
 
-  #reduceList(value: ValueList, sets: PruningSets, list: ListType): ReducedValue {
+  #reduceList(value: ValueList, sets: DroppedAndAppliedFields, list: ListType): ReducedValue {
     const keptItems: Value[] = [];
     let survivesPruning = false;
-    for (const [index, elementResult] of getItemElements(value, list, this.#schema).entries()) {
-      if (isElementProblem(elementResult)) continue;
+    for (const [index, elementResult] of identifyListItems(value, list, this.#schema).entries()) {
+      if (isUnidentifiableItem(elementResult)) continue;
       const reducedItem: ReducedValue | undefined = this.#reduceChild(
         elementResult.element,
         value[index] ?? null,
@@ -90,16 +97,18 @@ class PruningReducer {
   #reduceChild(
     element: PathElement,
     child: Value,
-    sets: PruningSets,
+    sets: DroppedAndAppliedFields,
     ref: TypeRef,
     mergeKeys: readonly string[],
     hasSurvivingSibling: boolean,
   ): ReducedValue | undefined {
-    const dropped = childAt(sets.dropped, element) ?? emptySet;
-    const applied = childAt(sets.applied, element) ?? emptySet;
-    const isDropped = !isEmpty(dropped) || hasMember(sets.dropped, element);
-    const isApplied = !isEmpty(applied) || hasMember(sets.applied, element);
+    const dropped = childAt(sets.droppedFields, element) ?? emptySet;
+    const applied = childAt(sets.appliedFields, element) ?? emptySet;
+    const isDropped = !isEmpty(dropped) || hasMember(sets.droppedFields, element);
+    const isApplied = !isEmpty(applied) || hasMember(sets.appliedFields, element);
     if (!isApplied) return isDropped ? { value: child, survivesPruning: false } : undefined;
-    return isDropped || !hasSurvivingSibling ? this.reduceValue(child, { dropped, applied }, ref, mergeKeys) : undefined;
+    return isDropped || !hasSurvivingSibling
+      ? this.reduceValue(child, { droppedFields: dropped, appliedFields: applied }, ref, mergeKeys)
+      : undefined;
   }
 }

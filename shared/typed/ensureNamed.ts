@@ -7,19 +7,19 @@ import type { PathElement } from "../fieldpath/pathElement.ts";
 import { childAt, type FieldSet, hasMember } from "../fieldpath/set.ts";
 import { FieldSetBuilder } from "../fieldpath/setBuilder.ts";
 import type { Atom, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef } from "../schema/resolve.ts";
+import { findValueTypeForKey, resolveTypeRef } from "../schema/resolve.ts";
 
-export function ensureNamed(set: FieldSet, { schema, type }: SchemaType): FieldSet {
+export function ensureNamedFieldsAreMembers(set: FieldSet, { schema, type }: SchemaType): FieldSet {
   return addNamedAncestors(set, type, schema);
 }
 
 /** `difference(a, ensureNamed(b))`, in time proportional to the sets' overlap. */
-export function differenceNamed(a: FieldSet, b: FieldSet, { schema, type }: SchemaType): FieldSet {
+export function differenceWithNamedFields(a: FieldSet, b: FieldSet, { schema, type }: SchemaType): FieldSet {
   return subtractWithNamedFields(a, b, type, schema);
 }
 
 function subtractWithNamedFields(a: FieldSet, b: FieldSet, ref: TypeRef, schema: Schema): FieldSet {
-  const atom = resolveRef(schema, ref);
+  const atom = resolveTypeRef(schema, ref);
   const isStructField = (element: PathElement): boolean => element.kind === "field" && atom?.map?.fields.has(element.name) === true;
   const builder = new FieldSetBuilder();
   for (const member of a.members) {
@@ -30,7 +30,7 @@ function subtractWithNamedFields(a: FieldSet, b: FieldSet, ref: TypeRef, schema:
     const subtractedChildSet = childAt(b, element);
     builder.addChild(
       element,
-      subtractedChildSet === undefined ? set : subtractWithNamedFields(set, subtractedChildSet, typeBelow(atom, element), schema),
+      subtractedChildSet === undefined ? set : subtractWithNamedFields(set, subtractedChildSet, getChildTypeRef(atom, element), schema),
     );
   }
   return builder.build();
@@ -38,18 +38,22 @@ function subtractWithNamedFields(a: FieldSet, b: FieldSet, ref: TypeRef, schema:
 
 function addNamedAncestors(set: FieldSet, ref: TypeRef, schema: Schema): FieldSet {
   if (set.children.length === 0) return set;
-  const atom = resolveRef(schema, ref);
+  const atom = resolveTypeRef(schema, ref);
   const builder = new FieldSetBuilder();
   for (const member of set.members) builder.addMember(member);
   for (const { element, set: below } of set.children) {
     if (element.kind === "field" && atom?.map?.fields.has(element.name)) builder.addMember(element);
-    builder.addChild(element, addNamedAncestors(below, typeBelow(atom, element), schema));
+    builder.addChild(element, addNamedAncestors(below, getChildTypeRef(atom, element), schema));
   }
   return builder.build();
 }
 
-function typeBelow(atom: Atom | undefined, element: PathElement): TypeRef {
+function getChildTypeRef(atom: Atom | undefined, element: PathElement): TypeRef {
   const type =
-    element.kind === "field" ? atom?.map && findKeyType(atom.map, element.name) : element.kind === "key" ? atom?.list?.element : undefined;
+    element.kind === "field"
+      ? atom?.map && findValueTypeForKey(atom.map, element.name)
+      : element.kind === "key"
+        ? atom?.list?.element
+        : undefined;
   return type ?? {};
 }

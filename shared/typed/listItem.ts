@@ -3,52 +3,56 @@
  * Invariant: an omitted merge key takes its field's default; if there is no default, the path element omits the key too.
  * Counterpart in Go: typed `listItemToPathElement`.
  */
-import { compareNames } from "../fieldpath/compare.ts";
-import { type KeyField, type PathElement, serializePathElement } from "../fieldpath/pathElement.ts";
+import { compareUtf8Strings } from "../fieldpath/compare.ts";
+import { type MergeKeyField, type PathElement, serializePathElement } from "../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../fieldpath/printPath.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, Schema, SchemaType } from "../schema/model.ts";
-import { resolve, resolveRef } from "../schema/resolve.ts";
+import { resolveSchemaType, resolveTypeRef } from "../schema/resolve.ts";
 
-export interface ItemElement {
+export interface ListItemPathElement {
   readonly element: PathElement;
   /** A unique string for the path element, used to index long lists. */
   readonly id: string;
 }
 
 /** Why a list item has no path element, for example because it lacks all of its merge keys. */
-export interface ItemElementProblem {
+export interface UnidentifiableListItem {
   readonly problem: string;
 }
 
 /** Computes the path element of an item of an associative list, or the reason why it has none. */
-export function computeItemElement(item: Value, list: ListType, schema: Schema): ItemElement | ItemElementProblem {
+export function listItemToPathElement(item: Value, list: ListType, schema: Schema): ListItemPathElement | UnidentifiableListItem {
   if (list.relationship !== "associative") return { problem: "invalid indexing of non-associative list" };
   return list.keys.length > 0 ? computeKeyedItemElement(item, list, schema) : computeSetItemElement(item);
 }
 
-/** Whether `computeItemElement` returned a problem instead of a path element. */
-export function isElementProblem(result: ItemElement | ItemElementProblem): result is ItemElementProblem {
+/** Whether `listItemToPathElement` returned a problem instead of a path element. */
+export function isUnidentifiableItem(result: ListItemPathElement | UnidentifiableListItem): result is UnidentifiableListItem {
   return "problem" in result;
 }
 
-/** The result of `computeItemElement` for each item. Cached per list, because every pass of an apply needs the elements. */
-export function getItemElements(items: ValueList, list: ListType, schema: Schema): readonly (ItemElement | ItemElementProblem)[] {
+/** The result of `listItemToPathElement` for each item. Cached per list, because every pass of an apply needs the elements. */
+export function identifyListItems(
+  items: ValueList,
+  list: ListType,
+  schema: Schema,
+): readonly (ListItemPathElement | UnidentifiableListItem)[] {
   const cachedEntry = itemElementsCache.get(items);
   if (cachedEntry?.list === list && cachedEntry.schema === schema) return cachedEntry.elements;
-  const elements = items.map((item) => computeItemElement(item, list, schema));
+  const elements = items.map((item) => listItemToPathElement(item, list, schema));
   itemElementsCache.set(items, { list, schema, elements });
   return elements;
 }
 
-interface CachedElements {
+interface CachedItemPathElements {
   readonly list: ListType;
   readonly schema: Schema;
-  readonly elements: readonly (ItemElement | ItemElementProblem)[];
+  readonly elements: readonly (ListItemPathElement | UnidentifiableListItem)[];
 }
-const itemElementsCache = new WeakMap<ValueList, CachedElements>();
+const itemElementsCache = new WeakMap<ValueList, CachedItemPathElements>();
 
-interface IndexedItems {
+interface ItemsWithSameKey {
   readonly element: PathElement;
   /** Has several entries if items have duplicate keys. */
   readonly items: Value[];
@@ -59,11 +63,16 @@ interface IndexedItems {
  * which only invalid lists have, are skipped and reported to `onInvalid`.
  * Counterpart in Go: typed `compareWalker.indexListPathElements`.
  */
-export function indexItems(list: ValueList, type: ListType, schema: Schema, onInvalid?: () => void): ReadonlyMap<string, IndexedItems> {
-  const itemsById = new Map<string, IndexedItems>();
-  for (const [itemIndex, result] of getItemElements(list, type, schema).entries()) {
+export function groupItemsByPathElement(
+  list: ValueList,
+  type: ListType,
+  schema: Schema,
+  onInvalid?: () => void,
+): ReadonlyMap<string, ItemsWithSameKey> {
+  const itemsById = new Map<string, ItemsWithSameKey>();
+  for (const [itemIndex, result] of identifyListItems(list, type, schema).entries()) {
     const item = list[itemIndex] ?? null;
-    if (isElementProblem(result)) {
+    if (isUnidentifiableItem(result)) {
       onInvalid?.();
       continue;
     }
@@ -75,14 +84,14 @@ export function indexItems(list: ValueList, type: ListType, schema: Schema, onIn
 }
 
 /** The path elements of a list's items: by merge keys or value in an associative list, else by index. Cached per list. */
-export function listItemElements(items: ValueList, type: SchemaType | undefined): readonly PathElement[] {
-  const list = type && resolve(type)?.list;
+export function listItemPathElements(items: ValueList, type: SchemaType | undefined): readonly PathElement[] {
+  const list = type && resolveSchemaType(type)?.list;
   const cachedEntry = pathElementsCache.get(items);
   if (cachedEntry !== undefined && cachedEntry.list === list) return cachedEntry.elements;
-  const elementResults = type !== undefined && list?.relationship === "associative" ? getItemElements(items, list, type.schema) : [];
+  const elementResults = type !== undefined && list?.relationship === "associative" ? identifyListItems(items, list, type.schema) : [];
   const elements = items.map((_, index): PathElement => {
     const result = elementResults[index];
-    return result === undefined || isElementProblem(result) ? { kind: "index", index } : result.element;
+    return result === undefined || isUnidentifiableItem(result) ? { kind: "index", index } : result.element;
   });
   pathElementsCache.set(items, { list, elements });
   return elements;
@@ -90,10 +99,10 @@ export function listItemElements(items: ValueList, type: SchemaType | undefined)
 
 const pathElementsCache = new WeakMap<ValueList, { readonly list: ListType | undefined; readonly elements: readonly PathElement[] }>();
 
-function computeKeyedItemElement(item: Value, list: ListType, schema: Schema): ItemElement | ItemElementProblem {
+function computeKeyedItemElement(item: Value, list: ListType, schema: Schema): ListItemPathElement | UnidentifiableListItem {
   if (item === null) return { problem: "associative list with keys may not have a null element" };
   if (!(item instanceof Map)) return { problem: "associative list with keys may not have non-map elements" };
-  const keys: KeyField[] = [];
+  const keys: MergeKeyField[] = [];
   for (const name of list.keys) {
     const value = (item as ValueMap).get(name) ?? (item.has(name) ? null : findMergeKeyDefault(name, list, schema));
     if (value !== undefined) keys.push({ name, value });
@@ -103,15 +112,15 @@ function computeKeyedItemElement(item: Value, list: ListType, schema: Schema): I
     const problem = `associative list with keys has an element that omits all key fields ${names} (and doesn't have default values for any key fields)`;
     return { problem };
   }
-  if (keys.length > 1) keys.sort((a, b) => compareNames(a.name, b.name));
+  if (keys.length > 1) keys.sort((a, b) => compareUtf8Strings(a.name, b.name));
   return withElementId({ kind: "key", keys });
 }
 
 function findMergeKeyDefault(name: string, list: ListType, schema: Schema): Value | undefined {
-  return resolveRef(schema, list.element)?.map?.fields.get(name)?.default ?? undefined;
+  return resolveTypeRef(schema, list.element)?.map?.fields.get(name)?.default ?? undefined;
 }
 
-function computeSetItemElement(item: Value): ItemElement | ItemElementProblem {
+function computeSetItemElement(item: Value): ListItemPathElement | UnidentifiableListItem {
   if (item === null) return { problem: "associative list without keys has an element that's an explicit null" };
   if (item instanceof Map) return { problem: "associative list without keys has an element that's a map type" };
   if (Array.isArray(item)) return { problem: "not supported: associative list with lists as elements" };
@@ -119,7 +128,7 @@ function computeSetItemElement(item: Value): ItemElement | ItemElementProblem {
 }
 
 /** Pairs a path element with its id. The id uses 0 for −0, because the two are equal but print differently. */
-function withElementId(element: PathElement): ItemElement {
+function withElementId(element: PathElement): ListItemPathElement {
   const isNegativeZero =
     element.kind === "value"
       ? Object.is(element.value, -0)

@@ -8,17 +8,21 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
-import { getItemElements, isElementProblem } from "./listItem.ts";
-import type { Problem } from "./problem.ts";
-import { mayHoldUnmergeable } from "./unmergeable.ts";
+import { findValueTypeForKey, resolveTypeRef, type ScalarListOrMapType, selectTypeMatchingValue } from "../schema/resolve.ts";
+import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
+import type { ValidationProblem } from "./problem.ts";
+import { mayHoldUnmergeableList } from "./unmergeable.ts";
 import { validate } from "./validate.ts";
 
 /**
  * Validates both values leniently, then merges them. Duplicate items in a merged list of the configuration are an error, except inside a
  * list item, where Go swallows the error and drops the list.
  */
-export function merge(live: Value, config: Value, type: SchemaType): { readonly value: Value; readonly problems: readonly Problem[] } {
+export function merge(
+  live: Value,
+  config: Value,
+  type: SchemaType,
+): { readonly value: Value; readonly problems: readonly ValidationProblem[] } {
   const problems = [live, config].flatMap((value) => validate(value, type, { allowDuplicates: true }));
   if (problems.length > 0) return { value: live, problems };
   const walker = new MergingWalker(type);
@@ -28,7 +32,7 @@ export function merge(live: Value, config: Value, type: SchemaType): { readonly 
 }
 
 /** Like `merge`, for validated values. Unmergeable content stays in the result for the comparison to detect. */
-export function mergeValid(live: Value, config: Value, type: SchemaType): Value {
+export function mergeValidatedValues(live: Value, config: Value, type: SchemaType): Value {
   return new MergingWalker(type).mergeValue(live, config, type.type) ?? null;
 }
 
@@ -50,16 +54,17 @@ class MergingWalker {
 
   constructor(type: SchemaType) {
     this.#schema = type.schema;
-    this.#visitsLiveOnlyContent = mayHoldUnmergeable(type);
+    this.#visitsLiveOnlyContent = mayHoldUnmergeableList(type);
   }
 
   /** Returns undefined if neither side has a value or the schema has no matching type. */
   mergeValue(live: OptionalValue, config: OptionalValue, ref: TypeRef): OptionalValue {
     if ((config === undefined || config === live) && !(this.#visitsLiveOnlyContent && live !== undefined)) return live;
-    const atom = resolveRef(this.#schema, ref);
-    const shape = atom && selectShape(atom, config === undefined ? live : config);
+    const atom = resolveTypeRef(this.#schema, ref);
+    const shape = atom && selectTypeMatchingValue(atom, config === undefined ? live : config);
     // Live content of a different shape is discarded, but Go still visits it and may fail.
-    const liveShape = this.#visitsLiveOnlyContent && atom && live !== undefined && config !== undefined ? selectShape(atom, live) : undefined;
+    const liveShape =
+      this.#visitsLiveOnlyContent && atom && live !== undefined && config !== undefined ? selectTypeMatchingValue(atom, live) : undefined;
     if (liveShape !== undefined && liveShape.kind !== shape?.kind) this.#mergeAsMapListOrScalar(liveShape, live, undefined);
     return shape && this.#mergeAsMapListOrScalar(shape, live, config);
   }
@@ -68,7 +73,7 @@ class MergingWalker {
    * Merges both values as a map, list or scalar. The configuration's value determines the shape; a live value of another shape is
    * discarded.
    */
-  #mergeAsMapListOrScalar(shape: Shape, live: OptionalValue, config: OptionalValue): OptionalValue {
+  #mergeAsMapListOrScalar(shape: ScalarListOrMapType, live: OptionalValue, config: OptionalValue): OptionalValue {
     if (shape.kind === "map" && shape.map.relationship !== "atomic") {
       const liveMap = live instanceof Map ? (live as ValueMap) : emptyMap;
       const configMap = config instanceof Map ? (config as ValueMap) : emptyMap;
@@ -96,7 +101,7 @@ class MergingWalker {
     let changedCopy: Map<string, Value> | undefined;
     for (const key of this.#visitsLiveOnlyContent ? new Set([...live.keys(), ...config.keys()]) : config.keys()) {
       const liveChild = live.get(key);
-      const mergedChild = this.mergeValue(liveChild, config.get(key), findKeyType(map, key) ?? {});
+      const mergedChild = this.mergeValue(liveChild, config.get(key), findValueTypeForKey(map, key) ?? {});
       if (mergedChild === liveChild) continue;
       changedCopy ??= new Map(live);
       if (mergedChild === undefined) changedCopy.delete(key);
@@ -177,8 +182,8 @@ interface IdentifiedItem {
 
 function listItemsWithIds(values: ValueList, list: ListType, schema: Schema): readonly IdentifiedItem[] {
   const items: IdentifiedItem[] = [];
-  for (const [index, elementResult] of getItemElements(values, list, schema).entries()) {
-    if (!isElementProblem(elementResult)) items.push({ id: elementResult.id, value: values[index] ?? null });
+  for (const [index, elementResult] of identifyListItems(values, list, schema).entries()) {
+    if (!isUnidentifiableItem(elementResult)) items.push({ id: elementResult.id, value: values[index] ?? null });
   }
   return items;
 }

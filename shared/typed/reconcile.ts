@@ -7,12 +7,15 @@
 import type { PathElement } from "../fieldpath/pathElement.ts";
 import { childAt, type FieldSet, isEmpty } from "../fieldpath/set.ts";
 import { FieldSetBuilder } from "../fieldpath/setBuilder.ts";
-import { deducedRef, deducedType } from "../schema/deduced.ts";
+import { deducedType, deducedTypeRef } from "../schema/deduced.ts";
 import type { Atom, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef } from "../schema/resolve.ts";
+import { findValueTypeForKey, resolveTypeRef } from "../schema/resolve.ts";
 
 /** Returns the reconciled set (the same object if unchanged), or a problem if the schema refers to an undefined type. */
-export function reconcile(set: FieldSet, { schema, type }: SchemaType): { readonly set: FieldSet; readonly problem?: string } {
+export function reconcileFieldSetWithSchema(
+  set: FieldSet,
+  { schema, type }: SchemaType,
+): { readonly set: FieldSet; readonly problem?: string } {
   if (schema === deducedType.schema) return { set };
   const walker = new ReconcileWalker(schema);
   const reconciledSet = walker.reconcileSet(set, type);
@@ -34,9 +37,9 @@ class ReconcileWalker {
     const atom = this.#resolveTypeRef(ref);
     if (atom?.map !== undefined) {
       const { map } = atom;
-      if (isDeduced(map)) return set;
+      if (isSchemalessMap(map)) return set;
       if (map.relationship === "atomic") return isEmpty(set) ? set : "whole";
-      return this.#reconcileChildren(set, (element) => (element.kind === "field" ? findKeyType(map, element.name) : map.element));
+      return this.#reconcileChildren(set, (element) => (element.kind === "field" ? findValueTypeForKey(map, element.name) : map.element));
     }
     if (atom?.scalar !== undefined || atom?.list === undefined) return set;
     const { list } = atom;
@@ -63,16 +66,16 @@ class ReconcileWalker {
   }
 
   #resolveTypeRef(ref: TypeRef): Atom | undefined {
-    const atom = resolveRef(this.#schema, ref);
+    const atom = resolveTypeRef(this.#schema, ref);
     if (atom === undefined) this.problem ??= `could not resolve ${ref.named ?? "inlined"}`;
     return atom;
   }
 }
 
 /** Whether the map is schemaless. Such maps are not reconciled, even if atomic. */
-function isDeduced(map: MapType): boolean {
+function isSchemalessMap(map: MapType): boolean {
   const { element } = map;
   return (
-    map.fields.size === 0 && map.emptyStruct !== true && (element?.named === deducedRef.named || element?.inlined?.scalar === "untyped")
+    map.fields.size === 0 && map.emptyStruct !== true && (element?.named === deducedTypeRef.named || element?.inlined?.scalar === "untyped")
   );
 }

@@ -9,13 +9,13 @@ import { emptySet, type FieldSet } from "../fieldpath/set.ts";
 import { FieldSetBuilder } from "../fieldpath/setBuilder.ts";
 import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef, selectShape } from "../schema/resolve.ts";
-import { getItemElements, isElementProblem } from "./listItem.ts";
-import type { Problem } from "./problem.ts";
+import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
+import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
+import type { ValidationProblem } from "./problem.ts";
 import { validate } from "./validate.ts";
 
 /** A value's field set, or its validation problems. Duplicate list keys are allowed, as in a live object. */
-export function toFieldSet(value: Value, type: SchemaType): { readonly set: FieldSet; readonly problems: readonly Problem[] } {
+export function toFieldSet(value: Value, type: SchemaType): { readonly set: FieldSet; readonly problems: readonly ValidationProblem[] } {
   const problems = validate(value, type, { allowDuplicates: true });
   return { set: problems.length > 0 ? emptySet : computeFieldSet(value, type), problems };
 }
@@ -27,8 +27,8 @@ export function computeFieldSet(value: Value, { schema, type }: SchemaType): Fie
 
 /** The field set of a value's descendants; undefined for a leaf. */
 function collectDescendantFields(value: Value, ref: TypeRef, schema: Schema): FieldSet | undefined {
-  const atom = resolveRef(schema, ref);
-  const shape = atom && selectShape(atom, value);
+  const atom = resolveTypeRef(schema, ref);
+  const shape = atom && selectTypeMatchingValue(atom, value);
   if (shape?.kind === "map" && shape.map.relationship !== "atomic") {
     return value instanceof Map ? collectMapFields(value, shape.map, schema) : emptySet;
   }
@@ -42,7 +42,7 @@ function collectMapFields(value: ValueMap, map: MapType, schema: Schema): FieldS
   const builder = new FieldSetBuilder();
   for (const [key, child] of value) {
     const element = field(key);
-    const set = collectDescendantFields(child, findKeyType(map, key) ?? {}, schema);
+    const set = collectDescendantFields(child, findValueTypeForKey(map, key) ?? {}, schema);
     if (set === undefined || isNullOrEmptyMap(child) || !map.fields.has(key)) builder.addMember(element);
     if (set !== undefined) builder.addChild(element, set);
   }
@@ -59,8 +59,8 @@ const unidentifiedItemSentinel: PathElement = { kind: "value", value: null };
 function collectListFields(value: ValueList, list: ListType, schema: Schema): FieldSet {
   const builder = new FieldSetBuilder();
   const firstItemsById = new Map<string, { readonly element: PathElement; readonly item: Value; readonly isDuplicated: boolean }>();
-  for (const [index, elementResult] of getItemElements(value, list, schema).entries()) {
-    if (isElementProblem(elementResult)) {
+  for (const [index, elementResult] of identifyListItems(value, list, schema).entries()) {
+    if (isUnidentifiableItem(elementResult)) {
       if (list.relationship === "associative") builder.addMember(unidentifiedItemSentinel);
       continue;
     }

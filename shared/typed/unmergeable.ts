@@ -6,57 +6,57 @@
  */
 import type { Value } from "../fieldpath/value.ts";
 import type { Atom, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef, selectShape } from "../schema/resolve.ts";
-import { indexItems } from "./listItem.ts";
+import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
+import { groupItemsByPathElement } from "./listItem.ts";
 
 /** Whether values of the type may hold unmergeable lists. */
-export function mayHoldUnmergeable({ schema, type }: SchemaType): boolean {
+export function mayHoldUnmergeableList({ schema, type }: SchemaType): boolean {
   let schemaHasUnmergeable = hasUnmergeableBySchema.get(schema);
   if (schemaHasUnmergeable === undefined) {
-    schemaHasUnmergeable = [...schema.types.values()].some(declaresUnmergeable);
+    schemaHasUnmergeable = [...schema.types.values()].some(declaresUnmergeableList);
     hasUnmergeableBySchema.set(schema, schemaHasUnmergeable);
   }
-  return schemaHasUnmergeable || refDeclaresUnmergeable(type);
+  return schemaHasUnmergeable || refDeclaresUnmergeableList(type);
 }
 
 /** Whether comparing the value would reach a non-empty, unmergeable list. */
-export function holdsUnmergeable(value: Value, { schema, type }: SchemaType): boolean {
+export function holdsUnmergeableList(value: Value, { schema, type }: SchemaType): boolean {
   return containsUnmergeableList(value, type, schema);
 }
 
 const hasUnmergeableBySchema = new WeakMap<Schema, boolean>();
 
-function declaresUnmergeable({ list, map }: Atom): boolean {
-  if (list?.relationship === "separable" || (list !== undefined && refDeclaresUnmergeable(list.element))) return true;
+function declaresUnmergeableList({ list, map }: Atom): boolean {
+  if (list?.relationship === "separable" || (list !== undefined && refDeclaresUnmergeableList(list.element))) return true;
   if (map === undefined) return false;
   return (
-    (map.element !== undefined && refDeclaresUnmergeable(map.element)) ||
-    [...map.fields.values()].some((field) => refDeclaresUnmergeable(field.type))
+    (map.element !== undefined && refDeclaresUnmergeableList(map.element)) ||
+    [...map.fields.values()].some((field) => refDeclaresUnmergeableList(field.type))
   );
 }
 
 /**
  * Whether a type reference may declare an unmergeable list. A "separable" reference can also be a map; that false positive only costs time.
  */
-function refDeclaresUnmergeable({ relationship, inlined }: TypeRef): boolean {
-  return relationship === "separable" || (inlined !== undefined && declaresUnmergeable(inlined));
+function refDeclaresUnmergeableList({ relationship, inlined }: TypeRef): boolean {
+  return relationship === "separable" || (inlined !== undefined && declaresUnmergeableList(inlined));
 }
 
 function containsUnmergeableList(value: Value, ref: TypeRef, schema: Schema): boolean {
-  const atom = resolveRef(schema, ref);
-  const shape = atom && selectShape(atom, value);
+  const atom = resolveTypeRef(schema, ref);
+  const shape = atom && selectTypeMatchingValue(atom, value);
   if (shape?.kind === "map" && value instanceof Map) {
     const { map } = shape;
     return (
       map.relationship !== "atomic" &&
-      [...value].some(([key, child]) => containsUnmergeableList(child, findKeyType(map, key) ?? {}, schema))
+      [...value].some(([key, child]) => containsUnmergeableList(child, findValueTypeForKey(map, key) ?? {}, schema))
     );
   }
   if (shape?.kind !== "list" || !Array.isArray(value)) return false;
   const { list } = shape;
   if (list.relationship !== "associative") return list.relationship === "separable" && value.length > 0;
   // Items with duplicate keys are compared as a whole.
-  return [...indexItems(value, list, schema).values()].some(
+  return [...groupItemsByPathElement(value, list, schema).values()].some(
     ({ items }) => items.length === 1 && containsUnmergeableList(items[0] ?? null, list.element, schema),
   );
 }

@@ -4,12 +4,12 @@
  * Counterpart in Go: typed `validatingObjectWalker` (validate.go).
  */
 import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
-import { printElement } from "../fieldpath/printPath.ts";
+import { printPathElement } from "../fieldpath/printPath.ts";
 import { maxNestingDepth, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { Atom, ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findKeyType, resolveRef, type Shape, selectShape } from "../schema/resolve.ts";
-import { getItemElements, isElementProblem } from "./listItem.ts";
-import type { Problem } from "./problem.ts";
+import { findValueTypeForKey, resolveTypeRef, type ScalarListOrMapType, selectTypeMatchingValue } from "../schema/resolve.ts";
+import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
+import type { ValidationProblem } from "./problem.ts";
 
 export interface ValidateOptions {
   /** Allows duplicate set values and merge keys, which are valid in live objects but not in applied ones. */
@@ -17,7 +17,7 @@ export interface ValidateOptions {
 }
 
 /** A schema violation at one path. */
-export interface ValidationError extends Problem {
+export interface ValidationError extends ValidationProblem {
   readonly kind: "undeclared" | "wrongType" | "duplicate" | "noElement" | "tooDeep" | "schema";
   /** If `path` is a list: the offending item, and the number of equal items before it. */
   readonly item?: { readonly element: PathElement; readonly earlierDuplicateCount: number };
@@ -27,8 +27,8 @@ export interface ValidationError extends Problem {
  * Lists a value's schema violations. Like the API server, it stops checking a map at the first undeclared key, and a list at the first item
  * that has no path element.
  */
-export function validate(value: Value, type: SchemaType, { allowDuplicates }: ValidateOptions): readonly Problem[] {
-  const problems: Problem[] = [];
+export function validate(value: Value, type: SchemaType, { allowDuplicates }: ValidateOptions): readonly ValidationProblem[] {
+  const problems: ValidationProblem[] = [];
   const report = ({ path, message }: ValidationError): void => void problems.push({ path, message });
   new ValidatingWalker(type.schema, allowDuplicates, false, report).validateValue(value, type.type, []);
   return problems;
@@ -59,19 +59,19 @@ class ValidatingWalker {
   }
 
   validateValue(value: Value, ref: TypeRef, path: FieldPath): void {
-    const atom = resolveRef(this.#schema, ref);
-    const shape = atom && selectShape(atom, value);
+    const atom = resolveTypeRef(this.#schema, ref);
+    const shape = atom && selectTypeMatchingValue(atom, value);
     if (path.length > maxNestingDepth) this.#reportError("tooDeep", path, `nested deeper than ${maxNestingDepth} levels`);
     else if (atom === undefined) this.#reportError("schema", path, `schema error: no type found matching: ${ref.named ?? "inlined"}`);
     else if (shape === undefined) this.#reportError("schema", path, `schema error: invalid atom: ${ref.named ?? "inlined"}`);
     else if (value !== null) this.#validateAsMapListOrScalar(value, shape, path);
   }
 
-  #validateAsMapListOrScalar(value: Value, shape: Shape, path: FieldPath): void {
+  #validateAsMapListOrScalar(value: Value, shape: ScalarListOrMapType, path: FieldPath): void {
     switch (shape.kind) {
       case "scalar":
-        if (!fitsScalar(shape.scalar, value))
-          this.#reportError("wrongType", path, `expected ${scalarNames[shape.scalar]}, got ${describeValueType(value)}`);
+        if (!matchesScalarType(shape.scalar, value))
+          this.#reportError("wrongType", path, `expected ${scalarTypeDisplayNames[shape.scalar]}, got ${describeValueType(value)}`);
         return;
       case "list":
         if (Array.isArray(value)) this.#validateList(value, shape.list, path);
@@ -86,7 +86,7 @@ class ValidatingWalker {
   #validateMap(value: ValueMap, map: MapType, path: FieldPath): void {
     for (const [key, child] of value) {
       const childPath = [...path, field(key)];
-      const type = findKeyType(map, key);
+      const type = findValueTypeForKey(map, key);
       if (type === undefined) {
         this.#reportError("undeclared", childPath, "field not declared in schema");
         if (this.#continuesAfterError) continue;
@@ -98,12 +98,12 @@ class ValidatingWalker {
 
   #validateList(value: ValueList, list: ListType, path: FieldPath): void {
     const countsByItemId = new Map<string, number>();
-    const elements = list.relationship === "associative" ? getItemElements(value, list, this.#schema) : [];
+    const elements = list.relationship === "associative" ? identifyListItems(value, list, this.#schema) : [];
     for (const [index, item] of value.entries()) {
       let element: PathElement = { kind: "index", index };
       const elementResult = elements[index];
       if (elementResult !== undefined) {
-        if (isElementProblem(elementResult)) {
+        if (isUnidentifiableItem(elementResult)) {
           this.#report({
             kind: "noElement",
             path,
@@ -116,7 +116,7 @@ class ValidatingWalker {
         element = elementResult.element;
         const earlierDuplicateCount = countsByItemId.get(elementResult.id) ?? 0;
         if (earlierDuplicateCount > 0 && !this.#allowDuplicates) {
-          const message = `duplicate entries for key ${printElement(element)}`;
+          const message = `duplicate entries for key ${printPathElement(element)}`;
           this.#report({ kind: "duplicate", path, message, item: { element, earlierDuplicateCount } });
         }
         countsByItemId.set(elementResult.id, earlierDuplicateCount + 1);
@@ -131,14 +131,14 @@ class ValidatingWalker {
 }
 
 /** An untyped scalar takes any scalar, but no map or list. */
-function fitsScalar(scalar: NonNullable<Atom["scalar"]>, value: Value): boolean {
+function matchesScalarType(scalar: NonNullable<Atom["scalar"]>, value: Value): boolean {
   if (value === null) return true;
   if (scalar === "untyped") return typeof value !== "object";
   if (scalar === "numeric") return typeof value === "number" || typeof value === "bigint";
   return typeof value === scalar;
 }
 
-const scalarNames = { numeric: "numeric (int or float)", string: "string", boolean: "boolean", untyped: "any scalar" } as const;
+const scalarTypeDisplayNames = { numeric: "numeric (int or float)", string: "string", boolean: "boolean", untyped: "any scalar" } as const;
 
 function describeValueType(value: Value): string {
   if (value instanceof Map) return "map";

@@ -40,49 +40,53 @@ export class Cursor {
     return this.peek(1) === carriageReturn && this.peek(2) === lineFeed ? 3 : 1;
   }
 
-  skipToBreak(): void {
-    while (!isBreakOrEnd(this.peek())) this.pos++;
+  skipToLineBreak(): void {
+    while (!isLineBreakOrEnd(this.peek())) this.pos++;
   }
 
   /** Whether the cursor is at a `---` or `...` document marker at the start of a line. */
   isAtDocumentMarker(): boolean {
     const code = this.peek();
     return (
-      (code === dash || code === dot) && this.column === 0 && this.peek(1) === code && this.peek(2) === code && isBlankOrEnd(this.peek(3))
+      (code === dashCode || code === dotCode) &&
+      this.column === 0 &&
+      this.peek(1) === code &&
+      this.peek(2) === code &&
+      isWhitespaceOrEnd(this.peek(3))
     );
   }
 }
 
-export const tab = 0x09;
+export const tabCode = 0x09;
 export const lineFeed = 0x0a;
 export const carriageReturn = 0x0d;
-export const space = 0x20;
-export const hash = 0x23;
-export const dash = 0x2d;
-export const dot = 0x2e;
-const nextLine = 0x85;
+export const spaceCode = 0x20;
+export const hashSignCode = 0x23;
+export const dashCode = 0x2d;
+export const dotCode = 0x2e;
+const unicodeNextLineCode = 0x85;
 const lineSeparator = 0x2028;
 const paragraphSeparator = 0x2029;
 
-export function isBreak(code: number): boolean {
+export function isLineBreak(code: number): boolean {
   return (
     code === lineFeed ||
     code === carriageReturn ||
-    (code > 0x7f && (code === nextLine || code === lineSeparator || code === paragraphSeparator))
+    (code > 0x7f && (code === unicodeNextLineCode || code === lineSeparator || code === paragraphSeparator))
   );
 }
 
-export function isBlank(code: number): boolean {
-  return code === space || code === tab;
+export function isSpaceOrTab(code: number): boolean {
+  return code === spaceCode || code === tabCode;
 }
 
-export function isBreakOrEnd(code: number): boolean {
-  return code === 0 || isBreak(code);
+export function isLineBreakOrEnd(code: number): boolean {
+  return code === 0 || isLineBreak(code);
 }
 
 /** Blank, line break or end of text. */
-export function isBlankOrEnd(code: number): boolean {
-  return code === space || code === tab || code === 0 || isBreak(code);
+export function isWhitespaceOrEnd(code: number): boolean {
+  return code === spaceCode || code === tabCode || code === 0 || isLineBreak(code);
 }
 
 export function isDigit(code: number): boolean {
@@ -91,13 +95,13 @@ export function isDigit(code: number): boolean {
 
 /** Whether a character may occur in an anchor name or tag handle: a letter, a digit, `_` or `-`. */
 export function isWordCharacter(code: number): boolean {
-  return isDigit(code) || (code >= 0x41 && code <= 0x5a) || (code >= 0x61 && code <= 0x7a) || code === 0x5f || code === dash;
+  return isDigit(code) || (code >= 0x41 && code <= 0x5a) || (code >= 0x61 && code <= 0x7a) || code === 0x5f || code === dashCode;
 }
 
 /** The offset of the next line break, or of the end of the text. */
 export function findLineEnd(text: string, startOffset: number): number {
   let end = startOffset;
-  while (end < text.length && !isBreak(text.charCodeAt(end))) end++;
+  while (end < text.length && !isLineBreak(text.charCodeAt(end))) end++;
   return end;
 }
 
@@ -105,12 +109,14 @@ export function findLineEnd(text: string, startOffset: number): number {
 export function findForbiddenCharacter(text: string, startOffset: number): number {
   for (let offset = startOffset; offset < text.length; offset++) {
     const code = text.charCodeAt(offset);
-    if (code < space ? code !== tab && code !== lineFeed && code !== carriageReturn : code >= 0x7f && isForbiddenHighCode(code))
+    if (
+      code < spaceCode ? code !== tabCode && code !== lineFeed && code !== carriageReturn : code >= 0x7f && isForbiddenDelOrNonAscii(code)
+    )
       return offset;
   }
   return -1;
 }
 
-function isForbiddenHighCode(code: number): boolean {
-  return (code < 0xa0 && code !== nextLine) || code === 0xfffe || code === 0xffff;
+function isForbiddenDelOrNonAscii(code: number): boolean {
+  return (code < 0xa0 && code !== unicodeNextLineCode) || code === 0xfffe || code === 0xffff;
 }

@@ -16,29 +16,29 @@ import {
   YamlError,
   type YamlNode,
 } from "./node.ts";
-import { type ResolvedScalar, resolvePlain, resolveTagged } from "./resolveScalar.ts";
+import { type ResolvedScalar, resolvePlainScalar, resolveTaggedScalar } from "./resolveScalar.ts";
 
 /** A key that a later duplicate in the same map overrides. */
-export interface OverriddenKey {
+export interface OverriddenDuplicateKey {
   readonly entry: CollectionEntry;
   readonly name: string;
 }
 
 /** Evaluates a YAML syntax tree to a value. Throws a YamlError if kubectl would reject the document. */
-export function evaluateYaml(root: YamlNode): { readonly value: Value; readonly lostKeys: readonly OverriddenKey[] } {
-  const evaluator = new Evaluator();
+export function evaluateYaml(root: YamlNode): { readonly value: Value; readonly overriddenKeys: readonly OverriddenDuplicateKey[] } {
+  const evaluator = new YamlEvaluator();
   const value = evaluator.evaluateNode(root);
   evaluator.assertJsonSerializable(value);
-  return { value, lostKeys: evaluator.lostKeys };
+  return { value, overriddenKeys: evaluator.overriddenKeys };
 }
 
-class Evaluator {
-  readonly lostKeys: OverriddenKey[] = [];
+class YamlEvaluator {
+  readonly overriddenKeys: OverriddenDuplicateKey[] = [];
   /** The node count and height of each evaluated collection; undefined while its evaluation is in progress. */
   private readonly sizesByCollection: Map<CollectionNode, { readonly nodeCount: number; readonly height: number } | undefined> = new Map();
   private nodeCount = 0;
   /** The greatest nesting height so far in the current collection. */
-  private height = 0;
+  private maxNestingHeight = 0;
   private aliasedNodeCount = 0;
   /**
    * The errors of maps with a key that JSON cannot represent. An error is thrown only if the final value contains its map, which a later
@@ -66,15 +66,15 @@ class Evaluator {
 
   private evaluateCollection(node: CollectionNode): Value {
     const nodeCountBefore = this.nodeCount;
-    const heightBefore = this.height;
-    this.height = 0;
+    const heightBefore = this.maxNestingHeight;
+    this.maxNestingHeight = 0;
     this.sizesByCollection.set(node, undefined);
     const value = node.kind === "map" ? this.evaluateMap(node) : this.evaluateList(node);
-    const height = this.height + 1;
+    const height = this.maxNestingHeight + 1;
     if (height > maxNestingDepth)
       throw new YamlError("too-deep", `with its aliases this nests deeper than ${maxNestingDepth} levels`, node.start, node.start + 1);
     this.sizesByCollection.set(node, { nodeCount: this.nodeCount - nodeCountBefore, height });
-    this.height = Math.max(heightBefore, height);
+    this.maxNestingHeight = Math.max(heightBefore, height);
     return value;
   }
 
@@ -88,7 +88,7 @@ class Evaluator {
       throw new YamlError("bad-value", "the anchor contains itself here", alias.start, alias.end);
     this.nodeCount += size.nodeCount + 1;
     this.countAliasedNodes(alias, size.nodeCount + 1);
-    this.height = Math.max(this.height, size.height);
+    this.maxNestingHeight = Math.max(this.maxNestingHeight, size.height);
     return target.value;
   }
 
@@ -122,7 +122,7 @@ class Evaluator {
       }
       const name = internKey(this.evaluateKey(key, map));
       const overriddenEntry = entriesByKey.get(name);
-      if (overriddenEntry !== undefined) this.lostKeys.push({ entry: overriddenEntry, name });
+      if (overriddenEntry !== undefined) this.overriddenKeys.push({ entry: overriddenEntry, name });
       entry.name = name;
       entriesByKey.set(name, entry);
       map.set(name, this.evaluateNode(entry.value));
@@ -138,10 +138,10 @@ class Evaluator {
     if (source.kind !== "list" && target.kind !== "map") throw createBadValueError(source, "only a map, or a list of maps, can be merged");
     for (const item of sources) {
       if (resolveAlias(item).kind !== "map") throw createBadValueError(item, "only a map, or a list of maps, can be merged");
-      const heightBefore = this.height;
+      const heightBefore = this.maxNestingHeight;
       const value = this.evaluateNode(item) as Map<string, Value>;
       // A merged map's entries become entries of the target map, so it adds one level less of nesting.
-      this.height = Math.max(heightBefore, this.height - 1);
+      this.maxNestingHeight = Math.max(heightBefore, this.maxNestingHeight - 1);
       const keyError = this.keyErrorsByMap.get(value);
       if (keyError !== undefined) this.keyErrorsByMap.set(targetMap, keyError);
       for (const [name, item] of value) targetMap.set(name, item);
@@ -185,8 +185,8 @@ class Evaluator {
 }
 
 function resolveScalarNode(node: ScalarNode): ResolvedScalar {
-  if (node.tag === undefined) return node.style === "plain" || node.style === "absent" ? resolvePlain(node.text) : node.text;
-  const resolvedScalar = resolveTagged(node.text, node.tag);
+  if (node.tag === undefined) return node.style === "plain" || node.style === "absent" ? resolvePlainScalar(node.text) : node.text;
+  const resolvedScalar = resolveTaggedScalar(node.text, node.tag);
   if (resolvedScalar === undefined) throw createBadValueError(node, `this is no ${node.tag.replace(/^tag:yaml\.org,2002:/, "!!")}`);
   return resolvedScalar;
 }

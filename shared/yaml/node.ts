@@ -7,7 +7,7 @@ import type { Value } from "../fieldpath/value.ts";
 
 export type YamlNode = ScalarNode | MapNode | ListNode | AliasNode;
 
-interface NodeBase {
+interface YamlNodeBase {
   /** Where the node's anchor, tag or content starts, whichever comes first. */
   readonly start: number;
   /** The offset at which the node's content ends, excluding any trailing comment and line break. */
@@ -22,20 +22,20 @@ interface NodeBase {
 /** How a scalar is written. `json`: a number in a JSON text. `absent`: an omitted value, as after `key:`. */
 export type ScalarStyle = "plain" | "single" | "double" | "literal" | "folded" | "json" | "absent";
 
-export interface ScalarNode extends NodeBase {
+export interface ScalarNode extends YamlNodeBase {
   readonly kind: "scalar";
   readonly style: ScalarStyle;
   /** The scalar's content, without quotes and with escapes and line folding resolved. */
   readonly text: string;
 }
 
-export interface AliasNode extends NodeBase {
+export interface AliasNode extends YamlNodeBase {
   readonly kind: "alias";
   readonly name: string;
   readonly target: YamlNode;
 }
 
-interface CollectionBase extends NodeBase {
+interface CollectionBase extends YamlNodeBase {
   /** Whether the collection is written in flow style, with brackets or braces. */
   readonly flow: boolean;
   readonly entries: CollectionEntry[];

@@ -15,7 +15,7 @@ export interface ParsedYaml {
   /** The offset at which the document ends. Any text after a `...` marker or after the complete root node is not parsed. */
   readonly end: number;
   /** Whether a template expression (`{{`) occurred in the text parsed so far. */
-  readonly sawTemplate: boolean;
+  readonly sawTemplateExpression: boolean;
 }
 
 /** Parses the YAML document that starts at `startOffset` into a syntax tree. */
@@ -26,15 +26,15 @@ export function parseYaml(text: string, startOffset: number): ParsedYaml {
     if (forbiddenOffset >= 0)
       throw new YamlError("syntax", "control characters are not allowed in YAML", forbiddenOffset, forbiddenOffset + 1);
     const { root, end } = new Parser(scanner).parseDocument();
-    return { root, error: undefined, end, sawTemplate: scanner.sawTemplate };
+    return { root, error: undefined, end, sawTemplateExpression: scanner.sawTemplateExpression };
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
-    return { root: undefined, error, end: error.end, sawTemplate: scanner.sawTemplate };
+    return { root: undefined, error, end: error.end, sawTemplateExpression: scanner.sawTemplateExpression };
   }
 }
 
 /** The anchor and tag that precede a YAML node. */
-interface NodeProperties {
+interface NodeAnchorAndTag {
   readonly start: number;
   readonly end: number;
   readonly anchor: string | undefined;
@@ -56,13 +56,13 @@ class Parser {
     if (firstToken.kind === "end") return { root: undefined, end: firstToken.end };
     if (firstToken.kind === "documentStart") {
       this.scanner.next();
-      if (this.nextIs("end", "documentStart", "documentEnd")) return { root: undefined, end: firstToken.end };
+      if (this.isNextTokenOneOf("end", "documentStart", "documentEnd")) return { root: undefined, end: firstToken.end };
     }
     const root = this.parseNode(true, false);
-    return { root, end: this.nextIs("documentEnd") ? this.scanner.peek().start : root.end };
+    return { root, end: this.isNextTokenOneOf("documentEnd") ? this.scanner.peek().start : root.end };
   }
 
-  private nextIs(...kinds: readonly TokenKind[]): boolean {
+  private isNextTokenOneOf(...kinds: readonly TokenKind[]): boolean {
     return kinds.includes(this.scanner.peek().kind);
   }
 
@@ -73,7 +73,7 @@ class Parser {
   private parseNode(inBlock: boolean, allowsUnindentedList: boolean): YamlNode {
     const firstToken = this.scanner.peek();
     if (firstToken.kind === "alias") return this.parseAlias(this.scanner.next());
-    const properties = this.parseProperties(firstToken.start);
+    const properties = this.parseAnchorAndTag(firstToken.start);
     const token = this.scanner.peek();
     if (allowsUnindentedList && token.kind === "dash") return this.parseBlockList(properties, false);
     switch (token.kind) {
@@ -96,7 +96,7 @@ class Parser {
     throw createUnexpectedTokenError(token);
   }
 
-  private parseProperties(start: number): NodeProperties {
+  private parseAnchorAndTag(start: number): NodeAnchorAndTag {
     let anchor: string | undefined;
     let tag: string | undefined;
     let end = start;
@@ -120,21 +120,25 @@ class Parser {
   }
 
   /** Registers the node's anchor for later aliases. */
-  private withAnchor<N extends YamlNode>(node: N): N {
+  private registerAnchor<N extends YamlNode>(node: N): N {
     if (node.anchor !== undefined) this.nodesByAnchor.set(node.anchor, node);
     return node;
   }
 
-  private createScalarNode({ start, anchor, tag }: NodeProperties, end: number, text: string, style: ScalarStyle): YamlNode {
-    return this.withAnchor({ kind: "scalar", start, end, anchor, tag, uses: [], style, text });
+  private createScalarNode({ start, anchor, tag }: NodeAnchorAndTag, end: number, text: string, style: ScalarStyle): YamlNode {
+    return this.registerAnchor({ kind: "scalar", start, end, anchor, tag, uses: [], style, text });
   }
 
-  private createAbsentNode(offset: number): YamlNode {
+  private createOmittedValueNode(offset: number): YamlNode {
     return { kind: "scalar", start: offset, end: offset, anchor: undefined, tag: undefined, uses: [], style: "absent", text: "" };
   }
 
-  private createCollectionNode(kind: CollectionNode["kind"], { start, anchor, tag }: NodeProperties, flow: boolean): OpenCollection {
-    return this.withAnchor({ kind, start, end: start, anchor, tag, uses: [], flow, entries: [] as CollectionEntry[] });
+  private createCollectionNode(
+    kind: CollectionNode["kind"],
+    { start, anchor, tag }: NodeAnchorAndTag,
+    flow: boolean,
+  ): UnfinishedCollectionNode {
+    return this.registerAnchor({ kind, start, end: start, anchor, tag, uses: [], flow, entries: [] as CollectionEntry[] });
   }
 
   /** Runs `parse` for a child of a collection and enforces the nesting limit. `step` is the child's key or index. */
@@ -158,14 +162,16 @@ class Parser {
     return this.parseChild("?", () => this.parseNode(inBlock, inBlock));
   }
 
-  private parseBlockList(properties: NodeProperties, isIndented: boolean): YamlNode {
+  private parseBlockList(properties: NodeAnchorAndTag, isIndented: boolean): YamlNode {
     const list = this.createCollectionNode("list", properties, false);
     if (isIndented) this.scanner.next();
-    while (this.nextIs("dash")) {
+    while (this.isNextTokenOneOf("dash")) {
       const dash = this.scanner.next();
-      const isValueAbsent = isIndented ? this.nextIs("dash", "blockEnd") : this.nextIs("dash", "key", "value", "blockEnd");
+      const isValueAbsent = isIndented
+        ? this.isNextTokenOneOf("dash", "blockEnd")
+        : this.isNextTokenOneOf("dash", "key", "value", "blockEnd");
       const value = isValueAbsent
-        ? this.createAbsentNode(dash.end)
+        ? this.createOmittedValueNode(dash.end)
         : this.parseChild(list.entries.length, () => this.parseNode(true, false));
       list.entries.push({ start: dash.start, key: undefined, value, commaOffset: undefined });
       list.end = value.end;
@@ -176,26 +182,28 @@ class Parser {
     return list;
   }
 
-  private parseBlockMap(properties: NodeProperties): YamlNode {
+  private parseBlockMap(properties: NodeAnchorAndTag): YamlNode {
     const map = this.createCollectionNode("map", properties, false);
     this.scanner.next();
     for (;;) {
       const keyToken = this.scanner.next();
       if (keyToken.kind === "blockEnd") return map;
       if (keyToken.kind !== "key") throw createUnexpectedTokenError(keyToken, "a key");
-      const key = this.nextIs("key", "value", "blockEnd") ? this.createAbsentNode(keyToken.end) : this.parseKey(true);
-      let value = this.createAbsentNode(key.end);
-      if (this.nextIs("value")) {
+      const key = this.isNextTokenOneOf("key", "value", "blockEnd") ? this.createOmittedValueNode(keyToken.end) : this.parseKey(true);
+      let value = this.createOmittedValueNode(key.end);
+      if (this.isNextTokenOneOf("value")) {
         const colon = this.scanner.next();
-        const isValueAbsent = this.nextIs("key", "value", "blockEnd");
-        value = isValueAbsent ? this.createAbsentNode(colon.end) : this.parseChild(describeKey(key), () => this.parseNode(true, true));
+        const isValueAbsent = this.isNextTokenOneOf("key", "value", "blockEnd");
+        value = isValueAbsent
+          ? this.createOmittedValueNode(colon.end)
+          : this.parseChild(describeKey(key), () => this.parseNode(true, true));
       }
       map.entries.push({ start: keyToken.start, key, value, commaOffset: undefined });
       map.end = value.end;
     }
   }
 
-  private parseFlowList(properties: NodeProperties): YamlNode {
+  private parseFlowList(properties: NodeAnchorAndTag): YamlNode {
     const list = this.createCollectionNode("list", properties, true);
     this.parseEntriesUntil("flowListEnd", list, () => {
       const firstToken = this.scanner.peek();
@@ -217,30 +225,31 @@ class Parser {
     return map;
   }
 
-  private parseFlowMap(properties: NodeProperties): YamlNode {
+  private parseFlowMap(properties: NodeAnchorAndTag): YamlNode {
     const map = this.createCollectionNode("map", properties, true);
     this.parseEntriesUntil("flowMapEnd", map, () => {
-      if (this.nextIs("key")) return this.parseFlowEntry("flowMapEnd");
+      if (this.isNextTokenOneOf("key")) return this.parseFlowEntry("flowMapEnd");
       const key = this.parseKey(false);
-      return { start: key.start, key, value: this.createAbsentNode(key.end), commaOffset: undefined };
+      return { start: key.start, key, value: this.createOmittedValueNode(key.end), commaOffset: undefined };
     });
     return map;
   }
 
   private parseFlowEntry(closingKind: TokenKind): CollectionEntry {
     const keyToken = this.scanner.next();
-    const key = this.nextIs("value", "comma", closingKind) ? this.createAbsentNode(keyToken.end) : this.parseKey(false);
-    if (!this.nextIs("value")) return { start: keyToken.start, key, value: this.createAbsentNode(key.end), commaOffset: undefined };
+    const key = this.isNextTokenOneOf("value", "comma", closingKind) ? this.createOmittedValueNode(keyToken.end) : this.parseKey(false);
+    if (!this.isNextTokenOneOf("value"))
+      return { start: keyToken.start, key, value: this.createOmittedValueNode(key.end), commaOffset: undefined };
     const colon = this.scanner.next();
-    const value = this.nextIs("comma", closingKind)
-      ? this.createAbsentNode(colon.end)
+    const value = this.isNextTokenOneOf("comma", closingKind)
+      ? this.createOmittedValueNode(colon.end)
       : this.parseChild(describeKey(key), () => this.parseNode(false, false));
     return { start: keyToken.start, key, value, commaOffset: undefined };
   }
 
-  private parseEntriesUntil(closingKind: TokenKind, flowCollection: OpenCollection, parseEntry: () => CollectionEntry): void {
+  private parseEntriesUntil(closingKind: TokenKind, flowCollection: UnfinishedCollectionNode, parseEntry: () => CollectionEntry): void {
     const openingToken = this.scanner.next();
-    while (!this.nextIs(closingKind)) {
+    while (!this.isNextTokenOneOf(closingKind)) {
       const previousEntry = flowCollection.entries.at(-1);
       if (previousEntry !== undefined) {
         const token = this.scanner.next();
@@ -248,9 +257,9 @@ class Parser {
         if (token.kind === "end") throw createSyntaxError(openingToken, `this ${bracket} is never closed`);
         if (token.kind !== "comma") throw createUnexpectedTokenError(token, `a comma or the end of the ${bracket}`);
         previousEntry.commaOffset = token.start;
-        if (this.nextIs(closingKind)) break;
+        if (this.isNextTokenOneOf(closingKind)) break;
       }
-      if (this.nextIs("end")) throw createSyntaxError(openingToken, `this ${describeBracket(openingToken)} is never closed`);
+      if (this.isNextTokenOneOf("end")) throw createSyntaxError(openingToken, `this ${describeBracket(openingToken)} is never closed`);
       flowCollection.entries.push(parseEntry());
     }
     flowCollection.end = this.scanner.next().end;
@@ -262,7 +271,7 @@ function describeBracket(openingToken: Token): string {
 }
 
 /** A collection node that is still being parsed, so its `end` is mutable. */
-type OpenCollection = CollectionNode & { end: number };
+type UnfinishedCollectionNode = CollectionNode & { end: number };
 
 function describeKey(key: YamlNode): string {
   return key.kind === "scalar" ? key.text : "?";

@@ -15,7 +15,7 @@ export interface ScalarNumber {
 export type ResolvedScalar = null | boolean | string | ScalarNumber;
 
 /** Resolves an unquoted, untagged scalar to null, a boolean, a number or a string. */
-export function resolvePlain(text: string): ResolvedScalar {
+export function resolvePlainScalar(text: string): ResolvedScalar {
   const firstCharCode = text.charCodeAt(0);
   // Fast path: a scalar is a string unless it starts with +, -, ., a digit, or the first character of a keyword such as `true`.
   if (firstCharCode >= 0x3a && !keywordFirstCharCodes.has(firstCharCode)) return text;
@@ -28,7 +28,7 @@ export function resolvePlain(text: string): ResolvedScalar {
 }
 
 /** Resolves a scalar with an explicit tag; undefined if the text is not valid for the tag. */
-export function resolveTagged(text: string, tag: string): ResolvedScalar | undefined {
+export function resolveTaggedScalar(text: string, tag: string): ResolvedScalar | undefined {
   if (!tag.startsWith(yamlTagPrefix)) return text;
   const kind = tag.slice(yamlTagPrefix.length);
   if (kind === "binary") {
@@ -37,7 +37,7 @@ export function resolveTagged(text: string, tag: string): ResolvedScalar | undef
   }
   if (kind === "timestamp") return isTimestamp(text) ? text : undefined;
   if (kind !== "bool" && kind !== "int" && kind !== "float" && kind !== "null") return text;
-  const plainValue = resolvePlain(text);
+  const plainValue = resolvePlainScalar(text);
   if (kind === "null") return plainValue === null ? null : undefined;
   if (kind === "bool") return typeof plainValue === "boolean" ? plainValue : undefined;
   if (plainValue === null || typeof plainValue !== "object") return undefined;
@@ -48,16 +48,16 @@ export function resolveTagged(text: string, tag: string): ResolvedScalar | undef
 const yamlTagPrefix = "tag:yaml.org,2002:";
 
 const valuesByKeyword: ReadonlyMap<string, ResolvedScalar> = new Map<string, ResolvedScalar>([
-  ...pairWithValue(["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"], true),
-  ...pairWithValue(["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"], false),
-  ...pairWithValue(["", "~", "null", "Null", "NULL"], null),
-  ...pairWithValue([".nan", ".NaN", ".NAN"], toFloat(Number.NaN)),
-  ...pairWithValue([".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF"], toFloat(Number.POSITIVE_INFINITY)),
-  ...pairWithValue(["-.inf", "-.Inf", "-.INF"], toFloat(Number.NEGATIVE_INFINITY)),
+  ...mapSpellingsToValue(["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"], true),
+  ...mapSpellingsToValue(["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"], false),
+  ...mapSpellingsToValue(["", "~", "null", "Null", "NULL"], null),
+  ...mapSpellingsToValue([".nan", ".NaN", ".NAN"], toFloat64Scalar(Number.NaN)),
+  ...mapSpellingsToValue([".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF"], toFloat64Scalar(Number.POSITIVE_INFINITY)),
+  ...mapSpellingsToValue(["-.inf", "-.Inf", "-.INF"], toFloat64Scalar(Number.NEGATIVE_INFINITY)),
 ]);
 const keywordFirstCharCodes: ReadonlySet<number> = new Set([...valuesByKeyword.keys()].map((word) => word.charCodeAt(0)));
 
-function pairWithValue(spellings: readonly string[], value: ResolvedScalar): [string, ResolvedScalar][] {
+function mapSpellingsToValue(spellings: readonly string[], value: ResolvedScalar): [string, ResolvedScalar][] {
   return spellings.map((text) => [text, value]);
 }
 
@@ -67,7 +67,7 @@ const integerPattern = /^([-+]?)(?:0[xX]([\da-fA-F]+)|0[oO]?([0-7]+)|0[bB]([01]+
 const maxInt64 = 2n ** 63n - 1n;
 const maxUint64 = 2n ** 64n - 1n;
 /** The digit count of the largest uint64. The limit avoids slow parsing of huge numbers. */
-const maxDigits = 20;
+const maxUint64Digits = 20;
 
 function parseNumberScalar(text: string): ScalarNumber | undefined {
   return parseIntegerScalar(text) ?? (numberPattern.test(text) ? parseFloatScalar(text) : undefined);
@@ -77,7 +77,7 @@ function parseIntegerScalar(text: string): ScalarNumber | undefined {
   const match = integerPattern.exec(text);
   if (match === null) return undefined;
   const [, sign, hex, octal, binary, decimal] = match;
-  if (decimal !== undefined && decimal.length > maxDigits) return undefined;
+  if (decimal !== undefined && decimal.length > maxUint64Digits) return undefined;
   const digits = decimal ?? (hex !== undefined ? `0x${hex}` : octal !== undefined ? `0o${octal}` : `0b${binary}`);
   const magnitude = BigInt(digits);
   const value = sign === "-" ? -magnitude : magnitude;
@@ -88,10 +88,10 @@ function parseIntegerScalar(text: string): ScalarNumber | undefined {
 /** Parses a float; undefined if it is out of range for a float64. */
 function parseFloatScalar(text: string): ScalarNumber | undefined {
   const value = Number(text);
-  return Number.isFinite(value) ? toFloat(value) : undefined;
+  return Number.isFinite(value) ? toFloat64Scalar(value) : undefined;
 }
 
-function toFloat(value: number): ScalarNumber {
+function toFloat64Scalar(value: number): ScalarNumber {
   return { goType: "float64", number: value, integer: 0n };
 }
 

@@ -4,7 +4,18 @@
  * indentation).
  * Counterpart in Go: go-yaml v2 scannerc.go.
  */
-import { type Cursor, findLineEnd, hash, isBlank, isBlankOrEnd, isBreak, isBreakOrEnd, isDigit, space, tab } from "./cursor.ts";
+import {
+  type Cursor,
+  findLineEnd,
+  hashSignCode,
+  isDigit,
+  isLineBreak,
+  isLineBreakOrEnd,
+  isSpaceOrTab,
+  isWhitespaceOrEnd,
+  spaceCode,
+  tabCode,
+} from "./cursor.ts";
 import { YamlError } from "./node.ts";
 
 export interface ScannedScalar {
@@ -15,12 +26,12 @@ export interface ScannedScalar {
 }
 
 /** Scans a plain scalar. In block context, continuation lines must be indented to at least `minColumn`. */
-export function scanPlain(cursor: Cursor, minColumn: number, inFlow: boolean): ScannedScalar {
+export function scanPlainScalar(cursor: Cursor, minColumn: number, inFlow: boolean): ScannedScalar {
   const start = cursor.pos;
   let text = "";
   let end = start;
   let gap: FoldedWhitespace = noWhitespace;
-  while (!cursor.isAtDocumentMarker() && cursor.peek() !== hash) {
+  while (!cursor.isAtDocumentMarker() && cursor.peek() !== hashSignCode) {
     const wordStart = cursor.pos;
     skipPlainWord(cursor, inFlow);
     if (cursor.pos > wordStart) {
@@ -28,7 +39,7 @@ export function scanPlain(cursor: Cursor, minColumn: number, inFlow: boolean): S
       end = cursor.pos;
       gap = noWhitespace;
     }
-    if (!isBlank(cursor.peek()) && !isBreak(cursor.peek())) break;
+    if (!isSpaceOrTab(cursor.peek()) && !isLineBreak(cursor.peek())) break;
     gap = scanWhitespace(cursor, false, minColumn);
     if (!inFlow && cursor.column < minColumn) break;
   }
@@ -36,7 +47,7 @@ export function scanPlain(cursor: Cursor, minColumn: number, inFlow: boolean): S
 }
 
 /** A quoted scalar, from its opening to its closing quote. */
-export function scanQuoted(cursor: Cursor): ScannedScalar {
+export function scanQuotedScalar(cursor: Cursor): ScannedScalar {
   const start = cursor.pos;
   const quote = cursor.peek();
   const isDoubleQuoted = quote === 0x22;
@@ -49,7 +60,7 @@ export function scanQuoted(cursor: Cursor): ScannedScalar {
       throw new YamlError("syntax", "this quoted string has no closing quote", start, findLineEnd(cursor.text, start));
     let hasEscapedBreak = false;
     let chunkStart = cursor.pos;
-    for (let code = cursor.peek(); !isBlankOrEnd(code); code = cursor.peek()) {
+    for (let code = cursor.peek(); !isWhitespaceOrEnd(code); code = cursor.peek()) {
       if (code === quote && (isDoubleQuoted || cursor.peek(1) !== quote)) break;
       if (code === quote) {
         text += `${cursor.text.slice(chunkStart, cursor.pos)}'`;
@@ -57,7 +68,7 @@ export function scanQuoted(cursor: Cursor): ScannedScalar {
         chunkStart = cursor.pos;
       } else if (isDoubleQuoted && code === 0x5c) {
         text += cursor.text.slice(chunkStart, cursor.pos);
-        if (isBreak(cursor.peek(1))) {
+        if (isLineBreak(cursor.peek(1))) {
           cursor.pos++;
           cursor.consumeLineBreak();
           hasEscapedBreak = true;
@@ -91,11 +102,11 @@ function scanWhitespace(cursor: Cursor, followsEscapedBreak: boolean, minColumn:
   let firstBreak = followsEscapedBreak ? "" : undefined;
   let furtherBreaks = "";
   for (let code = cursor.peek(); ; code = cursor.peek()) {
-    if (isBlank(code)) {
-      if (code === tab && firstBreak !== undefined && cursor.column < minColumn)
+    if (isSpaceOrTab(code)) {
+      if (code === tabCode && firstBreak !== undefined && cursor.column < minColumn)
         throw new YamlError("syntax", "a tab stands where only spaces may indent", cursor.pos, cursor.pos + 1);
       cursor.pos++;
-    } else if (isBreak(code)) {
+    } else if (isLineBreak(code)) {
       const lineBreak = cursor.consumeLineBreak();
       if (firstBreak === undefined) firstBreak = lineBreak;
       else furtherBreaks += lineBreak;
@@ -106,14 +117,14 @@ function scanWhitespace(cursor: Cursor, followsEscapedBreak: boolean, minColumn:
 }
 
 function skipPlainWord(cursor: Cursor, inFlow: boolean): void {
-  for (let code = cursor.peek(); !isBlankOrEnd(code); code = cursor.peek()) {
-    if (code === 0x3a && isBlankOrEnd(cursor.peek(1))) return;
+  for (let code = cursor.peek(); !isWhitespaceOrEnd(code); code = cursor.peek()) {
+    if (code === 0x3a && isWhitespaceOrEnd(cursor.peek(1))) return;
     if (inFlow && (code === 0x2c || code === 0x3f || code === 0x5b || code === 0x5d || code === 0x7b || code === 0x7d)) return;
     cursor.pos++;
   }
 }
 
-const simpleEscapes: ReadonlyMap<string, string> = new Map(
+const charactersByEscapeLetter: ReadonlyMap<string, string> = new Map(
   Object.entries({
     "0": "\0",
     a: "\x07",
@@ -144,7 +155,7 @@ const hexDigitCountByEscape: ReadonlyMap<string, number> = new Map([
 function consumeEscape(cursor: Cursor): string {
   const start = cursor.pos;
   const letter = cursor.text.charAt(start + 1);
-  const simpleEscapeText = simpleEscapes.get(letter);
+  const simpleEscapeText = charactersByEscapeLetter.get(letter);
   const hexDigitCount = hexDigitCountByEscape.get(letter) ?? 0;
   cursor.pos += 2 + hexDigitCount;
   if (simpleEscapeText !== undefined) return simpleEscapeText;
@@ -159,11 +170,11 @@ function consumeEscape(cursor: Cursor): string {
  * Scans a block scalar (`|` or `>`) in a block whose keys or dashes are at `parentColumn`. The scalar ends with its last content line, or
  * with its last blank line if it has the `+` indicator.
  */
-export function scanBlock(cursor: Cursor, parentColumn: number): ScannedScalar {
+export function scanBlockScalar(cursor: Cursor, parentColumn: number): ScannedScalar {
   const isLiteral = cursor.peek() === 0x7c;
-  const { chomp, indentation } = scanBlockHeader(cursor);
+  const { chomp, indentation } = scanBlockScalarHeader(cursor);
   let end = cursor.pos;
-  if (isBreak(cursor.peek())) cursor.consumeLineBreak();
+  if (isLineBreak(cursor.peek())) cursor.consumeLineBreak();
   let column = indentation === 0 ? 0 : Math.max(parentColumn, 0) + indentation;
   let blankLines = skipBlankLines(cursor, column);
   if (column === 0) column = Math.max(blankLines.column, parentColumn + 1, 1);
@@ -172,15 +183,15 @@ export function scanBlock(cursor: Cursor, parentColumn: number): ScannedScalar {
   let lastBreak = "";
   let wasPreviousIndented = false;
   while (cursor.column === column && cursor.peek() !== 0) {
-    const isIndented = isBlank(cursor.peek());
+    const isIndented = isSpaceOrTab(cursor.peek());
     const isFolded = !isLiteral && !wasPreviousIndented && !isIndented && lastBreak === "\n";
     text += (isFolded ? (blankLines.breaks === "" ? " " : "") : lastBreak) + blankLines.breaks;
     wasPreviousIndented = isIndented;
     const contentStart = cursor.pos;
-    cursor.skipToBreak();
+    cursor.skipToLineBreak();
     text += cursor.text.slice(contentStart, cursor.pos);
     end = cursor.pos;
-    lastBreak = isBreak(cursor.peek()) ? cursor.consumeLineBreak() : "";
+    lastBreak = isLineBreak(cursor.peek()) ? cursor.consumeLineBreak() : "";
     blankLines = skipBlankLines(cursor, column);
   }
   if (chomp !== "strip") text += lastBreak;
@@ -191,7 +202,7 @@ export function scanBlock(cursor: Cursor, parentColumn: number): ScannedScalar {
   return { text, end, endsOnNewLine: true };
 }
 
-function scanBlockHeader(cursor: Cursor): { readonly chomp: "clip" | "strip" | "keep"; readonly indentation: number } {
+function scanBlockScalarHeader(cursor: Cursor): { readonly chomp: "clip" | "strip" | "keep"; readonly indentation: number } {
   const start = cursor.pos++;
   let chomp: "clip" | "strip" | "keep" = "clip";
   let indentation = 0;
@@ -209,9 +220,9 @@ function scanBlockHeader(cursor: Cursor): { readonly chomp: "clip" | "strip" | "
     cursor.pos++;
     if (!hasChompIndicator) consumeChompIndicator();
   }
-  while (isBlank(cursor.peek())) cursor.pos++;
-  if (cursor.peek() === hash) cursor.skipToBreak();
-  if (!isBreakOrEnd(cursor.peek()))
+  while (isSpaceOrTab(cursor.peek())) cursor.pos++;
+  if (cursor.peek() === hashSignCode) cursor.skipToLineBreak();
+  if (!isLineBreakOrEnd(cursor.peek()))
     throw new YamlError("syntax", "only a comment may follow here", cursor.pos, findLineEnd(cursor.text, cursor.pos));
   return { chomp, indentation };
 }
@@ -222,11 +233,11 @@ function skipBlankLines(cursor: Cursor, column: number): { readonly breaks: stri
   let maxColumn = 0;
   let end = cursor.pos;
   for (;;) {
-    while ((column === 0 || cursor.column < column) && cursor.peek() === space) cursor.pos++;
+    while ((column === 0 || cursor.column < column) && cursor.peek() === spaceCode) cursor.pos++;
     maxColumn = Math.max(maxColumn, cursor.column);
-    if ((column === 0 || cursor.column < column) && cursor.peek() === tab)
+    if ((column === 0 || cursor.column < column) && cursor.peek() === tabCode)
       throw new YamlError("syntax", "a tab stands where only spaces may indent", cursor.pos, cursor.pos + 1);
-    if (!isBreak(cursor.peek())) return { breaks, column: maxColumn, end };
+    if (!isLineBreak(cursor.peek())) return { breaks, column: maxColumn, end };
     end = cursor.pos;
     breaks += cursor.consumeLineBreak();
   }

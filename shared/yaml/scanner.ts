@@ -4,9 +4,20 @@
  * Invariant: tokens come in text order; every `blockMapStart` and `blockListStart` has its `blockEnd`.
  * Counterpart in Go: go-yaml v2 scannerc.go (YAML 1.1; where it differs from the specification, go-yaml is followed).
  */
-import { Cursor, dash, findLineEnd, hash, isBlank, isBlankOrEnd, isBreak, isWordCharacter, space, tab } from "./cursor.ts";
+import {
+  Cursor,
+  dashCode,
+  findLineEnd,
+  hashSignCode,
+  isLineBreak,
+  isSpaceOrTab,
+  isWhitespaceOrEnd,
+  isWordCharacter,
+  spaceCode,
+  tabCode,
+} from "./cursor.ts";
 import { type ScalarStyle, YamlError } from "./node.ts";
-import { scanBlock, scanPlain, scanQuoted } from "./scalars.ts";
+import { scanBlockScalar, scanPlainScalar, scanQuotedScalar } from "./scalars.ts";
 
 export type TokenKind =
   | "end"
@@ -39,7 +50,7 @@ export interface Token {
 
 export class Scanner {
   /** Whether the scanner has seen a template expression (`{{`). */
-  sawTemplate = false;
+  sawTemplateExpression = false;
   private readonly cursor: Cursor;
   private readonly tokens: Token[] = [];
   /** Index of the next token to hand out. */
@@ -83,36 +94,36 @@ export class Scanner {
   private fetchNextToken(): void {
     const cursor = this.cursor;
     this.skipToToken();
-    this.closeBlocks(cursor.column);
+    this.closeBlocksIndentedBeyond(cursor.column);
     const code = cursor.peek();
-    if (code === 0) this.fetchEnd();
-    else if (cursor.isAtDocumentMarker()) this.fetchDocumentMarker(code === dash ? "documentStart" : "documentEnd");
-    else if (!this.fetchIndicator(code)) this.fetchPlain(code);
+    if (code === 0) this.fetchStreamEnd();
+    else if (cursor.isAtDocumentMarker()) this.fetchDocumentMarker(code === dashCode ? "documentStart" : "documentEnd");
+    else if (!this.fetchIndicator(code)) this.fetchPlainScalar(code);
   }
 
   /** Consumes an indicator character, and returns whether there was one. */
   private fetchIndicator(code: number): boolean {
     const { inFlow } = this.simpleKeys;
-    const isFollowedByBlank = isBlankOrEnd(this.cursor.peek(1));
+    const isFollowedByBlank = isWhitespaceOrEnd(this.cursor.peek(1));
     switch (code) {
       case 0x5b: // [
-        this.fetchOpening("flowListStart");
+        this.fetchFlowCollectionStart("flowListStart");
         return true;
       case 0x7b: // {
-        if (this.cursor.peek(1) === code) this.sawTemplate = true;
-        this.fetchOpening("flowMapStart");
+        if (this.cursor.peek(1) === code) this.sawTemplateExpression = true;
+        this.fetchFlowCollectionStart("flowMapStart");
         return true;
       case 0x5d: // ]
-        this.fetchClosing("flowListEnd");
+        this.fetchFlowCollectionEnd("flowListEnd");
         return true;
       case 0x7d: // }
-        this.fetchClosing("flowMapEnd");
+        this.fetchFlowCollectionEnd("flowMapEnd");
         return true;
       case 0x2c: // ,
         this.fetchComma();
         return true;
-      case dash:
-        if (isFollowedByBlank) this.fetchDash();
+      case dashCode:
+        if (isFollowedByBlank) this.fetchBlockListDash();
         return isFollowedByBlank;
       case 0x3f: // ?
         if (isFollowedByBlank || inFlow) this.fetchKey();
@@ -135,17 +146,17 @@ export class Scanner {
         return !inFlow;
       case 0x27: // '
       case 0x22: // "
-        this.fetchQuoted(code === 0x27 ? "single" : "double");
+        this.fetchQuotedScalar(code === 0x27 ? "single" : "double");
         return true;
       default:
         return false;
     }
   }
 
-  private startsPlain(code: number): boolean {
-    if (code === dash) return !isBlank(this.cursor.peek(1));
-    if (code === 0x3f || code === 0x3a) return !this.simpleKeys.inFlow && !isBlankOrEnd(this.cursor.peek(1));
-    return code !== tab && !forbiddenPlainStarts.has(code);
+  private canStartPlainScalar(code: number): boolean {
+    if (code === dashCode) return !isSpaceOrTab(this.cursor.peek(1));
+    if (code === 0x3f || code === 0x3a) return !this.simpleKeys.inFlow && !isWhitespaceOrEnd(this.cursor.peek(1));
+    return code !== tabCode && !forbiddenPlainScalarStarts.has(code);
   }
 
   /** Skips blanks, comments and line breaks. A tab may not indent what could be a key. */
@@ -154,12 +165,12 @@ export class Scanner {
     for (;;) {
       for (
         let code = cursor.peek();
-        code === space || (code === tab && (this.simpleKeys.inFlow || !this.isSimpleKeyAllowed));
+        code === spaceCode || (code === tabCode && (this.simpleKeys.inFlow || !this.isSimpleKeyAllowed));
         code = cursor.peek()
       )
         cursor.pos++;
-      if (cursor.peek() === hash) cursor.skipToBreak();
-      if (!isBreak(cursor.peek())) return;
+      if (cursor.peek() === hashSignCode) cursor.skipToLineBreak();
+      if (!isLineBreak(cursor.peek())) return;
       cursor.consumeLineBreak();
       if (!this.simpleKeys.inFlow) this.isSimpleKeyAllowed = true;
     }
@@ -186,14 +197,14 @@ export class Scanner {
     });
   }
 
-  private openBlock(column: number, kind: "blockListStart" | "blockMapStart", insertIndex: number, start: number): void {
+  private openBlockCollection(column: number, kind: "blockListStart" | "blockMapStart", insertIndex: number, start: number): void {
     if (this.simpleKeys.inFlow || this.indent >= column) return;
     this.outerIndents.push(this.indent);
     this.indent = column;
     this.tokens.splice(insertIndex, 0, { kind, start, end: start, text: "", style: "plain" });
   }
 
-  private closeBlocks(column: number): void {
+  private closeBlocksIndentedBeyond(column: number): void {
     if (this.simpleKeys.inFlow) return;
     while (this.indent > column) {
       this.pushToken("blockEnd", this.cursor.pos, this.cursor.pos);
@@ -201,8 +212,8 @@ export class Scanner {
     }
   }
 
-  private fetchEnd(): void {
-    this.closeBlocks(-1);
+  private fetchStreamEnd(): void {
+    this.closeBlocksIndentedBeyond(-1);
     this.simpleKeys.discardCandidate();
     this.isSimpleKeyAllowed = false;
     this.isAtEndOfText = true;
@@ -210,20 +221,20 @@ export class Scanner {
   }
 
   private fetchDocumentMarker(kind: "documentStart" | "documentEnd"): void {
-    this.closeBlocks(-1);
+    this.closeBlocksIndentedBeyond(-1);
     this.simpleKeys.discardCandidate();
     this.isSimpleKeyAllowed = false;
     this.consumeToken(kind, 3);
   }
 
-  private fetchOpening(kind: "flowListStart" | "flowMapStart"): void {
+  private fetchFlowCollectionStart(kind: "flowListStart" | "flowMapStart"): void {
     this.savePossibleKey();
     this.simpleKeys.enterFlowLevel();
     this.isSimpleKeyAllowed = true;
     this.consumeToken(kind, 1);
   }
 
-  private fetchClosing(kind: "flowListEnd" | "flowMapEnd"): void {
+  private fetchFlowCollectionEnd(kind: "flowListEnd" | "flowMapEnd"): void {
     this.simpleKeys.discardCandidate();
     this.simpleKeys.leaveFlowLevel();
     this.isSimpleKeyAllowed = false;
@@ -236,10 +247,10 @@ export class Scanner {
     this.consumeToken("comma", 1);
   }
 
-  private fetchDash(): void {
+  private fetchBlockListDash(): void {
     if (!this.simpleKeys.inFlow) {
       if (!this.isSimpleKeyAllowed) throw new YamlError("syntax", "a list item cannot start here", this.cursor.pos, this.cursor.pos + 1);
-      this.openBlock(this.cursor.column, "blockListStart", this.tokens.length, this.cursor.pos);
+      this.openBlockCollection(this.cursor.column, "blockListStart", this.tokens.length, this.cursor.pos);
     }
     this.simpleKeys.discardCandidate();
     this.isSimpleKeyAllowed = true;
@@ -249,7 +260,7 @@ export class Scanner {
   private fetchKey(): void {
     if (!this.simpleKeys.inFlow) {
       if (!this.isSimpleKeyAllowed) throw new YamlError("syntax", "a key cannot start here", this.cursor.pos, this.cursor.pos + 1);
-      this.openBlock(this.cursor.column, "blockMapStart", this.tokens.length, this.cursor.pos);
+      this.openBlockCollection(this.cursor.column, "blockMapStart", this.tokens.length, this.cursor.pos);
     }
     this.simpleKeys.discardCandidate();
     this.isSimpleKeyAllowed = !this.simpleKeys.inFlow;
@@ -260,13 +271,13 @@ export class Scanner {
     const key = this.simpleKeys.current;
     if (key !== undefined && this.isPossibleKey(key)) {
       this.tokens.splice(key.tokenIndex, 0, { kind: "key", start: key.start, end: key.start, text: "", style: "plain" });
-      this.openBlock(key.start - key.lineStart, "blockMapStart", key.tokenIndex, key.start);
+      this.openBlockCollection(key.start - key.lineStart, "blockMapStart", key.tokenIndex, key.start);
       this.simpleKeys.clearCandidate();
       this.isSimpleKeyAllowed = false;
     } else {
       if (!this.simpleKeys.inFlow) {
         if (!this.isSimpleKeyAllowed) throw createMisplacedColonError(this.cursor, this.tokens.at(-1));
-        this.openBlock(this.cursor.column, "blockMapStart", this.tokens.length, this.cursor.pos);
+        this.openBlockCollection(this.cursor.column, "blockMapStart", this.tokens.length, this.cursor.pos);
       }
       this.isSimpleKeyAllowed = !this.simpleKeys.inFlow;
     }
@@ -279,7 +290,7 @@ export class Scanner {
     const cursor = this.cursor;
     const start = cursor.pos++;
     while (isWordCharacter(cursor.peek())) cursor.pos++;
-    if (cursor.pos === start + 1 || !(isBlankOrEnd(cursor.peek()) || "?:,]}%@`".includes(cursor.text.charAt(cursor.pos))))
+    if (cursor.pos === start + 1 || !(isWhitespaceOrEnd(cursor.peek()) || "?:,]}%@`".includes(cursor.text.charAt(cursor.pos))))
       throw new YamlError("syntax", `the name of an ${kind} has letters, digits, _ and - only`, start, cursor.pos + 1);
     this.pushToken(kind, start, cursor.pos, cursor.text.slice(start + 1, cursor.pos));
   }
@@ -297,32 +308,32 @@ export class Scanner {
     this.simpleKeys.discardCandidate();
     this.isSimpleKeyAllowed = true;
     const start = this.cursor.pos;
-    const { text, end } = scanBlock(this.cursor, this.indent);
+    const { text, end } = scanBlockScalar(this.cursor, this.indent);
     this.pushToken("scalar", start, end, text, style);
   }
 
-  private fetchQuoted(style: "single" | "double"): void {
+  private fetchQuotedScalar(style: "single" | "double"): void {
     this.savePossibleKey();
     this.isSimpleKeyAllowed = false;
     const start = this.cursor.pos;
-    const { text, end } = scanQuoted(this.cursor);
+    const { text, end } = scanQuotedScalar(this.cursor);
     this.pushToken("scalar", start, end, text, style);
   }
 
-  private fetchPlain(code: number): void {
-    if (!this.startsPlain(code)) throw createBadCharacterError(this.cursor);
+  private fetchPlainScalar(code: number): void {
+    if (!this.canStartPlainScalar(code)) throw createBadCharacterError(this.cursor);
     this.savePossibleKey();
     this.isSimpleKeyAllowed = false;
     const start = this.cursor.pos;
-    const { text, end, endsOnNewLine } = scanPlain(this.cursor, this.indent + 1, this.simpleKeys.inFlow);
+    const { text, end, endsOnNewLine } = scanPlainScalar(this.cursor, this.indent + 1, this.simpleKeys.inFlow);
     if (endsOnNewLine) this.isSimpleKeyAllowed = true;
-    if (hasTemplateControlLine(this.cursor.text.slice(start, end))) this.sawTemplate = true;
+    if (hasTemplateControlLine(this.cursor.text.slice(start, end))) this.sawTemplateExpression = true;
     this.pushToken("scalar", start, end, text);
   }
 }
 
 /** The characters that can never start a plain scalar. `-`, `?` and `:` are not included because they can in some positions. */
-const forbiddenPlainStarts: ReadonlySet<number> = new Set([...",[]{}#&*!|>'\"%@`"].map((character) => character.charCodeAt(0)));
+const forbiddenPlainScalarStarts: ReadonlySet<number> = new Set([...",[]{}#&*!|>'\"%@`"].map((character) => character.charCodeAt(0)));
 
 interface SimpleKey {
   /** Index of the token that would be the key. */
@@ -333,7 +344,7 @@ interface SimpleKey {
   readonly isRequired: boolean;
 }
 
-const maxKeyLength = 1024;
+const maxSimpleKeyLength = 1024;
 
 /**
  * Tracks the candidates for simple keys (keys without `?`), one per flow nesting level. A candidate becomes a key if a `:` follows on the
@@ -391,7 +402,7 @@ class SimpleKeyStack {
 
   /** Whether a `:` at `pos` would still turn the candidate into a key. Throws if it would not and a key is required. */
   isPossibleKey(key: SimpleKey, pos: number, lineStart: number): boolean {
-    if (key.lineStart === lineStart && pos - key.start <= maxKeyLength) return true;
+    if (key.lineStart === lineStart && pos - key.start <= maxSimpleKeyLength) return true;
     if (key.isRequired) throw createMissingColonError(this.text, key.start);
     return false;
   }
@@ -403,7 +414,7 @@ function scanTag(cursor: Cursor): string {
   tagPattern.lastIndex = start;
   const [tagText = "!", verbatim, handle, suffix] = tagPattern.exec(cursor.text) ?? [];
   cursor.pos += tagText.length;
-  if ((handle !== undefined && handle !== "!") || !isBlankOrEnd(cursor.peek()))
+  if ((handle !== undefined && handle !== "!") || !isWhitespaceOrEnd(cursor.peek()))
     throw new YamlError("syntax", "this is no tag that kubectl knows", start, cursor.pos);
   return verbatim ?? (handle === undefined ? tagText : `tag:yaml.org,2002:${suffix}`);
 }
@@ -422,7 +433,7 @@ function hasTemplateControlLine(scalar: string): boolean {
 function createBadCharacterError({ text, pos, column }: Cursor): YamlError {
   const code = text.charCodeAt(pos);
   if (code === 0x25 && column === 0) return new YamlError("syntax", "kubectl takes no directives", pos, pos + 1);
-  const characterDescription = code === tab ? "a tab" : `\`${text.charAt(pos)}\``;
+  const characterDescription = code === tabCode ? "a tab" : `\`${text.charAt(pos)}\``;
   return new YamlError("syntax", `nothing can start with ${characterDescription} here`, pos, pos + 1);
 }
 

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { processDigest } from "../../server/files/processDigest.ts";
+import { hashWithProcessKey } from "../../server/files/processDigest.ts";
 import { checkSnapshot } from "../../server/rules/check.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
@@ -33,7 +33,7 @@ const root = path.resolve(import.meta.dirname, "../data/applies");
 describe.each(readdirSync(root))("%s", (folder) => {
   const read = (file: string): string => readFileSync(path.join(root, folder, file), "utf8");
   const expected: Expected = JSON.parse(read("expect.json"));
-  const hidden = (object: Value): Value => maskSecret(object, processDigest);
+  const hidden = (object: Value): Value => maskSecret(object, hashWithProcessKey);
   const live = hidden(objectOf(read("live.yaml")));
   const kind = kindOf(stringAt(live, "apiVersion") ?? "", stringAt(live, "kind") ?? "");
   const answer = savedLive(live);
@@ -52,7 +52,7 @@ describe.each(readdirSync(root))("%s", (folder) => {
     return mine.length < 2 ? {} : { duplicates: { before, after: mine.length - 1 - at } };
   };
   const as = inferApplier({
-    objects: mine.map(({ object }) => object.value),
+    manifestObjects: mine.map(({ object }) => object.value),
     live: "live" in answer ? answer.live : undefined,
     kind,
     isNamespaceAssumed: kind.namespaced && mine[0]?.object.namespace === undefined,

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { ApplyRequest, DecodedObject } from "../../shared/apply/model.ts";
+import type { ApplyRequest, ObjectWithManagedFields } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import type { PatchResult } from "../../shared/clientside/patching.ts";
 import { applyStrategicPatch } from "../../shared/clientside/strategicApply.ts";
@@ -16,7 +16,7 @@ import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { difference, emptySet, union } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { compare } from "../../shared/typed/compare.ts";
-import { mergeValid } from "../../shared/typed/merge.ts";
+import { mergeValidatedValues } from "../../shared/typed/merge.ts";
 import { computeFieldSet } from "../../shared/typed/toFieldSet.ts";
 import { percentile, printTable, type Row, writeJson } from "./figures.ts";
 import { dimensions, generatedInput, type Input, recordedInput } from "./inputs.ts";
@@ -51,7 +51,7 @@ function compareWithGo(name: string, input: Input): readonly Row[] {
     serialise: usual(nothing, () => sets.map((set) => printFieldsV1(set))),
     toFieldSet: usual(values, ({ live }) => computeFieldSet(live, type)),
     compare: usual(values, ({ live, config }) => compare(live, config, type)),
-    merge: usual(values, ({ live, config }) => mergeValid(live, config, type)),
+    merge: usual(values, ({ live, config }) => mergeValidatedValues(live, config, type)),
     apply: usual(() => typed(input, asNew(decoded)), predict),
     union: usual(nothing, () => sets.map((set) => union(liveSet, set))),
     difference: usual(nothing, () => sets.map((set) => difference(liveSet, set))),
@@ -138,7 +138,7 @@ function decodedMemory(name: string): Row {
   };
 }
 
-function decode({ live, names, managers }: Input): DecodedObject {
+function decode({ live, names, managers }: Input): ObjectWithManagedFields {
   const apiVersion = stringAt(live, "apiVersion") ?? "";
   const managedFields = managers.map((text, index) => ({
     manager: names[index] ?? "",
@@ -152,7 +152,7 @@ function decode({ live, names, managers }: Input): DecodedObject {
 }
 
 /** A deep copy, of which nothing is cached. */
-function asNew({ object, managedFields, problems }: DecodedObject): DecodedObject {
+function asNew({ object, managedFields, problems }: ObjectWithManagedFields): ObjectWithManagedFields {
   return { object: copy(object), managedFields: managedFields.map((entry) => ({ ...entry, fields: { ...entry.fields } })), problems };
 }
 
@@ -162,7 +162,7 @@ function copy(value: Value): Value {
 }
 
 /** An apply of the manifest as it was just typed. */
-function typed({ type, config, names }: Input, live: DecodedObject): ApplyRequest {
+function typed({ type, config, names }: Input, live: ObjectWithManagedFields): ApplyRequest {
   return {
     live,
     config: copy(config),

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createRenderer } from "../../server/render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../../server/render/kustomize/renderer.ts";
 import { type Row, sampled } from "./figures.ts";
 import { deployment } from "./inputs.ts";
 
@@ -31,7 +31,7 @@ export async function renderRows(): Promise<readonly Row[]> {
     for (let run = 0; run < runs; run++) {
       const start = performance.now();
       const options = { top: root, roots: [root], trusted: true, env: { PATH: programs ?? "" } };
-      const { objects, refusal } = await createRenderer().render(join(root, "overlay"), options);
+      const { objects, refusal } = await createKustomizeRenderer().render(join(root, "overlay"), options);
       if (objects.length !== files) throw new Error(refusal?.message ?? "objects are missing");
       times.push(performance.now() - start);
     }

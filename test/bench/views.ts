@@ -1,11 +1,11 @@
 /** The requests that the extension sends for its views. An empty answer is an error, since timing it would prove nothing. */
 import { lineOwnersRequest } from "../../shared/protocol/owners.ts";
-import { previewRequest } from "../../shared/protocol/preview.ts";
-import { unitProblemsRequest, unitTreeRequest } from "../../shared/protocol/units.ts";
+import { previewApplyRequest } from "../../shared/protocol/preview.ts";
+import { applyUnitTreeRequest, unitProblemsRequest } from "../../shared/protocol/units.ts";
 import type { LspClient } from "../support/lspClient.ts";
 
 export async function requestPreview({ connection }: LspClient, uri: string): Promise<void> {
-  const answer = await connection.sendRequest<object>(previewRequest.method, { uri });
+  const answer = await connection.sendRequest<object>(previewApplyRequest.method, { uri });
   if (!("diffs" in answer)) throw new Error(`no preview: ${JSON.stringify(answer)}`);
 }
 
@@ -15,7 +15,7 @@ export async function refreshViews(client: LspClient, uri: string, line: number)
   const open = { tabs: [uri], previewed: [uri] };
   const [owners, units] = await Promise.all([
     connection.sendRequest<unknown[]>(lineOwnersRequest.method, { uri, firstLine: line - 200, lastLine: line + 240 }),
-    connection.sendRequest<unknown[]>(unitTreeRequest.method, open),
+    connection.sendRequest<unknown[]>(applyUnitTreeRequest.method, open),
     connection.sendRequest(unitProblemsRequest.method, open),
     requestPreview(client, uri),
   ]);

@@ -24,7 +24,7 @@ async function opened(text: string, live: (name: string) => Value | undefined) {
   const { session, open } = startSession({}, { cluster, debounceMs: 0, now: () => now, settings });
   open(uri, text);
   session.setVisible([uri]);
-  await session.settled(uri);
+  await session.waitForLiveReads(uri);
   return { session, asked };
 }
 
@@ -142,7 +142,7 @@ describe("C39: a file of many documents", () => {
     });
     expect(taken / opening).toBeLessThan(0.1);
     session.change(uri, typed, 100);
-    await session.settled(uri);
+    await session.waitForLiveReads(uri);
     // The findings are identical by reference, so the rule did not run again.
     const found = (await session.getDiagnostics(uri)).slice(0, 50);
     expect(found.every(({ managers }, index) => managers === before.found[index]?.managers)).toBe(true);

@@ -21,16 +21,16 @@ import path from "node:path";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/cluster/ports.ts";
 import { findKindInCrds, parseCrds } from "../../server/files/customKinds.ts";
 import type { LocatedFinding, LocatedFix, Session } from "../../server/model/session.ts";
-import type { DecodedObject, ManagerIdentity } from "../../shared/apply/model.ts";
+import type { ManagerIdentity, ObjectWithManagedFields } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { has as holds, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { listAppliedLeaves } from "../../shared/ownership/owners.ts";
+import { computeAppliedLeafFields } from "../../shared/ownership/owners.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatList, shortenValue } from "../../shared/ownership/words.ts";
+import { formatList, formatShortValue } from "../../shared/ownership/words.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { expectActionable } from "../support/advice.ts";
@@ -67,7 +67,7 @@ export async function pageOf(id: string): Promise<string> {
     session.setVisible([uri]);
     // The first query starts the search for CRDs in the workspace.
     await session.getDiagnostics(uri);
-    await session.settled(uri);
+    await session.waitForLiveReads(uri);
     const questions = [...readCase(id, "shows.txt").matchAll(/^\/\/- (.*)$/gm)].map(([, question = ""]) => question);
     const answers: string[] = [];
     for (const question of questions) answers.push(`//- ${question}\n${await answerTo(question, { session, uri, text, id })}`);
@@ -143,16 +143,16 @@ function afterwardsAt({ kind, ...snapshot }: Snapshot, printed: string): string 
 
 /** The value and the owners of a live object at a path. */
 export function stateAt(
-  { object, managedFields }: Pick<DecodedObject, "object" | "managedFields">,
+  { object, managedFields }: Pick<ObjectWithManagedFields, "object" | "managedFields">,
   kind: Pick<Snapshot["kind"], "type" | "resetFields">,
   printed: string,
 ): string {
-  const sets = [...managedFields.map(({ fields }) => fields), listAppliedLeaves([object], kind)];
+  const sets = [...managedFields.map(({ fields }) => fields), computeAppliedLeafFields([object], kind)];
   const path = sets.flatMap((set) => [...iteratePaths(set)]).find((one) => printPath(one) === printed);
   const value = path && valueAtPath(object, path, kind.type);
   if (path === undefined || value === undefined) return "gone";
   const owners = managedFields.filter(({ fields }) => holds(fields, path)).map(ownerName);
-  return `${shortenValue(inOrder(value))}, owned by ${owners.length === 0 ? "nobody" : formatList(owners.sort())}`;
+  return `${formatShortValue(inOrder(value))}, owned by ${owners.length === 0 ? "nobody" : formatList(owners.sort())}`;
 }
 
 /** The order of a map's keys is insignificant. */

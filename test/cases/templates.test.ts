@@ -27,7 +27,7 @@ describe.each(["C34a", "C34b"])("%s", (id) => {
     stops.push(() => session.dispose());
     open(place, text);
     session.setVisible([place]);
-    await session.settled(place);
+    await session.waitForLiveReads(place);
     expect(await session.getDiagnostics(place)).toEqual([]);
     expect(await session.fixesAt(place, { start: 0, end: text.length })).toEqual([]);
     for (let offset = 0; offset < text.length; offset += 7) {

@@ -2,9 +2,9 @@
 import { expect, test, vi } from "vitest";
 import type * as vscode from "vscode";
 import { registerCommands } from "../../client/commands.ts";
-import { createLiveObjects } from "../../client/liveObjects.ts";
-import { createNameOnlyTrace } from "../../client/plainText.ts";
-import { showStatus } from "../../client/statusBar.ts";
+import { createLiveObjectViewer } from "../../client/liveObjects.ts";
+import { createRedactedTraceChannel } from "../../client/plainText.ts";
+import { registerStatusBarItem } from "../../client/statusBar.ts";
 
 const { shown, commands } = vi.hoisted(() => ({ shown: [] as unknown[], commands: new Map<string, (params: object) => Promise<void>>() }));
 
@@ -62,7 +62,7 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
     applyFix: async () => name,
   } as never;
   const log = { info: () => undefined, show: () => undefined } as never;
-  const liveObjects = createLiveObjects(async () => ({ problem: name }));
+  const liveObjects = createLiveObjectViewer(async () => ({ problem: name }));
   registerCommands({ log, connections, liveObjects, diffView: {} as never, getServer: () => server });
   for (const _ of [...answers]) await commands.get("fieldOwnership.connect")?.(params);
   await commands.get("fieldOwnership.disconnect")?.(params);
@@ -75,7 +75,7 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
     onNotification: (_: unknown, receive: (params: object) => void) => receive({ uri: params.uri, status }),
     protocol2CodeConverter: { asUri: String },
   };
-  showStatus(client as never);
+  registerStatusBarItem(client as never);
 
   // The icon before the status is ours.
   const texts = shown.map((one) => JSON.stringify(one).replace('"$(info) ', '"'));
@@ -85,7 +85,7 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
 
 test("the protocol trace contains no document text, in any format", () => {
   const lines: string[] = [];
-  const log = createNameOnlyTrace({ trace: (line: string) => lines.push(line) } as never);
+  const log = createRedactedTraceChannel({ trace: (line: string) => lines.push(line) } as never);
   log.trace('Sending notification \'textDocument/didOpen\'.\nParams: {"text": "password"}');
   log.trace('{"isLSPMessage":true,"message":{"params":{"text":"password"}}}');
   expect(lines).toEqual(["Sending notification 'textDocument/didOpen'.", ""]);

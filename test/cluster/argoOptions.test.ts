@@ -2,7 +2,7 @@
 
 import { expect, inject, test } from "vitest";
 import { parse } from "yaml";
-import { resolveRemovals } from "../../server/deployers/policy.ts";
+import { resolvePrunedObjects } from "../../server/deployers/policy.ts";
 import { configOf, objectOf } from "../support/snapshots.ts";
 import { findingsFor } from "./ask.ts";
 import type { ClusterObject } from "./connect.ts";
@@ -87,11 +87,11 @@ test("Argo CD prunes objects removed from the files, unless they have Prune=fals
     status: { resources },
   });
   const readAll = () => Promise.all(removed.map((one) => readLive(cluster, one)));
-  const predicted = resolveRemovals(
+  const predicted = resolvePrunedObjects(
     configOf(application),
     (await readAll()).map((one) => objectOf(one ?? "")),
   );
-  expect(predicted.map(({ keptBecause }) => keptBecause === undefined)).toEqual([true, false]);
+  expect(predicted.map(({ notPrunedReason }) => notPrunedReason === undefined)).toEqual([true, false]);
   await programs.must("argo", [application], { input: text("stays") });
   // The engine deletes in the foreground, which only a garbage collector would finish.
   expect((await readAll()).map((one) => one === undefined || one.includes("deletionTimestamp"))).toEqual([true, false]);

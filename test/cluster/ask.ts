@@ -8,7 +8,7 @@ import type { LocatedFinding, Session } from "../../server/model/session.ts";
 import { openSession } from "../../server/service/factory.ts";
 import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import type { Status } from "../../shared/messages.ts";
+import type { StatusBarState } from "../../shared/messages.ts";
 import { predictMigration } from "../../shared/ownership/migration.ts";
 import { type Prediction, predict } from "../../shared/ownership/predict.ts";
 import { applied } from "../support/check.ts";
@@ -114,7 +114,7 @@ async function asked<T>(
     const uri = "untitled:manifest";
     session.open({ uri, path: path.join(root, "manifest.yaml"), text, version: 1 });
     session.setVisible([uri]);
-    await session.settled(uri);
+    await session.waitForLiveReads(uri);
     return await ask(session, uri);
   } finally {
     session.dispose();
@@ -124,7 +124,7 @@ async function asked<T>(
 /** What the editor shows once the live object was read or could not be. */
 export interface Shown {
   readonly uri: string;
-  readonly status: Status;
+  readonly status: StatusBarState;
   readonly diagnostics: readonly Diagnostic[];
   /** The fields with an `apply-conflict`, printed as kubectl prints them. */
   readonly conflicts: readonly { readonly path: string; readonly diagnostic: Diagnostic }[];

@@ -6,7 +6,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import type { Cluster, ClusterTarget } from "../../server/cluster/ports.ts";
 import { createSchemaDiskCache } from "../../server/cluster/schemaFiles.ts";
-import { createFiles } from "../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
@@ -32,7 +32,7 @@ function openManifest(text: string): Session {
   const session = createSession({
     settings: readSettings({ cluster: { connect: "auto", kubeconfig: server.kubeconfig }, apply: { manager: "ci", with: "server-side" } }),
     trusted: true,
-    files: createFiles({ roots: [], liveGlobs: [] }),
+    files: createWorkspaceFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => cluster(),
     now: Date.now,
     debounceMs: 0,
@@ -83,7 +83,7 @@ function shown(session: Session, paths: readonly string[]): Promise<unknown> {
 
 test("findings update when a CRD is added and when its list type changes", async () => {
   const session = openManifest(object("Gadget", "mine"));
-  await session.settled(uri);
+  await session.waitForLiveReads(uri);
   expect((await session.getObjects(uri))[0]?.live.state).toBe("noSuchKind");
 
   await apply(definition("Gadget", "atomic"));

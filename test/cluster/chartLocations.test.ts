@@ -68,7 +68,7 @@ function startEditor(tree: Readonly<Record<string, string>>, apply = {}) {
   onTestFinished(() => session.dispose());
   async function getFindings(name: string) {
     await session.getDiagnostics(name);
-    await session.settled(name);
+    await session.waitForLiveReads(name);
     return (await session.getDiagnostics(name)).filter(({ severity }) => severity === "error" || severity === "warning");
   }
   return {

@@ -7,7 +7,7 @@ import path from "node:path";
 import { describe, expect, inject, test } from "vitest";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
 import { createChartRenderer } from "../../server/render/helm/renderer.ts";
-import { appendToPointer, type RenderedObject, type Rendering, type Source } from "../../server/render/model.ts";
+import { appendToPointer, type FieldSource, type RenderedObject, type Rendering } from "../../server/render/model.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { folderWith } from "../support/folder.ts";
 import { programsIn } from "./repositories/programs.ts";
@@ -189,7 +189,7 @@ test("changing a value changes exactly the fields traced to it", { timeout: 300_
 interface Field {
   readonly id: string;
   readonly value: Value;
-  readonly source: Source | undefined;
+  readonly source: FieldSource | undefined;
 }
 
 /** All leaf fields. */

@@ -1,14 +1,14 @@
 /** Runs command lines in this process on one connection to the test server, which saves reading its schemas for each. */
-import { run } from "../../server/cli/run.ts";
+import { runCommandLine } from "../../server/cli/run.ts";
 import type { Cluster } from "../../server/cluster/ports.ts";
 import type { ProgramResult } from "./runProgram.ts";
 
 export async function runInProcess(connection: Cluster, args: readonly string[], stdin: string): Promise<ProgramResult> {
   const [stdout, stderr]: [string[], string[]] = [[], []];
-  const code = await run(args, {
+  const code = await runCommandLine(args, {
     cwd: import.meta.dirname,
     variables: {},
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: (text) => stdout.push(text),
     stderr: (text) => stderr.push(text),
     stdin: async () => Buffer.from(stdin),

@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import { expect, inject, test, vi } from "vitest";
-import { createRenderer } from "../../server/render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../../server/render/kustomize/renderer.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
@@ -58,7 +58,7 @@ test("local objects render the same without the remote base, and those it may af
   expect(code, stderr).toBe(0);
   const whole = new Map(readDocumentsAsKubectl(stdout).documents.map((value) => [nameOf(value), printJson(value)]));
   write("kustomization.yaml", kustomization(address));
-  const render = () => createRenderer().render(root, { top: root, roots: [root], trusted: true });
+  const render = () => createKustomizeRenderer().render(root, { top: root, roots: [root], trusted: true });
   const { objects, leftOut = [] } = await render();
   expect(objects.map(({ value }) => nameOf(value))).toEqual(["ConfigMap near", "Deployment near"]);
   for (const { value } of objects) expect(printJson(value)).toBe(whole.get(nameOf(value)));

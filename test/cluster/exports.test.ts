@@ -77,7 +77,7 @@ test.each([
     onTestFinished(() => session.dispose());
     open("export.yaml", exported);
     session.setVisible(["export.yaml"]);
-    await session.settled("export.yaml");
+    await session.waitForLiveReads("export.yaml");
     const removal = await session.getUnownedFields("export.yaml", {});
     expect.soft(removal?.problems).toEqual([]);
     const manifest = applyEdits(exported, removal?.edits ?? []);

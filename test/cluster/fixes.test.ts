@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { recordPartial } from "../../server/fixes/applyAs.ts";
+import { declarePartialOrComplete } from "../../server/fixes/applyAs.ts";
 import { fixes } from "../../server/fixes/fixes.ts";
 import { isFix } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
@@ -24,7 +24,7 @@ const programs = folderWith().root;
 symlinkSync(cluster.kubectlPath, `${programs}/kubectl`);
 
 test("every fix has a scenario", () => {
-  const tried = new Set(fixScenarios.map(({ fix }) => fix.split(" ", 1)[0])).add(recordPartial.id);
+  const tried = new Set(fixScenarios.map(({ fix }) => fix.split(" ", 1)[0])).add(declarePartialOrComplete.id);
   expect(fixes.map(({ id }) => id).filter((id) => !tried.has(id))).toEqual([]);
 });
 
@@ -75,7 +75,7 @@ test("a file marked partial reports no removals, and one marked complete reports
   await playHistory(cluster, { history: [{ by: "ci", apply: deployment("fi-partial", { spec: "minReadySeconds: 9" }) }], manifest });
   const apply = { force: "off" } as const;
   const offered = await fixesFor(cluster.kubeconfig, manifest, { apply, code: "removes-field" });
-  const [partial = manifest, complete = manifest] = offered.filter(({ id }) => id === recordPartial.id).map(({ text }) => text);
+  const [partial = manifest, complete = manifest] = offered.filter(({ id }) => id === declarePartialOrComplete.id).map(({ text }) => text);
   expect(await findingsFor(cluster.kubeconfig, partial, apply)).toEqual([]);
   expect(await findingsFor(cluster.kubeconfig, complete, apply)).toMatchObject([
     { message: expect.stringMatching(/^Apply will .*minReadySeconds/) },

@@ -6,7 +6,7 @@ import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test, vi } from "vitest";
 import { createCatalog } from "../../server/catalog/catalog.ts";
-import { createFiles } from "../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
@@ -29,14 +29,14 @@ test("a Flux repository", { timeout: 600_000 }, async () => {
   vi.stubEnv("PATH", path.dirname(inject("clusterAddress").kubectlPath));
   const { root } = folderWith();
   cpSync(repository, root, { recursive: true });
-  const files = createFiles({ roots: [root], liveGlobs: [] });
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [] });
   const names = ["kustomization.yaml", "player/app/deployment.yaml", "player/tools/cleanup.yaml"].map((name) =>
     path.join(root, apps, name),
   );
   const catalog = createCatalog(files);
-  await files.refreshGitOps();
+  await files.refreshRepositoryIndex();
   await files.refresh(names);
-  const found = await catalog.findUnits(new Map(names.map((name) => [name, readFileSync(name, "utf8")])));
+  const found = await catalog.findUnitsByFile(new Map(names.map((name) => [name, readFileSync(name, "utf8")])));
   const wholes = names.flatMap((name) => {
     const part = found.get(name);
     if (part === undefined || "problem" in part) throw new Error(part?.problem ?? `${name} is part of nothing`);

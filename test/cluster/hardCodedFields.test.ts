@@ -55,7 +55,7 @@ async function inspect(root: string, name: string, apply = {}) {
   session.open({ uri: file, path: file, text, version: 1 });
   session.setVisible([file]);
   await session.getDiagnostics(file);
-  await session.settled(file);
+  await session.waitForLiveReads(file);
   const findings = (await session.getDiagnostics(file)).filter(({ managers, severity }) => managers.length > 0 && severity !== "hint");
   return {
     messages: findings.map(({ message }) => message),

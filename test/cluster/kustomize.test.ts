@@ -5,8 +5,8 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
-import { createRenderer } from "../../server/render/kustomize/renderer.ts";
-import type { RenderedObject, Source } from "../../server/render/model.ts";
+import { createKustomizeRenderer } from "../../server/render/kustomize/renderer.ts";
+import type { FieldSource, RenderedObject } from "../../server/render/model.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
@@ -20,7 +20,7 @@ const kustomizations = ["base", "overlays/dev", "overlays/staging", "overlays/pr
 interface Field {
   readonly at: string;
   readonly value: Value;
-  readonly source: Source | undefined;
+  readonly source: FieldSource | undefined;
 }
 
 /** kubectl runs several times, on a machine that may be busy. */
@@ -29,7 +29,7 @@ const timeout = 600_000;
 test.each(kustomizations)("%s", { timeout }, async (folder) => {
   const { root } = folderWith();
   cpSync(repository, root, { recursive: true });
-  const rendered = await createRenderer().render(path.join(root, folder), {
+  const rendered = await createKustomizeRenderer().render(path.join(root, folder), {
     top: root,
     roots: [root],
     trusted: true,
@@ -69,7 +69,7 @@ test.each(kustomizations)("%s", { timeout }, async (folder) => {
 });
 
 test.each(kustomizations)("%s has the same objects and origins without tracing its fields", { timeout }, async (folder) => {
-  const renderer = createRenderer();
+  const renderer = createKustomizeRenderer();
   const options = { top: repository, roots: [repository], trusted: true, env: { PATH: path.dirname(kubectl) } };
   const originsBy = async (trace: "objects" | "fields") => {
     const { objects } = await renderer.render(path.join(repository, folder), { ...options, trace });
@@ -98,7 +98,7 @@ test("files give the same objects in our copy, where most of them are joined", {
     .map((shape, index) => path.basename(write(`${index}.yaml`, shape(`map-${index}`))));
   write("kustomization.yaml", JSON.stringify({ resources, namePrefix: "dev-" }));
   const options = { top: root, roots: [root], trusted: true, env: { PATH: path.dirname(kubectl) }, maxMs: 600_000 };
-  const { objects, refusal } = await createRenderer().render(root, options);
+  const { objects, refusal } = await createKustomizeRenderer().render(root, options);
   expect(refusal).toBeUndefined();
   expect(objects.map(({ value }) => value)).toEqual(await built(root));
   const namesByFile = objects.map(({ sources }) => `dev-map-${path.basename(sources.get("")?.file ?? "", ".yaml")}`);
@@ -110,9 +110,9 @@ test("where a marked copy can't be built, kustomize says from which files the ob
   cpSync(repository, root, { recursive: true });
   const program = folderWith().write("kubectl", `#!/bin/sh\n/bin/grep -qr ownsource . && exit 1\nexec '${kubectl}' "$@"\n`, 0o755);
   const options = { top: root, roots: [root], trusted: true, env: { PATH: path.dirname(program) }, maxMs: 600_000 };
-  const { objects } = await createRenderer().render(path.join(root, "overlays/dev"), options);
+  const { objects } = await createKustomizeRenderer().render(path.join(root, "overlays/dev"), options);
   const placesOf = (kind: string) => {
-    const { sources = new Map<string, Source>() } = objects.find(({ value }) => isMap(value) && value.get("kind") === kind) ?? {};
+    const { sources = new Map<string, FieldSource>() } = objects.find(({ value }) => isMap(value) && value.get("kind") === kind) ?? {};
     return (at: string) => {
       const { file = "", value: { start, end } = { start: 0, end: 0 } } = sources.get(at) ?? {};
       return file === "" ? undefined : `${path.relative(root, file)}: ${readFileSync(file, "utf8").slice(start, end)}`;
@@ -152,7 +152,7 @@ function withoutHash(value: Value): Value {
 }
 
 /** Appends two letters to a string, and changes a number or a boolean. */
-function edited(text: string, { value: { start, end } }: Source, value: Value): string {
+function edited(text: string, { value: { start, end } }: FieldSource, value: Value): string {
   const written = text.slice(start, end);
   const quote = /["']$/.exec(written)?.[0] ?? "";
   const next = typeof value === "string" ? `${written.slice(0, written.length - quote.length)}xx${quote}` : String(changedScalar(value));

@@ -5,7 +5,7 @@
 import path from "node:path";
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
-import { createRenderer } from "../../server/render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../../server/render/kustomize/renderer.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
@@ -19,7 +19,7 @@ const printObjects = (objects: readonly Value[]): readonly string[] => objects.m
 
 function render(root: string, trusted: boolean) {
   const options = { top: root, roots: [root], trusted, env: { PATH: path.dirname(kubectl) }, maxMs: 600_000, trace: "objects" } as const;
-  return createRenderer().render(path.join(root, "overlay"), options);
+  return createKustomizeRenderer().render(path.join(root, "overlay"), options);
 }
 
 async function expectAgreement(mutations: readonly Mutation[]): Promise<void> {

@@ -2,7 +2,7 @@
 import { dirname } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { createCluster } from "../../server/cluster/cluster.ts";
-import { createFiles } from "../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
@@ -27,7 +27,7 @@ async function open(server: ClusterClient, context: string, text: string): Promi
       apply: { manager: "ci", with: "server-side" },
     }),
     trusted: true,
-    files: createFiles({ roots: [], liveGlobs: [] }),
+    files: createWorkspaceFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => createCluster(),
     now: Date.now,
     debounceMs: 0,
@@ -37,7 +37,7 @@ async function open(server: ClusterClient, context: string, text: string): Promi
   toClose.push(() => session.dispose());
   session.open({ uri, path: undefined, text, version: 1 });
   session.setVisible([uri]);
-  await session.settled(uri);
+  await session.waitForLiveReads(uri);
   return session;
 }
 

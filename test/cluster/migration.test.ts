@@ -6,12 +6,12 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import { processDigest } from "../../server/files/processDigest.ts";
+import { hashWithProcessKey } from "../../server/files/processDigest.ts";
 import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { conflictsWithItselfOnly, type Migration } from "../../shared/ownership/migration.ts";
+import { conflictsOnlyWithMigratedEntries, type ServerSideMigration } from "../../shared/ownership/migration.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { folderWith } from "../support/folder.ts";
 import { migrationFor } from "./ask.ts";
@@ -37,7 +37,7 @@ test.each(migrations)("$title", async (scenario) => {
   expect(move.removedFields.map(({ path }) => printPath(path)).sort()).toEqual(removed);
 
   const { migrate, inShell, undo } = userOf(manifest, manager);
-  const isContested = conflicts.length > 0 && !conflictsWithItselfOnly(move);
+  const isContested = conflicts.length > 0 && !conflictsOnlyWithMigratedEntries(move);
   if (isContested) expect((await inShell((await migrate()).join("\n"))).stderr).toContain(`${conflicts.length} conflict`);
   const { code, stderr } = await inShell((await migrate(...(isContested ? ["--force-conflicts"] : []))).join("\n"));
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
@@ -70,15 +70,15 @@ function userOf(manifest: string, manager: string | undefined) {
   };
 }
 
-async function predictMigrationOf(manifest: string, manager?: string): Promise<Migration> {
+async function predictMigrationOf(manifest: string, manager?: string): Promise<ServerSideMigration> {
   const move = await migrationFor(cluster.kubeconfig, manifest, manager);
   if (move === undefined || "problem" in move) throw new Error(`not predicted: ${move?.problem}`);
   return move;
 }
 
-async function expectAsPredicted(manifest: string, { after }: Migration): Promise<void> {
+async function expectAsPredicted(manifest: string, { after }: ServerSideMigration): Promise<void> {
   const live = await readLive(cluster, manifest);
-  expect(withoutNotes(JSON.parse(printJson(maskSecret(parseJson(live ?? "").value, processDigest))))).toEqual(
+  expect(withoutNotes(JSON.parse(printJson(maskSecret(parseJson(live ?? "").value, hashWithProcessKey))))).toEqual(
     withoutNotes(JSON.parse(printJson(after.object))),
   );
   expect(recordsIn(live)).toEqual(recordsOf(encodeManagedFields(after.managedFields)));

@@ -1,6 +1,6 @@
 /** Namespaces that are missing, being deleted, or not that of `-n`: refused with the same message as by the server or kubectl. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { run } from "../../server/cli/run.ts";
+import { runCommandLine } from "../../server/cli/run.ts";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import { findingsFor, predictionOf } from "./ask.ts";
 import { applyNow, kubectlApply, verdictOf } from "./play.ts";
@@ -74,10 +74,10 @@ async function mismatches(manifest: string): Promise<number> {
 
 async function checked(manifest: string, ...flags: readonly string[]): Promise<string> {
   let stdout = "";
-  await run(["check", "-f", "-", "--kubeconfig", cluster.kubeconfig, "--field-manager", "ci", ...flags], {
+  await runCommandLine(["check", "-f", "-", "--kubeconfig", cluster.kubeconfig, "--field-manager", "ci", ...flags], {
     cwd: cluster.folder,
     variables: {},
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: (text) => {
       stdout += text;
     },

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { createCatalog } from "../../server/catalog/catalog.ts";
 import { listKustomizationFiles } from "../../server/catalog/renderings.ts";
 import { createCluster } from "../../server/cluster/cluster.ts";
-import { createFiles } from "../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { LocatedFinding, LocatedFix, Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
@@ -157,7 +157,7 @@ afterAll(() => vi.unstubAllEnvs());
 /** Queries a session about all files of an overlay. */
 async function asked<T>(overlay: string, ask: (session: Session, files: readonly string[]) => Promise<T>): Promise<T> {
   const folder = path.join(root, "overlays", overlay);
-  const files = createFiles({ roots: [root], liveGlobs: [] });
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [] });
   const session = createSession({
     settings: readSettings({ cluster: { connect: "auto", kubeconfig: cluster.kubeconfig, namespace: namespaces[overlay] } }),
     trusted: true,
@@ -172,7 +172,7 @@ async function asked<T>(overlay: string, ask: (session: Session, files: readonly
     const names = "files" in reached ? reached.files : [];
     for (const name of names) session.open({ uri: name, path: name, text: readFileSync(name, "utf8"), version: 1 });
     session.setVisible(names);
-    for (const name of names) await session.settled(name);
+    for (const name of names) await session.waitForLiveReads(name);
     return await ask(session, names);
   } finally {
     session.dispose();
@@ -250,7 +250,7 @@ test.each([
   const shorter = text.replace(line, "");
   const [fix] = await asked("prod", async (session) => {
     session.change(file, shorter, 2);
-    await session.settled(file);
+    await session.waitForLiveReads(file);
     expect((await session.getDiagnostics(file)).map(({ code }) => code)).toEqual(["removes-field"]);
     return session.fixesAt(file, { start: 0, end: shorter.length });
   });

@@ -43,7 +43,7 @@ async function fixErrors(root: string, name: string, apply = {}, mirrors = {}): 
     session.open({ uri: file, path: file, text: readFileSync(file, "utf8"), version: 1 });
     session.setVisible([file]);
     await session.getDiagnostics(file);
-    await session.settled(file);
+    await session.waitForLiveReads(file);
     const findings = (await session.getDiagnostics(file)).filter(({ managers, severity }) => managers.length > 0 && severity !== "hint");
     const fix = (await Promise.all(findings.map(({ range }) => session.fixesAt(file, range)))).flat().find(({ edits }) => edits.length > 0);
     if (fix === undefined) break;

@@ -153,7 +153,7 @@ async function preferredTexts({ text, live, apply }: Given): Promise<readonly { 
     open("a.yaml", text);
     session.setVisible(["a.yaml"]);
     await session.getDiagnostics("a.yaml");
-    await session.settled("a.yaml");
+    await session.waitForLiveReads("a.yaml");
     const fixes = (await session.fixesAt("a.yaml", { start: 0, end: text.length })).filter(({ preferred }) => preferred);
     const [all, saved] = [await session.getFixAll("a.yaml", true), await session.getFixAll("a.yaml", false)];
     const asked = [...fixes, ...(all === undefined ? [] : [all])].map(({ edits }) => ({ text: applied(text, edits), asked: true }));

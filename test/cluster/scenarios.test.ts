@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createBatchCluster } from "../../server/cluster/main.ts";
+import { createCliCluster } from "../../server/cluster/main.ts";
 import type { Prediction } from "../../shared/ownership/predict.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";
@@ -31,7 +31,7 @@ beforeAll(async () => {
   editor = await startLanguageServer({ settings: { cluster: { connect: "auto", kubeconfig: cluster.kubeconfig } } });
 });
 afterAll(() => editor.stop());
-const connection = createBatchCluster(undefined);
+const connection = createCliCluster(undefined);
 afterAll(() => connection.dispose());
 
 describe.each(scenarios)("$title", (scenario) => {

@@ -1,8 +1,8 @@
 /** The schemas and kinds that we read from a real server, and those that we bundle, are what the server describes. */
 import { expect, test, vi } from "vitest";
 import { toGroupVersionPath } from "../../server/cluster/apiPaths.ts";
-import type { Connection } from "../../server/cluster/connection.ts";
-import { createDiscovery } from "../../server/cluster/discovery.ts";
+import type { ApiServerConnection } from "../../server/cluster/connection.ts";
+import { createDiscoveryClient } from "../../server/cluster/discovery.ts";
 import type { ApiAnswer } from "../../server/cluster/model.ts";
 import { createOpenApiClient } from "../../server/cluster/openapi.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
@@ -19,9 +19,9 @@ const never = new AbortController().signal;
 /** The server's own answers, with the requested Accept header or another. */
 function connection(
   acceptOf: (accept: string | undefined) => string | undefined = (accept) => accept,
-): Connection & { requests: string[] } {
+): ApiServerConnection & { requests: string[] } {
   const requests: string[] = [];
-  const send: Connection["send"] = async ({ path, accept, parse }): Promise<ApiAnswer> => {
+  const send: ApiServerConnection["send"] = async ({ path, accept, parse }): Promise<ApiAnswer> => {
     requests.push(path);
     const asked = acceptOf(accept);
     const { pathname, searchParams } = new URL(path, server.url);
@@ -34,8 +34,8 @@ function connection(
     requests,
     get: (path, signal) => send({ path }, signal),
     send,
-    stream: () => Promise.reject(new Error("none")),
-    retry: () => undefined,
+    streamWatch: () => Promise.reject(new Error("none")),
+    resetBackoff: () => undefined,
     close: () => undefined,
   };
 }
@@ -64,24 +64,24 @@ test("aggregated and legacy discovery agree on every kind", async () => {
   expect(kinds.length).toBeGreaterThan(60);
   const aggregated = connection();
   const legacy = connection(() => undefined);
-  const [fromAll, fromEach] = [createDiscovery(aggregated), createDiscovery(legacy)];
+  const [fromAll, fromEach] = [createDiscoveryClient(aggregated), createDiscoveryClient(legacy)];
   for (const { apiVersion, kind } of kinds) {
-    const found = await fromAll.find(apiVersion, kind, never);
+    const found = await fromAll.findResource(apiVersion, kind, never);
     if (found?.state !== "found") throw new Error(`${apiVersion} ${kind} was not found`);
     // Each list has only the kinds of its own group version.
     const { served, ...resource } = found.resource;
     if (apiVersion.includes("/")) expect(served, `${apiVersion} ${kind}`).toContain(apiVersion);
-    expect({ state: "found", resource }, `${apiVersion} ${kind}`).toEqual(await fromEach.find(apiVersion, kind, never));
+    expect({ state: "found", resource }, `${apiVersion} ${kind}`).toEqual(await fromEach.findResource(apiVersion, kind, never));
   }
   expect(aggregated.requests.sort()).toEqual(["/api", "/apis"]);
   expect(legacy.requests).toContain("/apis/apps/v1");
 });
 
 test("discovery matches the bundled resource of every built-in kind", async () => {
-  const discovery = createDiscovery(connection());
+  const discovery = createDiscoveryClient(connection());
   for (const { apiVersion, kind } of listBundledKinds()) {
     const bundled = findBundledKind(apiVersion, kind);
-    const found = await discovery.find(apiVersion, kind, never);
+    const found = await discovery.findResource(apiVersion, kind, never);
     expect(found, `${apiVersion} ${kind}`).toMatchObject({
       state: "found",
       resource: { resource: bundled?.resource, namespaced: bundled?.namespaced, verbs: expect.arrayContaining(["get", "patch"]) },
@@ -93,10 +93,11 @@ test("discovery matches the bundled resource of every built-in kind", async () =
 });
 
 test("every built-in kind's schema is the bundled one", async () => {
-  const openApi = createOpenApiClient(connection(), { files: undefined, identity: "", onChange: () => undefined });
+  const openApi = createOpenApiClient(connection(), { files: undefined, identity: "", onIndexChange: () => undefined });
   const other: string[] = [];
   for (const { apiVersion, kind } of listBundledKinds()) {
-    if ((await openApi.getType(apiVersion, kind, never)) !== findBundledKind(apiVersion, kind)?.type) other.push(`${apiVersion} ${kind}`);
+    if ((await openApi.getSchemaType(apiVersion, kind, never)) !== findBundledKind(apiVersion, kind)?.type)
+      other.push(`${apiVersion} ${kind}`);
   }
   expect(other).toEqual([]);
 });
@@ -155,26 +156,26 @@ test.each([
   for (const own of readCrdKinds(definition)) {
     const served = await vi.waitUntil(() => published(own.apiVersion, own.kind), { timeout: 20_000, interval: 200 });
     expect(equalTypes(own.type, served), own.apiVersion).toBe(true);
-    const found = await createDiscovery(connection()).find(own.apiVersion, own.kind, never);
+    const found = await createDiscoveryClient(connection()).findResource(own.apiVersion, own.kind, never);
     const { resource, namespaced, subresources } = own;
     expect(found).toMatchObject({ resource: { resource, namespaced, subresources: expect.arrayContaining([...subresources]) } });
   }
 });
 
 async function published(apiVersion: string, kind: string) {
-  const openApi = createOpenApiClient(connection(), { files: undefined, identity: "", onChange: () => undefined });
-  const type = await openApi.getType(apiVersion, kind, never);
+  const openApi = createOpenApiClient(connection(), { files: undefined, identity: "", onIndexChange: () => undefined });
+  const type = await openApi.getSchemaType(apiVersion, kind, never);
   return type === "unknown" ? undefined : type;
 }
 
 test("every patchable resource declares dry-run support", async () => {
   const asked = connection();
-  const discovery = createDiscovery(asked);
-  const openApi = createOpenApiClient(asked, { files: undefined, identity: "", onChange: () => undefined });
+  const discovery = createDiscoveryClient(asked);
+  const openApi = createOpenApiClient(asked, { files: undefined, identity: "", onIndexChange: () => undefined });
   const silent: string[] = [];
   let tried = 0;
   for (const { apiVersion, kind } of await listedKinds()) {
-    const found = await discovery.find(apiVersion, kind, never);
+    const found = await discovery.findResource(apiVersion, kind, never);
     if (found?.state !== "found" || !found.resource.verbs.includes("patch")) continue;
     const { resource, namespaced } = found.resource;
     const path = `${toGroupVersionPath(apiVersion)}${namespaced ? "/namespaces/{namespace}" : ""}/${resource}/{name}`;

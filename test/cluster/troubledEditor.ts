@@ -1,6 +1,6 @@
 /** A language server in this process, and an editor that reaches the test server through a proxy that can fail. */
 import { defaultLimits, type RequestLimits } from "../../server/cluster/model.ts";
-import type { Status } from "../../shared/messages.ts";
+import type { StatusBarState } from "../../shared/messages.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { startWire } from "../support/wire.ts";
@@ -12,7 +12,7 @@ import { contexts, tokenOf } from "./users.ts";
 
 /** What the editor shows for a file. */
 export interface Seen {
-  readonly status: Status;
+  readonly status: StatusBarState;
   /** The tooltip as plain text. */
   readonly words: string;
   /** The codes of its diagnostics. */

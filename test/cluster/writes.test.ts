@@ -4,7 +4,7 @@
  */
 import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
-import { processDigest } from "../../server/files/processDigest.ts";
+import { hashWithProcessKey } from "../../server/files/processDigest.ts";
 import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { getResetFields } from "../../shared/apply/resetFields.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
@@ -293,7 +293,7 @@ function targetOf(before: ClusterObject): WriteTarget {
 
 /** As the product sees it: Secret values are masked, with the same tokens for data and stringData. */
 function hidden(object: unknown): Value {
-  return maskSecret(value(object), processDigest);
+  return maskSecret(value(object), hashWithProcessKey);
 }
 
 /** Without the metadata that every write changes. */

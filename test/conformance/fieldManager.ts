@@ -4,10 +4,10 @@
  */
 import { formatConflictCause } from "../../shared/apply/conflictText.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/managedFields.ts";
-import type { ApplyOutcome, DecodedObject, ManagedFieldsEntry } from "../../shared/apply/model.ts";
+import type { ApplyOutcome, ManagedFieldsEntry, ObjectWithManagedFields } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
-import { compareNames } from "../../shared/fieldpath/compare.ts";
+import { compareUtf8Strings } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { schemaFromDefinitions, toKindKey } from "../../shared/schema/fromOpenApi.ts";
@@ -33,7 +33,7 @@ export function writeThroughChain(input: ValueMap): ValueMap {
   return applied(outcome, reset === "{}");
 }
 
-function decoded(live: Value): DecodedObject | undefined {
+function decoded(live: Value): ObjectWithManagedFields | undefined {
   if (live === null) return undefined;
   const { entries, problems } = decodeManagedFields(live);
   return { object: live, managedFields: entries, problems };
@@ -53,7 +53,7 @@ function applied(outcome: ApplyOutcome, withObject: boolean): ValueMap {
       return new Map<string, Value>([
         ["code", 409],
         ["message", outcome.message],
-        ["causes", causes.sort(compareNames)],
+        ["causes", causes.sort(compareUtf8Strings)],
       ]);
     }
   }

@@ -5,7 +5,7 @@ import { applyJsonPatch } from "../../shared/clientside/jsonPatch.ts";
 import { withLastApplied } from "../../shared/clientside/lastApplied.ts";
 import type { PatchResult } from "../../shared/clientside/patching.ts";
 import { applyStrategicPatch } from "../../shared/clientside/strategicApply.ts";
-import { createStrategicPatch, type ThreeWayInputs } from "../../shared/clientside/strategicDiff.ts";
+import { createStrategicPatch, type ThreeWayDiffInputs } from "../../shared/clientside/strategicDiff.ts";
 import { compareValues } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
@@ -18,9 +18,9 @@ import { schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
 import { schemaFromSmd, schemaToSmd } from "../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { compare } from "../../shared/typed/compare.ts";
-import { ensureNamed } from "../../shared/typed/ensureNamed.ts";
+import { ensureNamedFieldsAreMembers } from "../../shared/typed/ensureNamed.ts";
 import { merge } from "../../shared/typed/merge.ts";
-import { reconcile } from "../../shared/typed/reconcile.ts";
+import { reconcileFieldSetWithSchema } from "../../shared/typed/reconcile.ts";
 import { extractItems, removeItems } from "../../shared/typed/remove.ts";
 import { toFieldSet } from "../../shared/typed/toFieldSet.ts";
 import { validate } from "../../shared/typed/validate.ts";
@@ -44,7 +44,7 @@ const ops: ReadonlyMap<string, Op> = new Map<string, Op>([
   ["fieldset.difference", (input) => setAnswer(difference(setAt(input, "a"), setAt(input, "b")))],
   ["fieldset.recursiveDifference", (input) => setAnswer(recursiveDifference(setAt(input, "a"), setAt(input, "b")))],
   ["fieldset.leaves", (input) => setAnswer(leaves(setAt(input, "a")))],
-  ["fieldset.ensureNamed", (input) => setAnswer(ensureNamed(setAt(input, "a"), typeOf(input)))],
+  ["fieldset.ensureNamed", (input) => setAnswer(ensureNamedFieldsAreMembers(setAt(input, "a"), typeOf(input)))],
   ["value.compare", (input) => out({ cmp: Math.sign(compareValues(at(input, "a"), at(input, "b"))) })],
   ["typed.validate", validateValue],
   ["typed.toFieldSet", valueToSet],
@@ -112,7 +112,7 @@ function onValid(input: ValueMap, then: (value: Value, set: FieldSet, type: Sche
 }
 
 function reconcileSet(_value: Value, set: FieldSet, type: SchemaType): ValueMap {
-  const answer = reconcile(set, type);
+  const answer = reconcileFieldSetWithSchema(set, type);
   if (answer.problem !== undefined) return failed;
   return out({ set: answer.set === set ? null : printFieldsV1(answer.set) });
 }
@@ -121,7 +121,7 @@ function strategicPatch(input: ValueMap): ValueMap {
   return patched("patch", createStrategicPatch(appliedIn(input), patchTypeOf(input, "modified"), input.get("overwrite") !== false));
 }
 
-function appliedIn(input: ValueMap): ThreeWayInputs {
+function appliedIn(input: ValueMap): ThreeWayDiffInputs {
   return { original: mapAt(input, "original"), modified: mapAt(input, "modified"), current: mapAt(input, "current") };
 }
 

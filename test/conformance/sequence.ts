@@ -1,7 +1,7 @@
 /** `merge.sequence`: applies and updates of several managers on one object, one after the other. */
 import { basename } from "node:path";
 import { apply, type OwnedSetsByManager, update, type VersionedSet } from "../../shared/apply/updater.ts";
-import { compareNames } from "../../shared/fieldpath/compare.ts";
+import { compareUtf8Strings } from "../../shared/fieldpath/compare.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { iteratePaths } from "../../shared/fieldpath/set.ts";
@@ -57,7 +57,7 @@ function runStep(
   const outcome = verb === "update" ? update(write) : apply(write, verb === "forceApply");
   if (outcome.kind === "failed") return failed;
   if (outcome.kind === "written") return { next: { type, value: outcome.object, owners: outcome.owners } };
-  const conflicts = [...outcome.conflicts].sort(([a], [b]) => compareNames(a, b));
+  const conflicts = [...outcome.conflictsByManager].sort(([a], [b]) => compareUtf8Strings(a, b));
   const listed = conflicts.flatMap(([manager, set]) =>
     [...iteratePaths(set)].map(
       (path) =>
@@ -81,7 +81,7 @@ function storeAndRead(owners: OwnedSetsByManager): OwnedSetsByManager {
 }
 
 function describe({ value, owners }: State): Value {
-  const managers = [...owners].sort(([a], [b]) => compareNames(a, b)).map(([manager, owned]) => describeOwner(manager, owned));
+  const managers = [...owners].sort(([a], [b]) => compareUtf8Strings(a, b)).map(([manager, owned]) => describeOwner(manager, owned));
   return new Map<string, Value>([
     ["value", value],
     ["managers", managers],

@@ -4,15 +4,15 @@ import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/man
 import type { ApplyOutcome } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { getResetFields } from "../../shared/apply/resetFields.ts";
-import { compareNames } from "../../shared/fieldpath/compare.ts";
+import { compareUtf8Strings } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { printElement } from "../../shared/fieldpath/printPath.ts";
+import { printPathElement } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { type OpenApiSchema, schemaFromOpenApi, toKindKey } from "../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { elementType, fieldType, resolve } from "../../shared/schema/resolve.ts";
-import { computeItemElement, isElementProblem } from "../../shared/typed/listItem.ts";
+import { getFieldType, getListItemType, resolveSchemaType } from "../../shared/schema/resolve.ts";
+import { isUnidentifiableItem, listItemToPathElement } from "../../shared/typed/listItem.ts";
 import { type Case, openApiDocument, openApiIndex } from "./data.ts";
 
 /** The prediction of a case. */
@@ -73,7 +73,7 @@ export function comparable({ in: input }: Case, out: ValueMap): ValueMap {
   const compared = new Map<string, Value>([["code", out.get("code") ?? null]]);
   if (isList(causes)) {
     compared.set("message", out.get("message") ?? null);
-    compared.set("causes", causes.map((cause) => printJson(cause)).sort(compareNames));
+    compared.set("causes", causes.map((cause) => printJson(cause)).sort(compareUtf8Strings));
   }
   if (object !== undefined) {
     const records = valueAt(object, "metadata", "managedFields");
@@ -101,16 +101,16 @@ function withoutPaths(value: Value, gone: ReadonlySet<string>, type: SchemaType 
     const kept = new Map<string, Value>();
     for (const [key, child] of value) {
       const at = `${path}.${key}`;
-      if (!gone.has(at)) kept.set(key, withoutPaths(child, gone, type && fieldType(type, key), at));
+      if (!gone.has(at)) kept.set(key, withoutPaths(child, gone, type && getFieldType(type, key), at));
     }
     return kept;
   }
-  const list = type && resolve(type)?.list;
+  const list = type && resolveSchemaType(type)?.list;
   if (!isList(value) || type === undefined || list?.relationship !== "associative") return value;
   return value.flatMap((item) => {
-    const answer = computeItemElement(item, list, type.schema);
-    const at = isElementProblem(answer) ? path : `${path}${printElement(answer.element)}`;
-    return gone.has(at) ? [] : [withoutPaths(item, gone, elementType(type), at)];
+    const answer = listItemToPathElement(item, list, type.schema);
+    const at = isUnidentifiableItem(answer) ? path : `${path}${printPathElement(answer.element)}`;
+    return gone.has(at) ? [] : [withoutPaths(item, gone, getListItemType(type), at)];
   });
 }
 

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { writeFiles } from "../../server/files/temporaryFolder.ts";
-import { writeArchive } from "../../server/sources/archive.ts";
+import { packTgzArchive } from "../../server/sources/archive.ts";
 import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { buildKubernetes } from "../cluster/server.ts";
 import { createUmbrellaFiles, dependencyFiles } from "../support/umbrellaChart.ts";
@@ -89,7 +89,7 @@ export async function prepareRemote({
   const bodiesByUrl = new Map<string, string | Buffer>();
   const entries: Record<string, readonly object[]> = {};
   for (const [name, chart] of Object.entries({ web: dependencyFiles, cache: cacheChart })) {
-    bodiesByUrl.set(`/${name}.tgz`, writeArchive(new Map(Object.entries(chart).map(([file, text]) => [`${name}/${file}`, text]))));
+    bodiesByUrl.set(`/${name}.tgz`, packTgzArchive(new Map(Object.entries(chart).map(([file, text]) => [`${name}/${file}`, text]))));
     entries[name] = [{ apiVersion: "v2", name, version: "1.0.0", urls: [`${name}.tgz`] }];
   }
   bodiesByUrl.set("/index.yaml", JSON.stringify({ apiVersion: "v1", entries }));

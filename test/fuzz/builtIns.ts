@@ -3,7 +3,7 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { findBundledKind, listBundledKinds } from "../../shared/schema/bundled.ts";
 import type { SchemaType, TypeRef } from "../../shared/schema/model.ts";
-import { resolve } from "../../shared/schema/resolve.ts";
+import { resolveSchemaType } from "../../shared/schema/resolve.ts";
 import type { Draws } from "./draws.ts";
 import { drawVersions, named } from "./patches.ts";
 import { drawChanged, drawName, drawNumber, drawString, drawValue, mapOf } from "./values.ts";
@@ -68,13 +68,13 @@ const frequentKinds = ["Deployment", "Pod", "Service", "ServiceAccount", "Node",
 
 /** A value of a type of the bundled schemas, mostly with the merge keys of a list's items. Where there is more below a field, it is drawn more often. */
 function drawOf(draws: Draws, { schema, type }: SchemaType, depth: number, keys: readonly string[] = []): Value {
-  const { map, list, scalar } = resolve({ schema, type }) ?? {};
+  const { map, list, scalar } = resolveSchemaType({ schema, type }) ?? {};
   const below = (ref: TypeRef, itemKeys?: readonly string[]): Value => drawOf(draws, { schema, type: ref }, depth - 1, itemKeys);
   if (draws.below(1000) === 999) return drawValue(draws, 2);
   if (map !== undefined) {
     if (depth <= 0) return new Map();
     const fields = [...map.fields.values()];
-    const deep = fields.filter((field) => resolve({ schema, type: field.type })?.scalar === undefined);
+    const deep = fields.filter((field) => resolveSchemaType({ schema, type: field.type })?.scalar === undefined);
     const chosen = draws.list(
       5,
       () => {

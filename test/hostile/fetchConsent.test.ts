@@ -5,7 +5,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { getSourceCacheFolder } from "../../server/sources/resolver.ts";
-import { hostNeededNotification } from "../../shared/protocol/fetch.ts";
+import { fetchHostNotAllowedNotification } from "../../shared/protocol/fetch.ts";
 import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { eventually } from "../support/eventually.ts";
 import { createSourceEnvironment, startChartRepository, startHttpServer } from "../support/remoteSources.ts";
@@ -63,5 +63,5 @@ test.each([
   await victim.look(await victim.open("shop/values.yaml"));
   expect(await victim.stop()).toEqual([]);
   expect(repository.requests).toEqual([]);
-  expect(victim.said().includes(hostNeededNotification)).toBe(stage === "trusted");
+  expect(victim.said().includes(fetchHostNotAllowedNotification)).toBe(stage === "trusted");
 });

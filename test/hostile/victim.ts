@@ -20,7 +20,7 @@ import {
   approvedClustersNotification,
   dryRunPlanRequest,
   liveObjectRequest,
-  menuRequest,
+  statusMenuRequest,
   type TargetClusterResponse,
   targetClusterRequest,
   workspaceTrustedNotification,
@@ -146,7 +146,7 @@ export async function startVictim(sandbox: Sandbox, options: VictimOptions = {})
       await victim.ask("lenses", editor.connection.sendRequest(CodeLensRequest.type, { textDocument }));
       const place = { uri, position: { line: 0, character: 0 } };
       await victim.ask("live object", editor.connection.sendRequest(liveObjectRequest, place));
-      await victim.ask("menu", editor.connection.sendRequest(menuRequest, place));
+      await victim.ask("menu", editor.connection.sendRequest(statusMenuRequest, place));
       await victim.ask("plan", editor.connection.sendRequest(dryRunPlanRequest, place));
       return shown;
     },

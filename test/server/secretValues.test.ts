@@ -5,11 +5,11 @@
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { afterEach, expect, test } from "vitest";
-import { run } from "../../server/cli/run.ts";
+import { runCommandLine } from "../../server/cli/run.ts";
 import { createCluster } from "../../server/cluster/cluster.ts";
-import { createFiles } from "../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
-import { toComparedStates } from "../../server/lsp/protocol.ts";
+import { toBeforeAfterPreview } from "../../server/lsp/protocol.ts";
 import type { Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
 import { type ApiServer, startApiServer } from "../support/apiServer.ts";
@@ -168,7 +168,7 @@ async function shownBy(session: Session, uri: string, text: string): Promise<str
   for (const { index } of text.matchAll(/\b\w/g)) all.push(await session.hoverAt(uri, index));
   const write = { how: "replace", subresource: "", manager: "m", force: false } as const;
   for (const { index } of text.matchAll(/kind/gi))
-    all.push(await session.getLiveObject(uri, index), toComparedStates(await session.explainWriteAt(uri, index, write)));
+    all.push(await session.getLiveObject(uri, index), toBeforeAfterPreview(await session.explainWriteAt(uri, index, write)));
   return JSON.stringify(all, (_, item) => (item instanceof Map ? [...item] : typeof item === "bigint" ? String(item) : item));
 }
 
@@ -201,14 +201,14 @@ test.each(Object.entries(manifests))("%s: no value in the editor, with saved obj
       const session = createSession({
         settings: readSettings({ live: { files }, apply: { manager }, cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }),
         trusted: true,
-        files: createFiles({ roots: [root], liveGlobs: [] }),
+        files: createWorkspaceFiles({ roots: [root], liveGlobs: [] }),
         cluster: async () => createCluster({ limits: patientLimits, log }),
         log,
         now: Date.now,
         debounceMs: 0,
       });
       session.open({ uri: "s.yaml", path: undefined, text, version: 1 });
-      await session.settled("s.yaml");
+      await session.waitForLiveReads("s.yaml");
       expectNoValue(await shownBy(session, "s.yaml", text));
       session.dispose();
     }
@@ -221,14 +221,14 @@ test("copied commands for a Secret contain no value", async () => {
   const session = createSession({
     settings: readSettings({ apply: { manager: "ci" }, cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }),
     trusted: true,
-    files: createFiles({ roots: [], liveGlobs: [] }),
+    files: createWorkspaceFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => createCluster({ limits: patientLimits }),
     now: Date.now,
     debounceMs: 0,
   });
   const text = manifests.plain ?? "";
   session.open({ uri: "s.yaml", path: undefined, text, version: 1 });
-  await session.settled("s.yaml");
+  await session.waitForLiveReads("s.yaml");
   const copied = (await session.fixesAt("s.yaml", { start: 0, end: text.length })).filter(({ copies }) => copies !== undefined);
   expect([...new Set(copied.map(({ id }) => id))].sort()).toEqual(["hand-over", "remove-live"]);
   expectNoValue(JSON.stringify(copied.map(({ title, copies }) => [title, copies])));
@@ -240,13 +240,13 @@ test("no fix writes a masked value into a file", async () => {
   const session = createSession({
     settings: readSettings({ live: { files: ["live/**"] }, apply: { manager: "ci" }, cluster: { connect: "off" } }),
     trusted: true,
-    files: createFiles({ roots: [root], liveGlobs: [] }),
+    files: createWorkspaceFiles({ roots: [root], liveGlobs: [] }),
     now: Date.now,
     debounceMs: 0,
   });
   const text = externalSecret(`type: b\n      data: {password: ${word}}`);
   session.open({ uri: "e.yaml", path: undefined, text, version: 1 });
-  await session.settled("e.yaml");
+  await session.waitForLiveReads("e.yaml");
   const fixes = await session.fixesAt("e.yaml", { start: 0, end: text.length });
   const written = fixes.flatMap(({ edits }) => edits.map(({ newText }) => newText));
   expect(written).toContain("a");
@@ -260,7 +260,7 @@ test("an open saved Secret shows no value", async () => {
   const session = createSession({
     settings: readSettings({ live: { files: ["live/**"] }, cluster: { connect: "off" } }),
     trusted: true,
-    files: createFiles({ roots: [root], liveGlobs: [] }),
+    files: createWorkspaceFiles({ roots: [root], liveGlobs: [] }),
     now: Date.now,
     debounceMs: 0,
   });
@@ -309,7 +309,7 @@ test("no value in a Secret's migration, undo file or preview", async () => {
   const session = createSession({
     settings: readSettings({ cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }),
     trusted: true,
-    files: createFiles({ roots: [], liveGlobs: [] }),
+    files: createWorkspaceFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => createCluster({ limits: patientLimits }),
     now: Date.now,
     debounceMs: 0,
@@ -350,7 +350,7 @@ test("no value from a Helm release Secret is shown or logged", async () => {
   const session = createSession({
     settings: readSettings({ apply: { with: "helm3" }, cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }),
     trusted: true,
-    files: createFiles({ roots: [], liveGlobs: [] }),
+    files: createWorkspaceFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => createCluster({ limits: patientLimits, log: (_, line) => logged.push(line) }),
     log: (_, line) => logged.push(line),
     now: Date.now,
@@ -358,7 +358,7 @@ test("no value from a Helm release Secret is shown or logged", async () => {
   });
   const text = manifests.plain ?? "";
   session.open({ uri: "s.yaml", path: undefined, text, version: 1 });
-  await session.settled("s.yaml");
+  await session.waitForLiveReads("s.yaml");
   expect((await session.menuAt("s.yaml", 0))?.release).toEqual({ name: "web", namespace: "shop", isKnown: false });
   expect(await session.readReleaseAt("s.yaml", 0)).toBeUndefined();
   expect((await session.menuAt("s.yaml", 0))?.release).toMatchObject({ isKnown: true });
@@ -393,10 +393,10 @@ async function printedBy(line: string, cwd: string, stdin: string): Promise<stri
   const print = (part: string): void => {
     printed += part;
   };
-  await run(line.trim().split(" "), {
+  await runCommandLine(line.trim().split(" "), {
     cwd,
     variables: {},
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: print,
     stderr: print,
     stdin: async () => Buffer.from(stdin),

@@ -17,8 +17,8 @@ import { deducedType } from "../../shared/schema/deduced.ts";
 import { schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
 import { schemaFromSmd } from "../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { ensureNamed } from "../../shared/typed/ensureNamed.ts";
-import { reconcile } from "../../shared/typed/reconcile.ts";
+import { ensureNamedFieldsAreMembers } from "../../shared/typed/ensureNamed.ts";
+import { reconcileFieldSetWithSchema } from "../../shared/typed/reconcile.ts";
 import { extractItems } from "../../shared/typed/remove.ts";
 import { toFieldSet } from "../../shared/typed/toFieldSet.ts";
 
@@ -43,7 +43,7 @@ function walk(content: Value, changed: Value, type: SchemaType): void {
   for (const combine of [union, intersection, difference, recursiveDifference]) size(leaves(combine(set, other)));
   const text = printFieldsV1(set);
   for (const path of iteratePaths(parseFieldsV1(text).set)) if (path.length > maxNestingDepth + 1) throw new Error("deeper than the limit");
-  ensureNamed(reconcile(set, type).set, type);
+  ensureNamedFieldsAreMembers(reconcileFieldSetWithSchema(set, type).set, type);
   extractItems(content, set, type, true);
   equalValues(content, changed);
   compareValues(content, changed);

@@ -4,7 +4,7 @@ import { type CatalogOptions, createCatalog } from "../../server/catalog/catalog
 import type { DiscoveryContext, UnitCatalog } from "../../server/catalog/model.ts";
 import type { RenderedUnit } from "../../server/catalog/renderings.ts";
 import type { ApplyUnit } from "../../server/deployers/applyUnit.ts";
-import { createFiles } from "../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { folderWith } from "./folder.ts";
 
@@ -22,10 +22,10 @@ export async function openCatalog(
   options: CatalogOptions & DiscoveryContext = {},
 ): Promise<TestCatalog> {
   const { root } = folderWith({ ".git/config": "url = https://git.example.org/ops/platform.git\n", ...tree });
-  const files = createFiles({ roots: [root], liveGlobs: [] });
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [] });
   const catalog = createCatalog(files, options);
   const open = new Map(Object.entries(tree).map(([name, text]) => [path.join(root, name), text]));
-  await files.refreshGitOps();
+  await files.refreshRepositoryIndex();
   await files.refresh([...open.keys()]);
   await catalog.discover({ ...options, open });
   const declaredIn: TestCatalog["declaredIn"] = (name) => catalog.findUnitsDeclaredIn(path.join(root, name), tree[name] ?? "");

@@ -1,7 +1,7 @@
 /** Assertions on fixtures. They are exact: a missing finding fails, and so does an unexpected one. */
 
 import { expect } from "vitest";
-import type { Offer, SavedFile } from "../../server/fixes/fix.ts";
+import type { OfferedFix, SavedFile } from "../../server/fixes/fix.ts";
 import { fixAll } from "../../server/fixes/fixAll.ts";
 import { listSimulatedFixes } from "../../server/fixes/fixes.ts";
 import { checkSnapshot } from "../../server/rules/check.ts";
@@ -41,7 +41,7 @@ export function withParts(parts: string): RegExp {
 }
 
 /** Whether a fix matches by its id and, if several share that, a part of its title. */
-export function isFix({ id, title }: Pick<Offer, "id" | "title">, meant: string): boolean {
+export function isFix({ id, title }: Pick<OfferedFix, "id" | "title">, meant: string): boolean {
   return `${meant} `.startsWith(`${id} `) && title.includes(meant.slice(id.length + 1));
 }
 
@@ -94,14 +94,14 @@ export function applied(text: string, edits: readonly TextEdit[]): string {
 }
 
 /** The findings with their fixes, as of a file that is saved. */
-function findingsOf({ snapshots }: Fixture): { snapshot: Snapshot; finding: Finding; offers: readonly Offer[] }[] {
+function findingsOf({ snapshots }: Fixture): { snapshot: Snapshot; finding: Finding; offers: readonly OfferedFix[] }[] {
   const file = (): SavedFile => ({ source: ["-f", "/shop/web.yaml"], objects: snapshots });
   return snapshots.flatMap((snapshot) =>
     checkSnapshot(snapshot).map((finding) => ({ snapshot, finding, offers: listSimulatedFixes({ ...finding, snapshot, file }) })),
   );
 }
 
-function offersAt(fixture: Fixture): readonly Offer[] {
+function offersAt(fixture: Fixture): readonly OfferedFix[] {
   const lines = createLineIndex(fixture.text);
   const { cursor } = fixture;
   const found = findingsOf(fixture).filter(

@@ -1,7 +1,7 @@
 /** Command lines run in this process, with a fake cluster. */
 import path from "node:path";
-import { run } from "../../server/cli/run.ts";
-import type { Cluster, ClusterAnswer } from "../../server/cluster/ports.ts";
+import { runCommandLine } from "../../server/cli/run.ts";
+import type { Cluster, ObjectReadResult } from "../../server/cluster/ports.ts";
 import { createFakeCluster } from "./cluster.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
@@ -18,7 +18,7 @@ export async function cli(
   world: {
     cwd?: string;
     stdin?: string;
-    cluster?: ClusterAnswer | Readonly<Record<string, ClusterAnswer>>;
+    cluster?: ObjectReadResult | Readonly<Record<string, ObjectReadResult>>;
     /** The whole cluster, instead of `cluster`. */
     client?: Cluster;
     terminal?: boolean;
@@ -26,10 +26,10 @@ export async function cli(
   } = {},
 ): Promise<Answer> {
   const out = { stdout: "", stderr: "" };
-  const code = await run(line.split(" "), {
+  const code = await runCommandLine(line.split(" "), {
     cwd: world.cwd ?? root,
     variables: world.variables ?? {},
-    terminal: world.terminal ?? false,
+    isStdoutTerminal: world.terminal ?? false,
     stdout: (text) => {
       out.stdout += text;
     },
@@ -48,15 +48,15 @@ export async function cli(
   return { code, ...out };
 }
 
-function answering(answers: ClusterAnswer | Readonly<Record<string, ClusterAnswer>>): Cluster {
+function answering(answers: ObjectReadResult | Readonly<Record<string, ObjectReadResult>>): Cluster {
   const { cluster } = createFakeCluster();
-  const answerTo = (name: string): ClusterAnswer | undefined => (isOne(answers) ? answers : answers[name]);
+  const answerTo = (name: string): ObjectReadResult | undefined => (isOne(answers) ? answers : answers[name]);
   return {
     ...cluster,
     get: async (target, key, signal) => (key.kind === "Namespace" ? undefined : answerTo(key.name)) ?? cluster.get(target, key, signal),
   };
 }
 
-function isOne(answers: ClusterAnswer | Readonly<Record<string, ClusterAnswer>>): answers is ClusterAnswer {
+function isOne(answers: ObjectReadResult | Readonly<Record<string, ObjectReadResult>>): answers is ObjectReadResult {
   return typeof answers.state === "string";
 }

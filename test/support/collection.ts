@@ -1,11 +1,11 @@
 /** A connection to one collection of ConfigMaps, answered as an API server does: GET, paged LIST, watch. */
-import type { Connection } from "../../server/cluster/connection.ts";
+import type { ApiServerConnection } from "../../server/cluster/connection.ts";
 import type { ApiAnswer } from "../../server/cluster/model.ts";
 import type { RestLocation } from "../../server/cluster/restLocation.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 
 export interface Collection {
-  readonly connection: Connection;
+  readonly connection: ApiServerConnection;
   /** Requests below the collection, in order, without its path. */
   readonly requests: readonly string[];
   maxAtOnce(): number;
@@ -78,7 +78,7 @@ export function startCollection(count: number, waitMs = 0): Collection {
 
   for (let index = 0; index < count; index++) objects.set(`cm-${String(index).padStart(4, "0")}`, { version: ++version, data: "" });
 
-  const connection: Connection = {
+  const connection: ApiServerConnection = {
     async get(asked, signal) {
       requests.push(asked.slice(path.length));
       max = Math.max(max, ++now);
@@ -92,7 +92,7 @@ export function startCollection(count: number, waitMs = 0): Collection {
       return objects.has(name) ? got(objectOf(name)) : { state: "notFound", name, message: `configmaps "${name}" not found` };
     },
     send: () => Promise.reject(new Error("only reads are expected")),
-    stream(asked, onLine, signal) {
+    streamWatch(asked, onLine, signal) {
       requests.push(asked.slice(path.length));
       const { searchParams } = new URL(asked, "http://server");
       if (failures.watch !== undefined) return Promise.resolve(failures.watch);
@@ -117,7 +117,7 @@ export function startCollection(count: number, waitMs = 0): Collection {
         });
       });
     },
-    retry: () => undefined,
+    resetBackoff: () => undefined,
     close: () => undefined,
   };
 

@@ -1,14 +1,14 @@
 /** A real connection from the cluster module for a kubeconfig file. */
-import { type Connection, connect } from "../../server/cluster/connection.ts";
+import { type ApiServerConnection, createApiServerConnection } from "../../server/cluster/connection.ts";
 import { resolveEndpoint } from "../../server/cluster/endpoint.ts";
 import { createKubeconfigResolver } from "../../server/cluster/kubeconfig.ts";
-import type { OrProblem as Or, RequestLimits } from "../../server/cluster/model.ts";
+import type { ValueOrErrorMessage as Or, RequestLimits } from "../../server/cluster/model.ts";
 import { patientLimits } from "./patientLimits.ts";
 
 export function connectTo(
   kubeconfig: string,
   options: { readonly limits?: Partial<RequestLimits>; readonly env?: Readonly<Record<string, string | undefined>> } = {},
-): Or<Connection> {
+): Or<ApiServerConnection> {
   const { limits: changed = {}, env = process.env } = options;
   const limits = { ...patientLimits, ...changed };
   const target = createKubeconfigResolver({ env, serviceAccount: "/none" }).resolve({
@@ -18,5 +18,5 @@ export function connectTo(
   });
   if ("problem" in target) return target;
   const endpoint = resolveEndpoint(target.value, env, limits);
-  return "problem" in endpoint ? endpoint : { value: connect(endpoint.value, limits) };
+  return "problem" in endpoint ? endpoint : { value: createApiServerConnection(endpoint.value, limits) };
 }

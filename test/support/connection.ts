@@ -1,9 +1,9 @@
 /** A fake connection: serves configured responses and records requests. */
-import type { Connection } from "../../server/cluster/connection.ts";
+import type { ApiServerConnection } from "../../server/cluster/connection.ts";
 import type { ApiAnswer, ApiRequest } from "../../server/cluster/model.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 
-export interface FakeConnection extends Connection {
+export interface FakeConnection extends ApiServerConnection {
   /** The requested paths, in order. */
   readonly requests: string[];
   /** Sets a path's response: an object as its JSON, or a state. */
@@ -25,8 +25,8 @@ export function fakeConnection(answers: Readonly<Record<string, object>> = {}): 
     answer: (path, answer) => void known.set(path, answer),
     get: (path) => send({ path }),
     send,
-    stream: (path) => send({ path }),
-    retry: () => undefined,
+    streamWatch: (path) => send({ path }),
+    resetBackoff: () => undefined,
     close: () => undefined,
   };
 }

@@ -23,8 +23,8 @@
  * In YAML, a missing apiVersion, kind (of the live object), metadata.name or metadata.namespace gets a default.
  */
 
-import { findOtherUnit } from "../../server/deployers/otherUnit.ts";
-import { resolveApplier, resolveRemovals } from "../../server/deployers/policy.ts";
+import { findOtherTrackingUnit } from "../../server/deployers/otherUnit.ts";
+import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/deployers/policy.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
@@ -35,7 +35,7 @@ import { updateOwnershipHistory } from "../../shared/ownership/ownershipChanges.
 import {
   type Applier,
   decodeLiveObject,
-  type LiveAnswer,
+  type LiveLookupResult,
   type OwnershipChange,
   type SeverityByRuleCode,
   type SeverityOrOff,
@@ -97,10 +97,10 @@ export function readFixture(source: string): Fixture {
       ...snapshot(document, object, live, as, kind, config),
       ...namespaceOf(sections),
       levels,
-      sharedWith: "live" in live ? findOtherUnit(config, live.live) : undefined,
+      sharedWith: "live" in live ? findOtherTrackingUnit(config, live.live) : undefined,
       ...(unset !== undefined && { renderFacts: { unsetVariables: [{ names: [unset], keys }] } }),
       ...(rejected && { renderFacts: { rejections: [{ keys: [], message: rejected.text.trim() }] } }),
-      ...(replaced && { replaces: resolveRemovals(config, [objectOf(replaced.text)]) }),
+      ...(replaced && { replaces: resolvePrunedObjects(config, [objectOf(replaced.text)]) }),
     };
     return before === undefined ? given : { ...given, duplicates: { before: objectOf(withFixtureDefaults(before.text)), after: 0 } };
   });
@@ -191,7 +191,7 @@ function readMarks(source: string): Pick<Fixture, "text" | "cursor" | "expected"
   return { text: text.replace("$0", ""), cursor: cursor < 0 ? undefined : cursor, expected };
 }
 
-function liveAnswer(section: Section | undefined, kind: string, apiVersion: string, type: SchemaType): LiveAnswer {
+function liveAnswer(section: Section | undefined, kind: string, apiVersion: string, type: SchemaType): LiveLookupResult {
   const context = section?.options.get("context");
   const source = context === undefined ? ({ from: "file", file: "live.yaml" } as const) : clusterSource(context, section?.options);
   const state = section === undefined ? "absent" : section.options.get("state");
@@ -209,7 +209,13 @@ function liveAnswer(section: Section | undefined, kind: string, apiVersion: stri
 }
 
 /** The live object after others that were seen before it. */
-function afterWatching(live: LiveAnswer, watched: Section | undefined, kind: string, apiVersion: string, type: SchemaType): LiveAnswer {
+function afterWatching(
+  live: LiveLookupResult,
+  watched: Section | undefined,
+  kind: string,
+  apiVersion: string,
+  type: SchemaType,
+): LiveLookupResult {
   if (live.state !== "live" || watched === undefined) return live;
   const before = watched.text
     .split(/^---\n/m)
@@ -232,7 +238,7 @@ function namespaceOf(sections: ReadonlyMap<string, Section>): Pick<Snapshot, "na
 
 const unreachable = { state: "unreachable", message: "10.0.0.1 cannot be reached" } as const;
 
-function unreadable(answer: LiveAnswer): LiveAnswer {
+function unreadable(answer: LiveLookupResult): LiveLookupResult {
   if (answer.state !== "live") return answer;
   return { ...answer, live: { ...answer.live, managedFields: [], problems: ["entry 2: no FieldsV1"] } };
 }
@@ -244,15 +250,15 @@ function clusterSource(context: string, options: ReadonlyMap<string, string> | u
 function applierOf(
   options: ReadonlyMap<string, string>,
   object: Snapshot["object"]["value"],
-  live: LiveAnswer,
+  live: LiveLookupResult,
   kind: Snapshot["kind"],
 ): Applier {
   const manager = options.get("manager") ?? "ci";
   const isNamespaceAssumed = kind.namespaced && stringAt(object, "metadata", "namespace") === undefined;
   if (manager === "auto") {
     const request = { manifest: object, live: "live" in live ? live.live : undefined };
-    return resolveApplier(
-      inferApplier({ objects: [object], live: request.live, kind, isNamespaceAssumed, vote: undefined }),
+    return adjustApplierForDeployer(
+      inferApplier({ manifestObjects: [object], live: request.live, kind, isNamespaceAssumed, vote: undefined }),
       request,
       false,
     );

@@ -30,7 +30,7 @@ import {
   type TextEdit,
 } from "vscode-languageserver/node";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import { type Status, type StatusParams, statusNotification, visibleDocumentsNotification } from "../../shared/messages.ts";
+import { type StatusBarParams, type StatusBarState, statusNotification, visibleDocumentsNotification } from "../../shared/messages.ts";
 
 export interface LspClientOptions {
   /** The workspace folder; absent for single files. */
@@ -52,7 +52,7 @@ export interface LspClient {
   readonly connection: ProtocolConnection;
   readonly initialized: InitializeResult;
   /** The newest status per document, undefined where nothing is shown. */
-  readonly statuses: ReadonlyMap<string, Status | undefined>;
+  readonly statuses: ReadonlyMap<string, StatusBarState | undefined>;
   /** The number of diagnostic refresh requests. */
   refreshes(): number;
   /** The number of code lens refresh requests. */
@@ -76,7 +76,7 @@ export interface LspClient {
 
 export async function startLspClient(reader: MessageReader, writer: MessageWriter, options: LspClientOptions = {}): Promise<LspClient> {
   const connection = createProtocolConnection(reader, writer);
-  const statuses = new Map<string, Status | undefined>();
+  const statuses = new Map<string, StatusBarState | undefined>();
   const documents = new Map<string, TextDocument>();
   const uris = [...(options.folderUri === undefined ? [] : [options.folderUri]), ...Object.keys(options.folders ?? {})];
   let settings = options.settings ?? {};
@@ -92,7 +92,7 @@ export async function startLspClient(reader: MessageReader, writer: MessageWrite
       news = resolve;
     });
   };
-  connection.onNotification(statusNotification, ({ uri, status }: StatusParams) => {
+  connection.onNotification(statusNotification, ({ uri, status }: StatusBarParams) => {
     statuses.set(uri, status);
     tell();
   });

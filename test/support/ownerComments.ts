@@ -7,7 +7,7 @@ import { parseJson } from "../../shared/fieldpath/json.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { createFieldSet, emptySet, type FieldSet, iteratePaths, union } from "../../shared/fieldpath/set.ts";
 import type { Value, ValueMap } from "../../shared/fieldpath/value.ts";
-import { pathAt } from "../../shared/manifest/locate.ts";
+import { fieldPathAtOffset } from "../../shared/manifest/locate.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { computeFieldSet } from "../../shared/typed/toFieldSet.ts";
@@ -21,7 +21,7 @@ export function readOwnerComments(text: string, type: SchemaType, time: string |
   let offset = 0;
   for (const line of text.split("\n")) {
     for (const [, dot, owner] of (/#((?:\s*\.?@\S+)+)\s*$/.exec(line)?.[1] ?? "").matchAll(/(\.?)@(\S+)/g)) {
-      const at = pathAt(object, offset + line.search(/[^\s-]/), type)?.path;
+      const at = fieldPathAtOffset(object, offset + line.search(/[^\s-]/), type)?.path;
       if (at === undefined || owner === undefined) throw new Error(`no field at: ${line}`);
       const isItem = /^\s*- /.test(line) && at.length > 1;
       const paths: readonly FieldPath[] = dot === "" ? all.filter((path) => isAtOrBelow(path, at)) : [isItem ? at.slice(0, -1) : at];

@@ -5,10 +5,10 @@ import http, { type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { afterAll, expect } from "vitest";
-import { writeArchive } from "../../server/sources/archive.ts";
+import { packTgzArchive } from "../../server/sources/archive.ts";
 import { sha256 } from "../../server/sources/fetcher.ts";
-import type { SourceResolver } from "../../server/sources/model.ts";
-import { createSourceResolver, type ResolverOptions } from "../../server/sources/resolver.ts";
+import type { RemoteSourceResolver } from "../../server/sources/model.ts";
+import { createSourceResolver, type SourceResolverOptions } from "../../server/sources/resolver.ts";
 import { folderWith } from "./folder.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -43,8 +43,8 @@ export function createSourceEnvironment(helm = ""): Record<string, string> {
 /** A resolver that may fetch from loopback only. */
 export function createLoopbackResolver(
   env: NodeJS.ProcessEnv,
-  options: Partial<ResolverOptions & ResolverOptions["policy"]> = {},
-): SourceResolver {
+  options: Partial<SourceResolverOptions & SourceResolverOptions["policy"]> = {},
+): RemoteSourceResolver {
   const { allowedHosts = ["127.0.0.1"], mirrors = {} } = options;
   return createSourceResolver({
     policy: { allowedHosts, mirrors },
@@ -58,7 +58,7 @@ export function createLoopbackResolver(
 /** Adds a Chart.yaml unless `files` has one. */
 function packChart(name: string, version: string, files: Files): Buffer {
   const all = { "Chart.yaml": `apiVersion: v2\nname: ${name}\nversion: ${version}\n`, ...files };
-  return writeArchive(new Map(Object.entries(all).map(([file, text]) => [`${name}/${file}`, text])));
+  return packTgzArchive(new Map(Object.entries(all).map(([file, text]) => [`${name}/${file}`, text])));
 }
 
 export interface ChartRepository extends LoopbackServer {

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { createCatalog } from "../../server/catalog/catalog.ts";
 import type { Cluster, Log } from "../../server/cluster/ports.ts";
-import { createFiles } from "../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
@@ -36,7 +36,7 @@ export function startSession(tree: Readonly<Record<string, string>> = {}, option
   const { cluster, connected, folders = {}, trusted = true, flags = false, debounceMs = 20, keepsFresh = false } = options;
   const { now = () => Date.parse("2026-01-02T00:00:00Z") } = options;
   // A busy machine must not be mistaken for a hung disk.
-  const files = createFiles({ roots: [root], liveGlobs: [], menuWaitMs: 60_000 });
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], isSavedTimeoutMs: 60_000 });
   const session = createSession({
     settings: readSettings({
       live: { files: ["live/**"] },

@@ -1,12 +1,12 @@
 /** Snapshots for tests: a manifest's text and a live object, put together as the session does, without files or cluster. */
 import type { DeployerConfig } from "../../server/deployers/deployer.ts";
-import { resolvePolicy } from "../../server/deployers/policy.ts";
+import { resolveApplyPolicy } from "../../server/deployers/policy.ts";
 import { getResetFields } from "../../shared/apply/resetFields.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { type Applier, decodeLiveObject, type KindInfo, type LiveAnswer, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { type Applier, decodeLiveObject, type KindInfo, type LiveLookupResult, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
@@ -29,7 +29,7 @@ export function kindOf(apiVersion: string, kind: string, type?: SchemaType): Kin
 }
 
 /** The live object as a saved file; without managedFields its owners are unknown. */
-export function savedLive(object: Value): LiveAnswer {
+export function savedLive(object: Value): LiveLookupResult {
   const live = decodeLiveObject(object);
   const recorded = isList(valueAt(object, "metadata", "managedFields"));
   return { state: recorded ? "live" : "ownersUnknown", live, source: { from: "file", file: "live.yaml" }, readAt: now };
@@ -38,7 +38,7 @@ export function savedLive(object: Value): LiveAnswer {
 export function snapshot(
   document: ManifestDocument,
   object: ManifestObject,
-  live: LiveAnswer,
+  live: LiveLookupResult,
   applier: Applier,
   kind?: KindInfo,
   config: DeployerConfig = {},
@@ -48,7 +48,7 @@ export function snapshot(
     object,
     live,
     applier,
-    policy: resolvePolicy(applier, { ...config, manifest: object.value, live: "live" in live ? live.live : undefined }),
+    policy: resolveApplyPolicy(applier, { ...config, manifest: object.value, live: "live" in live ? live.live : undefined }),
     now,
     levels: {},
     ignores: [],

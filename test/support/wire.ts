@@ -5,7 +5,7 @@ import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/
 import { createCluster } from "../../server/cluster/cluster.ts";
 import type { RequestLimits } from "../../server/cluster/model.ts";
 import type { Cluster, Log } from "../../server/cluster/ports.ts";
-import { serve } from "../../server/lsp/serve.ts";
+import { runLanguageServer } from "../../server/lsp/serve.ts";
 import { type LspClient, type LspClientOptions, startLspClient } from "./lspClient.ts";
 import { patientLimits } from "./patientLimits.ts";
 
@@ -26,7 +26,7 @@ export function startWire({ now, debounceMs = 20, objectsPerFile = 50, limits, .
     watchDog,
   );
   const loadCluster = async (log: Log): Promise<Cluster> => createCluster({ limits: { ...patientLimits, ...limits }, log });
-  serve(connection, { loadCluster, now: () => now ?? Date.now(), timing: { debounceMs, objectsPerFile } });
+  runLanguageServer(connection, { loadCluster, now: () => now ?? Date.now(), timing: { debounceMs, objectsPerFile } });
   connection.listen();
   return startLspClient(new StreamMessageReader(toClient), new StreamMessageWriter(toServer), options);
 }

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
-import { run } from "../../server/cli/run.ts";
+import { runCommandLine } from "../../server/cli/run.ts";
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
@@ -173,10 +173,10 @@ async function ourAnswer(
   const as = options["client-side"] ? ["--apply-with", "client-side"] : ["--field-manager", manager];
   let output = "";
   let errors = "";
-  const code = await run(["check", "-f", "manifest.yaml", "--live", "live.yaml", ...as, "-o", "json", ...definitions], {
+  const code = await runCommandLine(["check", "-f", "manifest.yaml", "--live", "live.yaml", ...as, "-o", "json", ...definitions], {
     cwd: scratch,
     variables: {},
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: (text) => {
       output += text;
     },

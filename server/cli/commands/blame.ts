@@ -2,20 +2,20 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
-import { type DescribedLiveObject, printLiveDocument } from "../../features/liveObject.ts";
+import { type LiveObjectWithSchema, printLiveObjectWithOwners } from "../../features/liveObject.ts";
 import type { CliCommand } from "../command.ts";
 import { createOutputFlags } from "../flagGroups.ts";
 import { combineFlags } from "../flags.ts";
-import { type ObjectOptions, objectFlags, readLiveObjects } from "../liveObjects.ts";
+import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../liveObjects.ts";
 import { printLine, printSafeJson, sanitizeLine } from "../printable.ts";
 
-export const blameCommand: CliCommand<ObjectOptions & { readonly output: "text" | "json" }> = {
+export const blameCommand: CliCommand<LiveObjectOptions & { readonly output: "text" | "json" }> = {
   name: "blame",
   summary: "Show who owns each field of a live object",
   usage: "(TYPE/NAME | -f FILE) [flags]",
   examples: { "Show the managers of a Deployment": "deployment/web -n shop", "List them for a manifest's objects": "-f web.yaml -o json" },
   notes: "Exit codes: 0 done, 1 an object was not found, 2 bad usage or input, 3 cluster unreachable.",
-  ...combineFlags(objectFlags, createOutputFlags("text", "json")),
+  ...combineFlags(liveObjectFlags, createOutputFlags("text", "json")),
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);
     for (const { object } of objects.filter(({ kind }) => kind.schemaSource === "deduced"))
@@ -24,19 +24,20 @@ export const blameCommand: CliCommand<ObjectOptions & { readonly output: "text" 
         `warning: no schema for ${object.kind}, so the owners of list items are missing: give its CRD with --crds`,
       );
     environment.stdout(
-      options.output === "json" ? `${printSafeJson({ objects: objects.map(toJson) })}\n` : objects.map(toText).join("---\n"),
+      options.output === "json" ? `${printSafeJson({ objects: objects.map(toBlameJson) })}\n` : objects.map(formatBlameText).join("---\n"),
     );
     return exitCode;
   },
 };
 
-function toText(liveObject: DescribedLiveObject): string {
+function formatBlameText(liveObject: LiveObjectWithSchema): string {
   const text =
-    printLiveDocument(liveObject, [], { isBlame: true })?.text ?? `# ${liveObject.object.name} is too large to print: use -o json\n`;
+    printLiveObjectWithOwners(liveObject, [], { isBlame: true })?.text ??
+    `# ${liveObject.object.name} is too large to print: use -o json\n`;
   return text.split("\n").map(sanitizeLine).join("\n");
 }
 
-function toJson({ object: { apiVersion, kind, name }, live: { live }, kind: { type } }: DescribedLiveObject): object {
+function toBlameJson({ object: { apiVersion, kind, name }, live: { live }, kind: { type } }: LiveObjectWithSchema): object {
   const fields = [...listFieldOwners(live, type)]
     .map(({ path, managers }) => ({
       path: printPath(path),

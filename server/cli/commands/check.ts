@@ -8,7 +8,7 @@ import { planFlags } from "../ciFlags.ts";
 import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
 import { UsageError } from "../flags.ts";
-import { type Environment, exitCodes } from "../model.ts";
+import { type CliEnvironment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";
 import { printMarkdown } from "../reports/markdown.ts";
@@ -35,16 +35,16 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
     { name: "markdown-file", value: "FILE", description: "also write the Markdown report to this file" },
   ],
   read(parsedFlags) {
-    const verify = parsedFlags.boolean("verify");
-    if (verify && parsedFlags.string("live") !== undefined)
+    const verify = parsedFlags.getBoolean("verify");
+    if (verify && parsedFlags.getString("live") !== undefined)
       throw new UsageError("--verify asks the cluster, --live compares with saved objects: use one of them");
-    return { ...planFlags.read(parsedFlags), verify, markdownFile: parsedFlags.string("markdown-file") };
+    return { ...planFlags.read(parsedFlags), verify, markdownFile: parsedFlags.getString("markdown-file") };
   },
   run: runCheck,
 };
 
 /** Checks, prints and returns the exit code. */
-async function runCheck(options: CheckCommandOptions, environment: Environment): Promise<number> {
+async function runCheck(options: CheckCommandOptions, environment: CliEnvironment): Promise<number> {
   const { markdownFile, output } = options;
   const needsDiffs = output === "markdown" || markdownFile !== undefined;
   const diffs: ObjectDiff[] = [];

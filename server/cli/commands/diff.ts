@@ -5,7 +5,7 @@ import { planFlags } from "../ciFlags.ts";
 import { shouldUseColor } from "../color.ts";
 import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
-import { type Environment, exitCodes, type PlanRun } from "../model.ts";
+import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
 import { printReport } from "../reports/report.ts";
@@ -26,7 +26,7 @@ export const diffCommand: CliCommand<CheckOptions> = {
   run: runDiff,
 };
 
-async function runDiff(options: CheckOptions, environment: Environment): Promise<number> {
+async function runDiff(options: CheckOptions, environment: CliEnvironment): Promise<number> {
   const isTextOutput = options.output === "text";
   const diffs: ObjectDiff[] = [];
   const planRun = await planInputs(

@@ -1,6 +1,6 @@
 /** `explain`: the editor's Explain Apply Error, for a text on stdin. */
 import { fileURLToPath } from "node:url";
-import { createExplainer, noErrorRecognizedMessage } from "../../explain/explainErrors.ts";
+import { createErrorExplainer, noErrorRecognizedMessage } from "../../explain/explainErrors.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
@@ -26,7 +26,7 @@ export const explainCommand: CliCommand<{ readonly sources: CheckOptions | undef
     return { sources: inputs.length === 0 ? undefined : { ...defaultCheckOptions, ...sourceFlags.read(parsedFlags) } };
   },
   async run({ sources }, environment) {
-    const explainer = createExplainer(decodeText(Buffer.from(await environment.stdin())));
+    const explainer = createErrorExplainer(decodeText(Buffer.from(await environment.stdin())));
     if (explainer === undefined) {
       printLine(environment.stderr, noErrorRecognizedMessage);
       return exitCodes.findings;

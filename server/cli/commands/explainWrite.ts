@@ -7,13 +7,13 @@ import type { CliCommand } from "../command.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flagGroups.ts";
 import { combineFlags, type ParsedFlags, UsageError } from "../flags.ts";
 import { readInputs } from "../inputs.ts";
-import { type Environment, exitCodes } from "../model.ts";
-import { openNamedObjects, stubUri } from "../namedObjects.ts";
+import { type CliEnvironment, exitCodes } from "../model.ts";
+import { openSessionForNamedObjects, stubManifestUri } from "../namedObjects.ts";
 import { printLine } from "../printable.ts";
 import { formatWriteReport } from "../writeReport.ts";
 
 /** The options of `explain-write`, which describe the request. */
-interface WriteOptions extends ClusterOptions, Pick<CheckOptions, "output">, Omit<WriteRequest, "body" | "manager"> {
+interface ExplainWriteOptions extends ClusterOptions, Pick<CheckOptions, "output">, Omit<WriteRequest, "body" | "manager"> {
   /** The target, such as "deployment/web"; undefined if the body names it. */
   readonly object: string | undefined;
   /** The text of the body, or the name of the file that holds it. */
@@ -24,7 +24,7 @@ interface WriteOptions extends ClusterOptions, Pick<CheckOptions, "output">, Omi
 
 const sharedFlags = combineFlags(managerFlags, clusterFlags, createOutputFlags("text", "json"));
 
-export const explainWriteCommand: CliCommand<WriteOptions> = {
+export const explainWriteCommand: CliCommand<ExplainWriteOptions> = {
   name: "explain-write",
   summary: "Show what a patch or an update will do, and whose fields it takes",
   usage: "TYPE/NAME (-p PATCH | --patch-file FILE | --replace-file FILE) [flags]",
@@ -42,25 +42,25 @@ export const explainWriteCommand: CliCommand<WriteOptions> = {
     { name: "user-agent", value: "TEXT", description: "the User-Agent of a client that sends no field manager" },
     ...sharedFlags.flags,
   ],
-  read: readOptions,
+  read: readExplainWriteOptions,
   run: runExplainWrite,
 };
 
-function readOptions(parsedFlags: ParsedFlags): WriteOptions {
+function readExplainWriteOptions(parsedFlags: ParsedFlags): ExplainWriteOptions {
   const { fieldManager, forceConflicts, ...options } = sharedFlags.read(parsedFlags);
-  const bodyFlagValues = ["patch", "patch-file", "replace-file"].map((name) => parsedFlags.string(name));
+  const bodyFlagValues = ["patch", "patch-file", "replace-file"].map((name) => parsedFlags.getString(name));
   if (bodyFlagValues.filter((body) => body !== undefined).length !== 1)
     throw new UsageError("describe the write with one of --patch-file FILE, -p PATCH and --replace-file FILE");
   if (parsedFlags.positionals.length > 2) throw new UsageError("one object at a time: pass TYPE/NAME");
   const [patch, patchFile, replaceFile] = bodyFlagValues;
   const file = patchFile ?? replaceFile;
-  const patchType = parsedFlags.choice("type", ["strategic", "merge", "json", "apply"]) ?? "strategic";
-  const userAgent = parsedFlags.string("user-agent");
+  const patchType = parsedFlags.getChoice("type", ["strategic", "merge", "json", "apply"]) ?? "strategic";
+  const userAgent = parsedFlags.getString("user-agent");
   return {
     ...options,
     object: parsedFlags.positionals.length === 0 ? undefined : parsedFlags.positionals.join("/"),
     how: replaceFile === undefined ? patchType : "replace",
-    subresource: parsedFlags.choice("subresource", ["status", "scale"]) ?? "",
+    subresource: parsedFlags.getChoice("subresource", ["status", "scale"]) ?? "",
     body: file === undefined ? { text: patch ?? "" } : { file },
     manager: fieldManager ?? (userAgent === undefined ? undefined : deriveManagerFromUserAgent(userAgent)),
     force: forceConflicts,
@@ -68,7 +68,7 @@ function readOptions(parsedFlags: ParsedFlags): WriteOptions {
 }
 
 /** Predicts the write, prints the report and returns the exit code. */
-async function runExplainWrite(options: WriteOptions, environment: Environment): Promise<number> {
+async function runExplainWrite(options: ExplainWriteOptions, environment: CliEnvironment): Promise<number> {
   const fail = (problem: string, exitCode: number): number => {
     printLine(environment.stderr, `error: ${problem}`);
     return exitCode;
@@ -83,11 +83,11 @@ async function runExplainWrite(options: WriteOptions, environment: Environment):
   const parsedBody = parseRequestBody(text);
   if ("problem" in parsedBody) return fail(`the request body can't be read: ${parsedBody.problem}`, exitCodes.usage);
 
-  const session = await openNamedObjects(options.object ?? [parsedBody.body], options, environment);
+  const session = await openSessionForNamedObjects(options.object ?? [parsedBody.body], options, environment);
   if ("problem" in session) return fail(session.problem, exitCodes.usage);
   try {
-    const { how, subresource, force, manager = defaultManagerByWrite[how] } = options;
-    const explainedWrite = await session.explainWriteAt(stubUri, 0, { how, subresource, force, manager, text });
+    const { how, subresource, force, manager = defaultManagerByWriteType[how] } = options;
+    const explainedWrite = await session.explainWriteAt(stubManifestUri, 0, { how, subresource, force, manager, text });
     if ("problem" in explainedWrite) return fail(explainedWrite.problem, exitCodes.unreachable);
     environment.stdout(formatWriteReport(explainedWrite, options));
     return explainedWrite.explanation.refusal === undefined ? exitCodes.clean : exitCodes.findings;
@@ -96,7 +96,7 @@ async function runExplainWrite(options: WriteOptions, environment: Environment):
   }
 }
 
-const defaultManagerByWrite: Readonly<Record<WriteRequest["how"], string>> = {
+const defaultManagerByWriteType: Readonly<Record<WriteRequest["how"], string>> = {
   replace: "kubectl-replace",
   apply: "kubectl",
   merge: "kubectl-patch",

@@ -1,27 +1,27 @@
 /** The `extract` command: prints a manifest of the fields that one field manager owns in a live object. */
-import { extractManifest } from "../../features/extractManifest.ts";
+import { extractManifestOfManager } from "../../features/extractManifest.ts";
 import type { CliCommand } from "../command.ts";
 import { UsageError } from "../flags.ts";
-import { type ObjectOptions, objectFlags, readLiveObjects } from "../liveObjects.ts";
+import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../liveObjects.ts";
 import { exitCodes } from "../model.ts";
 import { printLine } from "../printable.ts";
 
-export const extractCommand: CliCommand<ObjectOptions & { readonly manager: string }> = {
+export const extractCommand: CliCommand<LiveObjectOptions & { readonly manager: string }> = {
   name: "extract",
   summary: "Print a manifest of the fields that one manager owns",
   usage: "(TYPE/NAME | -f FILE) --field-manager NAME [flags]",
   examples: { "Recover what a pipeline applied": "deployment/web -n shop --field-manager team-cd" },
   notes: "Exit codes: 0 done, 1 nothing could be extracted from an object, 2 bad usage or input, 3 cluster unreachable.",
-  flags: [{ name: "field-manager", value: "NAME", description: "the manager whose fields are printed" }, ...objectFlags.flags],
+  flags: [{ name: "field-manager", value: "NAME", description: "the manager whose fields are printed" }, ...liveObjectFlags.flags],
   read(parsedFlags) {
-    const manager = parsedFlags.string("field-manager");
+    const manager = parsedFlags.getString("field-manager");
     if (manager === undefined) throw new UsageError("give --field-manager NAME; the blame command lists the names");
-    return { ...objectFlags.read(parsedFlags), manager };
+    return { ...liveObjectFlags.read(parsedFlags), manager };
   },
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);
     const manifestTexts = objects.flatMap((liveObject) => {
-      const manifest = extractManifest(liveObject, options.manager);
+      const manifest = extractManifestOfManager(liveObject, options.manager);
       if ("text" in manifest) return manifest.text;
       printLine(environment.stderr, `error: ${liveObject.object.kind} ${liveObject.object.name}: ${manifest.problem}`);
       return [];

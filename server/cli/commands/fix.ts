@@ -3,7 +3,7 @@
  * `--write`.
  */
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { describeNewCluster } from "../../fixes/unowned/summary.ts";
+import { describeWhatNewClusterLacks } from "../../fixes/unowned/summary.ts";
 import type { FileRewrite } from "../../model/plan.ts";
 import { countActions, listFindings } from "../../plan/summary.ts";
 import type { CheckOptions } from "../arguments.ts";
@@ -12,13 +12,13 @@ import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flagGroups.ts";
 import { combineFlags, UsageError } from "../flags.ts";
-import { type Environment, exitCodes, type PlanRun } from "../model.ts";
+import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";
 import { mergeRewrites, printFileRewrite, writeRewrite } from "../rewrites.ts";
 
 interface FixOptions extends CheckOptions {
-  readonly removesUnowned: boolean;
+  readonly removesUnownedFields: boolean;
   readonly writesFiles: boolean;
 }
 
@@ -40,22 +40,29 @@ export const fixCommand: CliCommand<FixOptions> = {
     { name: "write", description: "change the files; without it only the diff is printed" },
   ],
   read(parsedFlags) {
-    const [options, writesFiles] = [sharedFlags.read(parsedFlags), parsedFlags.boolean("write")];
+    const [options, writesFiles] = [sharedFlags.read(parsedFlags), parsedFlags.getBoolean("write")];
     if (writesFiles && options.inputs.includes("-")) throw new UsageError("--write cannot change stdin: save it to a file first");
-    return { ...options, writesFiles, removesUnowned: parsedFlags.boolean("unowned"), verify: false, strict: false, output: "text" };
+    return {
+      ...options,
+      writesFiles,
+      removesUnownedFields: parsedFlags.getBoolean("unowned"),
+      verify: false,
+      strict: false,
+      output: "text",
+    };
   },
   run: runFix,
 };
 
-async function runFix(options: FixOptions, environment: Environment): Promise<number> {
+async function runFix(options: FixOptions, environment: CliEnvironment): Promise<number> {
   const planRun = await planInputs(
     options,
     environment,
-    options.removesUnowned ? { rewrite: "unowned", locations: true } : { rewrite: "preferred" },
+    options.removesUnownedFields ? { rewrite: "unowned", locations: true } : { rewrite: "preferred" },
   );
   if (planRun === undefined) return exitCodes.usage;
   const exitCode = chooseExitCode(planRun, options, false);
-  const { rewrites, postponed } = mergeRewrites(planRun.plans);
+  const { rewrites, overlappingRewrites } = mergeRewrites(planRun.plans);
   const nonEmptyRewrites = rewrites.filter(({ edits }) => edits.length > 0);
 
   // Write all files before printing the diff. A closed pipe ends the process, which would leave only some of them written.
@@ -69,10 +76,10 @@ async function runFix(options: FixOptions, environment: Environment): Promise<nu
     const fileFindings = findings.filter(({ file }) => file === rewrite.file);
     environment.stdout(printFileRewrite(rewrite, planRun.getFileName(rewrite.file), fileFindings, shouldUseColor(options, environment)));
   }
-  const notes = options.removesUnowned
+  const notes = options.removesUnownedFields
     ? describeUnownedFields(planRun, rewrites)
-    : describeRemainingErrors(planRun, [...rewrites, ...postponed]);
-  const overlapNotes = [...new Set(postponed.map(({ file }) => planRun.getFileName(file)))].map(
+    : describeRemainingErrors(planRun, [...rewrites, ...overlappingRewrites]);
+  const overlapNotes = [...new Set(overlappingRewrites.map(({ file }) => planRun.getFileName(file)))].map(
     (name) => `${name}: more changes overlap these; run the command again once these are written`,
   );
   const summary =
@@ -88,7 +95,7 @@ function describeUnownedFields({ getFileName }: PlanRun, rewrites: readonly File
     const keptFieldNotes = fields
       .filter(({ state }) => state !== "ticked")
       .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
-    return [...new Set(keptFieldNotes), ...(edits.length > 0 ? [describeNewCluster(fields)] : [])].map(
+    return [...new Set(keptFieldNotes), ...(edits.length > 0 ? [describeWhatNewClusterLacks(fields)] : [])].map(
       (line) => `${getFileName(file)}: ${line}`,
     );
   });

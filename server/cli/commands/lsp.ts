@@ -14,7 +14,7 @@ export const lspCommand: CliCommand<object> = {
     { name: "clientProcessId", value: "PID", description: "exit when this process ends" },
   ],
   read(parsedFlags) {
-    if (!parsedFlags.boolean("stdio")) throw new UsageError("the language server speaks on stdin and stdout: add --stdio");
+    if (!parsedFlags.getBoolean("stdio")) throw new UsageError("the language server speaks on stdin and stdout: add --stdio");
     return {};
   },
   run() {

@@ -17,7 +17,7 @@ import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
 import { clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "../flagGroups.ts";
 import { combineFlags } from "../flags.ts";
-import { type Environment, exitCodes } from "../model.ts";
+import { type CliEnvironment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine, printSafeJson, sanitizeLine } from "../printable.ts";
 
@@ -40,20 +40,20 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
     released: undefined,
     readRelease: false,
     verify: false,
-    undo: parsedFlags.string("undo"),
+    undoScriptPath: parsedFlags.getString("undo"),
   }),
   run: runMigrate,
 };
 
 /** Prints the migration plan and returns the exit code. */
-async function runMigrate(options: MigrateOptions, environment: Environment): Promise<number> {
+async function runMigrate(options: MigrateOptions, environment: CliEnvironment): Promise<number> {
   const migrations: MigrationPlan[] = [];
   // Detect from the live objects whether Helm or kubectl applies the chart today, since the migration starts from that.
   const chart = options.chart && { ...options.chart, detectsTool: true };
   const planRun = await planInputs({ ...options, chart }, environment, {
     whole: true,
     snapshots: true,
-    reduce(unitPlan, getFileName) {
+    transformPlan(unitPlan, getFileName) {
       const migration = planMigration(unitPlan, { folder: environment.cwd, isForced: options.forceConflicts, getFileName });
       migrations.push(migration);
       return dropMigratedObjects(unitPlan, migration);
@@ -62,7 +62,7 @@ async function runMigrate(options: MigrateOptions, environment: Environment): Pr
   if (planRun === undefined) return exitCodes.usage;
   const plan = mergeMigrationPlans(migrations);
   const { objects, commands } = plan;
-  const undoResult = commands.length > 0 ? await writeUndoScript(plan, { cwd: environment.cwd, name: options.undo }) : undefined;
+  const undoResult = commands.length > 0 ? await writeUndoScript(plan, { cwd: environment.cwd, name: options.undoScriptPath }) : undefined;
   if (undoResult !== undefined && "problem" in undoResult) {
     // No commands are printed unless the undo file was written.
     printLine(environment.stderr, `error: ${undoResult.problem}`);

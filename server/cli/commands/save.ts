@@ -11,11 +11,11 @@ import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";
 import { combineFlags, UsageError } from "../flags.ts";
-import { type Environment, exitCodes, type PlanRun } from "../model.ts";
+import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";
 import { printSavedCluster } from "../saved/format.ts";
-import { createRecorder } from "../saved/record.ts";
+import { createClusterResponseRecorder } from "../saved/record.ts";
 
 interface SaveOptions extends CheckOptions {
   readonly file: string | undefined;
@@ -34,11 +34,11 @@ export const saveCommand: CliCommand<SaveOptions> = {
     { name: "to", value: "FILE", description: "the file to write (default: stdout)" },
   ],
   read(parsedFlags) {
-    if (parsedFlags.boolean("read-release"))
+    if (parsedFlags.getBoolean("read-release"))
       throw new UsageError("a release's manifest holds Secret values and is not saved: use --released FILE");
     return {
       ...sharedFlags.read(parsedFlags),
-      file: parsedFlags.string("to"),
+      file: parsedFlags.getString("to"),
       verify: false,
       strict: false,
       output: "text",
@@ -48,8 +48,8 @@ export const saveCommand: CliCommand<SaveOptions> = {
   run: runSave,
 };
 
-async function runSave(options: SaveOptions, environment: Environment): Promise<number> {
-  const { saved, contexts, wrap } = createRecorder(options.namespace);
+async function runSave(options: SaveOptions, environment: CliEnvironment): Promise<number> {
+  const { saved, contexts, wrap } = createClusterResponseRecorder(options.namespace);
   const fail = (reason: string, exitCode: number): number => {
     printLine(environment.stderr, `error: nothing was saved: ${reason}`);
     return exitCode;

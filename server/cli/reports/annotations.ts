@@ -11,7 +11,7 @@ import type { Plan, PlannedObject } from "../../model/plan.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
 
-export interface Annotation {
+export interface CiAnnotation {
   readonly code: string;
   readonly severity: Exclude<Severity, "hint">;
   readonly message: string;
@@ -25,16 +25,16 @@ export interface Annotation {
   readonly isDeletion: boolean;
 }
 
-type Problem = Pick<Annotation, "code" | "severity" | "message"> &
+type AnnotationDraft = Pick<CiAnnotation, "code" | "severity" | "message"> &
   SourceLocation & { readonly subject: string; readonly isDeletion?: boolean };
 
 export const notCheckedCode = "not-checked";
 
 /** Lists a run's annotations by severity, with deletions first within each severity, since CI systems show only the first few. */
-export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun): readonly Annotation[] {
+export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun): readonly CiAnnotation[] {
   const countByIdentity = new Map<string, number>();
   const annotations = plans.flatMap((plan) =>
-    listProblems(plan).map(({ code, severity, message, file, range, subject, isDeletion = false }): Annotation => {
+    listAnnotationDrafts(plan).map(({ code, severity, message, file, range, subject, isDeletion = false }): CiAnnotation => {
       const displayPath = toSlashes(path.isAbsolute(file) ? getDisplayName(file, repositoryRoots) : file);
       // For plain files, use the path instead of the unit ID, which depends on which other files are checked.
       const identity = JSON.stringify([plan.unit.source.kind === "files" ? displayPath : plan.unit.id, code, subject]);
@@ -60,23 +60,25 @@ export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun): reado
   return annotations.sort((a, b) => getSortRank(a) - getSortRank(b));
 }
 
-function getSortRank({ severity, isDeletion }: Annotation): number {
+function getSortRank({ severity, isDeletion }: CiAnnotation): number {
   return 2 * ["error", "warning", "information"].indexOf(severity) + (isDeletion ? 0 : 1);
 }
 
-function listProblems({ objects, gaps, leftOut, unit }: Plan): readonly Problem[] {
+function listAnnotationDrafts({ objects, gaps, leftOut, unit }: Plan): readonly AnnotationDraft[] {
   const brokenDocuments = leftOut.filter((document) => document.broken);
   return [
-    ...objects.flatMap(listObjectProblems),
-    ...gaps.map((gap) => describeNotChecked(gap, gap, unit.name)),
-    ...brokenDocuments.map((document): Problem => ({ ...describeNotChecked(document, document, "A document"), severity: "error" })),
+    ...objects.flatMap(listObjectAnnotationDrafts),
+    ...gaps.map((gap) => toNotCheckedAnnotation(gap, gap, unit.name)),
+    ...brokenDocuments.map(
+      (document): AnnotationDraft => ({ ...toNotCheckedAnnotation(document, document, "A document"), severity: "error" }),
+    ),
   ];
 }
 
-function listObjectProblems(plannedObject: PlannedObject): readonly Problem[] {
+function listObjectAnnotationDrafts(plannedObject: PlannedObject): readonly AnnotationDraft[] {
   const { object, action, findings, notChecked, verified, file, range } = plannedObject;
   const objectName = formatObjectKey(object);
-  const problems = findings.flatMap(({ severity, ...finding }): readonly Problem[] =>
+  const problems = findings.flatMap(({ severity, ...finding }): readonly AnnotationDraft[] =>
     severity === "hint"
       ? []
       : [
@@ -93,10 +95,14 @@ function listObjectProblems(plannedObject: PlannedObject): readonly Problem[] {
     const message = `${objectName}: ${[verified.summary, ...verified.details].join(" ")}`;
     problems.push({ code: "dry-run", severity: "error", message, subject: objectName, file, range });
   }
-  return notChecked === undefined ? problems : [...problems, describeNotChecked(notChecked, plannedObject, objectName)];
+  return notChecked === undefined ? problems : [...problems, toNotCheckedAnnotation(notChecked, plannedObject, objectName)];
 }
 
-function describeNotChecked({ reason, nextStep }: NotCheckedReason, { file, range: { start } }: SourceLocation, subject: string): Problem {
+function toNotCheckedAnnotation(
+  { reason, nextStep }: NotCheckedReason,
+  { file, range: { start } }: SourceLocation,
+  subject: string,
+): AnnotationDraft {
   const message = `${subject} was not checked: ${[reason, nextStep ?? []].flat().join(". ")}`;
   return { code: notCheckedCode, severity: "information", message, subject, file, range: { start, end: start } };
 }

@@ -1,25 +1,25 @@
 /** Annotations in the formats of GitHub Actions, GitLab code quality and SARIF 2.1.0. */
 import { printSafeJson, sanitizeLine } from "../printable.ts";
-import type { Annotation } from "./annotations.ts";
+import type { CiAnnotation } from "./annotations.ts";
 
-export function printGithub(annotations: readonly Annotation[], summary: string): string {
+export function printGithubAnnotations(annotations: readonly CiAnnotation[], summary: string): string {
   const commandBySeverity = { error: "error", warning: "warning", information: "notice" } as const;
   const lines = annotations.map(({ severity, code, message, file, start, end }) => {
     const columns = start.line === end.line ? `,col=${start.column},endColumn=${end.column}` : "";
-    return `::${commandBySeverity[severity]} file=${escapeProperty(file)},line=${start.line},endLine=${end.line}${columns},title=${code}::${escapeData(message)}`;
+    return `::${commandBySeverity[severity]} file=${escapeGithubProperty(file)},line=${start.line},endLine=${end.line}${columns},title=${code}::${escapeGithubMessage(message)}`;
   });
   return `${[...lines, sanitizeLine(summary)].join("\n")}\n`;
 }
 
-function escapeData(text: string): string {
+function escapeGithubMessage(text: string): string {
   return sanitizeLine(text).replaceAll("%", "%25");
 }
 
-function escapeProperty(text: string): string {
-  return escapeData(text).replace(/[:,]/g, encodeURIComponent);
+function escapeGithubProperty(text: string): string {
+  return escapeGithubMessage(text).replace(/[:,]/g, encodeURIComponent);
 }
 
-export function printGitlab(annotations: readonly Annotation[]): string {
+export function printGitlabCodeQuality(annotations: readonly CiAnnotation[]): string {
   const gitlabSeverities = { error: "critical", warning: "major", information: "info" } as const;
   const issues = annotations.map(({ code, severity, message, file, start, fingerprint }) => ({
     description: message,
@@ -31,7 +31,7 @@ export function printGitlab(annotations: readonly Annotation[]): string {
   return `${printSafeJson(issues)}\n`;
 }
 
-export function printSarif(annotations: readonly Annotation[], version: string): string {
+export function printSarif(annotations: readonly CiAnnotation[], version: string): string {
   const sarifLevels = { error: "error", warning: "warning", information: "note" } as const;
   const rules = [...new Set(annotations.map(({ code }) => code))].sort().map((id) => ({ id }));
   const results = annotations.map(({ code, severity, message, file, start, end, fingerprint }) => ({

@@ -3,10 +3,10 @@
  * become markup or a mention.
  */
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { countActions, describeActions } from "../../plan/summary.ts";
+import { countActions, formatActionCounts } from "../../plan/summary.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
-import { type Annotation, listAnnotations, notCheckedCode } from "./annotations.ts";
+import { type CiAnnotation, listAnnotations, notCheckedCode } from "./annotations.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
 
 /** GitHub limits a comment to 65,536 characters. The difference is left for headings and the notes about omitted items. */
@@ -16,7 +16,7 @@ const maxMessageLength = 1_000;
 export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[]): string {
   const annotations = listAnnotations(run);
   const listItems = (title: string): readonly string[] =>
-    annotations.filter((annotation) => chooseSection(annotation) === title).map(printItem);
+    annotations.filter((annotation) => chooseSection(annotation) === title).map(printAnnotationItem);
   const sections = [
     ...["Errors", "Deletions", "Warnings", "Not checked", "Notes"].map((title) => ({ title, items: listItems(title) })),
     { title: "Changes", items: diffs.map(printFoldedDiff) },
@@ -44,7 +44,7 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[]): strin
 
 function printHeadline({ plans, isComplete }: PlanRun): string {
   const counts = countActions(plans);
-  const otherActionsText = describeActions({ ...counts, fail: 0 });
+  const otherActionsText = formatActionCounts({ ...counts, fail: 0 });
   const outcome =
     counts.fail > 0
       ? `Apply will fail for ${formatCount(counts.fail, "object")}${otherActionsText && `; ${otherActionsText}`}`
@@ -52,30 +52,30 @@ function printHeadline({ plans, isComplete }: PlanRun): string {
   return `### ${outcome}${isComplete ? "" : "; some inputs could not be read"}`;
 }
 
-function chooseSection({ severity, isDeletion, code }: Annotation): string {
+function chooseSection({ severity, isDeletion, code }: CiAnnotation): string {
   if (severity === "error") return "Errors";
   if (isDeletion) return "Deletions";
   return code === notCheckedCode ? "Not checked" : severity === "warning" ? "Warnings" : "Notes";
 }
 
-function printItem({ file, start, message }: Annotation): string {
+function printAnnotationItem({ file, start, message }: CiAnnotation): string {
   const truncatedMessage = message.length > maxMessageLength ? `${message.slice(0, maxMessageLength)}…` : message;
   return `- ${toCodeSpan(`${file}:${start.line}`)} ${toCodeSpan(truncatedMessage)}`;
 }
 
 function printFoldedDiff({ action, title, text }: ObjectDiff): string {
-  const fence = chooseFence(text, 3);
+  const fence = chooseCodeFence(text, 3);
   const escapedTitle = title.replace(/[^\w ./-]/gu, (character) => `&#${character.codePointAt(0)};`);
   const label = action === "notChecked" ? "not checked" : action;
   return `<details><summary>${label}: <code>${escapedTitle}</code></summary>\n\n${fence}diff\n${text}${fence}\n\n</details>\n`;
 }
 
 function toCodeSpan(text: string): string {
-  const fence = chooseFence(text, 1);
+  const fence = chooseCodeFence(text, 1);
   return `${fence} ${sanitizeLine(text)} ${fence}`;
 }
 
 /** Returns a code fence that is longer than any run of backticks in the text. */
-function chooseFence(text: string, minLength: number): string {
+function chooseCodeFence(text: string, minLength: number): string {
   return "`".repeat([...text.matchAll(/`+/g)].reduce((length, [backtickRun]) => Math.max(length, backtickRun.length + 1), minLength));
 }

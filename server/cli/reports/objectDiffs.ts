@@ -2,8 +2,8 @@
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
-import { type PrintedState, printStates } from "../../features/stateDiff.ts";
-import type { ObjectStates, Plan, PlanAction, PlannedObject } from "../../model/plan.ts";
+import { type PrintedObjectYaml, printBeforeAndAfter } from "../../features/stateDiff.ts";
+import type { BeforeAfterStates, Plan, PlanAction, PlannedObject } from "../../model/plan.ts";
 import type { PlanRequest } from "../planInputs.ts";
 import { sanitizeLine } from "../printable.ts";
 import { printUnifiedDiff } from "../unifiedDiff.ts";
@@ -22,7 +22,7 @@ export interface ObjectDiff {
 export function createDiffPlanRequest(useColor: boolean, onDiff: (diff: ObjectDiff) => void): PlanRequest {
   return {
     states: true,
-    reduce(plan) {
+    transformPlan(plan) {
       for (const plannedObject of plan.objects) {
         const diff = printObjectDiff(plan, plannedObject, useColor);
         if (diff !== undefined) onDiff(diff);
@@ -45,7 +45,7 @@ function printObjectDiff({ unit }: Plan, plannedObject: PlannedObject, useColor:
   const { action, states, object, applier } = plannedObject;
   if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete")) return undefined;
   const title = sanitizeLine(unit.source.kind === "files" ? formatObjectKey(object) : `${formatObjectKey(object)} of ${unit.name}`);
-  const printedStates = printStates(states);
+  const printedStates = printBeforeAndAfter(states);
   if (printedStates === undefined) return { action, title, text: `# ${title} (${labelByAction[action]}) is too large to show\n` };
   const lostOwnersByLine = findLostOwners(states, printedStates.before, applier?.decided ? applier.manager : undefined);
   const annotateLine = (line: number, text: string): string =>
@@ -62,8 +62,8 @@ function printObjectDiff({ unit }: Plan, plannedObject: PlannedObject, useColor:
  * Finds the other field managers that own a field before the apply but not after it, keyed by the field's line in the printed live object.
  */
 function findLostOwners(
-  { before, after, type }: ObjectStates,
-  printedBefore: PrintedState,
+  { before, after, type }: BeforeAfterStates,
+  printedBefore: PrintedObjectYaml,
   applyingManager: string | undefined,
 ): ReadonlyMap<number, string> {
   const lostOwnersByLine = new Map<number, string>();
@@ -83,7 +83,7 @@ function findLostOwners(
           !remainingOwners.some((owner) => owner.manager === manager && owner.subresource === subresource),
       )
       .map(({ manager, subresource }) => (subresource === "" ? manager : `${manager} (${subresource})`));
-    if (lostOwnerNames.length > 0) lostOwnersByLine.set(printedBefore.lineOf(path), [...new Set(lostOwnerNames)].join(", "));
+    if (lostOwnerNames.length > 0) lostOwnersByLine.set(printedBefore.findLineOfField(path), [...new Set(lostOwnerNames)].join(", "));
   }
   return lostOwnersByLine;
 }

@@ -2,13 +2,20 @@
 import { createHash } from "node:crypto";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { Capabilities, ClusterAnswer, ClusterKind, ListedResource, ListFailure, ReleaseObjects } from "../../cluster/ports.ts";
+import type {
+  ClusterKind,
+  HelmCapabilities,
+  ListableCustomResource,
+  ListFailure,
+  ObjectReadResult,
+  ReleaseObjects,
+} from "../../cluster/ports.ts";
 
 export interface SavedCluster {
   context: string;
   /** The default namespace for objects without one. */
   namespace: string;
-  capabilities: Capabilities;
+  capabilities: HelmCapabilities;
   /** The live objects that hold no Secret value. Other readers of the file see only these. */
   readonly items: Value[];
   /** The cluster's answer for each object, keyed by `toRequestId`. */
@@ -23,9 +30,9 @@ export interface SavedCluster {
   readonly listFailures?: Map<string, ListFailure>;
 }
 
-type LiveAnswer = Extract<ClusterAnswer, { readonly state: "live" }>;
+type LiveAnswer = Extract<ObjectReadResult, { readonly state: "live" }>;
 type SavedAnswer =
-  | Exclude<ClusterAnswer, LiveAnswer>
+  | Exclude<ObjectReadResult, LiveAnswer>
   | (Omit<LiveAnswer, "object"> & ({ readonly item: number } | { readonly masked: Value }));
 
 const savedFilePrefix = '{"apiVersion":"v1","kind":"List","fieldOwnership":{"version":';
@@ -71,6 +78,6 @@ export function toRequestId(...parts: readonly string[]): string {
   return parts.join(" ");
 }
 
-export function toListId({ apiVersion, kind }: ListedResource, namespace: string | undefined): string {
+export function toListId({ apiVersion, kind }: ListableCustomResource, namespace: string | undefined): string {
   return toRequestId(apiVersion, kind, ...(namespace === undefined ? [] : [namespace]));
 }

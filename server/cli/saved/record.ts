@@ -6,7 +6,7 @@ import type { Atom, SchemaType, TypeRef } from "../../../shared/schema/model.ts"
 import type { Cluster, ClusterTarget } from "../../cluster/ports.ts";
 import { type SavedCluster, toListId, toRequestId } from "./format.ts";
 
-export interface Recorder {
+export interface ClusterResponseRecorder {
   readonly saved: SavedCluster;
   /** The kubeconfig contexts that were queried. A saved file can hold only one. */
   readonly contexts: ReadonlySet<string>;
@@ -16,7 +16,7 @@ export interface Recorder {
 const maskWithoutDigest = (object: Value): Value => maskSecret(object, () => "");
 
 /** Creates a recorder of cluster responses. `namespace` is the value of `--namespace`. */
-export function createRecorder(namespace: string | undefined): Recorder {
+export function createClusterResponseRecorder(namespace: string | undefined): ClusterResponseRecorder {
   const saved: Required<SavedCluster> = {
     context: "",
     namespace: "default",

@@ -1,11 +1,11 @@
 /** A `Cluster` that replays the responses recorded by `save`, so that the same code produces the same plan offline. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import type { Cluster, ListedResource, ObjectList } from "../../cluster/ports.ts";
+import type { Cluster, ListableCustomResource, ObjectList } from "../../cluster/ports.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 import { type SavedCluster, toListId, toRequestId } from "./format.ts";
 
-export function replayCluster(savedCluster: SavedCluster, file: string): Cluster {
+export function createReplayCluster(savedCluster: SavedCluster, file: string): Cluster {
   const { context } = savedCluster;
   const notSavedMessage = `it is not saved in ${file}: run save again with these inputs`;
   const reach = { proxy: undefined, checksCertificate: true, runs: undefined, reads: [], kubeconfigs: [] };
@@ -44,7 +44,7 @@ export function replayCluster(savedCluster: SavedCluster, file: string): Cluster
 
 function findSavedList(
   { lists, listFailures, items }: SavedCluster,
-  resource: ListedResource,
+  resource: ListableCustomResource,
   namespace: string | undefined,
 ): ObjectList | undefined {
   const id = toListId(resource, namespace);
@@ -64,7 +64,7 @@ function findSavedList(
  * Returns a filter that marks objects saved with masked Secret values as not checked. Masked values differ from every manifest, so any
  * finding from comparing them would be false.
  */
-export function createMaskedValueFilter({ objects }: SavedCluster): (plan: Plan) => Plan {
+export function createMaskedSecretFilter({ objects }: SavedCluster): (plan: Plan) => Plan {
   const maskedObjectNames = new Set(
     [...objects.values()].flatMap((answer) =>
       "masked" in answer ? `${stringAt(answer.masked, "kind")}/${stringAt(answer.masked, "metadata", "name")}` : [],

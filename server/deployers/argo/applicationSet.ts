@@ -3,7 +3,7 @@ import { fromPlainJson, isList, isMap, listAt, stringAt, type Value, valueAt } f
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { Repository } from "../../files/declarations.ts";
 import { parseFirstYamlValue } from "../locatedFields.ts";
-import { applyJsonMergePatch, type ExpansionContext, flattenToDottedPaths, generateParameters } from "./generators.ts";
+import { applyJsonMergePatch, flattenToDottedPaths, type GeneratorContext, generateParameters } from "./generators.ts";
 import { renderGoTemplate, type TemplateData } from "./goTemplate.ts";
 
 export interface ExpandedApplicationSet {
@@ -16,7 +16,7 @@ export interface ExpandedApplicationSet {
 }
 
 /** The expansion budget in characters; enough for several thousand Applications. */
-const expansionBudget = 10_000_000;
+const maxExpansionChars = 10_000_000;
 /** The fields of an Application that decide what is applied, and how. */
 const applyRelevantFields: readonly (readonly string[])[] = [
   ["source"],
@@ -29,7 +29,7 @@ const applicationTypeMeta = fromPlainJson({ apiVersion: "argoproj.io/v1alpha1", 
 
 export async function expandApplicationSet(applicationSet: Value, repository: Repository): Promise<ExpandedApplicationSet> {
   const spec = valueAt(applicationSet, "spec");
-  const expansion = createExpansion(valueAt(spec, "goTemplate") === true, repository);
+  const expansion = createExpansionContext(valueAt(spec, "goTemplate") === true, repository);
   const applications: Value[] = [];
   let incompleteReason: string | undefined;
   for (const generator of listAt(spec, "generators")) {
@@ -47,7 +47,7 @@ export async function expandApplicationSet(applicationSet: Value, repository: Re
   }
   return {
     applications,
-    hasEmptyGenerator: expansion.emptyGenerators.length > 0,
+    hasEmptyGenerator: expansion.gitGeneratorsWithoutMatch.length > 0,
     ...(incompleteReason !== undefined && { gap: incompleteReason }),
   };
 }
@@ -56,19 +56,22 @@ function renderApplication(
   template: Value,
   templatePatch: string,
   templateData: TemplateData,
-  { substitute }: ExpansionContext,
+  { renderTemplateStrings }: GeneratorContext,
 ): Value | undefined {
-  const patchText = String(substitute(templatePatch, templateData));
+  const patchText = String(renderTemplateStrings(templatePatch, templateData));
   const patchValue = parseFirstYamlValue(patchText);
   if (patchText.includes("{{") || patchValue === undefined) return undefined;
   // Drop null fields: a templatePatch whose conditions are all false renders an empty `spec:`, which would delete the spec.
   const patchFields = new Map([...(isMap(patchValue) ? patchValue : [])].filter(([, value]) => value !== null));
-  const application = applyJsonMergePatch(applyJsonMergePatch(substitute(template, templateData), patchFields), applicationTypeMeta);
+  const application = applyJsonMergePatch(
+    applyJsonMergePatch(renderTemplateStrings(template, templateData), patchFields),
+    applicationTypeMeta,
+  );
   return applyRelevantFields.some((field) => hasPlaceholder(valueAt(application, "spec", ...field))) ? undefined : application;
 }
 
-function createExpansion(usesGoTemplate: boolean, repository: Repository): ExpansionContext {
-  const budget = { remaining: expansionBudget };
+function createExpansionContext(usesGoTemplate: boolean, repository: Repository): GeneratorContext {
+  const budget = { remaining: maxExpansionChars };
   const getFlatParameters = memoize((data: TemplateData) => flattenToDottedPaths(data.parameters));
   function renderString(text: string, templateData: TemplateData): string {
     if (!text.includes("{{")) return text;
@@ -88,7 +91,7 @@ function createExpansion(usesGoTemplate: boolean, repository: Repository): Expan
       ? new Map([...value].map(([key, child]) => [renderString(key, templateData), substitute(child, templateData)]))
       : value;
   }
-  return { repository, usesGoTemplate, budget, substitute, emptyGenerators: [] };
+  return { repository, usesGoTemplate, budget, renderTemplateStrings: substitute, gitGeneratorsWithoutMatch: [] };
 }
 
 function hasPlaceholder(value: Value | undefined): boolean {

@@ -6,31 +6,32 @@ import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../s
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { DeployerSetting, Repository } from "../../files/declarations.ts";
-import type { BuildOverrides } from "../../render/kustomize/layerModel.ts";
+import type { DeployerBuildOptions } from "../../render/kustomize/layerModel.ts";
 import { parseFirstYamlValue } from "../locatedFields.ts";
 
-type BuildFlags = Pick<BuildOverrides, "loadsOutsideRoot" | "inflatesCharts" | "passesCapabilities">;
+type KustomizeBuildFlags = Pick<DeployerBuildOptions, "loadsOutsideRoot" | "inflatesCharts" | "passesCapabilities">;
 
 const buildOptionsKey = "kustomize.buildOptions";
-const settingsPattern = /kustomize\.buildOptions|[Cc]onfigManagementPlugin|\scmp:/;
+const buildSettingsPattern = /kustomize\.buildOptions|[Cc]onfigManagementPlugin|\scmp:/;
 const noLoadRestrictionsPattern = /--load[-_]restrictor[= ](?:LoadRestrictionsNone|none)\b/;
 /** The nesting limit of the settings search, deep enough for a ConfigMap in a subchart's values in a HelmRelease. */
-const maxDepth = 10;
-const maxValues = 100_000;
-const [maxWords, maxWordLength] = [10, 200];
+const maxSearchDepth = 10;
+const maxVisitedValues = 100_000;
+const [maxCommandWords, maxWordLength] = [10, 200];
 
 /** Reads argocd-cm, ConfigManagementPlugins and the values of Argo CD's chart, wherever in a file they are nested. */
 export function readBuildSettings(text: string): readonly DeployerSetting[] {
   const settings: DeployerSetting[] = [];
-  let remainingValues = maxValues;
+  let remainingValues = maxVisitedValues;
   function addPlugin(name: string | undefined, spec: Value | undefined): void {
     const nameParts = [name, stringAt(spec, "version")].flatMap((word) => (word ? word.slice(0, maxWordLength) : []));
     if (remainingValues-- > 0) settings.push({ name: `plugin ${nameParts.join("-")}`, value: readPluginCommand(spec) });
   }
   function visit(value: Value, key: string, depth: number): void {
-    if (depth > maxDepth || remainingValues-- <= 0) return;
-    if (typeof value === "string" && key === buildOptionsKey) settings.push({ name: key, value: value.slice(0, maxWords * maxWordLength) });
-    else if (typeof value === "string" && (key === "configManagementPlugins" || settingsPattern.test(value))) {
+    if (depth > maxSearchDepth || remainingValues-- <= 0) return;
+    if (typeof value === "string" && key === buildOptionsKey)
+      settings.push({ name: key, value: value.slice(0, maxCommandWords * maxWordLength) });
+    else if (typeof value === "string" && (key === "configManagementPlugins" || buildSettingsPattern.test(value))) {
       remainingValues -= value.length / 100;
       const embeddedYaml = parseFirstYamlValue(value);
       if (isMap(embeddedYaml) || isList(embeddedYaml)) visit(embeddedYaml, key, depth + 1);
@@ -42,7 +43,9 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
       for (const [name, child] of value.entries()) visit(child, String(name), depth + 1);
     }
   }
-  const documents = settingsPattern.test(text) ? splitDocuments(text).filter((document) => settingsPattern.test(document.text)) : [];
+  const documents = buildSettingsPattern.test(text)
+    ? splitDocuments(text).filter((document) => buildSettingsPattern.test(document.text))
+    : [];
   for (const value of documents.flatMap((document) => readDocumentsAsKubectl(document.text).documents)) visit(value, "", 0);
   return settings;
 }
@@ -52,19 +55,20 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
  * command, which may change any file.
  */
 function readPluginCommand(spec: Value | undefined): string {
-  const commandWords = ["command", "args"].flatMap((key) => listAt(spec, "generate", key).slice(0, maxWords + 1));
-  const isShort = commandWords.length <= maxWords && commandWords.every((word) => typeof word === "string" && word.length <= maxWordLength);
+  const commandWords = ["command", "args"].flatMap((key) => listAt(spec, "generate", key).slice(0, maxCommandWords + 1));
+  const isShort =
+    commandWords.length <= maxCommandWords && commandWords.every((word) => typeof word === "string" && word.length <= maxWordLength);
   return isShort && listAt(spec, "init", "command").length === 0 ? commandWords.join(" ").trim() : "";
 }
 
 /** The build flags of a Kustomize source. `--enable-helm` is assumed, since no Application with `helmCharts` syncs without it. */
-export function findBuildFlags({ findSetting }: Repository): BuildFlags {
+export function findKustomizeBuildFlags({ findSetting }: Repository): KustomizeBuildFlags {
   const loadsOutsideRoot = findSetting(buildOptionsKey).some((options) => noLoadRestrictionsPattern.test(options));
   return { loadsOutsideRoot, inflatesCharts: true, passesCapabilities: true };
 }
 
 /** The build flags of a plugin; undefined unless all its definitions in the repository are the same plain `kustomize build`. */
-export function findPluginFlags(plugin: Value | undefined, { findSetting }: Repository): BuildFlags | undefined {
+export function findPluginKustomizeFlags(plugin: Value | undefined, { findSetting }: Repository): KustomizeBuildFlags | undefined {
   const [command = "", conflictingCommand] = new Set(findSetting(`plugin ${stringAt(plugin, "name")}`));
   const [, options] = /^(?:(?:\/bin\/)?(?:ba)?sh -c )?(?:kustomize build|kubectl kustomize)($| .*$)/.exec(command) ?? [];
   const remainingArguments = options?.replace(noLoadRestrictionsPattern, "").split(" ");

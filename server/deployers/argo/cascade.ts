@@ -4,15 +4,15 @@
  */
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import { type CascadingDeletion, isOwnedBy, isSameTracker, toControllerObject } from "../deployer.ts";
-import { readResourcePolicy } from "../helm/command.ts";
+import { type CascadingDeletion, isOwnedBy, isSameTrackingOwner, toControllerObject } from "../deployer.ts";
+import { readHelmResourcePolicy } from "../helm/command.ts";
 import { isKind } from "../locatedFields.ts";
 import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
-import { findTracker } from "./tracking.ts";
+import { findTrackingApplication } from "./tracking.ts";
 
-const cascadePolicy = { tool: "Argo CD", keepAnnotation: `${syncOptionsKey}: Delete=false` };
+const cascadingDeletionPolicy = { tool: "Argo CD", keepAnnotation: `${syncOptionsKey}: Delete=false` };
 
-export function findArgoCascade(owner: Value): CascadingDeletion | undefined {
+export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   const hasFinalizer = stringsAt(owner, "metadata", "finalizers").some((name) =>
     /^resources-finalizer\.argocd\.argoproj\.io(?:\/|$)/.test(name),
   );
@@ -27,8 +27,8 @@ export function findArgoCascade(owner: Value): CascadingDeletion | undefined {
     // The controller cuts off a long list in the status, and records its real length.
     const isComplete = applicationKeys.length > 0 && applicationKeys.length >= Number(valueAt(owner, "status", "resourcesCount") ?? 0);
     return {
-      policy: cascadePolicy,
-      keys: isComplete ? applicationKeys : undefined,
+      policy: cascadingDeletionPolicy,
+      managedObjectKeys: isComplete ? applicationKeys : undefined,
       // Applying an Application from another file does not remove its owner reference.
       ignoresTracking: true,
       deletesObject: (live) => isOwnedBy(live, owner),
@@ -37,16 +37,16 @@ export function findArgoCascade(owner: Value): CascadingDeletion | undefined {
   if (!isKind(owner, "argoproj.io", "Application") || !hasFinalizer) return undefined;
   const controller = toControllerObject(owner);
   return {
-    policy: cascadePolicy,
-    keys: deploysToOwnCluster(owner) && valueAt(owner, "status") !== undefined ? listStatusResources(owner) : undefined,
+    policy: cascadingDeletionPolicy,
+    managedObjectKeys: hasInClusterDestination(owner) && valueAt(owner, "status") !== undefined ? listStatusResources(owner) : undefined,
     deletesObject(liveObject) {
       const deleteOption = [...readObjectSyncOptions(liveObject), ...readAppSyncOptions({ controller })].find((syncOption) =>
         syncOption.startsWith("Delete="),
       );
-      const isKept = deleteOption === "Delete=false" || readResourcePolicy(liveObject).keptBecause !== undefined;
+      const isKept = deleteOption === "Delete=false" || readHelmResourcePolicy(liveObject).notPrunedReason !== undefined;
       // Without argocd-cm a custom tracking label is not recognized, so assume that an untracked object belongs to this Application.
-      const tracker = findTracker(liveObject, { controller }) ?? controller;
-      return !isKept && stringAt(liveObject, "kind") !== "CustomResourceDefinition" && isSameTracker(tracker, controller);
+      const tracker = findTrackingApplication(liveObject, { controller }) ?? controller;
+      return !isKept && stringAt(liveObject, "kind") !== "CustomResourceDefinition" && isSameTrackingOwner(tracker, controller);
     },
   };
 }
@@ -57,7 +57,7 @@ export function findNoDeleteSyncPolicy(applicationSet: Value): string | undefine
   return syncPolicy === "create-only" || syncPolicy === "create-update" ? syncPolicy : undefined;
 }
 
-export function deploysToOwnCluster(application: Value): boolean {
+export function hasInClusterDestination(application: Value): boolean {
   const destination = valueAt(application, "spec", "destination");
   return stringAt(destination, "name") === "in-cluster" || stringAt(destination, "server") === "https://kubernetes.default.svc";
 }

@@ -1,27 +1,27 @@
 /** A folder of plain manifests as Argo CD reads it. Counterpart in Go: `findManifests` of the repo-server. */
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Glob } from "../../../shared/manifest/glob.ts";
-import { countValues } from "../../render/kustomize/inputFiles.ts";
-import { locateFields } from "../../render/kustomize/sources.ts";
+import { countExpandedYamlValues } from "../../render/kustomize/inputFiles.ts";
+import { mapFieldSourcesAsWritten } from "../../render/kustomize/sources.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
-import { type Refusal, Refused, type RenderedObject, type Rendering } from "../../render/model.ts";
-import { addGaps, createRefusalAt, refuseAt } from "../../render/refusals.ts";
+import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../../render/model.ts";
+import { addRenderOmissions, createRenderProblemAt, throwRenderErrorAt } from "../../render/refusals.ts";
 import type { SourceFolder } from "../discovery.ts";
-import { parseFlatGlob } from "../globs.ts";
-import { fieldAt, parseObjects } from "../locatedFields.ts";
+import { parseSlashMatchingGlob } from "../globs.ts";
+import { fieldAt, parseLocatedObjects } from "../locatedFields.ts";
 import { walkFolder } from "../sourceFolders.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
-import type { SourceRequest } from "./source.ts";
+import type { SourceRenderRequest } from "./source.ts";
 
-const maxValues = 1_000_000;
+const maxExpandedYamlValues = 1_000_000;
 
-export async function renderDirectorySource({ source, workspace }: SourceRequest, { folder, top }: SourceFolder): Promise<Rendering> {
+export async function renderDirectorySource({ source, workspace }: SourceRenderRequest, { folder, top }: SourceFolder): Promise<Rendering> {
   const [directoryOptions, pathField] = [fieldAt(source, "directory"), fieldAt(source, "path") ?? source];
   refuseUnknownOptions(directoryOptions, "source.directory", ["recurse", "include", "exclude", "jsonnet"]);
   const [includeGlob, excludeGlob] = [readGlob(fieldAt(directoryOptions, "include")), readGlob(fieldAt(directoryOptions, "exclude"))];
   const textsByFile = new Map<string, string>();
   const objects: RenderedObject[] = [];
-  const gaps: Refusal[] = [];
+  const gaps: RenderProblem[] = [];
   let valueCount = 0;
   await walkFolder(folder, pathField, workspace.unsavedTexts, async ({ file, name, type }) => {
     if (type === "folder") return valueAt(directoryOptions?.value, "recurse") === true;
@@ -29,18 +29,19 @@ export async function renderDirectorySource({ source, workspace }: SourceRequest
     const text = await workspace.readText(file, top);
     if (text === undefined || text.includes("+argocd:skip-file-rendering")) return false;
     if (name.endsWith(".jsonnet")) {
-      gaps.push(createRefusalAt(pathField, `${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin"));
+      gaps.push(createRenderProblemAt(pathField, `${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin"));
       return false;
     }
     textsByFile.set(file, text);
     for (const manifest of readManifests(file, text)) {
-      valueCount += countValues(manifest.value, maxValues - valueCount);
-      if (valueCount >= maxValues) refuseAt(pathField, "with their aliases its files are too large", "Split the Application", "tooLarge");
-      objects.push({ value: manifest.value, sources: locateFields(manifest) });
+      valueCount += countExpandedYamlValues(manifest.value, maxExpandedYamlValues - valueCount);
+      if (valueCount >= maxExpandedYamlValues)
+        throwRenderErrorAt(pathField, "with their aliases its files are too large", "Split the Application", "tooLarge");
+      objects.push({ value: manifest.value, sources: mapFieldSourcesAsWritten(manifest) });
     }
     return false;
   });
-  return addGaps({ objects, files: textsByFile }, gaps);
+  return addRenderOmissions({ objects, files: textsByFile }, gaps);
 }
 
 /**
@@ -49,13 +50,13 @@ export async function renderDirectorySource({ source, workspace }: SourceRequest
  */
 function readManifests(file: string, text: string): readonly LocatedValue[] {
   try {
-    const documents = parseObjects(file, text);
+    const documents = parseLocatedObjects(file, text);
     const documentWithoutKind = documents.find(({ value }) => !stringAt(value, "kind"));
     return documentWithoutKind === undefined
       ? documents
-      : refuseAt(documentWithoutKind, "Argo CD rejects a document without a kind", "Add the kind, or exclude the file");
+      : throwRenderErrorAt(documentWithoutKind, "Argo CD rejects a document without a kind", "Add the kind, or exclude the file");
   } catch (error) {
-    if (!(error instanceof Refused) || [/apiVersion"?:/, /kind"?:/, /metadata"?:/].every((keyPattern) => keyPattern.test(text)))
+    if (!(error instanceof RenderError) || [/apiVersion"?:/, /kind"?:/, /metadata"?:/].every((keyPattern) => keyPattern.test(text)))
       throw error;
     return [];
   }
@@ -63,5 +64,8 @@ function readManifests(file: string, text: string): readonly LocatedValue[] {
 
 function readGlob(pattern: LocatedValue | undefined): Glob | undefined {
   if (!pattern?.value) return undefined;
-  return parseFlatGlob(String(pattern.value)) ?? refuseAt(pattern, "this pattern is not supported", "Use only *, ?, [a-z] and {a,b}");
+  return (
+    parseSlashMatchingGlob(String(pattern.value)) ??
+    throwRenderErrorAt(pattern, "this pattern is not supported", "Use only *, ?, [a-z] and {a,b}")
+  );
 }

@@ -5,28 +5,28 @@
 import path from "node:path";
 import { isMap, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { DeclaredApply, DeclaredSource, Repository } from "../../files/declarations.ts";
-import { isSameRepository } from "../../files/repository.ts";
-import { attachExpandedValues } from "../../render/locatedValues.ts";
+import { hasSameRepositoryName } from "../../files/repository.ts";
+import { attachTemplateLocations } from "../../render/locatedValues.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { fieldAt, hasNonZeroValue, isKind } from "../locatedFields.ts";
-import { mayBeOwnRepository } from "../sourceFolders.ts";
+import { mayBeThisRepository } from "../sourceFolders.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
 import { readBuildSettings } from "./buildSettings.ts";
-import { deploysToOwnCluster } from "./cascade.ts";
+import { hasInClusterDestination } from "./cascade.ts";
 import { renderApplication } from "./renderApplication.ts";
 import { detectSourceType, isRegistrySource, listSources } from "./source.ts";
 import { applicationSetGenerator } from "./ungenerated.ts";
 import { findLocalValueFiles } from "./valueFiles.ts";
 
 export const applicationDiscovery: UnitDiscovery = {
-  mentions: (text) => /apiVersion["']?:[ \t]?["']?argoproj\.io\//.test(text) && /kind["']?:[ \t]?["']?Application/.test(text),
+  mayDeclareApplies: (text) => /apiVersion["']?:[ \t]?["']?argoproj\.io\//.test(text) && /kind["']?:[ \t]?["']?Application/.test(text),
   needsBuild: (text) =>
     /path["']?: ?["']?\/spec\/(?:source|generators|template\/spec\/source)/.test(text) ||
     / apiVersion: argoproj\.io|\b(?:name|chart)"?: ?["']?(?:[\w-]{1,63}\/)?argocd-apps\b/.test(text),
   readSettings: readBuildSettings,
-  accepts: ({ tool }) => tool === "argo",
+  canRender: ({ tool }) => tool === "argo",
 
-  async declare(value, _file, repository) {
+  async readDeclaredApplies(value, _file, repository) {
     if (isKind(value, "argoproj.io", "Application")) return declareApplication(value, repository);
     if (!isKind(value, "argoproj.io", "ApplicationSet")) return [];
     const { applications, gap } = await expandApplicationSet(value, repository);
@@ -38,12 +38,12 @@ export const applicationDiscovery: UnitDiscovery = {
       reason: `ApplicationSet ${name} ${gap}`,
       nextStep: "Connect to the cluster that runs Argo CD, so that its Applications are used",
     };
-    return [...declarations, { tool: "argo", name, value, sources: [], changes: "nothing", unavailable: notCheckedReason }];
+    return [...declarations, { tool: "argo", name, value, sources: [], changes: "nothing", renderBlocker: notCheckedReason }];
   },
 
   render({ value, deployer }, object, workspace) {
-    const template = deployer?.madeBy && fieldAt(object, "spec", "template");
-    return renderApplication(template ? attachExpandedValues(template, value) : object, workspace);
+    const template = deployer?.generatedBy && fieldAt(object, "spec", "template");
+    return renderApplication(template ? attachTemplateLocations(template, value) : object, workspace);
   },
 
   generator: applicationSetGenerator,
@@ -53,10 +53,10 @@ export const applicationDiscovery: UnitDiscovery = {
     kind: "Application",
     plural: "applications",
     usualNamespace: "argocd",
-    deploysFromRepository: (object, { remotes }) =>
-      deploysToOwnCluster(object) &&
+    deploysFromRepository: (object, { remoteUrls }) =>
+      hasInClusterDestination(object) &&
       listSources(object).some(
-        (source) => !isRegistrySource(source) && remotes.some((url) => isSameRepository(url, stringAt(source, "repoURL") ?? "")),
+        (source) => !isRegistrySource(source) && remoteUrls.some((url) => hasSameRepositoryName(url, stringAt(source, "repoURL") ?? "")),
       ),
   },
 };
@@ -70,7 +70,8 @@ async function declareApplication(application: Value, repository: Repository, ap
   const namespace = stringAt(applicationSet ?? application, "metadata", "namespace");
   const hasOptions = (source: Value): boolean =>
     [["kustomize"], ["directory", "include"], ["directory", "exclude"]].some((keys) => hasNonZeroValue(valueAt(source, ...keys)));
-  const changesFields = sourceSpecs.some(hasOptions) || declaredSources.some(({ reads }) => reads === "chart" || reads === "opaque");
+  const changesFields =
+    sourceSpecs.some(hasOptions) || declaredSources.some(({ readMode }) => readMode === "chart" || readMode === "opaque");
   const changeScope = changesFields ? "fields" : stringAt(application, "spec", "destination", "namespace") ? "namespace" : "nothing";
   return [
     {
@@ -79,7 +80,7 @@ async function declareApplication(application: Value, repository: Repository, ap
       value: application,
       sources: declaredSources,
       changes: changeScope,
-      deployer: { tool: "argo", name, namespace, value: application, folder, ...(applicationSet && { madeBy: applicationSet }) },
+      deployer: { tool: "argo", name, namespace, value: application, folder, ...(applicationSet && { generatedBy: applicationSet }) },
     },
   ];
 }
@@ -87,15 +88,16 @@ async function declareApplication(application: Value, repository: Repository, ap
 async function declareSource(source: Value, application: Value, repository: Repository): Promise<DeclaredSource> {
   const sourcePath = stringAt(source, "path");
   const isLocal =
-    sourcePath !== undefined && !isRegistrySource(source) && mayBeOwnRepository(stringAt(source, "repoURL"), repository.remotes);
-  const folder = isLocal ? await repository.resolve(sourcePath) : undefined;
+    sourcePath !== undefined && !isRegistrySource(source) && mayBeThisRepository(stringAt(source, "repoURL"), repository.remoteUrls);
+  const folder = isLocal ? await repository.resolvePath(sourcePath) : undefined;
   const sourceType = await detectSourceType(source, folder, repository.exists);
-  if (sourceType === "helm") return { folder, reads: "chart", inputs: await findLocalValueFiles(source, folder, application, repository) };
+  if (sourceType === "helm")
+    return { folder, readMode: "chart", inputs: await findLocalValueFiles(source, folder, application, repository) };
   const componentFolders =
     folder === undefined ? [] : stringsAt(source, "kustomize", "components").map((component) => path.resolve(folder, component));
   return {
     folder,
-    reads: sourceType === "plugin" ? "opaque" : valueAt(source, "directory", "recurse") === true ? "tree" : "directory",
+    readMode: sourceType === "plugin" ? "opaque" : valueAt(source, "directory", "recurse") === true ? "tree" : "directory",
     inputs: componentFolders,
   };
 }

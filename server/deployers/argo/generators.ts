@@ -15,20 +15,20 @@ import {
   valueAt,
 } from "../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../files/declarations.ts";
-import { parseFlatGlob, parsePathGlob } from "../globs.ts";
+import { parsePathGlob, parseSlashMatchingGlob } from "../globs.ts";
 import { parseFirstYamlValue } from "../locatedFields.ts";
-import { mayBeOwnRepository } from "../sourceFolders.ts";
+import { mayBeThisRepository } from "../sourceFolders.ts";
 import type { TemplateData, WorkBudget } from "./goTemplate.ts";
 import { normalizeName } from "./templateFunctions.ts";
 
-export interface ExpansionContext {
+export interface GeneratorContext {
   readonly repository: Repository;
   readonly usesGoTemplate: boolean;
   readonly budget: WorkBudget;
   /** The git generators for this working tree that match nothing in it; filled while expanding. */
-  readonly emptyGenerators: Value[];
+  readonly gitGeneratorsWithoutMatch: Value[];
   /** Renders all strings of a value; those that cannot be rendered keep their `{{ }}`. */
-  substitute(value: Value, data: TemplateData): Value;
+  renderTemplateStrings(value: Value, data: TemplateData): Value;
 }
 
 /** The result of a generator that needs the cluster or another service. */
@@ -36,7 +36,7 @@ const unknownParameterSets: readonly TemplateData[] = [{ parameters: new Map(), 
 /** The budget cost of one set of parameters. */
 const parameterSetCost = 500;
 
-export async function generateParameters(generator: Value, expansion: ExpansionContext): Promise<readonly TemplateData[]> {
+export async function generateParameters(generator: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
   if (expansion.budget.remaining < 0) return unknownParameterSets;
   const [generatorType = "", settings = null] = (isMap(generator) ? [...generator] : []).find(([name]) => name !== "selector") ?? [];
   const parameterSets = await runGenerator(generatorType, settings, expansion);
@@ -46,7 +46,10 @@ export async function generateParameters(generator: Value, expansion: ExpansionC
     isMap(extraValues)
       ? {
           ...parameterSet,
-          parameters: applyJsonMergePatch(parameterSet.parameters, new Map([["values", expansion.substitute(extraValues, parameterSet)]])),
+          parameters: applyJsonMergePatch(
+            parameterSet.parameters,
+            new Map([["values", expansion.renderTemplateStrings(extraValues, parameterSet)]]),
+          ),
         }
       : parameterSet;
   const selector = valueAt(generator, "selector");
@@ -58,10 +61,10 @@ export async function generateParameters(generator: Value, expansion: ExpansionC
     );
 }
 
-async function runGenerator(generatorType: string, settings: Value, expansion: ExpansionContext): Promise<readonly TemplateData[]> {
+async function runGenerator(generatorType: string, settings: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
   if (generatorType === "git") return generateFromGit(settings, expansion);
-  if (generatorType === "matrix") return expandMatrix(listAt(settings, "generators"), expansion);
-  if (generatorType === "merge") return mergeByKeys(settings, expansion);
+  if (generatorType === "matrix") return expandMatrixGenerator(listAt(settings, "generators"), expansion);
+  if (generatorType === "merge") return expandMergeGenerator(settings, expansion);
   if (generatorType !== "list") return unknownParameterSets;
   const elementsYaml = stringAt(settings, "elementsYaml") ?? "";
   const yamlElements = elementsYaml.includes("{{") ? undefined : parseFirstYamlValue(elementsYaml);
@@ -70,14 +73,17 @@ async function runGenerator(generatorType: string, settings: Value, expansion: E
     : [...listAt(settings, "elements"), ...listAt(yamlElements)].map(toCompleteParameterSet);
 }
 
-async function expandMatrix(
+async function expandMatrixGenerator(
   [outerGenerator = null, innerGenerator = null]: readonly Value[],
-  expansion: ExpansionContext,
+  expansion: GeneratorContext,
 ): Promise<readonly TemplateData[]> {
   const parameterSets: TemplateData[] = [];
   for (const outerSet of await generateParameters(outerGenerator, expansion)) {
     if (expansion.budget.remaining < 0) return unknownParameterSets;
-    for (const innerSet of await generateParameters(expansion.substitute(innerGenerator, { ...outerSet, isPartial: true }), expansion))
+    for (const innerSet of await generateParameters(
+      expansion.renderTemplateStrings(innerGenerator, { ...outerSet, isPartial: true }),
+      expansion,
+    ))
       parameterSets.push({
         parameters: applyJsonMergePatch(innerSet.parameters, outerSet.parameters),
         isPartial: outerSet.isPartial || innerSet.isPartial,
@@ -86,7 +92,7 @@ async function expandMatrix(
   return parameterSets;
 }
 
-async function mergeByKeys(settings: Value, expansion: ExpansionContext): Promise<readonly TemplateData[]> {
+async function expandMergeGenerator(settings: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
   const setsPerGenerator = await Promise.all(listAt(settings, "generators").map((generator) => generateParameters(generator, expansion)));
   if (setsPerGenerator.flat().some((parameterSet) => parameterSet.isPartial)) return unknownParameterSets;
   const getMergeKey = ({ parameters }: TemplateData): string => {
@@ -105,9 +111,9 @@ async function mergeByKeys(settings: Value, expansion: ExpansionContext): Promis
 
 async function generateFromGit(
   gitGenerator: Value,
-  { repository, budget, usesGoTemplate, emptyGenerators }: ExpansionContext,
+  { repository, budget, usesGoTemplate, gitGeneratorsWithoutMatch }: GeneratorContext,
 ): Promise<readonly TemplateData[]> {
-  if (!mayBeOwnRepository(stringAt(gitGenerator, "repoURL"), repository.remotes)) return unknownParameterSets;
+  if (!mayBeThisRepository(stringAt(gitGenerator, "repoURL"), repository.remoteUrls)) return unknownParameterSets;
   const isDirectoryGenerator = listAt(gitGenerator, "directories").length > 0;
   const patterns = listAt(gitGenerator, isDirectoryGenerator ? "directories" : "files").map((entry) => {
     const pattern = stringAt(entry, "path") ?? "";
@@ -115,13 +121,13 @@ async function generateFromGit(
       ? undefined
       : isDirectoryGenerator
         ? parsePathGlob(pattern.replace(/\*+/g, "*"))
-        : parseFlatGlob(pattern);
+        : parseSlashMatchingGlob(pattern);
     return { glob, excludes: valueAt(entry, "exclude") === true };
   });
   const files = await repository.listFiles();
   budget.remaining -= files.length * patterns.length * 10;
   if (budget.remaining < 0 || patterns.some(({ glob }) => glob === undefined)) return unknownParameterSets;
-  const matchedPaths = (isDirectoryGenerator ? listVisibleFolders(files) : files).filter((name) => {
+  const matchedPaths = (isDirectoryGenerator ? listNonHiddenFolders(files) : files).filter((name) => {
     const matchingPatterns = patterns.filter(({ glob }) => glob?.test(name));
     return matchingPatterns.length > 0 && !matchingPatterns.some(({ excludes }) => excludes);
   });
@@ -131,7 +137,7 @@ async function generateFromGit(
     !files.some((name) => patterns.some(({ glob }) => glob?.test(isDirectoryGenerator ? path.posix.dirname(name) : name)))
   ) {
     const followsDefaultBranch = ["", "HEAD", "main", "master"].includes(stringAt(gitGenerator, "revision") ?? "");
-    if (repository.remotes.length > 0 && followsDefaultBranch) emptyGenerators.push(gitGenerator);
+    if (repository.remoteUrls.length > 0 && followsDefaultBranch) gitGeneratorsWithoutMatch.push(gitGenerator);
     return unknownParameterSets;
   }
   const pathParamPrefix = stringAt(gitGenerator, "pathParamPrefix");
@@ -154,7 +160,7 @@ async function generateFromGit(
 }
 
 /** Lists all folders that contain the given files, except hidden ones, which Argo CD skips. */
-function listVisibleFolders(files: readonly string[]): readonly string[] {
+function listNonHiddenFolders(files: readonly string[]): readonly string[] {
   const folders = new Set(files.map((file) => path.posix.dirname(file)));
   for (const folder of folders) folders.add(path.posix.dirname(folder));
   return [...folders].filter((folder) => !/(?:^|\/)\./.test(folder)).sort();

@@ -29,7 +29,7 @@ interface TemplateAction {
 type VariableScope = Map<string, Value>;
 
 const unsupportedTemplateError = new Error("the template cannot be evaluated");
-const [maxDepth, maxActionLength] = [32, 1_000];
+const [maxBlockDepth, maxActionLength] = [32, 1_000];
 
 /** Renders a template; undefined if the result cannot be determined. */
 export function renderGoTemplate(text: string, { parameters, isPartial }: TemplateData, budget: WorkBudget): string | undefined {
@@ -147,7 +147,7 @@ function parseTemplate(text: string): readonly TemplateNode[] {
     const action: TemplateAction = { keyword, tokens, body: [], elseBody: [] };
     currentNodes.push(action);
     if (keyword === "") continue;
-    if (depth > maxDepth) throwUnsupported();
+    if (depth > maxBlockDepth) throwUnsupported();
     openBlocks.push({ action, parentNodes, depth });
     currentNodes = action.body;
   }

@@ -5,21 +5,27 @@
 import path from "node:path";
 import { isMap, stringAt, stringsAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
-import { refuseAt } from "../../render/refusals.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
 import { readVersionField } from "../../render/versionFields.ts";
 import {
+  convertSetFlagToValues,
   convertSetParameter,
-  convertSetToValues,
-  parseSetName,
+  parseSetFlagKeys,
   readInlineValues,
   toChartSource,
   toOciChartSource,
   toRemoteChart,
 } from "../chartValues.ts";
-import type { DeployedRendering, SourceFolder } from "../discovery.ts";
+import type { RenderingWithRelease, SourceFolder } from "../discovery.ts";
 import { fieldAt, itemsAt, parseEmbeddedYaml } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
-import { expandBuildVariables, locateRevision, type SourceRequest, unknownVariableOrigin, unknownVariableSentinel } from "./source.ts";
+import {
+  expandBuildVariables,
+  findRevisionField,
+  type SourceRenderRequest,
+  unknownVariableOrigin,
+  unknownVariableSentinel,
+} from "./source.ts";
 import { readFileParameter, resolveValueFiles } from "./valueFiles.ts";
 
 const knownHelmOptions: readonly string[] = [
@@ -28,18 +34,22 @@ const knownHelmOptions: readonly string[] = [
 ];
 
 /** Renders an Application's Helm source. `folder` is undefined for a chart from a Helm repository or registry. */
-export async function renderHelmSource(request: SourceRequest, folder: SourceFolder | undefined): Promise<DeployedRendering> {
+export async function renderHelmSource(request: SourceRenderRequest, folder: SourceFolder | undefined): Promise<RenderingWithRelease> {
   const { application, source, workspace } = request;
   const helmField = fieldAt(source, "helm");
   refuseUnknownOptions(helmField, "source.helm", knownHelmOptions);
   const helmOptions = helmField?.value;
   const releaseName = stringAt(helmOptions, "releaseName") || (stringAt(application.value, "metadata", "name") ?? "");
   if (releaseName.includes("{{"))
-    refuseAt(source, "its release name depends on a generator", "Set helm.releaseName, or connect to the cluster that runs Argo CD");
+    throwRenderErrorAt(
+      source,
+      "its release name depends on a generator",
+      "Set helm.releaseName, or connect to the cluster that runs Argo CD",
+    );
   const [valuesObjectField, valuesTextField] = [fieldAt(helmField, "valuesObject"), fieldAt(helmField, "values")];
   const inlineValues =
     isMap(valuesObjectField?.value) || valuesTextField === undefined ? [valuesObjectField] : parseEmbeddedYaml(valuesTextField);
-  const parameters = readParameters(request);
+  const parameters = readHelmParameters(request);
   const [kubeVersion, apiVersions] = [stringAt(helmOptions, "kubeVersion"), stringsAt(helmOptions, "apiVersions")];
   return workspace.renderChart({
     ...locateChart(request, folder),
@@ -59,8 +69,8 @@ export async function renderHelmSource(request: SourceRequest, folder: SourceFol
   });
 }
 
-function locateChart({ source, workspace }: SourceRequest, folder: SourceFolder | undefined): Pick<Release, "chart" | "remote"> {
-  const revisionField = locateRevision(source);
+function locateChart({ source, workspace }: SourceRenderRequest, folder: SourceFolder | undefined): Pick<Release, "chart" | "remote"> {
+  const revisionField = findRevisionField(source);
   if (folder?.remote !== undefined)
     return { chart: path.relative(folder.top, folder.folder), remote: toRemoteChart(folder.remote, revisionField, workspace) };
   if (folder !== undefined) return { chart: folder.folder };
@@ -73,7 +83,7 @@ function locateChart({ source, workspace }: SourceRequest, folder: SourceFolder 
   return { chart: "", remote: toRemoteChart(remoteSource, revisionField, workspace) };
 }
 
-function readParameters({ application, source, workspace }: SourceRequest): readonly Pick<Release, "values" | "flags">[] {
+function readHelmParameters({ application, source, workspace }: SourceRenderRequest): readonly Pick<Release, "values" | "flags">[] {
   const parameters = itemsAt(source, "helm", "parameters").map((parameterField) => ({
     part: parameterField,
     isString: valueAt(parameterField.value, "forceString") === true,
@@ -87,21 +97,21 @@ function readParameters({ application, source, workspace }: SourceRequest): read
   return [...parametersByName].map(([name, { part, isString }]) => {
     const valueText = expandBuildVariables(String(valueAt(part.value, "value") ?? ""), source.value, application.value);
     if (valueText.includes(unknownVariableSentinel))
-      return { values: [{ unknown: unknownVariableOrigin, paths: [parseSetName(name)] }], flags: [] };
+      return { values: [{ unknown: unknownVariableOrigin, paths: [parseSetFlagKeys(name)] }], flags: [] };
     return convertSetParameter(name, valueText, fieldAt(part, "value") ?? fieldAt(part, "name") ?? part, isString, workspace);
   });
 }
 
-async function readFileParameters(request: SourceRequest, folder: SourceFolder | undefined): Promise<readonly ValuesSource[]> {
+async function readFileParameters(request: SourceRenderRequest, folder: SourceFolder | undefined): Promise<readonly ValuesSource[]> {
   const values: ValuesSource[] = [];
   for (const parameter of itemsAt(request.source, "helm", "fileParameters")) {
     const [name, pathField] = [stringAt(parameter.value, "name") ?? "", fieldAt(parameter, "path") ?? parameter];
     const fileText = await readFileParameter(pathField, request, folder);
-    const locatedValues = fileText === undefined ? undefined : convertSetToValues(name, fileText, pathField, true);
+    const locatedValues = fileText === undefined ? undefined : convertSetFlagToValues(name, fileText, pathField, true);
     values.push(
       ...(locatedValues
         ? readInlineValues(locatedValues, request.workspace)
-        : [{ unknown: `the file parameter ${name}`, paths: [parseSetName(name)] }]),
+        : [{ unknown: `the file parameter ${name}`, paths: [parseSetFlagKeys(name)] }]),
     );
   }
   return values;

@@ -1,17 +1,24 @@
 /**
  * Builds a Kustomize source the way Argo CD does.
- * Counterpart in Go: `Build` of util/kustomize.
+ * Counterpart in Go: `UnitBuild` of util/kustomize.
  */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
-import { assembleMap, attachExpandedValues, getFields, type LocatedValue, sliceLocatedText } from "../../render/locatedValues.ts";
+import { assembleLocatedMap, attachTemplateLocations, getFields, type LocatedValue, sliceLocatedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import type { SourceFolder } from "../discovery.ts";
-import { addEntries, appendItems, listComponents, mergeImage, mergeItems, setField } from "../kustomizationEdits.ts";
+import {
+  addToMapField,
+  appendToListField,
+  listComponents,
+  mergeImage,
+  mergeListFieldByName,
+  setKustomizationField,
+} from "../kustomizationEdits.ts";
 import { fieldAt, itemsAt } from "../locatedFields.ts";
 import { markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
-import { findBuildFlags } from "./buildSettings.ts";
-import { expandBuildVariables, type SourceRequest, unknownVariableOrigin, unknownVariableSentinel } from "./source.ts";
+import { findKustomizeBuildFlags } from "./buildSettings.ts";
+import { expandBuildVariables, type SourceRenderRequest, unknownVariableOrigin, unknownVariableSentinel } from "./source.ts";
 
 const knownKustomizeOptions: readonly string[] = [
   ...["namePrefix", "nameSuffix", "namespace", "images", "replicas", "patches", "components", "ignoreMissingComponents", "version"],
@@ -19,36 +26,47 @@ const knownKustomizeOptions: readonly string[] = [
   ...["commonAnnotations", "forceCommonAnnotations", "commonAnnotationsEnvsubst"],
 ];
 
-export async function renderKustomizeSource({ application, source, workspace }: SourceRequest, folder: SourceFolder): Promise<Rendering> {
+export async function renderKustomizeSource(
+  { application, source, workspace }: SourceRenderRequest,
+  folder: SourceFolder,
+): Promise<Rendering> {
   const options = fieldAt(source, "kustomize");
   refuseUnknownOptions(options, "source.kustomize", knownKustomizeOptions);
   const isOptionEnabled = (name: string): boolean => valueAt(options?.value, name) === true;
   const expandVariables = (field: LocatedValue): LocatedValue =>
-    attachExpandedValues(field, expandBuildVariables(String(field.value), source.value, application.value));
+    attachTemplateLocations(field, expandBuildVariables(String(field.value), source.value, application.value));
   const expandMapValues = (map: LocatedValue | undefined): LocatedValue | undefined =>
-    map && assembleMap(new Map([...getFields(map)].map(([key, field]) => [key, expandVariables(field)])), map);
+    map && assembleLocatedMap(new Map([...getFields(map)].map(([key, field]) => [key, expandVariables(field)])), map);
   const [labels, annotations] = [expandMapValues(fieldAt(options, "commonLabels")), fieldAt(options, "commonAnnotations")];
   const labelEntry =
-    labels && assembleMap(new Map([["pairs", labels], ...setField("includeTemplates", fieldAt(options, "labelIncludeTemplates"))]), labels);
+    labels &&
+    assembleLocatedMap(
+      new Map([["pairs", labels], ...setKustomizationField("includeTemplates", fieldAt(options, "labelIncludeTemplates"))]),
+      labels,
+    );
   const components = await listComponents(options, folder);
   const applySourceOptions = (fields: KustomizationFields): KustomizationFields =>
     new Map([
       ...fields,
-      ...["namePrefix", "nameSuffix", "namespace"].flatMap((name) => setField(name, fieldAt(options, name))),
-      ...appendItems(fields, "patches", itemsAt(options, "patches")),
-      ...appendItems(fields, "components", components),
-      ...mergeItems(fields, "images", itemsAt(options, "images").map(expandVariables).map(parseImage), mergeImage),
-      ...mergeItems(fields, "replicas", itemsAt(options, "replicas").map(withNumericCount), (_, replica) => replica),
+      ...["namePrefix", "nameSuffix", "namespace"].flatMap((name) => setKustomizationField(name, fieldAt(options, name))),
+      ...appendToListField(fields, "patches", itemsAt(options, "patches")),
+      ...appendToListField(fields, "components", components),
+      ...mergeListFieldByName(fields, "images", itemsAt(options, "images").map(expandVariables).map(parseImageOverride), mergeImage),
+      ...mergeListFieldByName(fields, "replicas", itemsAt(options, "replicas").map(withNumericCount), (_, replica) => replica),
       ...(labelEntry && isOptionEnabled("labelWithoutSelector")
-        ? appendItems(fields, "labels", [labelEntry])
-        : addEntries(fields, "commonLabels", labels)),
-      ...addEntries(fields, "commonAnnotations", isOptionEnabled("commonAnnotationsEnvsubst") ? expandMapValues(annotations) : annotations),
+        ? appendToListField(fields, "labels", [labelEntry])
+        : addToMapField(fields, "commonLabels", labels)),
+      ...addToMapField(
+        fields,
+        "commonAnnotations",
+        isOptionEnabled("commonAnnotationsEnvsubst") ? expandMapValues(annotations) : annotations,
+      ),
     ]);
   const pathField = fieldAt(source, "path") ?? source;
   const rendering = await workspace.buildKustomization(folder, {
-    ...findBuildFlags(workspace.repository),
+    ...findKustomizeBuildFlags(workspace.repository),
     declaration: pathField,
-    edit: applySourceOptions,
+    editKustomization: applySourceOptions,
   });
   return options === undefined
     ? rendering
@@ -59,11 +77,11 @@ export async function renderKustomizeSource({ application, source, workspace }: 
 function withNumericCount(replica: LocatedValue): LocatedValue {
   const count = fieldAt(replica, "count");
   if (typeof count?.value !== "string" || !/^\d{1,9}$/.test(count.value)) return replica;
-  return assembleMap(new Map([...getFields(replica), ["count", attachExpandedValues(count, Number(count.value))]]), replica);
+  return assembleLocatedMap(new Map([...getFields(replica), ["count", attachTemplateLocations(count, Number(count.value))]]), replica);
 }
 
 /** Parses an image override: `name=other:tag`, `name:tag` or `name@digest`. */
-function parseImage(imageField: LocatedValue): LocatedValue {
+function parseImageOverride(imageField: LocatedValue): LocatedValue {
   const text = String(imageField.value);
   const newNameStart = text.indexOf("=") + 1;
   const lastSegmentStart = Math.max(newNameStart, text.lastIndexOf("/"));
@@ -72,5 +90,5 @@ function parseImage(imageField: LocatedValue): LocatedValue {
   const fields = new Map([["name", sliceLocatedText(imageField, 0, newNameStart === 0 ? nameEnd : newNameStart - 1)]]);
   if (newNameStart > 0) fields.set("newName", sliceLocatedText(imageField, newNameStart, nameEnd));
   if (separatorOffset >= 0) fields.set(text[nameEnd] === "@" ? "digest" : "newTag", sliceLocatedText(imageField, nameEnd + 1, text.length));
-  return assembleMap(fields, imageField);
+  return assembleLocatedMap(fields, imageField);
 }

@@ -2,25 +2,25 @@
 import { isList, isMap, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { matchesPattern } from "../../../shared/schema/pattern.ts";
+import { matchesGoRegexp } from "../../../shared/schema/pattern.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
 
-interface ResourceSettings {
+interface ArgoCmResourceSettings {
   /** The global ignore rules, converted to the form of an Application's `ignoreDifferences`. */
   readonly ignoreDifferences: readonly Value[];
   readonly exclusions: readonly Value[];
   readonly inclusions: readonly Value[];
 }
 
-export function readResourceSettings(argoConfigMap: Value | undefined): ResourceSettings {
+export function readResourceSettings(argoConfigMap: Value | undefined): ArgoCmResourceSettings {
   const data = valueAt(argoConfigMap, "data");
   return isMap(data) ? parseSettings(data) : { ignoreDifferences: [], exclusions: [], inclusions: [] };
 }
 
 const ignoreDifferencesPrefix = "resource.customizations.ignoreDifferences.";
-const maxFilters = 200;
+const maxResourceFilters = 200;
 
-const parseSettings = memoize((data: ReadonlyMap<string, Value>): ResourceSettings => {
+const parseSettings = memoize((data: ReadonlyMap<string, Value>): ArgoCmResourceSettings => {
   const legacyCustomizations = parseYaml(data.get("resource.customizations"));
   const ruleYamlByGroupKind = new Map(
     isMap(legacyCustomizations) ? [...legacyCustomizations].map(([kind, value]) => [kind, valueAt(value, "ignoreDifferences")]) : [],
@@ -39,7 +39,7 @@ const parseSettings = memoize((data: ReadonlyMap<string, Value>): ResourceSettin
   });
   const readFilters = (key: string): readonly Value[] => {
     const filters = parseYaml(data.get(key));
-    return isList(filters) ? filters.slice(0, maxFilters) : [];
+    return isList(filters) ? filters.slice(0, maxResourceFilters) : [];
   };
   return { ignoreDifferences, exclusions: readFilters("resource.exclusions"), inclusions: readFilters("resource.inclusions") };
 });
@@ -54,7 +54,7 @@ function parseYaml(text: Value | undefined): Value | undefined {
  * Warns if resource.exclusions or resource.inclusions may make Argo CD skip the object. This is uncertain, since a filter can be limited to
  * cluster addresses that only Argo CD knows.
  */
-export function checkResourceFilters(request: ApplyRequest): readonly string[] {
+export function listResourceFilterWarnings(request: ApplyRequest): readonly string[] {
   const { exclusions, inclusions } = readResourceSettings(request.settings);
   const { group, kind } = identifyObject(request);
   const matchesAny = (globs: readonly string[], text: string): boolean =>
@@ -69,6 +69,6 @@ export function checkResourceFilters(request: ApplyRequest): readonly string[] {
 
 export function matchesGlob(glob: string, text: string): boolean {
   return (
-    glob === text || (glob.includes("*") && matchesPattern(`^${glob.replace(/[^\w*-]/g, "\\$&").replaceAll("*", ".*")}$`, text) !== false)
+    glob === text || (glob.includes("*") && matchesGoRegexp(`^${glob.replace(/[^\w*-]/g, "\\$&").replaceAll("*", ".*")}$`, text) !== false)
   );
 }

@@ -3,13 +3,13 @@ import path from "node:path";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { readVersionField } from "../../render/versionFields.ts";
-import { isRange, normalizeVersion } from "../../sources/versionRanges.ts";
+import { isVersionRange, normalizeVersion } from "../../sources/versionRanges.ts";
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, hasNonZeroValue } from "../locatedFields.ts";
 import { hasKustomization, openGitFolder } from "../sourceFolders.ts";
 
 /** The inputs for rendering one source of an Application. */
-export interface SourceRequest {
+export interface SourceRenderRequest {
   readonly application: LocatedValue;
   /** The source, merged with the overrides of `.argocd-source.yaml`. */
   readonly source: LocatedValue;
@@ -41,7 +41,7 @@ export async function detectSourceType(
   return (await exists(path.join(folder, "Chart.yaml"))) ? "helm" : "directory";
 }
 
-export function openRepository(
+export function openSourceFolder(
   source: Value,
   sourcePath: string,
   errorLocation: LocatedValue,
@@ -49,13 +49,13 @@ export function openRepository(
 ): Promise<SourceFolder> {
   const ref = readVersionField({ ...errorLocation, value: valueAt(source, "targetRevision") ?? null });
   // A semver range selects among tags, whereas a single version is itself a tag name. Counterpart in Go: `versions.IsConstraint`.
-  const selectsTag = ref !== undefined && isRange(ref) && normalizeVersion(ref) === undefined && !/^\d+$/.test(ref);
+  const selectsTag = ref !== undefined && isVersionRange(ref) && normalizeVersion(ref) === undefined && !/^\d+$/.test(ref);
   const gitSource = { url: stringAt(source, "repoURL"), ref, rangeOf: selectsTag ? "argo" : undefined, path: sourcePath } as const;
-  return openGitFolder(gitSource, workspace.repository.remotes, errorLocation, workspace);
+  return openGitFolder(gitSource, workspace.repository.remoteUrls, errorLocation, workspace);
 }
 
 /** The field at which findings in a fetched source are reported. */
-export function locateRevision(source: LocatedValue): LocatedValue {
+export function findRevisionField(source: LocatedValue): LocatedValue {
   return fieldAt(source, "targetRevision") ?? fieldAt(source, "chart") ?? fieldAt(source, "path") ?? source;
 }
 

@@ -3,14 +3,14 @@
  * method, the live object shows it. Counterpart in Go: `ResourceTracking`.
  */
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { type ApplyRequest, type DeployerConfig, identifyObject, isSameTracker, type Tracker } from "../deployer.ts";
+import { type ApplyRequest, type DeployerConfig, identifyObject, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
 
 const trackingAnnotation = "argocd.argoproj.io/tracking-id";
 const defaultTrackingLabel = "app.kubernetes.io/instance";
 /** The label that Argo CD's own Helm chart configures. */
 const chartTrackingLabel = "argocd.argoproj.io/instance";
 
-export function findTracker(liveObject: Value, config: DeployerConfig): Tracker | undefined {
+export function findTrackingApplication(liveObject: Value, config: DeployerConfig): TrackingOwner | undefined {
   const instanceName =
     readTrackingId(liveObject)?.split(":")[0] ??
     findApplicationLabel(liveObject, config)?.[1] ??
@@ -33,14 +33,15 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
       ? undefined
       : new Map([applicationLabel]);
   }
-  const trackingLabel = applicationLabel ?? (settings === undefined ? guessCustomLabel(request) : undefined);
+  const trackingLabel = applicationLabel ?? (settings === undefined ? guessCustomTrackingLabel(request) : undefined);
   return trackingLabel && new Map([trackingLabel]);
 }
 
 /** The tracking annotation for an existing object that Argo CD syncs for the first time. */
-export function findNewAnnotations(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
+export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
   const { controller, settings, live } = request;
-  if (controller === undefined || live === undefined || wasSynced(request) || readTrackingMethod(settings) === "label") return undefined;
+  if (controller === undefined || live === undefined || hasArgoFieldManager(request) || readTrackingMethod(settings) === "label")
+    return undefined;
   if (readTrackingId(live.object) !== undefined || live.managedFields.length === 0) return undefined;
   const { group, kind, namespace, name } = identifyObject(request);
   const recordedNamespace = namespace || (stringAt(controller.value, "spec", "destination", "namespace") ?? "");
@@ -55,7 +56,7 @@ function findApplicationLabel(liveObject: Value, { controller, settings }: Deplo
   if (readTrackingMethod(settings) === "annotation") return undefined;
   for (const key of settings === undefined ? [chartTrackingLabel, defaultTrackingLabel] : [readTrackingLabelKey(settings)]) {
     const value = stringAt(liveObject, "metadata", "labels", key);
-    if (value !== undefined && controller !== undefined && isSameTracker(parseInstanceName(value), controller)) return [key, value];
+    if (value !== undefined && controller !== undefined && isSameTrackingOwner(parseInstanceName(value), controller)) return [key, value];
   }
   return undefined;
 }
@@ -64,16 +65,16 @@ function findApplicationLabel(liveObject: Value, { controller, settings }: Deplo
  * Guesses a custom tracking label on a synced object: the only label that has the Application's name as its value and is not in the
  * manifest.
  */
-function guessCustomLabel({ controller, live, manifest }: ApplyRequest): readonly [string, string] | undefined {
+function guessCustomTrackingLabel({ controller, live, manifest }: ApplyRequest): readonly [string, string] | undefined {
   const labels = valueAt(live?.object, "metadata", "labels");
-  if (controller === undefined || !isMap(labels) || !wasSynced({ live })) return undefined;
+  if (controller === undefined || !isMap(labels) || !hasArgoFieldManager({ live })) return undefined;
   const [labelKey, ...otherLabelKeys] = [...labels.keys()].filter(
     (name) => labels.get(name) === controller.name && valueAt(manifest, "metadata", "labels", name) === undefined,
   );
   return labelKey === undefined || otherLabelKeys.length > 0 ? undefined : [labelKey, controller.name];
 }
 
-function wasSynced({ live }: Pick<ApplyRequest, "live">): boolean {
+function hasArgoFieldManager({ live }: Pick<ApplyRequest, "live">): boolean {
   return live?.managedFields.some(({ manager }) => manager.startsWith("argocd")) === true;
 }
 
@@ -90,7 +91,7 @@ function readTrackingId(liveObject: Value): string | undefined {
 }
 
 /** An Application outside Argo CD's own namespace is recorded as `namespace_name`. */
-function parseInstanceName(instance: string): Tracker {
+function parseInstanceName(instance: string): TrackingOwner {
   const [name = "", namespace] = instance.split("_").reverse();
   return { name, namespace };
 }

@@ -3,7 +3,7 @@ import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { Repository } from "../../files/declarations.ts";
-import type { ObjectGenerator, UngeneratedObjects } from "../discovery.ts";
+import type { NoLongerGeneratedObjects, ObjectGenerator } from "../discovery.ts";
 import { isKind } from "../locatedFields.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
 import { findNoDeleteSyncPolicy } from "./cascade.ts";
@@ -12,41 +12,46 @@ import { listSources } from "./source.ts";
 export const applicationSetGenerator: ObjectGenerator = {
   tool: "argo",
   previewAdvice: 'Compare with "argocd appset generate"',
-  accepts: (object) => isKind(object, "argoproj.io", "ApplicationSet"),
-  findUngenerated,
-  prunePolicy(applicationSet): PrunePolicy {
+  isGenerator: (object) => isKind(object, "argoproj.io", "ApplicationSet"),
+  findNoLongerGenerated: findNoLongerGeneratedApps,
+  getPrunePolicy(applicationSet): PrunePolicy {
     const syncPolicy = findNoDeleteSyncPolicy(applicationSet);
     return {
       tool: "Argo CD",
       unit: `ApplicationSet ${getName(applicationSet)}`,
-      keptBecause: syncPolicy && `its ApplicationSet has applicationsSync: ${syncPolicy}`,
+      notPrunedReason: syncPolicy && `its ApplicationSet has applicationsSync: ${syncPolicy}`,
       keepAnnotation: "",
-      keepAdvice: "To keep it: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it",
+      preventPruneAdvice: "To keep it: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it",
     };
   },
 };
 
-async function findUngenerated(
+async function findNoLongerGeneratedApps(
   applicationSet: Value,
   ownedApplications: readonly Value[],
   repository: Repository,
-): Promise<UngeneratedObjects> {
+): Promise<NoLongerGeneratedObjects> {
   const { applications, gap, hasEmptyGenerator } = await expandApplicationSet(applicationSet, repository);
   const generatedNames = new Set(applications.map(getName));
   const unmatchedApplications = ownedApplications.filter((application) => !generatedNames.has(getName(application)));
   // If the expansion is incomplete, assume that the live Applications are still generated, unless a git generator matches nothing.
-  if (gap !== undefined) return { certain: [], possible: hasEmptyGenerator ? unmatchedApplications : [] };
+  if (gap !== undefined) return { certainlyDropped: [], possible: hasEmptyGenerator ? unmatchedApplications : [] };
   if ([...generatedNames].some((name) => /\{\{|\$\{/.test(name))) {
     // The generated names depend on the cluster, so compare the Applications by their sources instead.
-    const generatedSources = new Set(applications.map(describeSources));
-    return { certain: [], possible: unmatchedApplications.filter((application) => !generatedSources.has(describeSources(application))) };
+    const generatedSources = new Set(applications.map(serializeSourcePaths));
+    return {
+      certainlyDropped: [],
+      possible: unmatchedApplications.filter((application) => !generatedSources.has(serializeSourcePaths(application))),
+    };
   }
   // If no generated name matches a live Application, this ApplicationSet may be meant for another cluster.
   if (generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
-    return { certain: [], possible: unmatchedApplications };
-  const unlistedFolderFlags = await Promise.all(unmatchedApplications.map((application) => hasUnlistedFolder(application, repository)));
+    return { certainlyDropped: [], possible: unmatchedApplications };
+  const unlistedFolderFlags = await Promise.all(
+    unmatchedApplications.map((application) => hasUnindexedSourceFolder(application, repository)),
+  );
   return {
-    certain: unmatchedApplications.filter((_, index) => !unlistedFolderFlags[index]),
+    certainlyDropped: unmatchedApplications.filter((_, index) => !unlistedFolderFlags[index]),
     possible: unmatchedApplications.filter((_, index) => unlistedFolderFlags[index]),
   };
 }
@@ -55,16 +60,16 @@ async function findUngenerated(
  * Whether an Application's source folder exists but has no indexed files. Our directory generator sees only YAML and JSON files, so it
  * misses a folder of, say, Jsonnet.
  */
-async function hasUnlistedFolder(application: Value, repository: Repository): Promise<boolean> {
+async function hasUnindexedSourceFolder(application: Value, repository: Repository): Promise<boolean> {
   for (const sourcePath of listSources(application).flatMap((source) => stringAt(source, "path") ?? [])) {
-    const [folder, prefix] = [await repository.resolve(sourcePath), path.posix.join("/", sourcePath, "/").slice(1)];
+    const [folder, prefix] = [await repository.resolvePath(sourcePath), path.posix.join("/", sourcePath, "/").slice(1)];
     if (folder === undefined || !(await repository.exists(folder))) continue;
     if (!(await repository.listFiles()).some((file) => file.startsWith(prefix))) return true;
   }
   return false;
 }
 
-function describeSources(application: Value): string {
+function serializeSourcePaths(application: Value): string {
   return JSON.stringify(listSources(application).map((source) => [stringAt(source, "path"), stringAt(source, "chart")]));
 }
 

@@ -5,14 +5,14 @@ import type { Repository } from "../../files/declarations.ts";
 import { isWithin, toSlashes } from "../../files/findFiles.ts";
 import { joinWithin } from "../../files/repository.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
-import { attachExpandedValues, type LocatedValue } from "../../render/locatedValues.ts";
-import { refuseAt } from "../../render/refusals.ts";
+import { attachTemplateLocations, type LocatedValue } from "../../render/locatedValues.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
 import { readInlineValues } from "../chartValues.ts";
 import type { SourceFolder } from "../discovery.ts";
 import { parsePathGlob } from "../globs.ts";
-import { itemsAt, parseObjects } from "../locatedFields.ts";
-import { mayBeOwnRepository } from "../sourceFolders.ts";
-import { expandBuildVariables, listSources, openRepository, type SourceRequest } from "./source.ts";
+import { itemsAt, parseLocatedObjects } from "../locatedFields.ts";
+import { mayBeThisRepository } from "../sourceFolders.ts";
+import { expandBuildVariables, listSources, openSourceFolder, type SourceRenderRequest } from "./source.ts";
 
 const urlSchemePattern = /^[a-z][a-z0-9+.-]*:\/\//i;
 const isGlob = (name: string): boolean => /[*?[]/.test(name);
@@ -26,7 +26,8 @@ export async function findLocalValueFiles(
 ): Promise<readonly string[]> {
   const filesPerEntry = stringsAt(source, "helm", "valueFiles").map(async (entry) => {
     const { name, refSource } = parseValueFileEntry(entry, source, application);
-    const isLocal = refSource === undefined ? folder !== undefined : mayBeOwnRepository(stringAt(refSource, "repoURL"), repository.remotes);
+    const isLocal =
+      refSource === undefined ? folder !== undefined : mayBeThisRepository(stringAt(refSource, "repoURL"), repository.remoteUrls);
     if (!isLocal || urlSchemePattern.test(name)) return [];
     const file = await resolveLocalPath(name, folder ?? "", repository);
     return isGlob(name) ? ((await expandGlob(file, repository)) ?? []) : file;
@@ -34,7 +35,7 @@ export async function findLocalValueFiles(
   return (await Promise.all(filesPerEntry)).flat();
 }
 
-export async function resolveValueFiles(request: SourceRequest, folder: SourceFolder | undefined): Promise<readonly ValuesSource[]> {
+export async function resolveValueFiles(request: SourceRenderRequest, folder: SourceFolder | undefined): Promise<readonly ValuesSource[]> {
   const entries: { readonly values: readonly ValuesSource[]; readonly isPattern: boolean }[] = [];
   for (const entry of itemsAt(request.source, "helm", "valueFiles"))
     entries.push({ values: await resolveValueFileEntry(entry, request, folder), isPattern: isGlob(String(entry.value)) });
@@ -47,7 +48,7 @@ export async function resolveValueFiles(request: SourceRequest, folder: SourceFo
 
 async function resolveValueFileEntry(
   entry: LocatedValue,
-  request: SourceRequest,
+  request: SourceRenderRequest,
   folder: SourceFolder | undefined,
 ): Promise<readonly ValuesSource[]> {
   const { source, application, workspace } = request;
@@ -55,9 +56,9 @@ async function resolveValueFileEntry(
   const { name } = parseValueFileEntry(String(entry.value), source.value, application.value);
   if (urlSchemePattern.test(name) && !name.startsWith("https://"))
     return [{ unknown: `values from a ${name.split(":", 1)[0]}:// address` }];
-  const fileLocation = await locateFile(entry, request, folder);
+  const fileLocation = await locateValuesFile(entry, request, folder);
   const handleMissingFile = (): readonly ValuesSource[] =>
-    isOptional ? [] : refuseAt(entry, `the values file ${name} is not there`, "Correct the path, or set ignoreMissingValueFiles");
+    isOptional ? [] : throwRenderErrorAt(entry, `the values file ${name} is not there`, "Correct the path, or set ignoreMissingValueFiles");
   if (isGlob(name) && !urlSchemePattern.test(name)) {
     const files = fileLocation?.isFetched === false ? await expandGlob(fileLocation.file, workspace.repository) : undefined;
     return files === undefined ? [{ unknown: `the values files that match ${name}` }] : files.length > 0 ? files : handleMissingFile();
@@ -66,23 +67,25 @@ async function resolveValueFileEntry(
   const text = await workspace.readText(fileLocation.file, fileLocation.top);
   if (text === undefined) return handleMissingFile();
   if (!fileLocation.isFetched) return [fileLocation.file];
-  return parseObjects(fileLocation.file, text).flatMap(({ value }) => readInlineValues(attachExpandedValues(entry, value), workspace));
+  return parseLocatedObjects(fileLocation.file, text).flatMap(({ value }) =>
+    readInlineValues(attachTemplateLocations(entry, value), workspace),
+  );
 }
 
 /** Reads the file of a `fileParameters` entry; undefined if it is not available. */
 export async function readFileParameter(
   entry: LocatedValue,
-  request: SourceRequest,
+  request: SourceRenderRequest,
   folder: SourceFolder | undefined,
 ): Promise<string | undefined> {
-  const fileLocation = await locateFile(entry, request, folder);
+  const fileLocation = await locateValuesFile(entry, request, folder);
   return fileLocation && request.workspace.readText(fileLocation.file, fileLocation.top);
 }
 
 /** Resolves a values file to its path on disk; undefined for a file inside a chart from a registry. */
-async function locateFile(
+async function locateValuesFile(
   entry: LocatedValue,
-  { source, application, workspace }: SourceRequest,
+  { source, application, workspace }: SourceRenderRequest,
   folder: SourceFolder | undefined,
 ): Promise<{ readonly file: string; readonly top: string; readonly isFetched: boolean } | undefined> {
   const { name, refSource } = parseValueFileEntry(String(entry.value), source.value, application.value);
@@ -90,7 +93,7 @@ async function locateFile(
     const file = await workspace.resolveRemote({ kind: "file", url: name }, entry);
     return { file, top: path.dirname(file), isFetched: true };
   }
-  const baseFolder = refSource === undefined ? folder : await openRepository(refSource, "", entry, workspace);
+  const baseFolder = refSource === undefined ? folder : await openSourceFolder(refSource, "", entry, workspace);
   if (baseFolder === undefined) return undefined;
   const isFetched = baseFolder.remote !== undefined;
   const file =
@@ -98,7 +101,7 @@ async function locateFile(
       ? joinWithin(baseFolder.top, name)
       : await resolveLocalPath(name, baseFolder.folder, workspace.repository);
   if (!isWithin(file, baseFolder.top))
-    refuseAt(entry, `${name} lies outside of the repository`, "Move the file into the repository", "outside");
+    throwRenderErrorAt(entry, `${name} lies outside of the repository`, "Move the file into the repository", "outside");
   return { file, top: baseFolder.top, isFetched };
 }
 
@@ -117,7 +120,7 @@ function parseValueFileEntry(
 
 /** Resolves a values file path against `folder`, or against the repository root if it starts with a slash. */
 async function resolveLocalPath(name: string, folder: string, repository: Repository): Promise<string> {
-  return name.startsWith("/") ? ((await repository.resolve(name)) ?? "") : path.join(folder, name);
+  return name.startsWith("/") ? ((await repository.resolvePath(name)) ?? "") : path.join(folder, name);
 }
 
 async function expandGlob(pattern: string, { top, listFiles }: Repository): Promise<readonly string[] | undefined> {

@@ -1,7 +1,7 @@
 /** Helpers shared by the deployers for Flux's kustomize-controller and helm-controller. */
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import { type ApplyRequest, describeController, isSameTracker, type Tracker } from "../deployer.ts";
+import { type ApplyRequest, describeController, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
 
 /** Whether one of the objects has the label or annotation. Flux compares the value in any letter case. */
 export function hasLabelOrAnnotation(key: string, value: string, ...objects: readonly (Value | undefined)[]): boolean {
@@ -10,7 +10,7 @@ export function hasLabelOrAnnotation(key: string, value: string, ...objects: rea
   );
 }
 
-export function readOwnerLabels(group: string, liveObject: Value | undefined): Tracker | undefined {
+export function readOwnerLabels(group: string, liveObject: Value | undefined): TrackingOwner | undefined {
   const [name, namespace] = ["name", "namespace"].map((key) => stringAt(liveObject, "metadata", "labels", `${group}/${key}`));
   return name === undefined ? undefined : { name, namespace };
 }
@@ -44,7 +44,7 @@ export function readInventory(liveController: Value): readonly ObjectKey[] {
  * Returns a Flux object's inventory of applied objects. Undefined if it records none, or applies to another cluster through
  * `spec.kubeConfig`.
  */
-export function readLocalInventory(liveController: Value): readonly ObjectKey[] | undefined {
+export function readSameClusterInventory(liveController: Value): readonly ObjectKey[] | undefined {
   const hasLocalInventory = isMap(valueAt(liveController, "status", "inventory")) && !isMap(valueAt(liveController, "spec", "kubeConfig"));
   return hasLocalInventory ? readInventory(liveController) : undefined;
 }
@@ -64,9 +64,9 @@ export function findUnknownOptions(
  * Warns if `spec.kubeConfig` may point Flux at a different cluster than the one being compared. Only Flux's owner labels on the live object
  * rule that out.
  */
-export function checkTargetCluster(group: string, { controller, live }: ApplyRequest): readonly string[] {
+export function listTargetClusterWarnings(group: string, { controller, live }: ApplyRequest): readonly string[] {
   if (controller === undefined || !isMap(valueAt(controller.value, "spec", "kubeConfig"))) return [];
   const tracker = readOwnerLabels(group, live?.object);
-  if (tracker !== undefined && isSameTracker(tracker, controller)) return [];
+  if (tracker !== undefined && isSameTrackingOwner(tracker, controller)) return [];
   return [`spec.kubeConfig of ${describeController(controller)} may name another cluster`];
 }

@@ -4,7 +4,7 @@ import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../share
 import type { Repository } from "../../files/declarations.ts";
 
 /** A path in one of Flux's sources. */
-export interface SourcePath {
+export interface PathInFluxSource {
   /** The reference to the Flux source, in the form of a `sourceRef`. */
   readonly reference: Value | undefined;
   readonly path: string;
@@ -14,7 +14,7 @@ export interface SourcePath {
 interface CopyOperation {
   readonly sourcePath: string;
   readonly targetPath: string;
-  readonly alias: string;
+  readonly sourceAlias: string;
   /** Whether the operation copies a folder with all its manifests. */
   readonly copiesFolder: boolean;
 }
@@ -22,7 +22,7 @@ interface CopyOperation {
 type PlaceholderExpander = (template: string) => string;
 
 /** Resolves a path in an ExternalArtifact. Other sources are returned unchanged, as is a folder that is filtered or merged from several. */
-export function traceArtifactPath(requestedPath: SourcePath, repository: Repository): SourcePath {
+export function traceArtifactPath(requestedPath: PathInFluxSource, repository: Repository): PathInFluxSource {
   if (stringAt(requestedPath.reference, "kind") !== "ExternalArtifact") return requestedPath;
   for (const generator of repository.findObjects("ArtifactGenerator")) {
     for (const artifact of listAt(generator, "spec", "artifacts")) {
@@ -33,7 +33,7 @@ export function traceArtifactPath(requestedPath: SourcePath, repository: Reposit
         .map((operation) => parseCopyOperation(operation, expandPlaceholders))
         .filter(({ targetPath }) => targetPath.startsWith(folder) || folder.startsWith(targetPath));
       if (copyOperation?.copiesFolder !== true || overlappingCopy !== undefined) return requestedPath;
-      const reference = listAt(generator, "spec", "sources").find((source) => stringAt(source, "alias") === copyOperation.alias);
+      const reference = listAt(generator, "spec", "sources").find((source) => stringAt(source, "alias") === copyOperation.sourceAlias);
       // If the requested folder is a parent of the copy's target, it holds nothing else, so it builds to the same objects.
       return { reference, path: `.${copyOperation.sourcePath}${folder.slice(copyOperation.targetPath.length)}` };
     }
@@ -70,7 +70,7 @@ function parseCopyOperation(copy: Value, expandPlaceholders: PlaceholderExpander
   return {
     sourcePath,
     targetPath: isNested ? toFolderPath(targetPath + path.posix.basename(sourcePath)) : targetPath,
-    alias,
+    sourceAlias: alias,
     copiesFolder: isFolder && keepsManifests && valueAt(copy, "strategy") !== "Extract",
   };
 }

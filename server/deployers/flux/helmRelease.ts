@@ -1,19 +1,19 @@
 /** How helm-controller applies a HelmRelease. Counterpart in Go: its package `internal/action`. */
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
-import type { AdoptionPolicy, ApplyPolicy, ReleaseIdentity } from "../../../shared/ownership/applyPolicy.ts";
+import type { ApplyPolicy, HelmReleaseIdentity, ManagerAdoptionPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
 import type { ApplyMethod } from "../../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type CascadingDeletion, type Deployer, describeController } from "../deployer.ts";
-import { findLastHelmMethod, readResourcePolicy } from "../helm/command.ts";
+import { findLastHelmApplyMethod, readHelmResourcePolicy } from "../helm/command.ts";
 import { isKind } from "../locatedFields.ts";
 import {
-  checkTargetCluster,
   createOwnerLabels,
   findUnknownOptions,
   hasLabelOrAnnotation,
-  readLocalInventory,
+  listTargetClusterWarnings,
   readOwnerLabels,
+  readSameClusterInventory,
 } from "./controller.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
@@ -25,40 +25,40 @@ export const fluxHelmRelease: Deployer = {
   discovery: helmReleaseDiscovery,
   kind: "HelmRelease",
   manager: fieldManager,
-  isApplier: (applier) => applier.manager === fieldManager,
-  chooseMethod,
-  policy: createPolicy,
-  prunePolicy: ({ controller }, live) => ({ tool: "Flux", unit: describeController(controller), ...readResourcePolicy(live) }),
-  findTracker: (live) => readOwnerLabels(apiGroup, live),
-  findCascade,
-  findValuesKeys: () => ["spec", "values"],
-  findStorageNamespace: (live) => stringAt(live, "metadata", "labels", `${apiGroup}/namespace`),
-  migration: {
-    automatic: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",
-    rollback: "Set serverSideApply: disabled in the HelmRelease first.",
+  matchesApplier: (applier) => applier.manager === fieldManager,
+  chooseApplyMethod,
+  policy: createApplyPolicy,
+  getPrunePolicy: ({ controller }, live) => ({ tool: "Flux", unit: describeController(controller), ...readHelmResourcePolicy(live) }),
+  findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
+  findCascadingDeletion,
+  findHelmValuesKeyPath: () => ["spec", "values"],
+  findHelmStorageNamespace: (live) => stringAt(live, "metadata", "labels", `${apiGroup}/namespace`),
+  migrationAdvice: {
+    automaticMigrationNote: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",
+    rollbackStep: "Set serverSideApply: disabled in the HelmRelease first.",
   },
 };
 
 /** Deleting a HelmRelease uninstalls its release. Counterpart in Go: `reconcileDelete`. */
-function findCascade(owner: Value): CascadingDeletion | undefined {
+function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   if (!isKind(owner, apiGroup, "HelmRelease") || valueAt(owner, "spec", "suspend") === true) return undefined;
   return {
-    policy: { tool: "Flux", ...readResourcePolicy(null) },
-    keys: readLocalInventory(owner),
+    policy: { tool: "Flux", ...readHelmResourcePolicy(null) },
+    managedObjectKeys: readSameClusterInventory(owner),
     ignoresTracking: true,
     // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not deleted.
     deletesObject: (liveObject) =>
-      readReleaseAnnotations(liveObject) !== undefined && readResourcePolicy(liveObject).keptBecause === undefined,
+      readReleaseAnnotations(liveObject) !== undefined && readHelmResourcePolicy(liveObject).notPrunedReason === undefined,
   };
 }
 
-function chooseMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
+function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
   const spec = valueAt(request.controller?.value, "spec");
   // Drift correction writes Update entries, which look like a later client-side upgrade.
   const observedMethod =
     isDriftDetectionEnabled(request) && wasAppliedServerSide(request)
       ? "server-side"
-      : (inferredMethod ?? findLastHelmMethod(request.live));
+      : (inferredMethod ?? findLastHelmApplyMethod(request.live));
   const lastMethod = request.lastRelease?.method ?? observedMethod;
   const wasServerSide = lastMethod === undefined ? valueAt(spec, "install", "serverSideApply") !== false : lastMethod === "server-side";
   const serverSideApplyOption = stringAt(spec, "upgrade", "serverSideApply");
@@ -66,25 +66,25 @@ function chooseMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undef
   return valueAt(spec, "upgrade", "force") === true ? "replace" : "helm3";
 }
 
-function createPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
+function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
   const { controller, manifest, isSuspended } = request;
   const spec = valueAt(controller?.value, "spec");
   const controllerLabel = describeController(controller);
-  const { selectors, isWholeObject, isComplete } = selectIgnoredFields(listAt(spec, "driftDetection", "ignore"), request);
+  const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(listAt(spec, "driftDetection", "ignore"), request);
   const correctsDrift =
-    isDriftDetectionEnabled(request) && !isWholeObject && !hasLabelOrAnnotation(`${apiGroup}/driftDetection`, "disabled", manifest);
+    isDriftDetectionEnabled(request) && !ignoresWholeObject && !hasLabelOrAnnotation(`${apiGroup}/driftDetection`, "disabled", manifest);
   const ownerLabels = createOwnerLabels(apiGroup, fieldManager, request);
   const ignoreRuleReason = `driftDetection.ignore of ${controllerLabel} does not keep it during an upgrade`;
   return {
     tool: "Flux",
-    paused: isSuspended ? "suspended" : undefined,
+    pauseReason: isSuspended ? "suspended" : undefined,
     dropsUnknownFields: true,
     correctsDrift,
     trackingLabels: ownerLabels && new Map(ownerLabels).set("app.kubernetes.io/managed-by", "Helm"),
     replaceOption: "upgrade.force",
-    clientSideVersions: method === "server-side" && isMethodAssumed(request) ? "helm-controller 1.4 and earlier" : undefined,
-    ignore: { preservedBy: "none", rules: [{ selectors, managers: [], because: ignoreRuleReason }] },
-    adoption: wasAppliedServerSide(request) ? undefined : serverSideMigration,
+    clientSideVersionsText: method === "server-side" && isApplyMethodAssumed(request) ? "helm-controller 1.4 and earlier" : undefined,
+    ignore: { liveValuePatchType: "none", rules: [{ selectors, managers: [], because: ignoreRuleReason }] },
+    managerAdoption: wasAppliedServerSide(request) ? undefined : serverSideMigration,
     createdNamespace: valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined,
     release: identifyRelease(request),
     advice: {
@@ -93,35 +93,35 @@ function createPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
       serverSideOption: "upgrade.serverSideApply: enabled",
     },
     unmodelled: [
-      ...(correctsDrift && !isComplete && method === "helm3"
+      ...(correctsDrift && !areAllRulesEvaluated && method === "helm3"
         ? [`a rule in driftDetection.ignore of ${controllerLabel} is not modelled`]
         : []),
       ...findUnknownOptions(request, ["spec"], knownSpecOptions),
-      ...["install", "upgrade"].flatMap((action) => findUnknownOptions(request, ["spec", action], knownActionOptions)),
-      ...checkTargetCluster(apiGroup, request),
+      ...["install", "upgrade"].flatMap((action) => findUnknownOptions(request, ["spec", action], knownInstallUpgradeOptions)),
+      ...listTargetClusterWarnings(apiGroup, request),
     ],
   };
 }
 
-const serverSideMigration: AdoptionPolicy = {
+const serverSideMigration: ManagerAdoptionPolicy = {
   entries: [{ manager: fieldManager, operation: "Update" }],
   because: "Flux migrates the release to server-side apply",
 };
 
-function identifyRelease({ controller, release }: ApplyRequest): ReleaseIdentity | undefined {
+function identifyRelease({ controller, release }: ApplyRequest): HelmReleaseIdentity | undefined {
   if (release === undefined) return undefined;
   const spec = valueAt(controller?.value, "spec");
   return {
     name: release.name,
     namespace: release.namespace,
     storageNamespace: stringAt(spec, "storageNamespace") ?? controller?.namespace,
-    takesOwnership: ["install", "upgrade"].every((action) => valueAt(spec, action, "disableTakeOwnership") !== true),
+    skipsOwnershipCheck: ["install", "upgrade"].every((action) => valueAt(spec, action, "disableTakeOwnership") !== true),
   };
 }
 
-function isMethodAssumed({ controller, live }: ApplyRequest): boolean {
+function isApplyMethodAssumed({ controller, live }: ApplyRequest): boolean {
   const isConfigured = ["install", "upgrade"].some((action) => valueAt(controller?.value, "spec", action, "serverSideApply") !== undefined);
-  return controller !== undefined && !isConfigured && findLastHelmMethod(live) === undefined;
+  return controller !== undefined && !isConfigured && findLastHelmApplyMethod(live) === undefined;
 }
 
 function isDriftDetectionEnabled({ controller }: ApplyRequest): boolean {
@@ -152,7 +152,7 @@ const knownSpecOptions: readonly string[] = [
   ...["waitStrategy", "healthCheckExprs"],
 ];
 
-const knownActionOptions: readonly string[] = [
+const knownInstallUpgradeOptions: readonly string[] = [
   ...["serverSideApply", "force", "createNamespace", "disableTakeOwnership"],
   ...["crds", "skipCRDs", "preserveValues", "disableSchemaValidation", "disableOpenAPIValidation", "disableHooks"],
   ...["timeout", "strategy", "remediation", "disableWait", "disableWaitForJobs", "replace", "cleanupOnFail", "chartNameChangeStrategy"],

@@ -6,7 +6,7 @@ import { joinWithin, pathExists } from "../../files/repository.ts";
 import type { Release } from "../../render/helm/release.ts";
 import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
-import { refuseAt } from "../../render/refusals.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
 import { readVersionField } from "../../render/versionFields.ts";
 import { pinOciChartAdvice } from "../../sources/address.ts";
 import { normalizeVersion } from "../../sources/versionRanges.ts";
@@ -17,15 +17,15 @@ import { setFields } from "../objectEdits.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
 import { listCommonMetadataEdits, runPostRenderer } from "./postRender.ts";
 import { readReleaseValues } from "./releaseValues.ts";
-import { findLocalFolder, findSource, mentionsFlux, openSourceFolder } from "./sources.ts";
+import { findFluxSourceObject, findLocalFolder, mentionsFlux, openSourceFolder } from "./sources.ts";
 
 const isHelmRelease = (object: Value): boolean => isKind(object, "helm.toolkit.fluxcd.io", "HelmRelease");
 
 export const helmReleaseDiscovery: UnitDiscovery = {
-  mentions: mentionsFlux,
-  accepts: ({ value }) => isHelmRelease(value),
+  mayDeclareApplies: mentionsFlux,
+  canRender: ({ value }) => isHelmRelease(value),
 
-  async declare(value, _file, repository) {
+  async readDeclaredApplies(value, _file, repository) {
     const [name, spec] = [stringAt(value, "metadata", "name"), valueAt(value, "spec")];
     if (!isHelmRelease(value) || name === undefined || !isMap(spec)) return [];
     const referencedHelmCharts =
@@ -41,7 +41,7 @@ export const helmReleaseDiscovery: UnitDiscovery = {
       .flat()
       .map((objectRef) => `${stringAt(objectRef, "kind")} ${stringAt(objectRef, "name")}`);
     return [
-      { tool: "flux", name, value, deployer, references, sources: [{ folder, reads: "chart", inputs: valuesFiles }], changes: "fields" },
+      { tool: "flux", name, value, deployer, references, sources: [{ folder, readMode: "chart", inputs: valuesFiles }], changes: "fields" },
     ];
   },
 
@@ -103,20 +103,21 @@ type ResolvedChart = Pick<Release, "chart" | "remote" | "values" | "replacesDefa
 async function resolveChart(spec: LocatedValue, namespace: string | undefined, workspace: UnitWorkspace): Promise<ResolvedChart> {
   const chartRef = fieldAt(spec, "chartRef");
   if (chartRef === undefined) return resolveChartSpec(fieldAt(spec, "chart") ?? spec, namespace, workspace);
-  const source = (await findSource(chartRef, namespace, workspace)) ?? refuseMissingSource(chartRef);
+  const source = (await findFluxSourceObject(chartRef, namespace, workspace)) ?? refuseMissingSource(chartRef);
   const kind = stringAt(chartRef.value, "kind");
   if (kind === "HelmChart") return resolveChartSpec(source, stringAt(source.value, "metadata", "namespace") ?? namespace, workspace);
-  if (kind !== "OCIRepository") refuseAt(chartRef, `charts from a ${kind} are not fetched`, "Check the chart with --helm", "remote");
+  if (kind !== "OCIRepository")
+    throwRenderErrorAt(chartRef, `charts from a ${kind} are not fetched`, "Check the chart with --helm", "remote");
   const ref = fieldAt(source, "spec", "ref");
   const refKey = ["digest", "semver", "tag"].find((key) => readVersionField(fieldAt(ref, key)));
   const versionField = (refKey && fieldAt(ref, refKey)) || ref || chartRef;
   const declaredVersion = refKey === undefined ? "latest" : String(versionField.value);
   const version = declaredVersion.replace("_", "+");
   const semverFilter = refKey === "semver" ? fieldAt(ref, "semverFilter") : undefined;
-  if (semverFilter !== undefined) refuseAt(semverFilter, "semverFilter is not modelled", pinOciChartAdvice, "remote");
+  if (semverFilter !== undefined) throwRenderErrorAt(semverFilter, "semverFilter is not modelled", pinOciChartAdvice, "remote");
   // Flux and Helm read versions differently: Helm would treat a tag such as 1.x as a range, and a range such as 1.2 as a tag.
   if ((refKey ?? "tag") === "tag" && normalizeVersion(version) === undefined)
-    refuseAt(versionField, `helm pulls only tags that are versions, and not ${declaredVersion}`, pinOciChartAdvice, "remote");
+    throwRenderErrorAt(versionField, `helm pulls only tags that are versions, and not ${declaredVersion}`, pinOciChartAdvice, "remote");
   const isPartialVersion = refKey === "semver" && /^v?\d+(?:\.\d+)?$/.test(version);
   const chart = toOciChartSource(stringAt(source.value, "spec", "url") ?? "", isPartialVersion ? `${version}.x` : version);
   return { chart: "", remote: toRemoteChart(chart, versionField, workspace), values: [], hasUnknownVersion: true };
@@ -132,7 +133,7 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
   const spec = fieldAt(helmChart, "spec");
   const [chartField, sourceRef] = [fieldAt(spec, "chart"), fieldAt(spec, "sourceRef")];
   if (spec === undefined || chartField === undefined || sourceRef === undefined)
-    refuseAt(helmChart, "it names no chart and source", "Add spec.chartRef, or chart and sourceRef in spec.chart.spec");
+    throwRenderErrorAt(helmChart, "it names no chart and source", "Add spec.chartRef, or chart and sourceRef in spec.chart.spec");
   refuseUnknownOptions(spec, "chart.spec", knownChartOptions);
   const [chart, valuesFiles] = [String(chartField.value), listValuesFiles(spec.value)];
   const ignoresMissingFiles = valueAt(spec.value, "ignoreMissingValuesFiles") === true;
@@ -140,7 +141,7 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
     replacesDefaults: valuesFiles.length > 0,
     hasUnknownVersion: valuesFiles.length > 0 || stringAt(spec.value, "reconcileStrategy") === "Revision",
   };
-  const source = await findSource(sourceRef, namespace, workspace);
+  const source = await findFluxSourceObject(sourceRef, namespace, workspace);
   if (stringAt(sourceRef.value, "kind") === "HelmRepository") {
     const url = stringAt(source?.value, "spec", "url") ?? refuseMissingSource(sourceRef);
     const version = fieldAt(spec, "version");
@@ -178,7 +179,7 @@ function resolveValuesFilePath(folder: string, chart: string, file: string): str
 
 function refuseMissingSource(reference: LocatedValue): never {
   const source = `${stringAt(reference.value, "kind")} ${stringAt(reference.value, "name")}`;
-  return refuseAt(
+  return throwRenderErrorAt(
     reference,
     `its chart comes from the ${source}, which the repository lacks or defines in several ways`,
     "Add that object to the repository, or check the chart with --helm",

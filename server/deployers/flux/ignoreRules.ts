@@ -1,53 +1,53 @@
 /** The ignore rules of a Kustomization and of a HelmRelease's drift detection. Counterpart in Go: `jsondiff.IgnoreRule` of fluxcd/pkg/ssa. */
 import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { FieldSelector } from "../../../shared/ownership/applyPolicy.ts";
-import { matchesPattern } from "../../../shared/schema/pattern.ts";
+import { matchesGoRegexp } from "../../../shared/schema/pattern.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
-import { maxSelectors, parseJsonPointer } from "../fieldSelectors.ts";
+import { maxFieldSelectors, parseJsonPointer } from "../fieldSelectors.ts";
 
 interface IgnoredFields {
   readonly selectors: readonly FieldSelector[];
   /** True if a rule that certainly matches has the empty JSON pointer, which ignores the whole object. */
-  readonly isWholeObject: boolean;
+  readonly ignoresWholeObject: boolean;
   /** False where a rule that may concern the object could not be evaluated. */
-  readonly isComplete: boolean;
+  readonly areAllRulesEvaluated: boolean;
 }
 
 export function selectIgnoredFields(rules: readonly Value[], request: ApplyRequest): IgnoredFields {
   const candidateRules = rules
-    .slice(0, maxSelectors)
+    .slice(0, maxFieldSelectors)
     .map((rule) => ({ rule, checks: evaluateTargetConditions(rule, request) }))
     .filter(({ checks }) => !checks.includes(false));
   const pointers = candidateRules.flatMap(({ rule }) => stringsAt(rule, "paths"));
   const selectors = pointers
-    .slice(0, maxSelectors)
+    .slice(0, maxFieldSelectors)
     .map(parseJsonPointer)
     .filter((selector) => selector !== undefined);
-  const isEvaluated = rules.length <= maxSelectors && candidateRules.every(({ checks }) => !checks.includes(undefined));
+  const isEvaluated = rules.length <= maxFieldSelectors && candidateRules.every(({ checks }) => !checks.includes(undefined));
   const isWholeObject = candidateRules.some(({ rule, checks }) => !checks.includes(undefined) && stringsAt(rule, "paths").includes(""));
-  return { selectors, isWholeObject, isComplete: isEvaluated && selectors.length === pointers.length };
+  return { selectors, ignoresWholeObject: isWholeObject, areAllRulesEvaluated: isEvaluated && selectors.length === pointers.length };
 }
 
 /** Evaluates each condition of an ignore rule's `target` against the object. A condition that cannot be evaluated yields undefined. */
 function evaluateTargetConditions(rule: Value, request: ApplyRequest): readonly (boolean | undefined)[] {
   const identityMatches = Object.entries(identifyObject(request)).map(([key, text]) => {
     const pattern = stringAt(rule, "target", key) ?? "";
-    return pattern === "" || matchesPattern(`^(?:${pattern})$`, text);
+    return pattern === "" || matchesGoRegexp(`^(?:${pattern})$`, text);
   });
   const selectorMatches = ["label", "annotation"].flatMap((metadataKind) =>
-    splitRequirements(stringAt(rule, "target", `${metadataKind}Selector`) ?? "").map((requirement) =>
-      checkRequirement(requirement.trim(), (key) => stringAt(request.manifest, "metadata", `${metadataKind}s`, key)),
+    splitSelectorRequirements(stringAt(rule, "target", `${metadataKind}Selector`) ?? "").map((requirement) =>
+      matchesSelectorRequirement(requirement.trim(), (key) => stringAt(request.manifest, "metadata", `${metadataKind}s`, key)),
     ),
   );
   return [...identityMatches, ...selectorMatches];
 }
 
 /** Splits a label selector at the commas outside parentheses. */
-function splitRequirements(selector: string): readonly string[] {
+function splitSelectorRequirements(selector: string): readonly string[] {
   return selector.match(/[^,(]+(?:\([^()]*\))?/g) ?? [];
 }
 
-function checkRequirement(requirement: string, getValue: (key: string) => string | undefined): boolean | undefined {
+function matchesSelectorRequirement(requirement: string, getValue: (key: string) => string | undefined): boolean | undefined {
   const [keyPrefix, negation, key = ""] = /^(!?)([\w./-]+)\s*/.exec(requirement) ?? [];
   if (keyPrefix === undefined) return undefined;
   const [operatorAndValues, actualValue] = [requirement.slice(keyPrefix.length), getValue(key)];

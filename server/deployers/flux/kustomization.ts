@@ -2,7 +2,7 @@
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { AdoptionPolicy, ApplyPolicy, RecreationPolicy } from "../../../shared/ownership/applyPolicy.ts";
+import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import { fluxManager } from "../../../shared/ownership/managers.ts";
 import {
   type ApplyRequest,
@@ -10,85 +10,85 @@ import {
   type Deployer,
   type DeployerConfig,
   describeController,
-  isSameTracker,
+  isSameTrackingOwner,
   toControllerObject,
 } from "../deployer.ts";
 import { isKind } from "../locatedFields.ts";
 import {
-  checkTargetCluster,
   createOwnerLabels,
   findUnknownOptions,
   hasLabelOrAnnotation,
+  listTargetClusterWarnings,
   readInventory,
-  readLocalInventory,
   readOwnerLabels,
+  readSameClusterInventory,
 } from "./controller.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
-import { optsOutOfVariables } from "./substitution.ts";
+import { disablesSubstitution } from "./substitution.ts";
 
 const apiGroup = "kustomize.toolkit.fluxcd.io";
-const keepAnnotation = `${apiGroup}/prune: disabled`;
+const pruneDisabledAnnotation = `${apiGroup}/prune: disabled`;
 
 export const fluxKustomization: Deployer = {
   discovery: kustomizationDiscovery,
   kind: "Kustomization",
   manager: fluxManager,
-  isApplier: ({ manager }) => manager === fluxManager,
-  chooseMethod: () => "server-side",
-  findExemption({ manifest, live }) {
+  matchesApplier: ({ manager }) => manager === fluxManager,
+  chooseApplyMethod: () => "server-side",
+  findSkipReason({ manifest, live }) {
     const isCreateOnly = live !== undefined && hasLabelOrAnnotation(`${apiGroup}/ssa`, "ifnotpresent", manifest);
-    return findExclusion(manifest, live?.object) ?? (isCreateOnly ? "Flux only creates it (ssa: IfNotPresent)" : undefined);
+    return findReconcileSkipReason(manifest, live?.object) ?? (isCreateOnly ? "Flux only creates it (ssa: IfNotPresent)" : undefined);
   },
-  policy: createPolicy,
-  prunePolicy: (config, live) => ({
+  policy: createApplyPolicy,
+  getPrunePolicy: (config, live) => ({
     tool: "Flux",
     unit: describeController(config.controller),
-    keptBecause: findKeepReason(config, live),
-    keepAnnotation,
+    notPrunedReason: findNoPruneReason(config, live),
+    keepAnnotation: pruneDisabledAnnotation,
   }),
-  findTracker: (live) => readOwnerLabels(apiGroup, live),
+  findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
-  optsOutOfVariables,
-  migration: {
-    automatic: "Flux migrates its objects by itself when it next applies them",
-    rollback: "Suspend Flux for these objects first: it migrates them again at its next run.",
+  disablesSubstitution,
+  migrationAdvice: {
+    automaticMigrationNote: "Flux migrates its objects by itself when it next applies them",
+    rollbackStep: "Suspend Flux for these objects first: it migrates them again at its next run.",
   },
-  findCascade,
+  findCascadingDeletion,
 };
 
-function createPolicy(request: ApplyRequest): ApplyPolicy {
+function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
   const { controller, manifest, live, isSuspended } = request;
   const controllerLabel = describeController(controller);
   const usesMergePolicy = hasLabelOrAnnotation(`${apiGroup}/ssa`, "merge", manifest, live?.object);
-  const { selectors, isComplete } = selectIgnoredFields(listAt(controller?.value, "spec", "ignore"), request);
+  const { selectors, areAllRulesEvaluated } = selectIgnoredFields(listAt(controller?.value, "spec", "ignore"), request);
   return {
     tool: "Flux",
-    paused: isSuspended ? "suspended" : undefined,
-    normalizesObjects: true,
+    pauseReason: isSuspended ? "suspended" : undefined,
+    roundTripsThroughGoTypes: true,
     trackingLabels: createOwnerLabels(apiGroup, fluxManager, request),
     ignore: {
-      preservedBy: "json-patch",
+      liveValuePatchType: "json-patch",
       rules: [{ selectors, managers: [], because: `Flux leaves it alone (ignore of ${controllerLabel})` }],
     },
-    adoption: usesMergePolicy ? undefined : kubectlFieldAdoption,
-    recreation: findRecreation(request),
+    managerAdoption: usesMergePolicy ? undefined : kubectlFieldAdoption,
+    recreation: findRecreationPolicy(request),
     advice: {
       ignoreField: "To keep the live value, add it to spec.ignore of the Kustomization",
       recreate: `To have Flux delete and recreate it, annotate it with ${apiGroup}/force: enabled, or set force: true in the Kustomization`,
-      createOnly: usesMergePolicy
+      createOnlyAnnotation: usesMergePolicy
         ? { insteadOf: "ssa: Merge", label: "ssa: IfNotPresent", key: `${apiGroup}/ssa`, value: "IfNotPresent" }
         : undefined,
     },
     unmodelled: [
-      ...(isComplete || live === undefined ? [] : [`a rule in spec.ignore of ${controllerLabel} is not modelled`]),
+      ...(areAllRulesEvaluated || live === undefined ? [] : [`a rule in spec.ignore of ${controllerLabel} is not modelled`]),
       ...findUnknownOptions(request, ["spec"], knownSpecOptions),
-      ...checkTargetCluster(apiGroup, request),
+      ...listTargetClusterWarnings(apiGroup, request),
     ],
   };
 }
 
-const kubectlFieldAdoption: AdoptionPolicy = {
+const kubectlFieldAdoption: ManagerAdoptionPolicy = {
   entries: [
     { manager: "kubectl", isPrefix: true },
     { manager: "before-first-apply", isPrefix: true, operation: "Update" },
@@ -108,42 +108,48 @@ const knownSpecOptions: readonly string[] = [
   ...["serviceAccountName", "validation"],
 ];
 
-function findExclusion(...objects: readonly (Value | undefined)[]): string | undefined {
+function findReconcileSkipReason(...objects: readonly (Value | undefined)[]): string | undefined {
   if (hasLabelOrAnnotation(`${apiGroup}/reconcile`, "disabled", ...objects)) return "Flux ignores it (reconcile: disabled)";
   return hasLabelOrAnnotation(`${apiGroup}/ssa`, "ignore", ...objects) ? "Flux ignores it (ssa: Ignore)" : undefined;
 }
 
-function findRecreation({ controller, manifest, live }: ApplyRequest): RecreationPolicy | undefined {
+function findRecreationPolicy({ controller, manifest, live }: ApplyRequest): ObjectRecreationPolicy | undefined {
   if (hasLabelOrAnnotation(`${apiGroup}/force`, "enabled", manifest, live?.object))
     return { because: `${apiGroup}/force: enabled tells Flux to do so` };
   const isForced = valueAt(controller?.value, "spec", "force") === true;
   return isForced ? { because: `force: true in ${describeController(controller)} tells Flux to do so` } : undefined;
 }
 
-function findKeepReason({ controller }: DeployerConfig, liveObject: Value): string | undefined {
+function findNoPruneReason({ controller }: DeployerConfig, liveObject: Value): string | undefined {
   if (valueAt(controller?.value, "spec", "prune") !== true) return `prune is off in ${describeController(controller)}`;
-  return findObjectKeepReason(liveObject);
+  return findObjectNoPruneReason(liveObject);
 }
 
-function findObjectKeepReason(liveObject: Value): string | undefined {
-  return hasLabelOrAnnotation(`${apiGroup}/prune`, "disabled", liveObject) ? `it has ${keepAnnotation}` : findExclusion(liveObject);
+function findObjectNoPruneReason(liveObject: Value): string | undefined {
+  return hasLabelOrAnnotation(`${apiGroup}/prune`, "disabled", liveObject)
+    ? `it has ${pruneDisabledAnnotation}`
+    : findReconcileSkipReason(liveObject);
 }
 
 /**
  * Returns the objects that Flux prunes when a Kustomization is deleted.
  * Counterpart in Go: `finalize`.
  */
-function findCascade(owner: Value): CascadingDeletion | undefined {
+function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   if (!isKind(owner, apiGroup, "Kustomization") || valueAt(owner, "spec", "suspend") === true) return undefined;
   const deletionPolicy = stringAt(owner, "spec", "deletionPolicy") || "MirrorPrune";
   const prunesOnDeletion = deletionPolicy === "MirrorPrune" ? valueAt(owner, "spec", "prune") === true : deletionPolicy !== "Orphan";
   if (!prunesOnDeletion || readInventory(owner).length === 0) return undefined;
   return {
-    policy: { tool: "Flux", keepAnnotation },
-    keys: readLocalInventory(owner),
+    policy: { tool: "Flux", keepAnnotation: pruneDisabledAnnotation },
+    managedObjectKeys: readSameClusterInventory(owner),
     deletesObject(liveObject) {
       const tracker = readOwnerLabels(apiGroup, liveObject);
-      return tracker !== undefined && isSameTracker(tracker, toControllerObject(owner)) && findObjectKeepReason(liveObject) === undefined;
+      return (
+        tracker !== undefined &&
+        isSameTrackingOwner(tracker, toControllerObject(owner)) &&
+        findObjectNoPruneReason(liveObject) === undefined
+      );
     },
   };
 }

@@ -4,15 +4,15 @@ import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../.
 import { pathExists } from "../../files/repository.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
-import { refuseAt } from "../../render/refusals.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
 import type { SourceFolder, UnitDiscovery, UnitWorkspace } from "../discovery.ts";
-import { appendItems, listComponents, setField } from "../kustomizationEdits.ts";
+import { appendToListField, listComponents, setKustomizationField } from "../kustomizationEdits.ts";
 import { fieldAt, isKind } from "../locatedFields.ts";
 import { setFields } from "../objectEdits.ts";
-import { hasKustomization, relocateFetchedSources, walkFolder } from "../sourceFolders.ts";
+import { hasKustomization, relocateToDeclaringField, walkFolder } from "../sourceFolders.ts";
 import { addPatchesAndImages, listCommonMetadataEdits } from "./postRender.ts";
 import { createIgnoreMatcher } from "./sourceIgnore.ts";
-import { findLocalFolder, findSource, mentionsFlux, openSourceFolder } from "./sources.ts";
+import { findFluxSourceObject, findLocalFolder, mentionsFlux, openSourceFolder } from "./sources.ts";
 import { substituteVariables } from "./substitution.ts";
 
 const fieldChangingOptions: readonly string[] = [
@@ -23,12 +23,12 @@ const fieldChangingOptions: readonly string[] = [
 const isKustomization = (object: Value): boolean => isKind(object, "kustomize.toolkit.fluxcd.io", "Kustomization");
 
 export const kustomizationDiscovery: UnitDiscovery = {
-  mentions: mentionsFlux,
+  mayDeclareApplies: mentionsFlux,
   needsBuild: (text) =>
     /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) || (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
-  accepts: ({ value }) => isKustomization(value),
+  canRender: ({ value }) => isKustomization(value),
 
-  async declare(value, _file, repository) {
+  async readDeclaredApplies(value, _file, repository) {
     const [name, spec] = [stringAt(value, "metadata", "name"), valueAt(value, "spec")];
     if (!isKustomization(value) || name === undefined || !isMap(spec)) return [];
     const specPath = stringAt(spec, "path");
@@ -44,9 +44,9 @@ export const kustomizationDiscovery: UnitDiscovery = {
         name,
         value,
         deployer: { tool: "flux", name, namespace: stringAt(value, "metadata", "namespace"), value, folder: folder ?? "" },
-        sources: [{ folder, reads: "nested", inputs: componentFolders }],
+        sources: [{ folder, readMode: "nested", inputs: componentFolders }],
         changes: changesFields ? "fields" : spec.has("targetNamespace") ? "namespace" : "nothing",
-        substitutes: isMap(spec.get("postBuild")) || patchesPostBuild,
+        substitutesVariables: isMap(spec.get("postBuild")) || patchesPostBuild,
         isIncomplete: specPath === undefined || specPath.includes("${"),
       },
     ];
@@ -57,27 +57,27 @@ export const kustomizationDiscovery: UnitDiscovery = {
     const pathField =
       fieldAt(spec, "path") ??
       fieldAt(spec, "sourceRef") ??
-      refuseAt(spec, "it has no sourceRef and no path", "Add them, or list the file as a patch");
-    const source = await findSource(fieldAt(spec, "sourceRef"), deployer?.namespace, workspace);
+      throwRenderErrorAt(spec, "it has no sourceRef and no path", "Add them, or list the file as a patch");
+    const source = await findFluxSourceObject(fieldAt(spec, "sourceRef"), deployer?.namespace, workspace);
     const folder = await openSourceFolder(spec, "path", source, workspace);
     const components = await listComponents(spec, folder);
     const applySpecOptions = (fields: KustomizationFields): KustomizationFields =>
       new Map([
         ...addPatchesAndImages(fields, spec),
-        ...setField("namespace", fieldAt(spec, "targetNamespace")),
-        ...["namePrefix", "nameSuffix", "buildMetadata"].flatMap((name) => setField(name, fieldAt(spec, name))),
-        ...appendItems(fields, "components", components),
+        ...setKustomizationField("namespace", fieldAt(spec, "targetNamespace")),
+        ...["namePrefix", "nameSuffix", "buildMetadata"].flatMap((name) => setKustomizationField(name, fieldAt(spec, name))),
+        ...appendToListField(fields, "components", components),
       ]);
     const listResources = (): Promise<readonly string[]> =>
       scanManifests(folder, stringAt(source?.value, "spec", "ignore") ?? "", pathField, workspace);
     const builtRendering = await workspace.buildKustomization(folder, {
       declaration: pathField,
-      edit: applySpecOptions,
+      editKustomization: applySpecOptions,
       listResources,
       loadsOutsideRoot: true,
     });
     const rendering = await substituteVariables(
-      relocateFetchedSources(builtRendering, folder, pathField),
+      relocateToDeclaringField(builtRendering, folder, pathField),
       spec,
       deployer?.namespace,
       workspace,

@@ -1,12 +1,12 @@
 /** The patches and metadata that Flux adds to what it renders. Counterpart in Go: helm-controller's internal/postrender. */
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { createGeneratedFile } from "../../render/kustomize/generatedFile.ts";
+import { createInMemoryManifestFile } from "../../render/kustomize/generatedFile.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
-import { assembleMap, getFields, type LocatedValue, listFieldsAt, locateGeneratedText } from "../../render/locatedValues.ts";
+import { assembleLocatedMap, getFields, type LocatedValue, listFieldsAt, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import type { UnitWorkspace } from "../discovery.ts";
-import { appendItems, mergeImage, mergeItems } from "../kustomizationEdits.ts";
+import { appendToListField, mergeImage, mergeListFieldByName } from "../kustomizationEdits.ts";
 import { itemsAt } from "../locatedFields.ts";
 import type { FieldEdit } from "../objectEdits.ts";
 
@@ -22,13 +22,13 @@ export function addPatchesAndImages(fields: KustomizationFields, options: Locate
     text: locateGeneratedText(patch),
   });
   const withPatchAsText = (entry: LocatedValue): LocatedValue =>
-    assembleMap(new Map([...getFields(entry)].map(([name, field]) => [name, name === "patch" ? toJsonText(field) : field])), entry);
+    assembleLocatedMap(new Map([...getFields(entry)].map(([name, field]) => [name, name === "patch" ? toJsonText(field) : field])), entry);
   return new Map([
     ...fields,
-    ...appendItems(fields, "patches", itemsAt(options, "patches")),
-    ...appendItems(fields, "patchesStrategicMerge", itemsAt(options, "patchesStrategicMerge").map(toJsonText)),
-    ...appendItems(fields, "patchesJson6902", itemsAt(options, "patchesJson6902").map(withPatchAsText)),
-    ...mergeItems(fields, "images", itemsAt(options, "images"), mergeImage),
+    ...appendToListField(fields, "patches", itemsAt(options, "patches")),
+    ...appendToListField(fields, "patchesStrategicMerge", itemsAt(options, "patchesStrategicMerge").map(toJsonText)),
+    ...appendToListField(fields, "patchesJson6902", itemsAt(options, "patchesJson6902").map(withPatchAsText)),
+    ...mergeListFieldByName(fields, "images", itemsAt(options, "images"), mergeImage),
   ]);
 }
 
@@ -42,11 +42,18 @@ export function listCommonMetadataEdits(spec: LocatedValue): readonly FieldEdit[
 export async function runPostRenderer(rendering: Rendering, options: LocatedValue, workspace: UnitWorkspace): Promise<Rendering> {
   if (rendering.objects.length === 0) return rendering;
   const { top } = workspace.repository;
-  const { file, text, restore } = createGeneratedFile(path.join(top, ".postRenderers", "the chart's output"), rendering.objects);
+  const { file, text, restoreOriginalSources } = createInMemoryManifestFile(
+    path.join(top, ".postRenderers", "the chart's output"),
+    rendering.objects,
+  );
   const postRendered = await workspace.buildKustomization(
     { folder: path.dirname(file), top },
-    { declaration: options, edit: (fields) => addPatchesAndImages(fields, options), listResources: async () => [path.basename(file)] },
+    {
+      declaration: options,
+      editKustomization: (fields) => addPatchesAndImages(fields, options),
+      listResources: async () => [path.basename(file)],
+    },
     new Map([[file, text]]),
   );
-  return { ...rendering, objects: postRendered.objects.map(restore) };
+  return { ...rendering, objects: postRendered.objects.map(restoreOriginalSources) };
 }

@@ -5,8 +5,8 @@
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
-import { refuseAt } from "../../render/refusals.ts";
-import { convertSetToValues, isEncrypted, parseSetName, readInlineValues } from "../chartValues.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
+import { convertSetFlagToValues, isSopsEncrypted, parseSetFlagKeys, readInlineValues } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseEmbeddedYaml } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
@@ -21,7 +21,7 @@ export async function readReleaseValues(
   for (const reference of itemsAt(spec, "valuesFrom")) {
     values.push(...(await readValuesReference(reference, namespace, workspace)));
     const targetPath = stringAt(reference.value, "targetPath");
-    const keys = targetPath ? parseSetName(targetPath) : [];
+    const keys = targetPath ? parseSetFlagKeys(targetPath) : [];
     // If a targetPath and an inline value set the same key, treat it as unknown: the winner depends on which maps helm-controller happens
     // to share.
     if (keys.length > 0 && valueAt(spec.value, "values", ...keys) !== undefined)
@@ -40,16 +40,16 @@ async function readValuesReference(
     (field) => stringAt(reference.value, field) || undefined,
   );
   const unknownValues = [
-    { unknown: `values from the ${kind} ${name}`, ...(targetPath !== undefined && { paths: [parseSetName(targetPath)] }) },
+    { unknown: `values from the ${kind} ${name}`, ...(targetPath !== undefined && { paths: [parseSetFlagKeys(targetPath)] }) },
   ];
   const configMap = kind === "ConfigMap" ? await workspace.findObject(kind, name, namespace) : undefined;
   if (configMap === undefined) return unknownValues;
   const dataField = fieldAt(configMap, "data", valuesKey);
   if (dataField === undefined && valueAt(reference.value, "optional") === true) return [];
   if (dataField === undefined)
-    refuseAt(reference, `the ConfigMap ${name} has no key ${valuesKey}`, "Correct valuesKey, or set optional: true");
+    throwRenderErrorAt(reference, `the ConfigMap ${name} has no key ${valuesKey}`, "Correct valuesKey, or set optional: true");
   const text = String(dataField.value);
-  if (isEncrypted(text)) return unknownValues;
+  if (isSopsEncrypted(text)) return unknownValues;
   if (targetPath === undefined)
     return parseEmbeddedYaml(dataField).flatMap((valuesDocument) => readInlineValues(valuesDocument, workspace));
   const isLiteral = valueAt(reference.value, "literal") === true;
@@ -57,6 +57,6 @@ async function readValuesReference(
   const locatedValues =
     !isLiteral && text.includes(",")
       ? undefined
-      : convertSetToValues(targetPath, isQuoted ? text.slice(1, -1) : text, dataField, isLiteral || isQuoted);
+      : convertSetFlagToValues(targetPath, isQuoted ? text.slice(1, -1) : text, dataField, isLiteral || isQuoted);
   return locatedValues === undefined ? unknownValues : readInlineValues(locatedValues, workspace);
 }

@@ -4,7 +4,7 @@ import type { Glob } from "../../../shared/manifest/glob.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import { listFolderAndAncestors, toSlashes } from "../../files/findFiles.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
-import { refuseAt } from "../../render/refusals.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { parsePathGlob } from "../globs.ts";
 
@@ -16,11 +16,11 @@ interface IgnoreRule {
 }
 
 /** Those of Flux's default exclusions that can match YAML. */
-const defaultPatterns = [
+const defaultIgnorePatterns = [
   ...[".github/", ".circleci/", ".travis.yml", ".gitlab-ci.yml", "appveyor.yml", ".drone.yml", "cloudbuild.yaml"],
   ...["codeship-services.yml", "codeship-steps.yml", ".goreleaser.yml", ".sops.yaml", ".flux.yaml"],
 ];
-const maxRules = 1_000;
+const maxIgnoreRules = 1_000;
 
 /**
  * Returns a predicate for whether Flux excludes a file from its artifact. `specIgnore` is the source's `spec.ignore`, which overrides
@@ -39,13 +39,17 @@ export function createIgnoreMatcher(
       ...parseRules((await workspace.readText(path.join(folder, ".sourceignore"), sourceRoot)) ?? "", folder, errorLocation),
     ]);
   const [defaultRules, specRules] = [
-    parseRules(defaultPatterns.join("\n"), sourceRoot, errorLocation),
+    parseRules(defaultIgnorePatterns.join("\n"), sourceRoot, errorLocation),
     parseRules(specIgnore, sourceRoot, errorLocation),
   ];
   return async (file) => {
     const rules = [...defaultRules, ...(await loadRules(path.dirname(file))), ...specRules];
-    if (rules.length > maxRules)
-      refuseAt(errorLocation, `its source has more than ${maxRules} ignore patterns`, "List its manifests in a kustomization.yaml");
+    if (rules.length > maxIgnoreRules)
+      throwRenderErrorAt(
+        errorLocation,
+        `its source has more than ${maxIgnoreRules} ignore patterns`,
+        "List its manifests in a kustomization.yaml",
+      );
     return rules.findLast((rule) => ruleMatchesFile(rule, file))?.isNegated === false;
   };
 }
@@ -67,7 +71,11 @@ function parseRules(text: string, folder: string, errorLocation: LocatedValue): 
       const pattern = line.replace(/^!|\/$/g, "");
       const glob = pattern.includes("{") ? undefined : parsePathGlob(pattern.includes("/") ? pattern.replace(/^\//, "") : `**/${pattern}`);
       if (glob === undefined)
-        refuseAt(errorLocation, `the ignore pattern ${line.slice(0, 60)} is not supported`, "List its manifests in a kustomization.yaml");
+        throwRenderErrorAt(
+          errorLocation,
+          `the ignore pattern ${line.slice(0, 60)} is not supported`,
+          "List its manifests in a kustomization.yaml",
+        );
       return { folder, glob, matchesFoldersOnly: line.endsWith("/"), isNegated: line.startsWith("!") };
     });
 }

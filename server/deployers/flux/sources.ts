@@ -3,13 +3,13 @@ import path from "node:path";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../files/declarations.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
-import { isSameRepository, joinWithin } from "../../files/repository.ts";
+import { hasSameRepositoryName, joinWithin } from "../../files/repository.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
-import { refuseAt } from "../../render/refusals.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
 import { readVersionField } from "../../render/versionFields.ts";
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt } from "../locatedFields.ts";
-import { mayBeOwnRepository, openGitFolder } from "../sourceFolders.ts";
+import { mayBeThisRepository, openGitFolder } from "../sourceFolders.ts";
 import { traceArtifactPath } from "./generatedArtifacts.ts";
 
 export function mentionsFlux(text: string): boolean {
@@ -26,21 +26,21 @@ export async function findLocalFolder(
   const [kind = "GitRepository", name = ""] = [stringAt(reference, "kind"), stringAt(reference, "name")];
   const url = stringAt(repository.findObjects(kind, name)[0], "spec", "url");
   if (kind === "GitRepository")
-    return mayBeOwnRepository(url, listOwnRepositoryUrls(repository)) ? repository.resolve(sourcePath) : undefined;
+    return mayBeThisRepository(url, listOwnRepositoryUrls(repository)) ? repository.resolvePath(sourcePath) : undefined;
   const isGenerated = kind === "ExternalArtifact" && repository.findObjects("ArtifactGenerator").length > 0;
   if (kind === "HelmRepository" || isGenerated || path.posix.join("/", sourcePath) === "/") return undefined;
   // An OCI image or bucket may be built from any repository. Assume that it is this one only if the path names an existing folder here.
-  const isOwnRepository = name === "flux-system" || repository.remotes.some((remote) => isSameRepository(url ?? "", remote));
+  const isOwnRepository = name === "flux-system" || repository.remoteUrls.some((remote) => hasSameRepositoryName(url ?? "", remote));
   // This repository's OCI image may be built from a subfolder, so also try each folder above the declaring object as the root.
   const candidateRoots = isOwnRepository
     ? listFolderAndAncestors(repository.folder).filter((folder) => isWithin(folder, repository.top))
     : [];
-  for (const folder of [await repository.resolve(sourcePath), ...candidateRoots.reverse().map((root) => joinWithin(root, sourcePath))])
+  for (const folder of [await repository.resolvePath(sourcePath), ...candidateRoots.reverse().map((root) => joinWithin(root, sourcePath))])
     if (folder !== undefined && (await repository.exists(folder))) return folder;
   return undefined;
 }
 
-export function findSource(
+export function findFluxSourceObject(
   reference: LocatedValue | undefined,
   namespace: string | undefined,
   workspace: UnitWorkspace,
@@ -54,24 +54,24 @@ export function findSource(
 }
 
 /**
- * Opens the folder that a Flux object points to. `settings` holds the `sourceRef` and, at `pathKey`, the path. `namedSource` is the object
+ * Opens the folder that a Flux object points to. `referringSpec` holds the `sourceRef` and, at `pathKey`, the path. `namedSource` is the object
  * that the `sourceRef` names.
  */
 export async function openSourceFolder(
-  settings: LocatedValue,
+  referringSpec: LocatedValue,
   pathKey: string,
   namedSource: LocatedValue | undefined,
   workspace: UnitWorkspace,
 ): Promise<SourceFolder> {
   const { repository } = workspace;
-  const declaredPath = { reference: valueAt(settings.value, "sourceRef"), path: stringAt(settings.value, pathKey) ?? "" };
+  const declaredPath = { reference: valueAt(referringSpec.value, "sourceRef"), path: stringAt(referringSpec.value, pathKey) ?? "" };
   const { reference, path: sourcePath } = traceArtifactPath(declaredPath, repository);
-  const pathField = fieldAt(settings, pathKey) ?? settings;
+  const pathField = fieldAt(referringSpec, pathKey) ?? referringSpec;
   const kind = stringAt(reference, "kind") ?? "GitRepository";
   if (kind !== "GitRepository") {
     const folder = await findLocalFolder(reference, sourcePath, repository);
     if (folder !== undefined) return { folder, top: repository.top };
-    refuseAt(
+    throwRenderErrorAt(
       pathField,
       `its files come from the ${kind} ${stringAt(reference, "name")}, and are not one folder of this repository`,
       "Check the repository that they are built from",
@@ -91,7 +91,7 @@ export async function openSourceFolder(
     return includeFolder.startsWith(sourceFolder) || sourceFolder.startsWith(includeFolder);
   };
   if (listAt(spec, "include").some(overlapsSourcePath))
-    refuseAt(pathField, "its GitRepository includes another repository there", "Check the included repository itself", "remote");
+    throwRenderErrorAt(pathField, "its GitRepository includes another repository there", "Check the included repository itself", "remote");
   const ref = refKey === undefined ? "master" : stringAt(spec, "ref", refKey);
   return openGitFolder(
     { url, ref, rangeOf: refKey === "semver" ? "flux" : undefined, path: sourcePath },
@@ -102,6 +102,6 @@ export async function openSourceFolder(
 }
 
 /** Lists this repository's URLs: its Git remotes, and the URL that `flux bootstrap` writes into the GitRepository flux-system. */
-function listOwnRepositoryUrls({ remotes, findObjects }: Repository): readonly string[] {
-  return [...remotes, ...findObjects("GitRepository", "flux-system").flatMap((source) => stringAt(source, "spec", "url") ?? [])];
+function listOwnRepositoryUrls({ remoteUrls, findObjects }: Repository): readonly string[] {
+  return [...remoteUrls, ...findObjects("GitRepository", "flux-system").flatMap((source) => stringAt(source, "spec", "url") ?? [])];
 }

@@ -7,8 +7,8 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import type { UnsetVariables } from "../../../shared/ownership/renderFacts.ts";
 import { toValueSource } from "../../render/kustomize/sources.ts";
 import { type LocatedValue, listFieldsAt, sliceLocatedText } from "../../render/locatedValues.ts";
-import { appendToPointer, type RenderedObject, type Rendering, type Source } from "../../render/model.ts";
-import { isEncrypted } from "../chartValues.ts";
+import { appendToPointer, type FieldSource, type RenderedObject, type Rendering } from "../../render/model.ts";
+import { isSopsEncrypted } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
@@ -39,12 +39,12 @@ export async function substituteVariables(
     return rendering;
   return {
     ...rendering,
-    objects: rendering.objects.map((object) => (optsOutOfVariables(object.value) ? object : substituteInObject(object, variables))),
+    objects: rendering.objects.map((object) => (disablesSubstitution(object.value) ? object : substituteInObject(object, variables))),
   };
 }
 
 /** Whether an object disables variable substitution with the `kustomize.toolkit.fluxcd.io/substitute` label or annotation. */
-export function optsOutOfVariables(object: Value): boolean {
+export function disablesSubstitution(object: Value): boolean {
   return ["labels", "annotations"].some(
     (metadataField) => stringAt(object, "metadata", metadataField, "kustomize.toolkit.fluxcd.io/substitute") === "disabled",
   );
@@ -67,7 +67,7 @@ async function loadVariables(
       continue;
     }
     for (const [name, field] of [...listFieldsAt(source, "data"), ...listFieldsAt(source, "stringData")])
-      valuesByName.set(name, kind === "ConfigMap" && !isEncrypted(String(field.value)) ? field : undefined);
+      valuesByName.set(name, kind === "ConfigMap" && !isSopsEncrypted(String(field.value)) ? field : undefined);
   }
   for (const [name, field] of listFieldsAt(postBuild, "substitute")) valuesByName.set(name, field);
   return { values: valuesByName, isIncomplete, remainingCharacters: maxSubstitutedCharacters };
@@ -104,7 +104,7 @@ function findUnsetVariables(text: string, { values, isIncomplete }: PostBuildVar
 const escapedDollarSentinel = "\0";
 
 /** Substitutes the variables in a string; undefined if the result is uncertain. `source` is set if the result is one variable's value. */
-function substituteText(text: string, variables: PostBuildVariables): { readonly value: Value; readonly source?: Source } | undefined {
+function substituteText(text: string, variables: PostBuildVariables): { readonly value: Value; readonly source?: FieldSource } | undefined {
   const { values, isIncomplete } = variables;
   let isCertain = !text.includes(escapedDollarSentinel);
   const substituteInnermost = (input: string): string =>
@@ -118,10 +118,12 @@ function substituteText(text: string, variables: PostBuildVariables): { readonly
     });
   let substitutedText = substituteInnermost(text.replaceAll("$$", escapedDollarSentinel));
   // Repeat the substitution, since a variable's default value may itself contain variables.
-  for (let depth = 0; depth < maxDefaultNesting && isCertain && substitutedText.includes("${"); depth++)
+  for (let depth = 0; depth < maxDefaultValueNesting && isCertain && substitutedText.includes("${"); depth++)
     substitutedText = substituteInnermost(substitutedText);
   const value =
-    isCertain && !substitutedText.includes("${") ? reparseValue(text, substitutedText.replaceAll(escapedDollarSentinel, "$")) : undefined;
+    isCertain && !substitutedText.includes("${")
+      ? reparseSubstitutedScalar(text, substitutedText.replaceAll(escapedDollarSentinel, "$"))
+      : undefined;
   if (value === undefined) return undefined;
   const name = singleVariablePattern.exec(text)?.[1] ?? "";
   const variableField = values.get(name);
@@ -131,7 +133,7 @@ function substituteText(text: string, variables: PostBuildVariables): { readonly
   return { value, source: toValueSource({ ...unquotedField, value, text: { ...unquotedField.text, isText } }, value) };
 }
 
-const maxDefaultNesting = 8;
+const maxDefaultValueNesting = 8;
 const singleVariablePattern = /^\$\{([A-Za-z_]\w*)(?::?[=-].*)?\}$/s;
 /** Matches a variable with an optional default: `${NAME:=web}`, `${NAME:-web}`. Other operators, such as `${NAME^^}`, stay unknown. */
 const variablePattern = /\$\{([A-Za-z_]\w*)(?::?[=-]([^${}]*))?\}/g;
@@ -140,7 +142,7 @@ const variablePattern = /\$\{([A-Za-z_]\w*)(?::?[=-]([^${}]*))?\}/g;
  * Reparses a substituted scalar, since Flux substitutes in YAML text and then parses it again: a plain `3` becomes a number. Undefined if
  * the result is a map or list.
  */
-function reparseValue(originalText: string, substitutedText: string): Value | undefined {
+function reparseSubstitutedScalar(originalText: string, substitutedText: string): Value | undefined {
   const isPlainScalar = /^[\w$/.]/.test(originalText) && !/[\n]|: | #|[:\s]$/.test(originalText);
   // A block scalar can hold any text. In a quoted scalar, a substituted value that adds single quotes makes the result unknown.
   if (!isPlainScalar)

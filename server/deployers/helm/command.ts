@@ -2,22 +2,22 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { isHelmManager, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
-import type { AdoptionPolicy, ApplyPolicy, PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
+import type { ApplyPolicy, ManagerAdoptionPolicy, PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ApplyRequest, Deployer } from "../deployer.ts";
 
-export const helmCommand: Deployer = {
+export const helmCliDeployer: Deployer = {
   kind: undefined,
   manager: "helm",
-  isApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
-  chooseMethod,
+  matchesApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
+  chooseApplyMethod,
   isForced: ({ upgradeFlags }) => upgradeFlags?.forceConflicts === true,
-  policy: createPolicy,
-  prunePolicy: ({ release }, live) => ({ tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readResourcePolicy(live) }),
-  migration: {
-    rollback: "Then upgrade with --server-side=false, or Helm 4 goes on server-side.",
+  policy: createApplyPolicy,
+  getPrunePolicy: ({ release }, live) => ({ tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readHelmResourcePolicy(live) }),
+  migrationAdvice: {
+    rollbackStep: "Then upgrade with --server-side=false, or Helm 4 goes on server-side.",
   },
-  findTracker(liveObject) {
+  findTrackingOwner(liveObject) {
     const [name, namespace] = ["name", "namespace"].map((key) =>
       stringAt(liveObject, "metadata", "annotations", `meta.helm.sh/release-${key}`),
     );
@@ -25,19 +25,19 @@ export const helmCommand: Deployer = {
   },
 };
 
-function chooseMethod({ live, lastRelease, upgradeFlags }: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
+function chooseApplyMethod({ live, lastRelease, upgradeFlags }: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
   if (upgradeFlags?.serverSide !== undefined) return upgradeFlags.serverSide ? "server-side" : "helm3";
-  return lastRelease?.method ?? inferredMethod ?? findLastHelmMethod(live) ?? (lastRelease === undefined ? "server-side" : "helm3");
+  return lastRelease?.method ?? inferredMethod ?? findLastHelmApplyMethod(live) ?? (lastRelease === undefined ? "server-side" : "helm3");
 }
 
-function createPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRequest, method: ApplyMethod): ApplyPolicy {
-  const migratesToServerSide = method === "server-side" && (lastRelease?.method ?? findLastHelmMethod(live)) === "helm3";
+function createApplyPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRequest, method: ApplyMethod): ApplyPolicy {
+  const migratesToServerSide = method === "server-side" && (lastRelease?.method ?? findLastHelmApplyMethod(live)) === "helm3";
   const clientSideCause = upgradeFlags?.serverSide === false ? "with --server-side=false" : "if the release was last applied client-side";
   return {
     tool: "Helm",
-    release: release && { ...release, storageNamespace: release.namespace, takesOwnership: upgradeFlags?.takeOwnership === true },
+    release: release && { ...release, storageNamespace: release.namespace, skipsOwnershipCheck: upgradeFlags?.takeOwnership === true },
     createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
-    adoption: migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
+    managerAdoption: migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
     advice: { takeOwnership: "Pass --take-ownership", createNamespace: "Pass --create-namespace, or correct its name" },
     ...(upgradeFlags?.forceConflicts && method === "helm3" && { unmodelled: [`Helm rejects --force-conflicts ${clientSideCause}`] }),
   };
@@ -47,21 +47,21 @@ function createPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRequest
  * The managedFields entries that Helm takes over when a release moves to server-side apply.
  * Counterpart in Go: `upgradeClientSideFieldManager`.
  */
-const serverSideMigration: AdoptionPolicy = {
+const serverSideMigration: ManagerAdoptionPolicy = {
   entries: [{ manager: "helm", operation: "Update" }],
-  isUnforced: true,
+  adoptsWithoutForce: true,
   because: "Helm migrates the release to server-side apply",
 };
 
 /** Infers the apply method from Helm's newest managedFields entry. By default, an upgrade keeps the method of the last release. */
-export function findLastHelmMethod(live: LiveObject | undefined): ApplyMethod | undefined {
+export function findLastHelmApplyMethod(live: LiveObject | undefined): ApplyMethod | undefined {
   const helmEntries = (live?.managedFields ?? []).filter(({ manager, subresource }) => subresource === "" && isHelmManager(manager));
   const [newestEntry] = helmEntries.toSorted((a, b) => (b.time ?? "").localeCompare(a.time ?? ""));
   return newestEntry && (newestEntry.operation === "Apply" ? "server-side" : "helm3");
 }
 
-export function readResourcePolicy(liveObject: Value): Omit<PrunePolicy, "tool" | "unit"> {
+export function readHelmResourcePolicy(liveObject: Value): Omit<PrunePolicy, "tool" | "unit"> {
   const keepAnnotation = "helm.sh/resource-policy: keep";
   const isKept = stringAt(liveObject, "metadata", "annotations", "helm.sh/resource-policy") === "keep";
-  return { keptBecause: isKept ? `it has ${keepAnnotation}` : undefined, keepAnnotation, keepsManualAnnotation: true };
+  return { notPrunedReason: isKept ? `it has ${keepAnnotation}` : undefined, keepAnnotation, keepsManualAnnotation: true };
 }

@@ -1,15 +1,17 @@
 /** Finds the releases that the Helm command installs. No object declares them: they come from `.field-ownership.yaml` or from flags. */
 import path from "node:path";
-import type { Files } from "../../files/files.ts";
+import type { WorkspaceFiles } from "../../files/files.ts";
 import { listFolderAndAncestors } from "../../files/findFiles.ts";
-import { type ApplyUnit, locateFileStart, type ReleaseRequest, relativeName } from "../applyUnit.ts";
-import { toRelease } from "./configuredRelease.ts";
+import { type ApplyUnit, getRepositoryRelativeName, locateFileStart, type ReleaseRequest } from "../applyUnit.ts";
+import { toReleaseRequest } from "./configuredRelease.ts";
 
 /** Creates the apply unit for `helm upgrade --install` of a release. */
 export function createReleaseUnit(release: ReleaseRequest, repositoryRoots: readonly string[]): ApplyUnit {
   const { name, namespace, chart, remote, rules } = release;
   const { file, range } = remote?.declaredAt ?? locateFileStart(findChartFile(chart));
-  const id = ["helm", relativeName(path.dirname(file), repositoryRoots), rules?.context, namespace, name].filter(Boolean).join(":");
+  const id = ["helm", getRepositoryRelativeName(path.dirname(file), repositoryRoots), rules?.context, namespace, name]
+    .filter(Boolean)
+    .join(":");
   return { id, name, tool: "helm", source: { kind: "chart", release }, declaredAt: { file, range } };
 }
 
@@ -18,18 +20,20 @@ export function findChartFile(chart: string): string {
   return chart.endsWith(".tgz") ? chart : path.join(chart, "Chart.yaml");
 }
 
-export function findConfiguredUnits(file: string, files: Files): readonly ApplyUnit[] {
-  return files.listConfiguredReleases(file).map((entry) => createReleaseUnit(toRelease(entry), files.getScope().repositoryRoots));
+export function findConfiguredReleaseUnits(file: string, files: WorkspaceFiles): readonly ApplyUnit[] {
+  return files
+    .listConfiguredReleases(file)
+    .map((entry) => createReleaseUnit(toReleaseRequest(entry), files.getWorkspaceScope().repositoryRoots));
 }
 
 /** Returns an "unavailable" unit for a file of a chart that has no known release. Empty if the file is not part of a chart. */
-export function findUnreleasedChart(file: string, files: Files): readonly ApplyUnit[] {
+export function findChartWithoutRelease(file: string, files: WorkspaceFiles): readonly ApplyUnit[] {
   const { kind } = files.getRole(file);
   if (kind !== "chart" && kind !== "values" && kind !== "template") return [];
   const chart = path.dirname(
     (kind === "template" && listFolderAndAncestors(file).find((folder) => path.basename(folder) === "templates")) || file,
   );
-  const name = relativeName(chart, files.getScope().repositoryRoots);
+  const name = getRepositoryRelativeName(chart, files.getWorkspaceScope().repositoryRoots);
   const source = {
     kind: "unavailable",
     reason: "no release of this chart is known",

@@ -4,20 +4,20 @@ import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../share
 import type { DeclaredApply, Repository } from "../../files/declarations.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { renderRelease } from "./release.ts";
-import { expandReleaseFields, findLocalChart, helmfileBuildAdvice } from "./state.ts";
+import { expandReleasePlaceholders, findLocalChart, helmfileBuildAdvice } from "./state.ts";
 
 export const helmfileDiscovery: UnitDiscovery = {
-  mentions: (text, file) =>
-    /^(?:releases|helmfiles):/m.test(text) && !/^kind:/m.test(text) && (isNamedHelmfile(file) || /\schart:/.test(text)),
-  accepts: ({ tool }) => tool === "helmfile",
+  mayDeclareApplies: (text, file) =>
+    /^(?:releases|helmfiles):/m.test(text) && !/^kind:/m.test(text) && (hasHelmfileName(file) || /\schart:/.test(text)),
+  canRender: ({ tool }) => tool === "helmfile",
 
-  async declare(state, file, repository) {
+  async readDeclaredApplies(state, file, repository) {
     if (valueAt(state, "kind") !== undefined) return [];
     const declareUnavailable = (reason: string): DeclaredApply => ({
       ...{ tool: "helmfile", name: path.basename(file), value: state, sources: [], changes: "nothing" },
-      unavailable: { reason: `${reason}, and helmfile is never run`, nextStep: helmfileBuildAdvice },
+      renderBlocker: { reason: `${reason}, and helmfile is never run`, nextStep: helmfileBuildAdvice },
     });
-    if (state === null) return isNamedHelmfile(file) || file.endsWith(".gotmpl") ? [declareUnavailable("this helmfile is a template")] : [];
+    if (state === null) return hasHelmfileName(file) || file.endsWith(".gotmpl") ? [declareUnavailable("this helmfile is a template")] : [];
     const releases = await Promise.all(listAt(state, "releases").map((release) => declareRelease(release, path.dirname(file), repository)));
     // The output of `helmfile build`, which has a `filepath`, holds the included files as further documents.
     const includesOtherHelmfiles = listAt(state, "helmfiles").length > 0 && valueAt(state, "filepath") === undefined;
@@ -27,7 +27,7 @@ export const helmfileDiscovery: UnitDiscovery = {
   render: renderRelease,
 };
 
-function isNamedHelmfile(file: string): boolean {
+function hasHelmfileName(file: string): boolean {
   return file
     .split(path.sep)
     .slice(-2)
@@ -35,13 +35,13 @@ function isNamedHelmfile(file: string): boolean {
 }
 
 async function declareRelease(release: Value, baseFolder: string, repository: Repository): Promise<DeclaredApply> {
-  const folder = await findLocalChart(expandReleaseFields(stringAt(release, "chart") ?? "", release), baseFolder, repository);
-  const valuesFiles = stringsAt(release, "values").map((name) => path.resolve(baseFolder, expandReleaseFields(name, release)));
+  const folder = await findLocalChart(expandReleasePlaceholders(stringAt(release, "chart") ?? "", release), baseFolder, repository);
+  const valuesFiles = stringsAt(release, "values").map((name) => path.resolve(baseFolder, expandReleasePlaceholders(name, release)));
   return {
     tool: "helmfile",
     name: String(valueAt(release, "name") ?? ""),
     value: release,
-    sources: [{ folder, reads: "chart", inputs: valuesFiles }],
+    sources: [{ folder, readMode: "chart", inputs: valuesFiles }],
     changes: "fields",
   };
 }

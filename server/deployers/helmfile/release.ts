@@ -2,44 +2,44 @@
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { Declaration } from "../../files/declarations.ts";
+import type { ApplyDeclaration } from "../../files/declarations.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
-import { refuseAt } from "../../render/refusals.ts";
-import { isInRange } from "../../sources/versionRanges.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
+import { isVersionInRange } from "../../sources/versionRanges.ts";
 import {
   convertSetParameter,
-  findUnknownStrings,
-  parseSetName,
+  findUnknownHelmValues,
+  parseSetFlagKeys,
   readInlineValues,
   toChartSource,
   toOciChartSource,
   toRemoteChart,
 } from "../chartValues.ts";
-import type { DeployedRendering, UnitWorkspace } from "../discovery.ts";
-import { fieldAt, itemsAt, parseObjects } from "../locatedFields.ts";
-import { findStrings, markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
-import { expandReleaseFields, findLocalChart, type HelmfileState, helmfileBuildAdvice, readHelmfileState } from "./state.ts";
+import type { RenderingWithRelease, UnitWorkspace } from "../discovery.ts";
+import { fieldAt, itemsAt, parseLocatedObjects } from "../locatedFields.ts";
+import { findMatchingStringPaths, markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
+import { expandReleasePlaceholders, findLocalChart, type HelmfileState, helmfileBuildAdvice, readHelmfileState } from "./state.ts";
 import { restoreStringScalars } from "./writtenText.ts";
 
 /** Options of `helmDefaults` and releases that are modelled, or that change neither the objects nor how they are applied. */
-const commonOptions: readonly string[] = [
+const knownCommonOptions: readonly string[] = [
   ...["reuseValues", "skipSchemaValidation", "kubeContext", "createNamespace", "verify", "keyring", "wait", "waitRetries", "waitForJobs"],
   ...["timeout", "atomic", "rollbackOnFailure", "cleanupOnFail", "historyMax", "skipDeps", "skipRefresh", "cascade"],
   ...["deleteWait", "deleteTimeout", "suppressOutputLineRegex", "disableValidation", "disableAutoDetectedKubeVersionForDiff", "diffArgs"],
   ...["insecureSkipTLSVerify", "plainHttp", "syncReleaseLabels", "trackMode", "recreatePods", "helmStuckGrace"],
   ...["takeOwnership", "forceConflicts", "serverSide"],
 ];
-const defaultsOptions: readonly string[] = [...commonOptions, "skipCRDs"];
-const releaseOptions: readonly string[] = [
-  ...commonOptions,
+const knownHelmDefaultsOptions: readonly string[] = [...knownCommonOptions, "skipCRDs"];
+const knownReleaseOptions: readonly string[] = [
+  ...knownCommonOptions,
   ...["name", "namespace", "chart", "chartPath", "version", "values", "secrets", "set", "setString", "installed", "condition", "labels"],
   ...["needs", "hooks", "description", "missingFileHandler", "suppressDiff", "disableValidationOnInstall", "apiVersions", "kubeVersion"],
   ...["trackTimeout", "trackLogs", "trackFailedLogs", "trackKinds", "skipKinds", "trackResources", "trackFailOnError", "unitTests"],
   ...["kubedogQPS", "kubedogBurst", "missingFileHandlerConfig"],
 ];
 /** Release options that use templates. `helmfile build` has already applied them, but still prints them. */
-const templateOptions: readonly string[] = [
+const templatedReleaseOptions: readonly string[] = [
   "inherit",
   "valuesTemplate",
   "setTemplate",
@@ -52,10 +52,10 @@ const secretReferenceOrigin = "secret references that helmfile resolves";
 const hasSecretReference = (text: string): boolean => /ref\+\w+:\/\//.test(text);
 
 export async function renderRelease(
-  declaration: Declaration,
+  declaration: ApplyDeclaration,
   document: LocatedValue,
   workspace: UnitWorkspace,
-): Promise<DeployedRendering> {
+): Promise<RenderingWithRelease> {
   const releaseEntry = restoreStringScalars(
     itemsAt(document, "releases").find((item) => equalValues(item.value, declaration.value)) ?? document,
   );
@@ -63,8 +63,8 @@ export async function renderRelease(
   const name = stringAt(value, "name") ?? declaration.name;
   const state = await readHelmfileState(document, workspace);
   const settings = state.settings.value;
-  refuseUnmodelled(releaseEntry, state);
-  const serverSide = readServerSide([fieldAt(releaseEntry, "serverSide"), fieldAt(state.settings, "helmDefaults", "serverSide")]);
+  refuseUnsupportedRelease(releaseEntry, state);
+  const serverSide = readServerSideOption([fieldAt(releaseEntry, "serverSide"), fieldAt(state.settings, "helmDefaults", "serverSide")]);
   const condition = stringAt(value, "condition");
   if (condition && valueAt(settings, "renderedvalues", ...condition.split(".")) === false)
     return { rendering: { objects: [], files: new Map() } };
@@ -73,11 +73,11 @@ export async function renderRelease(
   const parameters = ["set", "setString"].flatMap((key) =>
     itemsAt(releaseEntry, key).map((item) => readSetParameter(item, key === "setString", value, workspace)),
   );
-  const values = await Promise.all(itemsAt(releaseEntry, "values").map((item) => readValues(item, value, state, workspace)));
+  const values = await Promise.all(itemsAt(releaseEntry, "values").map((item) => readValuesEntry(item, value, state, workspace)));
   const { release, rendering } = await workspace.renderChart({
     ...(await locateChart(releaseEntry, state, workspace)),
     name,
-    namespace: stringAt(settings, "namespace") || expandReleaseFields(stringAt(value, "namespace") ?? "", value) || undefined,
+    namespace: stringAt(settings, "namespace") || expandReleasePlaceholders(stringAt(value, "namespace") ?? "", value) || undefined,
     values: [
       ...(getOption("reuseValues") === true ? [{ unknown: "the last release" }] : []),
       ...values.flat(),
@@ -104,31 +104,32 @@ export async function renderRelease(
   return { release, rendering: { ...markUnknownStrings(rendering, secretReferenceOrigin, hasSecretReference), notes } };
 }
 
-function refuseUnmodelled(releaseEntry: LocatedValue, { isBuildOutput, settings }: HelmfileState): void {
+function refuseUnsupportedRelease(releaseEntry: LocatedValue, { isBuildOutput, settings }: HelmfileState): void {
   const { value } = releaseEntry;
   const usesTemplates =
-    [...templateOptions, "condition"].some((key) => valueAt(value, key) !== undefined) ||
+    [...templatedReleaseOptions, "condition"].some((key) => valueAt(value, key) !== undefined) ||
     valueAt(settings.value, "defaultInherit") !== undefined ||
-    findStrings(value, (text) => expandReleaseFields(text, value).includes("{{")).some(([key]) => key !== "hooks") ||
-    findStrings(valueAt(value, "values") ?? null, (text) => text.includes("{{")).some((keys) => keys.length > 1);
+    findMatchingStringPaths(value, (text) => expandReleasePlaceholders(text, value).includes("{{")).some(([key]) => key !== "hooks") ||
+    findMatchingStringPaths(valueAt(value, "values") ?? null, (text) => text.includes("{{")).some((keys) => keys.length > 1);
   if ((usesTemplates && !isBuildOutput) || stringsAt(value, "values").some((file) => file.endsWith(".gotmpl")))
-    refuseAt(releaseEntry, "the release uses templates, and helmfile is never run", helmfileBuildAdvice);
+    throwRenderErrorAt(releaseEntry, "the release uses templates, and helmfile is never run", helmfileBuildAdvice);
   const installedField = fieldAt(releaseEntry, "installed");
   if (installedField?.value === false)
-    refuseAt(installedField, "helmfile uninstalls this release if it exists", "Remove the entry once the release is gone");
-  refuseUnknownOptions(releaseEntry, "releases", [...releaseOptions, ...templateOptions]);
-  refuseUnknownOptions(fieldAt(settings, "helmDefaults"), "helmDefaults", defaultsOptions);
+    throwRenderErrorAt(installedField, "helmfile uninstalls this release if it exists", "Remove the entry once the release is gone");
+  refuseUnknownOptions(releaseEntry, "releases", [...knownReleaseOptions, ...templatedReleaseOptions]);
+  refuseUnknownOptions(fieldAt(settings, "helmDefaults"), "helmDefaults", knownHelmDefaultsOptions);
 }
 
 /**
  * Reads `serverSide`; undefined for Helm's default, "auto". The first of `fields` that is set decides, and an unquoted `false` is set.
  * Counterpart in Go: `resolveServerSideValue`.
  */
-function readServerSide(fields: readonly (LocatedValue | undefined)[]): boolean | undefined {
+function readServerSideOption(fields: readonly (LocatedValue | undefined)[]): boolean | undefined {
   const field = fields.find((candidate) => (candidate?.value ?? "") !== "");
   if (field === undefined || field.value === "auto") return undefined;
   const text = String(field.value);
-  if (text !== "true" && text !== "false") refuseAt(field, "helmfile rejects this value of serverSide", 'Use "true", "false" or "auto"');
+  if (text !== "true" && text !== "false")
+    throwRenderErrorAt(field, "helmfile rejects this value of serverSide", 'Use "true", "false" or "auto"');
   return text === "true";
 }
 
@@ -137,8 +138,8 @@ async function locateChart(
   state: HelmfileState,
   workspace: UnitWorkspace,
 ): Promise<Pick<Release, "chart" | "remote">> {
-  const chartField = fieldAt(releaseEntry, "chart") ?? refuseAt(releaseEntry, "the release names no chart", "Add chart");
-  const chart = expandReleaseFields(String(chartField.value), releaseEntry.value);
+  const chartField = fieldAt(releaseEntry, "chart") ?? throwRenderErrorAt(releaseEntry, "the release names no chart", "Add chart");
+  const chart = expandReleasePlaceholders(String(chartField.value), releaseEntry.value);
   const folder = await findLocalChart(chart, state.folder, workspace.repository);
   if (folder !== undefined) return { chart: folder };
   const versionField = fieldAt(releaseEntry, "version");
@@ -147,12 +148,12 @@ async function locateChart(
     return { chart: "", remote: toRemoteChart(toOciChartSource(chart, version), versionField ?? chartField, workspace) };
   const [, repositoryAlias, name = ""] = /^(\w[\w.-]*)\/([\w./-]+)$/.exec(chart) ?? [];
   if (repositoryAlias === undefined)
-    refuseAt(
+    throwRenderErrorAt(
       chartField,
       `${chart} is not a chart of this repository or of a chart repository`,
       'Check the output of "helmfile template" with -f -',
     );
-  const repository = state.repositories.findLast((item) => stringAt(item, "name") === repositoryAlias);
+  const repository = state.chartRepositories.findLast((item) => stringAt(item, "name") === repositoryAlias);
   const url = stringAt(repository, "url") ?? repositoryAlias;
   // The lock file covers only the chart repositories that the helmfile declares.
   const pinnedVersion = repository === undefined ? version : resolveLockedVersion(state, name, version, versionField ?? chartField);
@@ -166,43 +167,45 @@ async function locateChart(
  * Counterpart in Go: `ResolvedDependencies.Get`.
  */
 function resolveLockedVersion(
-  { lock }: HelmfileState,
+  { lockFile }: HelmfileState,
   chart: string,
   version: string | undefined,
   errorLocation: LocatedValue,
 ): string | undefined {
-  if (lock === undefined) return version;
+  if (lockFile === undefined) return version;
   const versionRange = version || "*";
   // A chart in a subfolder of an OCI registry is locked under its last path segment, or under its full path by older helmfile versions.
   const lockedVersion = [path.posix.basename(chart), chart]
-    .flatMap((name) => lock.entries.filter((entry) => stringAt(entry, "name") === name))
+    .flatMap((name) => lockFile.entries.filter((entry) => stringAt(entry, "name") === name))
     .map((entry) => stringAt(entry, "version") ?? "")
-    .find((candidate) => isInRange(candidate, versionRange));
+    .find((candidate) => isVersionInRange(candidate, versionRange));
   return (
-    lockedVersion ?? refuseAt(errorLocation, `${lock.name} has no version of ${chart} that matches ${versionRange}`, 'Run "helmfile deps"')
+    lockedVersion ??
+    throwRenderErrorAt(errorLocation, `${lockFile.name} has no version of ${chart} that matches ${versionRange}`, 'Run "helmfile deps"')
   );
 }
 
-async function readValues(
+async function readValuesEntry(
   entry: LocatedValue,
   release: Value,
   state: HelmfileState,
   workspace: UnitWorkspace,
 ): Promise<readonly ValuesSource[]> {
   if (typeof entry.value !== "string")
-    return [...readInlineValues(entry, workspace), ...findUnknownStrings(entry.value, secretReferenceOrigin, hasSecretReference)];
-  const name = expandReleaseFields(entry.value, release);
-  if (/[*?[]|:\/\/|::/.test(name)) refuseAt(entry, "only helmfile resolves patterns and addresses of values files", helmfileBuildAdvice);
+    return [...readInlineValues(entry, workspace), ...findUnknownHelmValues(entry.value, secretReferenceOrigin, hasSecretReference)];
+  const name = expandReleasePlaceholders(entry.value, release);
+  if (/[*?[]|:\/\/|::/.test(name))
+    throwRenderErrorAt(entry, "only helmfile resolves patterns and addresses of values files", helmfileBuildAdvice);
   const file = path.resolve(state.folder, name);
   const text = await workspace.readText(file, workspace.repository.top);
   if (text === undefined) {
     const missingFileHandler = stringAt(release, "missingFileHandler") || stringAt(state.settings.value, "missingFileHandler") || "Error";
-    return missingFileHandler === "Error" ? refuseAt(entry, `the values file ${name} is not there`, "Correct the path") : [];
+    return missingFileHandler === "Error" ? throwRenderErrorAt(entry, `the values file ${name} is not there`, "Correct the path") : [];
   }
   return [
     file,
     ...(hasSecretReference(text)
-      ? parseObjects(file, text).flatMap(({ value }) => findUnknownStrings(value, secretReferenceOrigin, hasSecretReference))
+      ? parseLocatedObjects(file, text).flatMap(({ value }) => findUnknownHelmValues(value, secretReferenceOrigin, hasSecretReference))
       : []),
   ];
 }
@@ -216,9 +219,9 @@ function readSetParameter(
   const [name, valueField] = [stringAt(parameter.value, "name") ?? "", fieldAt(parameter, "value")];
   const escapedItems = listAt(parameter.value, "values").map((item) => String(item).replaceAll(",", "\\,"));
   const text =
-    expandReleaseFields(String(valueField?.value ?? ""), release).replace(/^\{/, "\\{") ||
+    expandReleasePlaceholders(String(valueField?.value ?? ""), release).replace(/^\{/, "\\{") ||
     (escapedItems.length > 0 ? `{${escapedItems.join(",")}}` : "");
   if (stringAt(parameter.value, "file") || hasSecretReference(text))
-    return { values: [{ unknown: `the parameter ${name}`, paths: [parseSetName(name)] }], flags: [] };
+    return { values: [{ unknown: `the parameter ${name}`, paths: [parseSetFlagKeys(name)] }], flags: [] };
   return text === "" ? { values: [], flags: [] } : convertSetParameter(name, text, valueField ?? parameter, isString, workspace);
 }

@@ -4,9 +4,9 @@ import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts
 import type { Repository } from "../../files/declarations.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { type LocatedValue, locateValue } from "../../render/locatedValues.ts";
-import { refuseAt, toRefusal } from "../../render/refusals.ts";
+import { throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";
-import { itemsAt, mergeLocatedValues, parseObjects } from "../locatedFields.ts";
+import { itemsAt, mergeLocatedValues, parseLocatedObjects } from "../locatedFields.ts";
 import { restoreStringScalars } from "./writtenText.ts";
 
 export const helmfileBuildAdvice = "Run: helmfile build --embed-values | kubectl ownership check --helmfile -";
@@ -18,8 +18,8 @@ export interface HelmfileState {
   readonly isBuildOutput: boolean;
   /** The helmfile's documents and bases, merged. */
   readonly settings: LocatedValue;
-  readonly repositories: readonly Value[];
-  readonly lock: { readonly name: string; readonly entries: readonly Value[] } | undefined;
+  readonly chartRepositories: readonly Value[];
+  readonly lockFile: { readonly name: string; readonly entries: readonly Value[] } | undefined;
 }
 
 export async function readHelmfileState(document: LocatedValue, workspace: UnitWorkspace): Promise<HelmfileState> {
@@ -42,15 +42,17 @@ export async function readHelmfileState(document: LocatedValue, workspace: UnitW
   const lockName = stringAt(settings.value, "lockFilePath") || `${path.basename(helmfilePath).replace(/\.ya?ml(?:\.gotmpl)?$/, "")}.lock`;
   const lockFile = path.resolve(folder, lockName);
   const lockText = isWithin(lockFile, top) ? await workspace.readText(lockFile, top) : undefined;
-  const lockEntries = itemsAt(parseObjects(lockFile, lockText ?? "")[0], "dependencies").map((entry) => restoreStringScalars(entry).value);
+  const lockEntries = itemsAt(parseLocatedObjects(lockFile, lockText ?? "")[0], "dependencies").map(
+    (entry) => restoreStringScalars(entry).value,
+  );
   const lock = lockText === undefined ? undefined : { name: path.basename(lockFile), entries: lockEntries };
   const repositories = layers.flatMap((layer) => listAt(layer.value, "repositories"));
-  return { folder, isBuildOutput: originalFile !== undefined, settings, repositories, lock };
+  return { folder, isBuildOutput: originalFile !== undefined, settings, chartRepositories: repositories, lockFile: lock };
 }
 
 function parseUntemplatedYaml(file: string, text: string | undefined, errorLocation: LocatedValue): readonly LocatedValue[] {
   const refuseAsTemplate = (): never =>
-    refuseAt(
+    throwRenderErrorAt(
       errorLocation,
       `${path.basename(file)} is not a plain YAML file of this repository, and helmfile is never run`,
       helmfileBuildAdvice,
@@ -58,15 +60,15 @@ function parseUntemplatedYaml(file: string, text: string | undefined, errorLocat
   // Template control flow (`if`, `range`) can be written in YAML comments, where it would not cause a parse error.
   if (text === undefined || /# ?\{\{-? ?(?:if|range)\b/.test(text)) return refuseAsTemplate();
   try {
-    return parseObjects(file, text);
+    return parseLocatedObjects(file, text);
   } catch (error) {
-    toRefusal(error);
+    toRenderProblem(error);
     return refuseAsTemplate();
   }
 }
 
 /** Substitutes `{{ .Release.Name }}` and `{{ .Release.Namespace }}`, which is all that most release templates use. */
-export function expandReleaseFields(text: string, release: Value): string {
+export function expandReleasePlaceholders(text: string, release: Value): string {
   return text.replace(
     /\{\{ ?\.Release\.(Name|Namespace) ?\}\}/g,
     (placeholder, field: string) => stringAt(release, field.toLowerCase())?.slice(0, 253) ?? placeholder,

@@ -1,7 +1,7 @@
 /** helmfile reads YAML 1.2 into typed fields, so a scalar that kubectl would take for a number or a boolean often stays text. */
 import { isList, isMap } from "../../../shared/fieldpath/value.ts";
 import { resolveAlias } from "../../../shared/yaml/node.ts";
-import { assembleList, assembleMap, getFields, type LocatedValue, listItems } from "../../render/locatedValues.ts";
+import { assembleLocatedList, assembleLocatedMap, getFields, type LocatedValue, listItems } from "../../render/locatedValues.ts";
 
 const stringTypedFields: readonly string[] = ["name", "namespace", "chart", "version", "set", "setString"];
 
@@ -14,12 +14,12 @@ export function restoreStringScalars(entry: LocatedValue): LocatedValue {
     if (stringTypedFields.includes(key)) return [key, restoreScalars(field, () => true)];
     return [key, key === "values" ? restoreScalars(field, (text) => /^(?:y|n|yes|no|on|off)$/i.test(text)) : field];
   });
-  return isMap(entry.value) ? assembleMap(new Map(fields), entry) : entry;
+  return isMap(entry.value) ? assembleLocatedMap(new Map(fields), entry) : entry;
 }
 
 function restoreScalars(locatedValue: LocatedValue, shouldStayString: (sourceText: string) => boolean): LocatedValue {
   if (isList(locatedValue.value))
-    return assembleList(
+    return assembleLocatedList(
       listItems(locatedValue).map((item) => restoreScalars(item, shouldStayString)),
       locatedValue,
     );
@@ -28,7 +28,7 @@ function restoreScalars(locatedValue: LocatedValue, shouldStayString: (sourceTex
       const key = field.key && resolveAlias(field.key);
       return [key?.kind === "scalar" && shouldStayString(key.text) ? key.text : name, restoreScalars(field, shouldStayString)] as const;
     });
-    return assembleMap(new Map(fields), locatedValue);
+    return assembleLocatedMap(new Map(fields), locatedValue);
   }
   const node = resolveAlias(locatedValue.node);
   const isNonStringScalar = locatedValue.value !== null && typeof locatedValue.value !== "string";

@@ -9,16 +9,16 @@ import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/path
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow, union } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
-import { findDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
+import { findServerDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
 import { findServerSetFields } from "../../../shared/ownership/exportLeftovers.ts";
-import { findKnownManager, mayApply, writesWholeObjects } from "../../../shared/ownership/managers.ts";
-import { describeMergeStrategy, isOwnEntry, readLastAppliedObject } from "../../../shared/ownership/owners.ts";
-import { renameStringData } from "../../../shared/ownership/secrets.ts";
+import { findKnownManager, mayApplyManifests, writesWholeObjects } from "../../../shared/ownership/managers.ts";
+import { describeMergeStrategy, isEntryOfApplier, readLastAppliedObject } from "../../../shared/ownership/owners.ts";
+import { renameStringDataToData } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { resolve } from "../../../shared/schema/resolve.ts";
-import { listValueChildren, type ValueChild, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { resolveSchemaType } from "../../../shared/schema/resolve.ts";
+import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../../shared/typed/atPath.ts";
 
-export interface UnownedCandidate {
+export interface UnownedFieldCandidate {
   readonly path: FieldPath;
   readonly value: Value;
   /**
@@ -30,7 +30,7 @@ export interface UnownedCandidate {
 }
 
 /** Whether the object was read from a cluster, as by `kubectl get -o yaml`. */
-export function isExport({ object }: Snapshot): boolean {
+export function isExportedFromCluster({ object }: Snapshot): boolean {
   return ["uid", "resourceVersion", "creationTimestamp", "managedFields"].some((name) => Boolean(valueAt(object.value, "metadata", name)));
 }
 
@@ -38,10 +38,10 @@ export function isExport({ object }: Snapshot): boolean {
  * Whether a managedFields entry represents the user: it is the applier's, or comes from creating or restoring the object. While the applier
  * is unknown, every manager that could be the applier counts.
  */
-export function isUsersEntry(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
+export function isUsersManagedFieldsEntry(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
   if (entry.subresource !== "") return false;
-  if (isOwnEntry(snapshot, entry) || writesWholeObjects(entry.manager) || has(entry.fields, lastAppliedPath)) return true;
-  return findKnownManager(entry)?.kind === "nobody" || (!snapshot.applier.decided && mayApply(entry.manager));
+  if (isEntryOfApplier(snapshot, entry) || writesWholeObjects(entry.manager) || has(entry.fields, lastAppliedPath)) return true;
+  return findKnownManager(entry)?.kind === "nobody" || (!snapshot.applier.decided && mayApplyManifests(entry.manager));
 }
 
 /** Returns the manifest that the last Helm release or client-side apply sent, if it is known. */
@@ -49,27 +49,27 @@ export function findLastSentManifest({ live, released }: Snapshot): Value | unde
   return released ?? ("live" in live ? readLastAppliedObject(live.live) : undefined);
 }
 
-interface WalkContext {
+interface UnownedFieldSearch {
   readonly snapshot: Snapshot;
-  readonly isExport: boolean;
+  readonly isClusterExport: boolean;
   readonly live: Value | undefined;
   readonly entries: readonly ManagedFieldsEntry[];
   readonly serverSetFields: FieldSet;
 }
 
-type TypedNode = Pick<ValueChild, "value" | "type">;
+type TypedNode = Pick<MapFieldOrListItem, "value" | "type">;
 
 /** Finds the manifest's fields that its applier does not own, in text order. */
-export function findCandidates(snapshot: Snapshot): readonly UnownedCandidate[] {
+export function findUnownedFieldCandidates(snapshot: Snapshot): readonly UnownedFieldCandidate[] {
   const { object, kind, live } = snapshot;
   const entries = live.state === "live" ? live.live.managedFields : [];
-  const context: WalkContext = {
+  const context: UnownedFieldSearch = {
     snapshot,
-    isExport: isExport(snapshot),
+    isClusterExport: isExportedFromCluster(snapshot),
     live: "live" in live ? live.live.object : undefined,
     // The server stores stringData as data, but records its owner under the name that was sent.
     entries: entries.map((entry) =>
-      object.kind === "Secret" ? { ...entry, fields: union(entry.fields, renameStringData(entry.fields)) } : entry,
+      object.kind === "Secret" ? { ...entry, fields: union(entry.fields, renameStringDataToData(entry.fields)) } : entry,
     ),
     serverSetFields: fieldSetFromPaths([...findServerSetFields(snapshot), ...deletionFields]),
   };
@@ -82,10 +82,10 @@ const identityFields = fieldSetFromPaths([
   ...["name", "namespace"].map((name) => fieldPath("metadata", name)),
 ]);
 
-function visitChildren(context: WalkContext, parentPath: FieldPath, node: TypedNode): readonly UnownedCandidate[] {
-  const defaultedKeys = context.isExport && isMap(node.value) ? findDefaultedKeys(context, parentPath, node.value) : [];
+function visitChildren(context: UnownedFieldSearch, parentPath: FieldPath, node: TypedNode): readonly UnownedFieldCandidate[] {
+  const defaultedKeys = context.isClusterExport && isMap(node.value) ? findDefaultedKeys(context, parentPath, node.value) : [];
   const parentElement = parentPath.at(-1);
-  return listValueChildren(node.value, node.type).flatMap((child): readonly UnownedCandidate[] => {
+  return listValueChildren(node.value, node.type).flatMap((child): readonly UnownedFieldCandidate[] => {
     const { element, value } = child;
     const path = [...parentPath, element];
     if (element.kind === "index" || has(identityFields, path)) return [];
@@ -98,14 +98,14 @@ function visitChildren(context: WalkContext, parentPath: FieldPath, node: TypedN
   });
 }
 
-function visitField(context: WalkContext, path: FieldPath, node: TypedNode): readonly UnownedCandidate[] {
+function visitField(context: UnownedFieldSearch, path: FieldPath, node: TypedNode): readonly UnownedFieldCandidate[] {
   const { value } = node;
   const owners = context.entries.filter(({ fields }) => hasAtOrBelow(fields, path));
-  const isOwnedByUser = owners.some((entry) => isUsersEntry(context.snapshot, entry));
-  if (!isLeaf(node) && (isOwnedByUser || !isRemovedWhole(context, path, node, owners))) return visitChildren(context, path, node);
+  const isOwnedByUser = owners.some((entry) => isUsersManagedFieldsEntry(context.snapshot, entry));
+  if (!isLeaf(node) && (isOwnedByUser || !mustBeRemovedAsWhole(context, path, node, owners))) return visitChildren(context, path, node);
   if (isOwnedByUser) return [];
   if (owners.length > 0) return [{ path, value, cause: "otherManager", owners }];
-  if (!context.isExport || isEdited(context, path, value)) return [];
+  if (!context.isClusterExport || wasEditedSinceExport(context, path, value)) return [];
   if (value === null || isAssignedByServer(context, path, value)) return [{ path, value, cause: "default", owners }];
   // managedFields never lists an empty value, so a missing owner proves nothing: the user may have written it, like a match-all selector.
   return context.entries.length > 0 && value !== "" && !(isMap(value) && value.size === 0)
@@ -126,14 +126,19 @@ function isLeaf(node: TypedNode): boolean {
  * Whether a list item or a struct, such as a probe, should be removed as a whole, because part of it would be invalid or mean something
  * else.
  */
-function isRemovedWhole(context: WalkContext, path: FieldPath, node: TypedNode, owners: readonly ManagedFieldsEntry[]): boolean {
+function mustBeRemovedAsWhole(
+  context: UnownedFieldSearch,
+  path: FieldPath,
+  node: TypedNode,
+  owners: readonly ManagedFieldsEntry[],
+): boolean {
   if (hasAtOrBelow(context.serverSetFields, path) || hasFieldNotInLive(context, path, node)) return false;
   if (path.at(-1)?.kind === "key") return context.entries.length > 0;
-  const isStruct = node.type !== undefined && (resolve(node.type)?.map?.fields.size ?? 0) > 0;
+  const isStruct = node.type !== undefined && (resolveSchemaType(node.type)?.map?.fields.size ?? 0) > 0;
   return isStruct && path.length > 1 && owners.length === 1 && isMap(node.value) && node.value.size > 1;
 }
 
-function hasFieldNotInLive(context: WalkContext, path: FieldPath, node: TypedNode): boolean {
+function hasFieldNotInLive(context: UnownedFieldSearch, path: FieldPath, node: TypedNode): boolean {
   if (valueAtPath(context.live, path, context.snapshot.kind.type) === undefined) return true;
   return (
     !isLeaf(node) && listValueChildren(node.value, node.type).some((child) => hasFieldNotInLive(context, [...path, child.element], child))
@@ -141,7 +146,7 @@ function hasFieldNotInLive(context: WalkContext, path: FieldPath, node: TypedNod
 }
 
 /** Whether the user has added or changed the value since the export. */
-function isEdited({ live, snapshot }: WalkContext, path: FieldPath, value: Value): boolean {
+function wasEditedSinceExport({ live, snapshot }: UnownedFieldSearch, path: FieldPath, value: Value): boolean {
   return live !== undefined && !equalValues(valueAtPath(live, path, snapshot.kind.type) ?? null, value);
 }
 
@@ -149,14 +154,14 @@ function isEdited({ live, snapshot }: WalkContext, path: FieldPath, value: Value
  * Finds the keys that the server would default to the same values if they were removed. Keys are removed one at a time, since one default
  * can depend on another.
  */
-function findDefaultedKeys(context: WalkContext, parentPath: FieldPath, map: ValueMap): readonly string[] {
+function findDefaultedKeys(context: UnownedFieldSearch, parentPath: FieldPath, map: ValueMap): readonly string[] {
   const { snapshot } = context;
   const applyDefaults = (value: Value): Value => withDefaults(snapshot, parentPath, value).value;
   let remainingMap = map;
   for (const [key, value] of map) {
     const path = [...parentPath, field(key)];
-    const mayBeDefault = typeof findDefault(snapshot, path, map) !== "string" || (isMap(value) && value.size === 0);
-    if (!mayBeDefault || wasSetExplicitly(context, path) || isEdited(context, path, value)) continue;
+    const mayBeDefault = typeof findServerDefault(snapshot, path, map) !== "string" || (isMap(value) && value.size === 0);
+    if (!mayBeDefault || wasSetExplicitly(context, path) || wasEditedSinceExport(context, path, value)) continue;
     const mapWithoutKey = new Map([...remainingMap].filter(([otherKey]) => otherKey !== key));
     // An emptied map would be removed too, and an absent map gets no defaults.
     if (mapWithoutKey.size > 0 && equalValues(applyDefaults(mapWithoutKey), applyDefaults(map))) remainingMap = mapWithoutKey;
@@ -165,7 +170,7 @@ function findDefaultedKeys(context: WalkContext, parentPath: FieldPath, map: Val
 }
 
 /** Whether a client set the value explicitly. An Update entry on the main resource is no proof, because it also lists defaulted fields. */
-function wasSetExplicitly({ snapshot, entries }: WalkContext, path: FieldPath): boolean {
+function wasSetExplicitly({ snapshot, entries }: UnownedFieldSearch, path: FieldPath): boolean {
   if (valueAtPath(findLastSentManifest(snapshot), path, snapshot.kind.type) !== undefined) return true;
   return entries.some(({ operation, subresource, fields }) => (operation === "Apply" || subresource !== "") && hasAtOrBelow(fields, path));
 }
@@ -186,7 +191,7 @@ const serverAssignedPathsByKind: ReadonlyMap<string, RegExp> = new Map([
  * Whether the server assigned the value. Without managedFields the user may have chosen it, so only values that another cluster would
  * reject count.
  */
-function isAssignedByServer({ snapshot, entries }: WalkContext, path: FieldPath, value: Value): boolean {
+function isAssignedByServer({ snapshot, entries }: UnownedFieldSearch, path: FieldPath, value: Value): boolean {
   const { kind, value: object } = snapshot.object;
   const printedPath = printPath(path);
   if (serverAssignedPathsByKind.get(kind)?.test(printedPath) !== true || value === "None") return false;

@@ -9,19 +9,26 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
 import { findDefaultOfLiveField, withDefaults } from "../../../shared/ownership/defaults.ts";
-import { predictObjectAfter } from "../../../shared/ownership/droppedFields.ts";
-import { isFilledAnyway } from "../../../shared/ownership/injectedFields.ts";
+import { predictObjectAfterApply } from "../../../shared/ownership/droppedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../../shared/ownership/injectedFields.ts";
 import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { withoutFields } from "../../../shared/ownership/predict.ts";
-import { getCurrentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { isRequired } from "../../../shared/ownership/withoutField.ts";
-import { nameOwners, shortenPath, shortenValue } from "../../../shared/ownership/words.ts";
-import { listValueChildren, typeAtPath, type ValueChild, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { breaksCreation } from "../simulate.ts";
-import { findCandidates, findLastSentManifest, isAtomic, isExport, isUsersEntry, type UnownedCandidate } from "./candidates.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { isRequiredField } from "../../../shared/ownership/withoutField.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { breaksObjectCreation } from "../simulate.ts";
+import {
+  findLastSentManifest,
+  findUnownedFieldCandidates,
+  isAtomic,
+  isExportedFromCluster,
+  isUsersManagedFieldsEntry,
+  type UnownedFieldCandidate,
+} from "./candidates.ts";
 
-export interface UnownedField extends Pick<UnownedCandidate, "path" | "cause"> {
+export interface UnownedField extends Pick<UnownedFieldCandidate, "path" | "cause"> {
   /** The field's checkbox. `ticked`: removed by default. `unticked`: removed only if the user selects it. `locked`: cannot be removed. */
   readonly state: "ticked" | "unticked" | "locked";
   /** Who set the field and, unless it is ticked, why it is kept. Empty for server-set fields. */
@@ -32,19 +39,19 @@ export interface UnownedField extends Pick<UnownedCandidate, "path" | "cause"> {
 
 /** The fields of a manifest that its applier does not own, in text order. */
 export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] = memoize((snapshot) => {
-  const candidates = findCandidates(snapshot);
+  const candidates = findUnownedFieldCandidates(snapshot);
   if (candidates.length === 0) return [];
-  const risksByCandidate = new Map(candidates.map((candidate) => [candidate, assessRisk(snapshot, candidate)]));
+  const risksByCandidate = new Map(candidates.map((candidate) => [candidate, describeRemovalRisk(snapshot, candidate)]));
   const safeCandidates = candidates.filter((candidate) => risksByCandidate.get(candidate) === undefined);
-  const lockReasons = findLockReasons(snapshot, candidates, safeCandidates);
-  const liveChangeReasons = findLiveChanges(
+  const lockReasons = findUnremovableReasons(snapshot, candidates, safeCandidates);
+  const liveChangeReasons = findLiveChangesIfRemoved(
     snapshot,
     candidates.filter(({ path }) => !lockReasons.has(path)),
   );
   return candidates.map((candidate) => {
     const { path, cause, owners } = candidate;
     const reasonToKeep = lockReasons.get(path) ?? liveChangeReasons.get(path) ?? risksByCandidate.get(candidate);
-    const ownerText = owners.length === 0 ? undefined : `set by ${nameOwners(snapshot, owners)}`;
+    const ownerText = owners.length === 0 ? undefined : `set by ${formatOwnerNames(snapshot, owners)}`;
     return {
       path,
       cause,
@@ -59,18 +66,18 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
  * Explains why the field may be the user's own content although another manager or nobody owns it. Returns undefined if it is safe to
  * remove.
  */
-function assessRisk(snapshot: Snapshot, candidate: UnownedCandidate): string | undefined {
+function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
   const { live, kind } = snapshot;
   const { path, value, cause, owners } = candidate;
   if (cause === "noManager") return "no manager owns it, but it is not a known default";
-  if (live.state !== "live" || !carriesIntent(snapshot, candidate)) return undefined;
+  if (live.state !== "live" || !mayExpressUserIntent(snapshot, candidate)) return undefined;
   const isOwnedAtomically = containsAtomic({ value, type: typeAtPath(kind.type, path) });
   if (!isOwnedAtomically && owners.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
-  if (!live.live.managedFields.some((entry) => isUsersEntry(snapshot, entry))) {
+  if (!live.live.managedFields.some((entry) => isUsersManagedFieldsEntry(snapshot, entry))) {
     const areControllers = owners.every((owner) => ["controller", "injector"].includes(findKnownManager(owner)?.kind ?? ""));
-    if (isExport(snapshot) || !areControllers) return "this file owns nothing in the cluster yet";
+    if (isExportedFromCluster(snapshot) || !areControllers) return "this file owns nothing in the cluster yet";
   }
-  if (isExport(snapshot)) {
+  if (isExportedFromCluster(snapshot)) {
     if (!equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null)) return "the file has a different value";
     if (wasAddedByOwner(snapshot, candidate)) return undefined;
   }
@@ -80,20 +87,20 @@ function assessRisk(snapshot: Snapshot, candidate: UnownedCandidate): string | u
 }
 
 /** Whether the field may express the user's intent. False for what every cluster fills in, and for bookkeeping such as a restart time. */
-function carriesIntent(snapshot: Snapshot, { path, cause, owners }: UnownedCandidate): boolean {
+function mayExpressUserIntent(snapshot: Snapshot, { path, cause, owners }: UnownedFieldCandidate): boolean {
   if (cause === "serverSet" || cause === "default") return false;
-  return !isFilledAnyway(snapshot, path, owners) && !bookkeepingPathPattern.test(printPath(path));
+  return !isFilledByClusterIfOmitted(snapshot, path, owners) && !bookkeepingPathPattern.test(printPath(path));
 }
 
 const bookkeepingPathPattern =
   /^\.status\b|^\.metadata\.ownerReferences|\.annotations\.(?:kubectl\.kubernetes\.io\/restartedAt|deprecated\.daemonset\.template\.generation|pv\.kubernetes\.io\/)/;
 
-function containsAtomic(node: Pick<ValueChild, "value" | "type">): boolean {
+function containsAtomic(node: Pick<MapFieldOrListItem, "value" | "type">): boolean {
   return isAtomic(node) || listValueChildren(node.value, node.type).some(containsAtomic);
 }
 
 /** Whether the field's current owner added it, as opposed to changing a field that the user wrote. */
-function wasAddedByOwner(snapshot: Snapshot, { path, owners }: UnownedCandidate): boolean {
+function wasAddedByOwner(snapshot: Snapshot, { path, owners }: UnownedFieldCandidate): boolean {
   const lastSent = findLastSentManifest(snapshot);
   if (lastSent !== undefined) return valueAtPath(lastSent, path, snapshot.kind.type) === undefined;
   // `kubectl label` and `kubectl annotate` refuse to change an existing key without `--overwrite`.
@@ -103,28 +110,28 @@ function wasAddedByOwner(snapshot: Snapshot, { path, owners }: UnownedCandidate)
 }
 
 /** Limits how many candidates are tried one by one, because each trial validates the whole object. */
-const maxValidations = 100;
+const maxRemovalTrials = 100;
 
 /** Maps each field that cannot be removed to the reason. `safeCandidates` will be removed together unless they are locked. */
-function findLockReasons(
+function findUnremovableReasons(
   snapshot: Snapshot,
-  candidates: readonly UnownedCandidate[],
-  safeCandidates: readonly UnownedCandidate[],
+  candidates: readonly UnownedFieldCandidate[],
+  safeCandidates: readonly UnownedFieldCandidate[],
 ): ReadonlyMap<FieldPath, string> {
   const { object, kind } = snapshot;
   const requiredReason = "the object cannot be created without it";
   const { refused } = dropFields(object, listPaths(candidates), kind.type);
   const lockReasons = new Map(refused.map(({ path, reason }) => [path, reason]));
-  const intentionalFields = new Set([...safeCandidates, ...candidates].filter((candidate) => carriesIntent(snapshot, candidate)));
-  for (const { path } of intentionalFields) if (isRequired(object, path)) lockReasons.set(path, requiredReason);
-  const filterRemovable = (subset: Iterable<UnownedCandidate>): readonly UnownedCandidate[] =>
+  const intentionalFields = new Set([...safeCandidates, ...candidates].filter((candidate) => mayExpressUserIntent(snapshot, candidate)));
+  for (const { path } of intentionalFields) if (isRequiredField(object, path)) lockReasons.set(path, requiredReason);
+  const filterRemovable = (subset: Iterable<UnownedFieldCandidate>): readonly UnownedFieldCandidate[] =>
     [...subset].filter((field) => intentionalFields.has(field) && !lockReasons.has(field.path));
-  const breaksIfRemoved = (removedFields: readonly UnownedCandidate[]): boolean =>
-    removedFields.length > 0 && breaksCreation(snapshot, removeFromSnapshot(snapshot, removedFields));
+  const breaksIfRemoved = (removedFields: readonly UnownedFieldCandidate[]): boolean =>
+    removedFields.length > 0 && breaksObjectCreation(snapshot, removeFromSnapshot(snapshot, removedFields));
   if (!breaksIfRemoved(filterRemovable(safeCandidates)) && !breaksIfRemoved(filterRemovable(intentionalFields))) return lockReasons;
-  const removed: UnownedCandidate[] = [];
+  const removed: UnownedFieldCandidate[] = [];
   for (const [trialIndex, candidate] of filterRemovable(intentionalFields).entries()) {
-    if (trialIndex >= maxValidations) lockReasons.set(candidate.path, "the object may need it");
+    if (trialIndex >= maxRemovalTrials) lockReasons.set(candidate.path, "the object may need it");
     else if (breaksIfRemoved([...removed, candidate])) lockReasons.set(candidate.path, requiredReason);
     else removed.push(candidate);
   }
@@ -135,35 +142,35 @@ function findLockReasons(
  * Finds the fields whose live value would change if they were removed from the file: a client-side apply deletes fields that it sent
  * before, and Flux deletes fields that kubectl set.
  */
-function findLiveChanges(snapshot: Snapshot, candidates: readonly UnownedCandidate[]): ReadonlyMap<FieldPath, string> {
+function findLiveChangesIfRemoved(snapshot: Snapshot, candidates: readonly UnownedFieldCandidate[]): ReadonlyMap<FieldPath, string> {
   const { applier, kind, live, released } = snapshot;
   const reasonsByPath = new Map<FieldPath, string>();
-  const [liveObject, predictedObject] = [getCurrentObject(live), predictObjectAfter(removeFromSnapshot(snapshot, candidates))];
+  const [liveObject, predictedObject] = [getUpToDateLiveObject(live), predictObjectAfterApply(removeFromSnapshot(snapshot, candidates))];
   if (liveObject === undefined || predictedObject === undefined) return reasonsByPath;
   const defaultedObject = withDefaults(snapshot, [], predictedObject, liveObject).value;
-  const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExport(snapshot);
+  const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExportedFromCluster(snapshot);
   for (const { path, cause } of candidates) {
     const [liveValue, predictedValue] = [liveObject, defaultedObject].map((object) => valueAtPath(object, path, kind.type));
     if (cause === "serverSet" || liveValue === undefined) continue;
     if (predictedValue === undefined) reasonsByPath.set(path, "without it the next apply deletes it from the cluster");
     else if (!equalValues(liveValue, predictedValue))
-      reasonsByPath.set(path, `without it the next apply resets it to ${shortenValue(predictedValue, 20)}`);
+      reasonsByPath.set(path, `without it the next apply resets it to ${formatShortValue(predictedValue, 20)}`);
     else if (isReleaseUnknown) reasonsByPath.set(path, "without it Helm 3 resets it, if the last release set it");
   }
   return reasonsByPath;
 }
 
-function removeFromSnapshot(snapshot: Snapshot, removedFields: readonly UnownedCandidate[]): Snapshot {
+function removeFromSnapshot(snapshot: Snapshot, removedFields: readonly UnownedFieldCandidate[]): Snapshot {
   const { object, kind } = snapshot;
   return { ...snapshot, object: { ...object, value: withoutFields(object.value, listPaths(removedFields), kind.type) } };
 }
 
-function listPaths(candidates: readonly UnownedCandidate[]): readonly FieldPath[] {
+function listPaths(candidates: readonly UnownedFieldCandidate[]): readonly FieldPath[] {
   return candidates.map(({ path }) => path);
 }
 
-function describeMissingField(snapshot: Snapshot, candidate: UnownedCandidate): string | undefined {
-  if (!carriesIntent(snapshot, candidate)) return undefined;
+function describeMissingField(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
+  if (!mayExpressUserIntent(snapshot, candidate)) return undefined;
   const fieldDefault = findDefaultOfLiveField(snapshot, candidate.path);
-  return `${shortenPath(candidate.path)}${typeof fieldDefault === "string" ? "" : ` (defaults to ${shortenValue(fieldDefault.value, 20)})`}`;
+  return `${formatShortFieldPath(candidate.path)}${typeof fieldDefault === "string" ? "" : ` (defaults to ${formatShortValue(fieldDefault.value, 20)})`}`;
 }

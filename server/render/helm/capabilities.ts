@@ -1,18 +1,18 @@
 /** Makes `helm template` answer `.Capabilities` as the target cluster would. */
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { bundledVersion, findBundledKind } from "../../../shared/schema/bundled.ts";
-import type { Capabilities } from "../../cluster/ports.ts";
+import { bundledKubernetesVersion, findBundledKind } from "../../../shared/schema/bundled.ts";
+import type { HelmCapabilities } from "../../cluster/ports.ts";
 import type { RenderContext } from "../renderer.ts";
-import { type ChartFile, getText } from "./chartFiles.ts";
+import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 
 /** Resolves the `.Capabilities` to render with. Queries the cluster only if the chart uses them or declares a `kubeVersion`. */
 export async function resolveCapabilities(
   inputs: Omit<HelmInputs, "capabilities">,
   fetchCapabilities: RenderContext["capabilities"],
-): Promise<Capabilities> {
+): Promise<HelmCapabilities> {
   const { release, chart, templates, layers } = inputs;
-  const texts = [...[...templates.values()].map(getText), ...layers.map(({ content }) => content), ...release.flags];
+  const texts = [...[...templates.values()].map(getChartFileText), ...layers.map(({ content }) => content), ...release.flags];
   const isMentioned = (word: string): boolean => texts.some((text) => text.includes(word));
   if (!isMentioned("Capabilities") && !chart.files.get("Chart.yaml")?.content.includes("kubeVersion")) return {};
   const { kubeVersion, apiVersions } = { ...(await fetchCapabilities?.()), ...release.capabilities };
@@ -41,7 +41,7 @@ export function createCapabilityFlags({ capabilities, templates }: HelmInputs): 
       .map(({ api }) => api)
       .filter(isBuiltIn);
   return [
-    `--kube-version=${capabilities.kubeVersion ?? bundledVersion}`,
+    `--kube-version=${capabilities.kubeVersion ?? bundledKubernetesVersion}`,
     ...(apiVersions.length > 0 ? [`--api-versions=${[...new Set(apiVersions)].join(",")}`] : []),
   ];
 }
@@ -50,7 +50,7 @@ export function createCapabilityFlags({ capabilities, templates }: HelmInputs): 
  * Edits templates so that `.APIVersions.Has` is false for versions that the cluster does not serve. `--api-versions` only adds to Helm's
  * built-in list, which includes removed versions such as policy/v1beta1 and which a real upgrade does not use.
  */
-export function hideUnservedVersions({ release, capabilities: { apiVersions }, templates }: HelmInputs): TemplateEdits {
+export function hideUnservedApiVersions({ release, capabilities: { apiVersions }, templates }: HelmInputs): TemplateEdits {
   if (apiVersions === undefined || release.operation === "template") return [];
   // A list without the core group "v1" is not the cluster's full list, but a user's addition to Helm's built-in one.
   if (!apiVersions.includes("v1")) return [];
@@ -60,7 +60,7 @@ export function hideUnservedVersions({ release, capabilities: { apiVersions }, t
 }
 
 const findApiVersionChecks: (file: ChartFile) => readonly { readonly api: string; readonly end: number }[] = memoize((file) =>
-  [...getText(file).matchAll(/\.APIVersions\.Has +"([\w./-]+)/g)].map(({ 0: match, 1: api = "", index }) => ({
+  [...getChartFileText(file).matchAll(/\.APIVersions\.Has +"([\w./-]+)/g)].map(({ 0: match, 1: api = "", index }) => ({
     api,
     end: index + match.length,
   })),

@@ -3,13 +3,13 @@ import path from "node:path";
 import { formatList } from "../../../shared/ownership/words.ts";
 import type { LruCache } from "../../common/lruCache.ts";
 import type { RemoteSource } from "../../sources/model.ts";
-import { isInRange, isRange } from "../../sources/versionRanges.ts";
-import { type Refusal, Refused } from "../model.ts";
+import { isVersionInRange, isVersionRange } from "../../sources/versionRanges.ts";
+import { RenderError, type RenderProblem } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, type ChartFiles, type ChartReader, createChartReader } from "./chartFiles.ts";
-import { readLock } from "./chartLock.ts";
-import { type Dependency, readMetadata } from "./dependencies.ts";
-import type { Declaration, Release } from "./release.ts";
+import { readChartLock } from "./chartLock.ts";
+import { type ChartDependency, readChartMetadata } from "./dependencies.ts";
+import type { DeclarationLocation, Release } from "./release.ts";
 
 export interface Chart {
   readonly files: ChartFiles;
@@ -18,10 +18,10 @@ export interface Chart {
   /** `location` is the path that the chart was read from. Its symlinks and relative paths may not lead outside of `root`. */
   readonly location: string;
   readonly root: string;
-  readonly declaredAt: Declaration;
+  readonly declaredAt: DeclarationLocation;
   readonly notes: readonly string[];
   /** Why `helm dependency build` would fail. The chart is then assembled as after `helm dependency update`. */
-  readonly leftOut: readonly Refusal[];
+  readonly leftOut: readonly RenderProblem[];
 }
 
 export interface ChartScope {
@@ -31,11 +31,11 @@ export interface ChartScope {
   readonly valuesPath: readonly string[];
   /** True if the chart is packed or fetched, so that findings are shown at `declaredAt` instead. */
   readonly isReadOnly: boolean;
-  readonly isOptional: boolean;
-  readonly declaredAt: Declaration;
+  readonly canBeDisabledByValues: boolean;
+  readonly declaredAt: DeclarationLocation;
 }
 
-export interface LoadOptions extends Pick<RenderContext, "sources" | "signal"> {
+export interface ChartLoadOptions extends Pick<RenderContext, "sources" | "signal"> {
   /** The repository's root. */
   readonly top: string;
   /** True for the plain helm command, which unlike the other deployers does not build missing dependencies. */
@@ -47,50 +47,55 @@ export interface LoadOptions extends Pick<RenderContext, "sources" | "signal"> {
 
 interface ChartContents extends Pick<Chart, "files" | "location" | "root"> {
   /** For a fetched chart, the line in the user's files that declares it. */
-  readonly remoteDeclaration: Declaration | undefined;
+  readonly remoteDeclaration: DeclarationLocation | undefined;
 }
 
 const maxSubcharts = 500;
 const maxDependencyDepth = 10;
-const updateDependenciesStep = 'Run "helm dependency update"';
+const updateDependenciesAdvice = 'Run "helm dependency update"';
 
-/** Loads a release's chart with all its dependencies. Throws `Refused` if that is not possible. */
+/** Loads a release's chart with all its dependencies. Throws `RenderError` if that is not possible. */
 export async function loadChart(
   { chart, remote }: Release,
-  { top, isHelmCommand, reader, fetchedChartCache, sources, signal }: LoadOptions,
+  { top, isHelmCommand, reader, fetchedChartCache, sources, signal }: ChartLoadOptions,
 ): Promise<Chart> {
   const files = new Map<string, ChartFile>();
   const fetchedFolders = new Set<string>();
   const notes: string[] = [];
-  const leftOut: Refusal[] = [];
+  const leftOut: RenderProblem[] = [];
   let dependencyCount = 0;
 
-  async function readRemoteChart(source: RemoteSource, folder: string, declaration: Declaration): Promise<ChartContents> {
+  async function readRemoteChart(source: RemoteSource, folder: string, declaration: DeclarationLocation): Promise<ChartContents> {
     const name = source.kind === "chart" ? source.chart : folder || "the chart";
     const resolvedSource = await sources?.resolve(source, signal);
-    if (resolvedSource === undefined) throwRemoteRefusal(declaration, `${name} is not in the repository, and nothing is fetched`);
-    if (resolvedSource.state === "missing") throwRemoteRefusal(declaration, resolvedSource.reason, resolvedSource.nextStep);
+    if (resolvedSource === undefined) throwChartUnavailable(declaration, `${name} is not in the repository, and nothing is fetched`);
+    if (resolvedSource.state === "missing") throwChartUnavailable(declaration, resolvedSource.reason, resolvedSource.nextStep);
     if (resolvedSource.note !== undefined) notes.push(resolvedSource.note);
     const location = path.join(resolvedSource.path, folder);
     const key = `${location}\n${resolvedSource.fetchedAt}`;
     const filesPromise = fetchedChartCache.get(key) ?? createChartReader().readChart(location, resolvedSource.path);
     fetchedChartCache.set(key, filesPromise);
     filesPromise.catch(() => fetchedChartCache.delete(key));
-    return { files: await reportRefusalAt(declaration, filesPromise), location, root: resolvedSource.path, remoteDeclaration: declaration };
+    return {
+      files: await relocateReadError(declaration, filesPromise),
+      location,
+      root: resolvedSource.path,
+      remoteDeclaration: declaration,
+    };
   }
 
-  async function readDependency({ name, repository, version, declaredAt }: Dependency, parent: ChartContents): Promise<ChartContents> {
+  async function readDependency({ name, repository, version, declaredAt }: ChartDependency, parent: ChartContents): Promise<ChartContents> {
     const declaration = parent.remoteDeclaration ?? declaredAt;
     if (repository.startsWith("file://")) {
       const location = path.resolve(parent.location, repository.slice("file://".length));
-      const localFiles = await reportRefusalAt(declaration, reader.readChart(location, parent.root));
-      const localVersion = readMetadata(localFiles, "")?.version ?? "";
-      if (isRange(version) && !isInRange(localVersion, version))
-        addGap(declaration, `${repository} has ${name} ${localVersion}, but the chart asks for ${version}`);
+      const localFiles = await relocateReadError(declaration, reader.readChart(location, parent.root));
+      const localVersion = readChartMetadata(localFiles, "")?.version ?? "";
+      if (isVersionRange(version) && !isVersionInRange(localVersion, version))
+        addDependencyProblem(declaration, `${repository} has ${name} ${localVersion}, but the chart asks for ${version}`);
       return { ...parent, location, files: localFiles };
     }
     if (repository === "" || sources === undefined)
-      throwRemoteRefusal(declaration, `charts/ lacks ${name}, and nothing is fetched`, 'Run "helm dependency build" first');
+      throwChartUnavailable(declaration, `charts/ lacks ${name}, and nothing is fetched`, 'Run "helm dependency build" first');
     return readRemoteChart(
       { kind: "chart", repository: repository.replace(/^(?:@|alias:)/, ""), chart: name, ...(version && { version }) },
       "",
@@ -101,16 +106,16 @@ export async function loadChart(
   /** The dependencies that `charts/` lacks, each with the version to fetch. */
   function listMissingDependencies(
     { files: chartFiles, remoteDeclaration }: ChartContents,
-    dependencies: readonly Dependency[],
-  ): readonly Dependency[] {
-    const vendoredCharts = findSubcharts(chartFiles, "").flatMap((subchartFolder) => readMetadata(chartFiles, subchartFolder) ?? []);
-    const lock = readLock(
+    dependencies: readonly ChartDependency[],
+  ): readonly ChartDependency[] {
+    const vendoredCharts = findSubcharts(chartFiles, "").flatMap((subchartFolder) => readChartMetadata(chartFiles, subchartFolder) ?? []);
+    const lock = readChartLock(
       chartFiles,
-      dependencies.map(({ entry }) => entry),
+      dependencies.map(({ rawEntry }) => rawEntry),
     );
     // Nobody updates the dependencies of a published chart before installing it.
     const isEditable = remoteDeclaration === undefined && chartFiles.get("Chart.yaml")?.isPacked !== true;
-    const missingDependencies = new Map<string, Dependency>();
+    const missingDependencies = new Map<string, ChartDependency>();
     for (const [index, dependency] of dependencies.entries()) {
       const version = lock?.versions?.[index] ?? dependency.version;
       const vendoredVersions = vendoredCharts.filter(({ name }) => name === dependency.name).map((vendoredChart) => vendoredChart.version);
@@ -120,7 +125,10 @@ export async function loadChart(
     // Helm reads the lock file only to download what charts/ lacks, so an outdated lock matters only if a dependency is missing.
     const [firstMissing] = missingDependencies.values();
     if (firstMissing !== undefined && lock !== undefined && lock.versions === undefined)
-      addGap(remoteDeclaration ?? firstMissing.declaredAt, `${lock.name} does not match the chart's dependencies, so it was ignored`);
+      addDependencyProblem(
+        remoteDeclaration ?? firstMissing.declaredAt,
+        `${lock.name} does not match the chart's dependencies, so it was ignored`,
+      );
     return [...missingDependencies.values()];
   }
 
@@ -128,22 +136,22 @@ export async function loadChart(
    * Checks a subchart in charts/ against its declared range and locked version. Helm uses an out-of-range subchart anyway but drops its
    * alias, which renders neither the old nor the intended release.
    */
-  function checkVendoredVersion(dependency: Dependency, lockedVersion: string, vendoredVersions: readonly string[]): void {
+  function checkVendoredVersion(dependency: ChartDependency, lockedVersion: string, vendoredVersions: readonly string[]): void {
     const { name, alias, repository, version: range, declaredAt } = dependency;
     const hasVersionIn = (wantedRange: string): boolean =>
-      !isRange(wantedRange) || vendoredVersions.some((version) => isInRange(version, wantedRange));
+      !isVersionRange(wantedRange) || vendoredVersions.some((version) => isVersionInRange(version, wantedRange));
     if (repository !== "" && !hasVersionIn(range)) {
       const mismatch = `charts/ has ${name} ${vendoredVersions[0]}, but the chart asks for ${range}`;
-      if (alias && alias !== name) throwRemoteRefusal(declaredAt, mismatch, updateDependenciesStep);
-      addGap(declaredAt, mismatch);
+      if (alias && alias !== name) throwChartUnavailable(declaredAt, mismatch, updateDependenciesAdvice);
+      addDependencyProblem(declaredAt, mismatch);
     } else if (!hasVersionIn(lockedVersion))
       notes.push(
         `Helm uses ${name} ${vendoredVersions[0]} from charts/, not ${lockedVersion}${repository && ': run "helm dependency build"'}`,
       );
   }
 
-  function addGap({ file, range }: Declaration, message: string): void {
-    leftOut.push({ code: "helm", message, file, range, nextStep: updateDependenciesStep, kinds: [] });
+  function addDependencyProblem({ file, range }: DeclarationLocation, message: string): void {
+    leftOut.push({ code: "helm", message, file, range, nextStep: updateDependenciesAdvice, kinds: [] });
   }
 
   /**
@@ -154,12 +162,12 @@ export async function loadChart(
     for (const [name, file] of contents.files) files.set(folder + name, file);
     if (contents.remoteDeclaration !== undefined) fetchedFolders.add(folder);
     if (depth === undefined) return;
-    const dependencies = readMetadata(contents.files, "")?.dependencies ?? [];
+    const dependencies = readChartMetadata(contents.files, "")?.dependencies ?? [];
     dependencyCount += dependencies.length;
     const [firstDependency] = dependencies;
     if (firstDependency === undefined) return;
     if (dependencyCount > maxSubcharts || depth > maxDependencyDepth)
-      throwRemoteRefusal(contents.remoteDeclaration ?? firstDependency.declaredAt, "the chart has too many or circular dependencies");
+      throwChartUnavailable(contents.remoteDeclaration ?? firstDependency.declaredAt, "the chart has too many or circular dependencies");
     const missingDependencies = listMissingDependencies(contents, dependencies);
     const missingNames = [...new Set(missingDependencies.map(({ name }) => name))];
     if (isHelmCommand && depth === 0 && contents.remoteDeclaration === undefined && missingNames.length > 0)
@@ -176,26 +184,30 @@ export async function loadChart(
       : await readRemoteChart(remote.source, chart, remote.declaredAt);
   await addChart(rootChart, "", 0);
   const isReadOnly = (folder: string): boolean => fetchedFolders.has(folder) || files.get(`${folder}Chart.yaml`)?.isPacked === true;
-  const chartDeclaration = isReadOnly("") ? remote?.declaredAt : readMetadata(files, "")?.declaredAt;
+  const chartDeclaration = isReadOnly("") ? remote?.declaredAt : readChartMetadata(files, "")?.declaredAt;
   const declaredAt = chartDeclaration ?? { file: chart, text: "", range: { start: 0, end: 0 } };
-  const scopes = listScopes(files, { folder: "", valuesPath: [], isReadOnly: isReadOnly(""), isOptional: false, declaredAt }, isReadOnly);
+  const scopes = listChartScopes(
+    files,
+    { folder: "", valuesPath: [], isReadOnly: isReadOnly(""), canBeDisabledByValues: false, declaredAt },
+    isReadOnly,
+  );
   return { files, scopes, location: rootChart.location, root: rootChart.root, declaredAt, notes, leftOut };
 }
 
-function listScopes(files: ChartFiles, root: ChartScope, isReadOnly: (folder: string) => boolean): readonly ChartScope[] {
+function listChartScopes(files: ChartFiles, root: ChartScope, isReadOnly: (folder: string) => boolean): readonly ChartScope[] {
   const scopes = [root];
   for (const parent of scopes) {
-    const metadata = readMetadata(files, parent.folder);
+    const metadata = readChartMetadata(files, parent.folder);
     for (const folder of findSubcharts(files, parent.folder)) {
-      const name = readMetadata(files, folder)?.name ?? "";
+      const name = readChartMetadata(files, folder)?.name ?? "";
       const declaredDependencies = metadata?.dependencies.filter((candidate) => candidate.name === name) ?? [];
       for (const dependency of declaredDependencies.length === 0 ? [undefined] : declaredDependencies) {
-        if (scopes.length > maxSubcharts) throwRemoteRefusal(root.declaredAt, "the chart has too many subcharts");
+        if (scopes.length > maxSubcharts) throwChartUnavailable(root.declaredAt, "the chart has too many subcharts");
         scopes.push({
           folder,
           valuesPath: [...parent.valuesPath, dependency?.alias ?? name],
           isReadOnly: isReadOnly(folder) || parent.isReadOnly,
-          isOptional: parent.isOptional || dependency?.isOptional === true,
+          canBeDisabledByValues: parent.canBeDisabledByValues || dependency?.isOptional === true,
           declaredAt: (parent.isReadOnly ? parent : (dependency ?? metadata ?? parent)).declaredAt,
         });
       }
@@ -211,7 +223,7 @@ function findSubcharts(files: ChartFiles, folder: string): readonly string[] {
 }
 
 /** Finds the scopes that a chart file belongs to. There are several if its subchart has several aliases. */
-export function findScopes({ scopes }: Chart, name: string): readonly ChartScope[] {
+export function findChartScopesOfFile({ scopes }: Chart, name: string): readonly ChartScope[] {
   const folder = scopes.findLast((scope) => name.startsWith(scope.folder))?.folder;
   return scopes.filter((scope) => scope.folder === folder);
 }
@@ -231,18 +243,18 @@ export function findTemplate(
 }
 
 /** The files in a folder such as "templates/", of the chart and its subcharts. */
-export function listFiles(chart: Chart, folder: string): ChartFiles {
+export function listChartFilesInFolder(chart: Chart, folder: string): ChartFiles {
   return new Map([...chart.files].filter(([name]) => chart.scopes.some((scope) => name.startsWith(scope.folder + folder))));
 }
 
-function reportRefusalAt<T>({ file, range }: Declaration, readPromise: Promise<T>): Promise<T> {
+function relocateReadError<T>({ file, range }: DeclarationLocation, readPromise: Promise<T>): Promise<T> {
   return readPromise.catch((error: unknown) => {
-    throw error instanceof Refused ? new Refused(error.refusal.code, error.message, file, range) : error;
+    throw error instanceof RenderError ? new RenderError(error.refusal.code, error.message, file, range) : error;
   });
 }
 
-function throwRemoteRefusal({ file, range }: Declaration, reason: string, nextStep?: string): never {
-  throw new Refused("remote", reason, file, range, nextStep);
+function throwChartUnavailable({ file, range }: DeclarationLocation, reason: string, nextStep?: string): never {
+  throw new RenderError("remote", reason, file, range, nextStep);
 }
 
 /** Whether Helm prints a template's output as objects, unlike notes and helpers. */

@@ -9,9 +9,9 @@ import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { getErrorCode, readRegularFile, withDiskTimeout } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
-import { readArchive, writeArchive } from "../../sources/archive.ts";
+import { packTgzArchive, unpackTgzArchive } from "../../sources/archive.ts";
 import { describeReadError } from "../kustomize/inputFiles.ts";
-import { type Refusal, Refused } from "../model.ts";
+import { RenderError, type RenderProblem } from "../model.ts";
 
 export interface ChartFile {
   /** The file's absolute path. For a file in an archive, the archive's path followed by the name inside it. */
@@ -26,9 +26,9 @@ export interface ChartFile {
  */
 export type ChartFiles = ReadonlyMap<string, ChartFile>;
 
-export const getText: (file: ChartFile) => string = memoize(({ content }) => decodeText(content));
+export const getChartFileText: (file: ChartFile) => string = memoize(({ content }) => decodeText(content));
 
-/** Reads chart files, counting all reads against one limit on their number and total size. Its methods throw `Refused`. */
+/** Reads chart files, counting all reads against one limit on their number and total size. Its methods throw `RenderError`. */
 export interface ChartReader {
   /** Reads a folder or an archive. */
   readChart(location: string, root: string): Promise<ChartFiles>;
@@ -49,7 +49,7 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
     usage.files++;
     usage.bytes += size;
     if (usage.files > maxFiles || usage.bytes > maxBytes)
-      throwFileRefusal("tooLarge", file, "is in a chart with too many or too large files");
+      throwChartFileError("tooLarge", file, "is in a chart with too many or too large files");
   }
 
   async function readChartFile(file: string): Promise<ChartFile> {
@@ -66,9 +66,9 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
     async function addOrUnpackFile(name: string, entry: ChartFile, depth: number): Promise<void> {
       const isArchive = name === "" || (name.endsWith(".tgz") && packedSubchartPattern.test(name.split("/").slice(-2).join("/")));
       if (!isArchive) return void chartFiles.set(name, entry);
-      if (depth > maxDepth) throwFileRefusal("tooLarge", location, "nests its subcharts too deeply");
-      const archive = await readSemaphore.run(() => readArchive(entry.content, { maxBytes: maxBytes - usage.bytes, maxFiles }));
-      if ("problem" in archive) throwFileRefusal("broken", entry.file, archive.problem);
+      if (depth > maxDepth) throwChartFileError("tooLarge", location, "nests its subcharts too deeply");
+      const archive = await readSemaphore.run(() => unpackTgzArchive(entry.content, { maxBytes: maxBytes - usage.bytes, maxFiles }));
+      if ("problem" in archive) throwChartFileError("broken", entry.file, archive.problem);
       for (const [packedName, content] of archive.files) {
         const pathInArchive = packedName.slice(packedName.indexOf("/") + 1);
         countAgainstLimits(entry.file, content.length);
@@ -83,7 +83,7 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
     async function visitPath(file: string, name: string, depth: number): Promise<void> {
       await assertInsideRoot(file, root);
       if (!(await runDiskOperation(file, () => stat(file))).isDirectory()) return addOrUnpackFile(name, await readChartFile(file), depth);
-      if (depth > maxDepth) throwFileRefusal("tooLarge", file, "lies too deep in the chart");
+      if (depth > maxDepth) throwChartFileError("tooLarge", file, "lies too deep in the chart");
       countAgainstLimits(file, 0);
       const entries = (await runDiskOperation(file, () => readdir(file, { withFileTypes: true }))).filter(
         (entry) => !ignoredNames.has(entry.name),
@@ -97,7 +97,7 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
     }
 
     await visitPath(location, "", 0);
-    if (!chartFiles.has("Chart.yaml")) throwFileRefusal("broken", location, "has no Chart.yaml");
+    if (!chartFiles.has("Chart.yaml")) throwChartFileError("broken", location, "has no Chart.yaml");
     return new Map([...chartFiles].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
@@ -120,22 +120,22 @@ export function packSubcharts(files: ReadonlyMap<string, string | Buffer>): Read
     if (archive === undefined) packedFiles.set(name, content);
     else filesByArchive.set(archive, (filesByArchive.get(archive) ?? new Map()).set(`chart${name.slice(archive.length)}`, content));
   }
-  for (const [name, contents] of filesByArchive) packedFiles.set(name, writeArchive(packSubcharts(contents)));
+  for (const [name, contents] of filesByArchive) packedFiles.set(name, packTgzArchive(packSubcharts(contents)));
   return packedFiles;
 }
 
 async function assertInsideRoot(file: string, root: string): Promise<void> {
   const realRoot = await withDiskTimeout(() => realpath(root)).catch(() => root);
   if (!isWithin(await runDiskOperation(file, () => realpath(file)), realRoot))
-    throwFileRefusal("outside", file, "lies outside of the repository");
+    throwChartFileError("outside", file, "lies outside of the repository");
 }
 
 function runDiskOperation<T>(file: string, operation: () => Promise<T>): Promise<T> {
   return withDiskTimeout(operation).catch((error: unknown) =>
-    throwFileRefusal("broken", file, getErrorCode(error) === "ENOTFILE" ? "is not a regular file" : describeReadError(error)),
+    throwChartFileError("broken", file, getErrorCode(error) === "ENOTFILE" ? "is not a regular file" : describeReadError(error)),
   );
 }
 
-function throwFileRefusal(code: Refusal["code"], file: string, reason: string): never {
-  throw new Refused(code, `${path.basename(file)} ${reason}`, file);
+function throwChartFileError(code: RenderProblem["code"], file: string, reason: string): never {
+  throw new RenderError(code, `${path.basename(file)} ${reason}`, file);
 }

@@ -3,7 +3,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { sha256 } from "../../sources/fetcher.ts";
 import type { ChartFiles } from "./chartFiles.ts";
-import { parseFile } from "./yaml.ts";
+import { parseChartYamlFile } from "./yaml.ts";
 
 export interface ChartLock {
   readonly name: "Chart.lock" | "requirements.lock";
@@ -12,14 +12,14 @@ export interface ChartLock {
 }
 
 /**
- * Reads a chart's lock file and checks its digest against the declared dependencies. Counterpart in Go: `Manager.Build` of Helm's
+ * Reads a chart's lock file and checks its digest against the declared dependencies. Counterpart in Go: `Manager.UnitBuild` of Helm's
  * downloader.
  */
-export function readLock(files: ChartFiles, declaredDependencies: readonly Value[]): ChartLock | undefined {
+export function readChartLock(files: ChartFiles, declaredDependencies: readonly Value[]): ChartLock | undefined {
   const name = files.has("requirements.lock") ? "requirements.lock" : "Chart.lock";
   const file = files.get(name);
   if (file === undefined) return undefined;
-  const lock = parseFile(file)[0]?.value;
+  const lock = parseChartYamlFile(file)[0]?.value;
   const lockedDependencies = listAt(lock, "dependencies");
   // Helm hashes the URL that a repository alias resolves to. The lock file records that URL, so take it from there.
   const resolvedDependencies = declaredDependencies.map((entry, index) =>
@@ -29,8 +29,8 @@ export function readLock(files: ChartFiles, declaredDependencies: readonly Value
   );
   const helm3Input = `[${printDependencies(resolvedDependencies)},${printDependencies(lockedDependencies)}]`;
   const helm2Input = `{"dependencies":${printDependencies(declaredDependencies)}}`;
-  const isCurrent = [helm3Input, helm2Input].some((input) => `sha256:${sha256(input)}` === stringAt(lock, "digest"));
-  return { name, versions: isCurrent ? lockedDependencies.map((entry) => String(valueAt(entry, "version") ?? "")) : undefined };
+  const matchesDigest = [helm3Input, helm2Input].some((input) => `sha256:${sha256(input)}` === stringAt(lock, "digest"));
+  return { name, versions: matchesDigest ? lockedDependencies.map((entry) => String(valueAt(entry, "version") ?? "")) : undefined };
 }
 
 /** Prints the JSON that Helm hashes: the fields of its `Dependency` in their order, without the empty ones that it omits. */

@@ -3,23 +3,23 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { toValueSource } from "../kustomize/sources.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
-import { appendToPointer, type Source } from "../model.ts";
-import type { Locator } from "./locator.ts";
+import { appendToPointer, type FieldSource } from "../model.ts";
+import type { TemplateSourceLocator } from "./locator.ts";
 import type { LineSentinels, TemplateLine } from "./templateLines.ts";
-import type { ValueSearch } from "./valueSearch.ts";
-import { type FoundValue, isEmpty, isTraceable, type ValueSentinels } from "./valueSentinels.ts";
-import { listChildren, type WrittenValue } from "./values.ts";
-import { type HelmObject, readLineEnd } from "./yaml.ts";
+import type { ChartValueSearch } from "./valueSearch.ts";
+import { type ChartValueMatch, canReplaceWithSentinel, isEmptyStringOrNull, type ValueSentinels } from "./valueSentinels.ts";
+import { type ChartValueNode, getChildValuesByKey } from "./values.ts";
+import { type HelmObject, readRestOfFieldLine } from "./yaml.ts";
 
-export interface Tracers {
-  readonly lines: LineSentinels;
+export interface FieldSourceFinders {
+  readonly lineSentinels: LineSentinels;
   readonly values: ValueSentinels;
-  readonly search: ValueSearch;
-  readonly locator: Locator;
+  readonly valueSearch: ChartValueSearch;
+  readonly locator: TemplateSourceLocator;
 }
 
 /** A field as it appears in the plain run and in each traced run. */
-interface Field {
+interface TracedField {
   /** The field's JSON pointer. */
   readonly pointer: string;
   /** The field's key in its parent map; empty for a list item. */
@@ -29,28 +29,32 @@ interface Field {
   readonly valueTracedValues: readonly Value[];
 }
 
-export function locateFields(
+export function locateFieldSources(
   { locatedValue }: HelmObject,
   lineTracedObject: HelmObject | undefined,
   valueTracedObjects: readonly HelmObject[],
-  { lines, values, search, locator }: Tracers,
-): ReadonlyMap<string, Source> {
-  const sources = new Map<string, Source>();
+  { lineSentinels, values, valueSearch, locator }: FieldSourceFinders,
+): ReadonlyMap<string, FieldSource> {
+  const sources = new Map<string, FieldSource>();
   const isSecret = stringAt(locatedValue.value, "kind") === "Secret";
 
-  function findValueBySentinel({ value, valueTracedValues, pointer }: Field): FoundValue | undefined {
+  function findValueBySentinel({ value, valueTracedValues, pointer }: TracedField): ChartValueMatch | undefined {
     const isEncoded = isSecret && pointer.startsWith("/data/");
     const matches = valueTracedValues.flatMap(
-      (tracedValue) => (isEncoded ? values.find(decodeBase64(tracedValue), decodeBase64(value)) : values.find(tracedValue, value)) ?? [],
+      (tracedValue) =>
+        (isEncoded
+          ? values.findValueOfField(decodeBase64(tracedValue), decodeBase64(value))
+          : values.findValueOfField(tracedValue, value)) ?? [],
     );
     const [firstMatch] = matches;
     // In "repository:tag" an empty tag is still the value to change.
     const bestMatch =
       (firstMatch?.around?.after
-        ? matches.find(({ written, around }) => isEmpty(written.locatedValue.value) && around?.before)
+        ? matches.find(({ written, around }) => isEmptyStringOrNull(written.locatedValue.value) && around?.before)
         : firstMatch) ?? firstMatch;
     if (bestMatch === undefined) return undefined;
-    const isSameType = isEmpty(bestMatch.written.locatedValue.value) || typeof bestMatch.written.locatedValue.value === typeof value;
+    const isSameType =
+      isEmptyStringOrNull(bestMatch.written.locatedValue.value) || typeof bestMatch.written.locatedValue.value === typeof value;
     return isEncoded || !isSameType ? { ...bestMatch, around: undefined } : bestMatch;
   }
 
@@ -58,35 +62,44 @@ export function locateFields(
    * Finds the chart value that a scalar field came from. `sibling` is the value with the same key in the values map that the field's parent
    * came from.
    */
-  function findScalarSource(field: Field, line: TemplateLine | undefined, sibling: WrittenValue | undefined): FoundValue | undefined {
+  function findScalarSource(
+    field: TracedField,
+    line: TemplateLine | undefined,
+    sibling: ChartValueNode | undefined,
+  ): ChartValueMatch | undefined {
     const { value, name } = field;
     const sentinelMatch = findValueBySentinel(field);
     if (sentinelMatch !== undefined) return sentinelMatch;
-    if (line !== undefined) return toFoundValue(search.findOnLine(line, name, value, locator.scope), value);
-    const writtenValue = sibling ?? (isTraceable(value) && typeof value === "string" ? undefined : search.findByName(name, locator.scope));
+    if (line !== undefined) return toChartValueMatch(valueSearch.findValueReferencedOnLine(line, name, value, locator.scope), value);
+    const writtenValue =
+      sibling ??
+      (canReplaceWithSentinel(value) && typeof value === "string" ? undefined : valueSearch.findValueByLastKey(name, locator.scope));
     return writtenValue !== undefined && equalValues(writtenValue.locatedValue.value, value)
-      ? toFoundValue(writtenValue, value)
+      ? toChartValueMatch(writtenValue, value)
       : undefined;
   }
 
   /** Finds the map or list in the chart values that a rendered one came from, by looking for a child that kept its key. */
-  function findOrigin(field: Field): WrittenValue | undefined {
-    for (const child of field.valueTracedValues.length === 0 ? [] : listFields({ ...field, lineTracedValue: undefined })) {
-      const childOrigin = isCollection(child.value) ? findOrigin(child) : findValueBySentinel(child)?.written;
+  function findSourceCollection(field: TracedField): ChartValueNode | undefined {
+    for (const child of field.valueTracedValues.length === 0 ? [] : listChildFields({ ...field, lineTracedValue: undefined })) {
+      const childOrigin = isCollection(child.value) ? findSourceCollection(child) : findValueBySentinel(child)?.written;
       if (childOrigin?.name === child.name) return childOrigin.parent;
     }
     return undefined;
   }
 
-  function locateFieldTree(field: Field, parentLine: TemplateLine | undefined, sibling: WrittenValue | undefined): void {
+  function locateFieldTree(field: TracedField, parentLine: TemplateLine | undefined, sibling: ChartValueNode | undefined): void {
     const { value, lineTracedValue, pointer } = field;
-    const ownLine = lineTracedValue && lineTracedObject && lines.find(readLineEnd(lineTracedObject.text, lineTracedValue));
+    const ownLine =
+      lineTracedValue && lineTracedObject && lineSentinels.findLineBySentinel(readRestOfFieldLine(lineTracedObject.text, lineTracedValue));
     const line = ownLine ?? parentLine;
-    const origin = isCollection(value) ? findOrigin(field) : undefined;
+    const origin = isCollection(value) ? findSourceCollection(field) : undefined;
     const isCopy = origin?.parent !== undefined && equalValues(origin.locatedValue.value, value);
-    const foundValue = isCollection(value) ? toFoundValue(isCopy ? origin : undefined, value) : findScalarSource(field, ownLine, sibling);
+    const foundValue = isCollection(value)
+      ? toChartValueMatch(isCopy ? origin : undefined, value)
+      : findScalarSource(field, ownLine, sibling);
     const enablingValue =
-      foundValue === undefined && isCollection(value) && ownLine ? search.findEnablingValue(ownLine, locator.scope) : undefined;
+      foundValue === undefined && isCollection(value) && ownLine ? valueSearch.findEnablingValue(ownLine, locator.scope) : undefined;
     if (foundValue !== undefined) {
       sources.set(pointer, locator.locateValue(foundValue, value, line));
     } else if (enablingValue !== undefined) {
@@ -94,18 +107,20 @@ export function locateFields(
       const { chartValue: _, ...source } = locator.locateValue({ written: enablingValue, around: undefined }, value, line);
       sources.set(pointer, { ...source, isDeclaration: true });
     } else {
-      const path = ownLine && !isCollection(value) ? search.findDefaultedKeys(ownLine, locator.scope) : undefined;
+      const path = ownLine && !isCollection(value) ? valueSearch.findKeyPathWithDefault(ownLine, locator.scope) : undefined;
       const argumentValue =
-        line && !isCollection(value) && (ownLine !== undefined || line.isBlock) ? search.findArgument(line, locator.scope) : undefined;
+        line && !isCollection(value) && (ownLine !== undefined || line.isValueOnNextLines)
+          ? valueSearch.findOnlyValueUsedOnLine(line, locator.scope)
+          : undefined;
       sources.set(pointer, {
         ...(argumentValue === undefined || isCollection(argumentValue.locatedValue.value)
           ? locator.locateLine(line)
           : locator.locateValue({ written: argumentValue, around: undefined }, value, line)),
-        ...(path && { chartValue: { path, around: { before: "", after: "" }, isDefault: true } }),
+        ...(path && { chartValue: { path, around: { before: "", after: "" }, isChartDefault: true } }),
       });
     }
-    const parent = origin ?? (ownLine?.isBlock ? search.findArgument(ownLine, locator.scope) : sibling);
-    for (const child of listFields(field)) locateFieldTree(child, line, parent && listChildren(parent).get(child.name));
+    const parent = origin ?? (ownLine?.isValueOnNextLines ? valueSearch.findOnlyValueUsedOnLine(ownLine, locator.scope) : sibling);
+    for (const child of listChildFields(field)) locateFieldTree(child, line, parent && getChildValuesByKey(parent).get(child.name));
   }
 
   const valueTracedValues = valueTracedObjects.map((tracedObject) => tracedObject.locatedValue.value);
@@ -117,7 +132,7 @@ export function locateFields(
   return sources;
 }
 
-function listFields({ pointer, value, lineTracedValue, valueTracedValues }: Field): readonly Field[] {
+function listChildFields({ pointer, value, lineTracedValue, valueTracedValues }: TracedField): readonly TracedField[] {
   if (isMap(value)) {
     const fields = lineTracedValue && getFields(lineTracedValue);
     const maps = valueTracedValues.filter(isMap);
@@ -126,7 +141,7 @@ function listFields({ pointer, value, lineTracedValue, valueTracedValues }: Fiel
       name,
       value: child,
       lineTracedValue: fields?.get(name),
-      valueTracedValues: selectChanged(
+      valueTracedValues: keepValuesChangedByTracing(
         maps.map((map) => map.get(name)),
         child,
       ),
@@ -140,7 +155,7 @@ function listFields({ pointer, value, lineTracedValue, valueTracedValues }: Fiel
     name: "",
     value: child,
     lineTracedValue: items?.[index],
-    valueTracedValues: selectChanged(
+    valueTracedValues: keepValuesChangedByTracing(
       lists.map((list) => list[index]),
       child,
     ),
@@ -148,11 +163,11 @@ function listFields({ pointer, value, lineTracedValue, valueTracedValues }: Fiel
 }
 
 /** A traced value that equals the plain one holds no sentinel. Dropping it saves searching the whole schema of a CRD at every depth. */
-function selectChanged(tracedValues: readonly (Value | undefined)[], value: Value): readonly Value[] {
+function keepValuesChangedByTracing(tracedValues: readonly (Value | undefined)[], value: Value): readonly Value[] {
   return tracedValues.filter((tracedValue): tracedValue is Value => tracedValue !== undefined && !equalValues(tracedValue, value));
 }
 
-function toFoundValue(writtenValue: WrittenValue | undefined, renderedValue: Value): FoundValue | undefined {
+function toChartValueMatch(writtenValue: ChartValueNode | undefined, renderedValue: Value): ChartValueMatch | undefined {
   return writtenValue && { written: writtenValue, around: toValueSource(writtenValue.locatedValue, renderedValue).around };
 }
 

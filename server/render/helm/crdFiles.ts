@@ -3,7 +3,7 @@
  * and are not parsed because that can take seconds.
  */
 import { type Chart, findTemplate } from "./chart.ts";
-import { getText } from "./chartFiles.ts";
+import { getChartFileText } from "./chartFiles.ts";
 import type { HelmResult } from "./model.ts";
 
 const byteOrderMark = Buffer.from("\uFEFF");
@@ -20,7 +20,7 @@ export function separateCrdFiles(output: Buffer, chart: Chart): HelmResult {
     const sourceFile = findTemplate(chart, printedName.replaceAll("\\", "/"));
     const file = sourceFile?.name.startsWith(`${sourceFile.scope.folder}crds/`) ? chart.files.get(sourceFile.name) : undefined;
     if (file === undefined) return { output: remainingOutput.toString("utf8"), crds: [...crds] };
-    crds.add(getText(file));
+    crds.add(getChartFileText(file));
     const bomLength = file.content.subarray(0, byteOrderMark.length).equals(byteOrderMark) ? byteOrderMark.length : 0;
     remainingOutput = remainingOutput.subarray(Buffer.byteLength(header) + file.content.length - bomLength + 1);
   }

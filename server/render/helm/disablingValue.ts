@@ -6,12 +6,12 @@ import path from "node:path";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { type LocatedValue, listFieldsAt, locateValue, locateWholeFile, parseLocatedDocuments } from "../locatedValues.ts";
-import { Refused } from "../model.ts";
+import { RenderError } from "../model.ts";
 import type { Release } from "./release.ts";
 
 type TextsByFile = ReadonlyMap<string, string>;
 
-export interface DisablingValue {
+export interface DisablingChartValue {
   readonly file: string;
   readonly range: Range;
   /** `empty` if Helm takes the value as false. A `set` one may be secret: under `if not .Values.password`, it is the password. */
@@ -22,32 +22,35 @@ export interface DisablingValue {
  * A chart value that a template block tests. `requiredTruthiness` is what the value must be for the block to render; undefined for a
  * comparison or a loop.
  */
-interface Condition {
+interface TemplateCondition {
   readonly keys: readonly string[];
   readonly requiredTruthiness: boolean | undefined;
 }
 
 /** A template or subchart that may have rendered the object, with the conditions under which it renders. */
-interface GuardedTemplate {
+interface ConditionalTemplate {
   /** The kind that the template renders; undefined for a subchart, which may render any kind. */
   readonly kind: string | undefined;
   /** Words that are likely to be in the object's name. */
   readonly nameWords: readonly string[];
-  readonly conditions: readonly Condition[];
+  readonly conditions: readonly TemplateCondition[];
 }
 
 export function createDisablingValueFinder(
   release: Pick<Release, "chart" | "values" | "flags">,
   files: TextsByFile,
-): (object: { readonly kind: string; readonly name: string }) => DisablingValue | undefined {
+): (object: { readonly kind: string; readonly name: string }) => DisablingChartValue | undefined {
   const defaults = readYaml(files, path.join(release.chart, "values.yaml"));
   const overrides = release.values.flatMap((source) =>
     typeof source === "string" ? readYaml(files, source) : "part" in source ? source.part : [],
   );
 
-  function locateDisablingValue({ keys, requiredTruthiness }: Condition): (DisablingValue & { readonly isOverride: boolean }) | undefined {
-    const override = findValue(overrides, keys);
-    const effectiveValue = override ?? findValue(defaults, keys);
+  function locateDisablingValue({
+    keys,
+    requiredTruthiness,
+  }: TemplateCondition): (DisablingChartValue & { readonly isOverride: boolean }) | undefined {
+    const override = findEffectiveValue(overrides, keys);
+    const effectiveValue = override ?? findEffectiveValue(defaults, keys);
     const isSetByFlag = release.flags.some((flag) => flag.includes(`${keys.join(".")}=`));
     const isOverride = isSetByFlag || override !== undefined;
     if (
@@ -59,8 +62,8 @@ export function createDisablingValueFinder(
     return { file, range: key ?? value, causeValue: isTruthy(effectiveValue.value) ? "set" : "empty", isOverride };
   }
 
-  const templateGuards = [...files].flatMap(([file, text]) => readTemplateGuards(path.relative(release.chart, file), text));
-  const guards = [...readSubchartGuards(files, release.chart), ...templateGuards].slice(0, maxGuards);
+  const templateGuards = [...files].flatMap(([file, text]) => readConditionalTemplates(path.relative(release.chart, file), text));
+  const guards = [...readConditionalSubcharts(files, release.chart), ...templateGuards].slice(0, maxGuards);
   const disabledGuards = guards.flatMap((guard) => {
     const causes = guard.conditions.flatMap((condition) => locateDisablingValue(condition) ?? []);
     const cause = causes.find(({ isOverride }) => isOverride) ?? causes[0];
@@ -91,12 +94,12 @@ export function createDisablingValueFinder(
 
 const [maxGuards, maxDepth] = [1_000, 10];
 
-function readTemplateGuards(file: string, text: string): readonly GuardedTemplate[] {
+function readConditionalTemplates(file: string, text: string): readonly ConditionalTemplate[] {
   const folders = file.split(path.sep);
   if (!folders.includes("templates")) return [];
   const subcharts = folders.filter((_, index) => folders[index - 1] === "charts");
-  const openBlockConditions: (readonly Condition[])[] = [];
-  const guards: GuardedTemplate[] = [];
+  const openBlockConditions: (readonly TemplateCondition[])[] = [];
+  const guards: ConditionalTemplate[] = [];
   for (const match of text.matchAll(/^kind: "?(\w{1,63})|\{\{-? {0,9}(if|with|range|define|block|else|end)\b([^{}]{0,500})/gm)) {
     const [, kind, keyword, expression = ""] = match;
     if (kind !== undefined) {
@@ -105,14 +108,14 @@ function readTemplateGuards(file: string, text: string): readonly GuardedTemplat
       if (guards.length === maxGuards) break;
     } else if (keyword === "end") openBlockConditions.pop();
     else {
-      const negatedConditions = keyword === "else" ? (openBlockConditions.pop() ?? []).slice(-maxDepth).map(negate) : [];
+      const negatedConditions = keyword === "else" ? (openBlockConditions.pop() ?? []).slice(-maxDepth).map(negateCondition) : [];
       openBlockConditions.push([...negatedConditions, ...readConditions(expression, subcharts, keyword === "range")]);
     }
   }
   return guards;
 }
 
-function readConditions(expression: string, subchartKeys: readonly string[], isLoop: boolean): readonly Condition[] {
+function readConditions(expression: string, subchartKeys: readonly string[], isLoop: boolean): readonly TemplateCondition[] {
   return [...expression.matchAll(/\.Values\.([\w.]+)/g)].map(({ 1: name = "", index }) => {
     const [lastWord = "", previousWord] = splitWords(expression.slice(0, index)).toReversed();
     const isCompared = isLoop || ["eq", "ne", "gt", "lt", "int"].includes(lastWord);
@@ -124,11 +127,11 @@ function readConditions(expression: string, subchartKeys: readonly string[], isL
   });
 }
 
-function negate({ keys, requiredTruthiness }: Condition): Condition {
+function negateCondition({ keys, requiredTruthiness }: TemplateCondition): TemplateCondition {
   return { keys, requiredTruthiness: requiredTruthiness === undefined ? undefined : !requiredTruthiness };
 }
 
-function readSubchartGuards(files: TextsByFile, chart: string): readonly GuardedTemplate[] {
+function readConditionalSubcharts(files: TextsByFile, chart: string): readonly ConditionalTemplate[] {
   const [chartYaml] = readYaml(files, path.join(chart, "Chart.yaml"));
   return listAt(chartYaml?.value, "dependencies").map((dependency) => ({
     kind: undefined,
@@ -140,7 +143,7 @@ function readSubchartGuards(files: TextsByFile, chart: string): readonly Guarded
   }));
 }
 
-function findValue(layers: readonly LocatedValue[], keys: readonly string[]): LocatedValue | undefined {
+function findEffectiveValue(layers: readonly LocatedValue[], keys: readonly string[]): LocatedValue | undefined {
   return layers.flatMap((layer) => listFieldsAt(layer, ...keys.slice(0, -1)).get(keys.at(-1) ?? "") ?? []).at(-1);
 }
 
@@ -150,7 +153,7 @@ function readYaml(files: TextsByFile, file: string): readonly LocatedValue[] {
   try {
     return parseLocatedDocuments(text, locateWholeFile(file, text));
   } catch (error) {
-    if (error instanceof Refused) return [];
+    if (error instanceof RenderError) return [];
     throw error;
   }
 }

@@ -1,38 +1,38 @@
 /** Turns Helm's errors into messages about the user's files. */
 import path from "node:path";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
-import { maskError } from "../maskError.ts";
-import { type Refusal, Refused } from "../model.ts";
+import { maskSecretsInError } from "../maskError.ts";
+import { RenderError, type RenderProblem } from "../model.ts";
 import { findTemplate } from "./chart.ts";
-import { getText } from "./chartFiles.ts";
+import { getChartFileText } from "./chartFiles.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
-import type { Declaration } from "./release.ts";
-import { listPublicTexts, listSecretValues } from "./secretValues.ts";
+import type { DeclarationLocation } from "./release.ts";
+import { listNonSecretChartTexts, listSecretValues } from "./secretValues.ts";
 
 const maxMessageLength = 400;
 const maxErrorTextLength = 4_000;
 
-export function createRefusal({ stderr, notRunReason }: HelmFailure, inputs: HelmInputs): Refused {
-  const { file, range } = locateFailure(stderr, inputs);
-  if (notRunReason !== undefined) return new Refused("kubectl", notRunReason, file, range);
+export function toHelmRenderError({ stderr, notRunReason }: HelmFailure, inputs: HelmInputs): RenderError {
+  const { file, range } = locateHelmFailure(stderr, inputs);
+  if (notRunReason !== undefined) return new RenderError("kubectl", notRunReason, file, range);
   const isKubeVersionGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
   const nextStep = isKubeVersionGuessed ? "Connect to the cluster, or pass --kube-version" : undefined;
-  const { message, shortMessage } = explainFailure(stderr, inputs);
-  return new Refused("failed", message, file, range, nextStep, shortMessage);
+  const { message, shortMessage } = explainHelmFailure(stderr, inputs);
+  return new RenderError("failed", message, file, range, nextStep, shortMessage);
 }
 
-export function describeFailure(stderr: string, inputs: HelmInputs): string {
-  return explainFailure(stderr, inputs).message;
+export function describeHelmFailure(stderr: string, inputs: HelmInputs): string {
+  return explainHelmFailure(stderr, inputs).message;
 }
 
-function explainFailure(stderr: string, inputs: HelmInputs): Pick<Refusal, "message" | "shortMessage"> {
+function explainHelmFailure(stderr: string, inputs: HelmInputs): Pick<RenderProblem, "message" | "shortMessage"> {
   const { layers } = inputs;
   const [, missingSubcharts] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
   if (missingSubcharts !== undefined)
     return { message: `charts/ lacks ${missingSubcharts}, and nothing is fetched: run "helm dependency build" first` };
   if (stderr.includes("unknown flag: --skip-schema-validation")) return { message: "this needs Helm 3.16 or newer" };
   if (layers.some(({ storedRelease }) => storedRelease !== undefined) && !stderr.includes("Error: chart requires kubeVersion"))
-    return { message: `helm fails with the stored values: ${describeWithoutValues(stderr)}` };
+    return { message: `helm fails with the stored values: ${describeFailureWithoutQuoting(stderr)}` };
   // Drop everything before "Error:", since Helm's warnings can quote values.
   const start = stderr.search(/^Error: /m);
   const text = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))
@@ -44,10 +44,10 @@ function explainFailure(stderr: string, inputs: HelmInputs): Pick<Refusal, "mess
     .replace(/dependency\d+\.tgz/g, "a dependency")
     .replace(/(?:\.\/)?\bchart\.tgz|\.\/chart\b/g, "the chart")
     .trim();
-  const message = maskError(
+  const message = maskSecretsInError(
     text.length > maxErrorTextLength ? text.slice(0, text.lastIndexOf(" ", maxErrorTextLength) + 1) : text,
     listSecretValues(inputs),
-    listPublicTexts(inputs),
+    listNonSecretChartTexts(inputs),
   );
   if (message === "") return { message: "helm failed without a message" };
   const excerpt =
@@ -59,7 +59,7 @@ function explainFailure(stderr: string, inputs: HelmInputs): Pick<Refusal, "mess
  * Describes a failure without quoting Helm's message, which may contain stored values. With `--reuse-values`, the usual cause is a value
  * that only the new chart version defines.
  */
-function describeWithoutValues(stderr: string): string {
+function describeFailureWithoutQuoting(stderr: string): string {
   const [, missingValueKey] = /at <\$?\.Values\.([.\w]{1,200})>:\s{1,20}nil pointer/.exec(stderr) ?? [];
   return missingValueKey === undefined
     ? "its message may quote them, so see it with helm upgrade --dry-run=server"
@@ -67,21 +67,21 @@ function describeWithoutValues(stderr: string): string {
 }
 
 /** Finds the templates that Helm's error message names, each with its line number, or 1 if none is given. */
-export function findNamedTemplates(stderr: string): readonly { readonly printed: string; readonly line: number }[] {
+export function findTemplatesInHelmError(stderr: string): readonly { readonly printed: string; readonly line: number }[] {
   return stderr.split(/[\s()"]/).flatMap((word) => {
     const [printed = "", line] = word.split(":");
     return printed.includes("/templates/") ? { printed, line: Number(line) || 1 } : [];
   });
 }
 
-function locateFailure(stderr: string, { chart, layers }: HelmInputs): Omit<Declaration, "text"> {
+function locateHelmFailure(stderr: string, { chart, layers }: HelmInputs): Omit<DeclarationLocation, "text"> {
   const layer = layers.find(({ name, file, scope }) => scope === undefined && file !== "" && stderr.includes(name));
   if (layer !== undefined) return { file: layer.file, range: { start: 0, end: 0 } };
-  const [namedTemplate] = findNamedTemplates(stderr);
+  const [namedTemplate] = findTemplatesInHelmError(stderr);
   const template = namedTemplate && findTemplate(chart, namedTemplate.printed);
   const file = template && chart.files.get(template.name);
   if (namedTemplate === undefined || file === undefined || template?.scope.isReadOnly) return (template?.scope ?? chart).declaredAt;
-  const lines = createLineIndex(getText(file));
+  const lines = createLineIndex(getChartFileText(file));
   const start = lines.offsetAt({ line: namedTemplate.line - 1, column: 0 });
   return { file: file.file, range: { start, end: start + lines.lineText(namedTemplate.line - 1).length } };
 }

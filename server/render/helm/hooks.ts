@@ -3,7 +3,7 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
 import type { Release } from "./release.ts";
-import { parseOutput } from "./yaml.ts";
+import { parseHelmOutput } from "./yaml.ts";
 
 const hookAnnotation = "helm.sh/hook";
 
@@ -16,7 +16,7 @@ export function separateHooks(
   const eventPattern = new RegExp(`\\b(?:pre|post)-${operation === "install" ? operation : "(?:install|upgrade)"}\\b`, "i");
   const kinds = new Set<string>();
   const keptDocuments = splitDocuments(output).filter(({ text }) => {
-    const [object, ...otherObjects] = text.includes(hookAnnotation) ? parseOutput(text).objects : [];
+    const [object, ...otherObjects] = text.includes(hookAnnotation) ? parseHelmOutput(text).objects : [];
     const events = object && otherObjects.length === 0 ? readEvents(object.locatedValue.value) : undefined;
     if (events !== undefined && eventPattern.test(events)) kinds.add(stringAt(object?.locatedValue.value, "kind") ?? "");
     return events === undefined;

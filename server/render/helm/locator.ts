@@ -4,36 +4,39 @@
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { toValueSource } from "../kustomize/sources.ts";
-import type { Source } from "../model.ts";
-import { type ChartScope, findScopes, findTemplate } from "./chart.ts";
-import { type ChartFile, getText } from "./chartFiles.ts";
+import type { FieldSource } from "../model.ts";
+import { type ChartScope, findChartScopesOfFile, findTemplate } from "./chart.ts";
+import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
-import type { Declaration } from "./release.ts";
+import type { DeclarationLocation } from "./release.ts";
 import type { TemplateLine } from "./templateLines.ts";
-import type { FoundValue } from "./valueSentinels.ts";
-import { listKeys, qualifyKeys, startsWithKeys } from "./values.ts";
+import type { ChartValueMatch } from "./valueSentinels.ts";
+import { getValueKeyPath, startsWithKeys, toReleaseKeyPath } from "./values.ts";
 
 /** Finds the source locations for the objects that one template renders. */
-export interface Locator {
+export interface TemplateSourceLocator {
   readonly scope: ChartScope | undefined;
   /** Returns the source location of a template line, or of the template's start if no line is given. */
-  locateLine(line?: TemplateLine): Source;
-  locateValue(foundValue: FoundValue, renderedValue: Value, line: TemplateLine | undefined): Source;
+  locateLine(line?: TemplateLine): FieldSource;
+  locateValue(foundValue: ChartValueMatch, renderedValue: Value, line: TemplateLine | undefined): FieldSource;
 }
 
-/** Returns a function that gives the `Locator` for a template, by the name that Helm prints for it. */
-export function createLocator({ chart }: HelmInputs): (template: string) => Locator {
+/** Returns a function that gives the `TemplateSourceLocator` for a template, by the name that Helm prints for it. */
+export function createTemplateSourceLocator({ chart }: HelmInputs): (template: string) => TemplateSourceLocator {
   const flagsByFile = new Map(
-    [...chart.files].map(([name, { file, isPacked }]) => [file, { isPacked, isReadOnly: findScopes(chart, name)[0]?.isReadOnly }]),
+    [...chart.files].map(([name, { file, isPacked }]) => [
+      file,
+      { isPacked, isReadOnly: findChartScopesOfFile(chart, name)[0]?.isReadOnly },
+    ]),
   );
-  const toWrittenBy = (line: TemplateLine | undefined): Pick<Source, "writtenBy"> =>
+  const toWrittenBy = (line: TemplateLine | undefined): Pick<FieldSource, "writtenBy"> =>
     line === undefined || flagsByFile.get(line.file)?.isPacked ? {} : { writtenBy: line };
 
   return (template) => {
     const { name = "", scope } = findTemplate(chart, template) ?? {};
     const file = chart.files.get(name);
     const templateStart = file && findTemplateStart(file);
-    const locateLine: Locator["locateLine"] = (line = templateStart) => {
+    const locateLine: TemplateSourceLocator["locateLine"] = (line = templateStart) => {
       if (line !== undefined && !flagsByFile.get(line.file)?.isReadOnly) return { ...line, isText: false, around: undefined };
       // The user's own template may include a read-only library.
       if (templateStart !== undefined && !scope?.isReadOnly)
@@ -53,26 +56,26 @@ export function createLocator({ chart }: HelmInputs): (template: string) => Loca
           chart.scopes.find(
             (candidate) => candidate.folder === layerScope?.folder && startsWithKeys(scope?.valuesPath ?? [], candidate.valuesPath),
           ) ?? layerScope;
-        const path = qualifyKeys(ownerScope, listKeys(written));
+        const path = toReleaseKeyPath(ownerScope, getValueKeyPath(written));
         return {
           ...(ownerScope?.isReadOnly
             ? locateDeclaration(ownerScope.declaredAt)
             : { ...toValueSource(written.locatedValue, renderedValue), around }),
           ...toWrittenBy(line),
-          ...(!path.includes("") && { chartValue: { path, around, isDefault: ownerScope !== undefined } }),
+          ...(!path.includes("") && { chartValue: { path, around, isChartDefault: ownerScope !== undefined } }),
         };
       },
     };
   };
 }
 
-function locateDeclaration({ file, range }: Declaration): Source {
+function locateDeclaration({ file, range }: DeclarationLocation): FieldSource {
   return { file, key: range, value: range, isText: false, around: undefined, isDeclaration: true };
 }
 
 /** Finds a template's first `apiVersion` or `kind` line, or else its first line that is not a comment. */
 function findTemplateStart(file: ChartFile): TemplateLine | undefined {
-  const line = /^(?:apiVersion|kind):.*$/m.exec(getText(file)) ?? /^[ \t]*(?!\{\{-? ?\/\*)\S.*$/m.exec(getText(file));
+  const line = /^(?:apiVersion|kind):.*$/m.exec(getChartFileText(file)) ?? /^[ \t]*(?!\{\{-? ?\/\*)\S.*$/m.exec(getChartFileText(file));
   const range = line && { start: line.index, end: line.index + line[0].length };
   return range ? { file: file.file, key: range, value: range } : undefined;
 }

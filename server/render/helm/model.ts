@@ -1,10 +1,10 @@
 /** The types that the steps of rendering a chart share. */
 
-import type { Capabilities } from "../../cluster/ports.ts";
+import type { HelmCapabilities } from "../../cluster/ports.ts";
 import type { Chart } from "./chart.ts";
 import type { ChartFiles } from "./chartFiles.ts";
 import type { Release } from "./release.ts";
-import type { Replacement } from "./templateSyntax.ts";
+import type { TextReplacement } from "./templateSyntax.ts";
 import type { ValuesLayer } from "./values.ts";
 
 /** Everything that decides Helm's output. */
@@ -14,19 +14,19 @@ export interface HelmInputs {
   /** The templates of the chart and its subcharts. */
   readonly templates: ChartFiles;
   readonly layers: readonly ValuesLayer[];
-  readonly capabilities: Capabilities;
+  readonly capabilities: HelmCapabilities;
 }
 
 /** Text replacements in a chart's templates. Each has the file's name within the chart, and offsets into the original text. */
-export type TemplateEdits = readonly (Replacement & { readonly name: string })[];
+export type TemplateEdits = readonly (TextReplacement & { readonly name: string })[];
 
 /** The changes made to the temporary copy of the chart and its values for one run of Helm. */
-export interface RunChanges {
+export interface HelmRunChanges {
   readonly edits?: TemplateEdits;
   /** Replacement contents for values files, keyed by the name of their layer. */
   readonly values?: ReadonlyMap<string, string>;
   /** Whether Helm checks the values against the charts' schemas. */
-  readonly validate?: boolean;
+  readonly validatesSchema?: boolean;
   /** Whether Helm also prints `crds/` and hooks. They can be megabytes, so only the first run asks for them. */
   readonly listsExtras?: boolean;
 }
@@ -40,4 +40,4 @@ export interface HelmFailure {
   readonly notRunReason?: string;
 }
 
-export type HelmRun = (changes: RunChanges) => Promise<HelmResult>;
+export type HelmRunner = (changes: HelmRunChanges) => Promise<HelmResult>;

@@ -4,40 +4,45 @@
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { UnknownInput } from "../../../shared/ownership/renderFacts.ts";
+import type { UnknownTemplateInput } from "../../../shared/ownership/renderFacts.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { appendToPointer, type RenderedObject } from "../model.ts";
 import { findTemplate, isManifestTemplate } from "./chart.ts";
-import { getText } from "./chartFiles.ts";
-import type { HelmInputs, HelmRun, TemplateEdits } from "./model.ts";
-import { listActions } from "./templateSyntax.ts";
-import { findBodiesWithLookupChecks, findTemplatedValues, type TaintedInput, trapLookups } from "./unknownInputs.ts";
+import { getChartFileText } from "./chartFiles.ts";
+import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
+import { listTemplateActions } from "./templateSyntax.ts";
+import {
+  findBodiesValidatingLookups,
+  findValuesWithTemplateCode,
+  replaceLookupsWithFail,
+  type UnknownChartInput,
+} from "./unknownInputs.ts";
 import { unknownValuePlaceholder } from "./values.ts";
-import { type HelmObject, matchObjects, parseOutput, readLineEnd } from "./yaml.ts";
+import { type HelmObject, matchObjectsAcrossRuns, parseHelmOutput, readRestOfFieldLine } from "./yaml.ts";
 
-export type ProbedObject = Pick<RenderedObject, "value" | "unknownInputs">;
+export type ObjectWithUnknownInputs = Pick<RenderedObject, "value" | "unknownInputs">;
 
 const randomCallPattern = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;
 const markerCommentPattern = /[#+_]own(value|children)(\d+)/g;
 const identityPointers: ReadonlySet<string> = new Set(["/kind", "/metadata", "/metadata/name", "/metadata/namespace"]);
 
 /** The result of running Helm with marker comments. */
-export interface Probe {
+export interface MarkerRunResult {
   /** The unknown inputs that the chart reaches. A marker comment holds an index into this list. */
-  readonly taintedInputs: readonly TaintedInput[];
+  readonly taintedInputs: readonly UnknownChartInput[];
   /** Undefined if no second run was needed, or if it failed. */
   readonly output: string | undefined;
   readonly areMarkersUsable: boolean;
-  readonly isRandom: boolean;
+  readonly hasRandomValues: boolean;
 }
 
 /** Runs beside the first run of Helm, and waits for its `objects` only if they decide whether another run is needed. */
-export async function runProbe(
+export async function runHelmWithMarkers(
   inputs: HelmInputs,
-  candidateInputs: readonly TaintedInput[],
-  run: HelmRun,
+  candidateInputs: readonly UnknownChartInput[],
+  run: HelmRunner,
   objects: Promise<readonly HelmObject[]>,
-): Promise<Probe> {
+): Promise<MarkerRunResult> {
   const taintedInputs = await dropUnreachedLookup(inputs, candidateInputs, run);
   const isRandom = usesRandomValues(inputs);
   const createMarkers = (isRendered: (template: string) => boolean): TemplateEdits => [
@@ -45,7 +50,12 @@ export async function runProbe(
       bodies
         .filter(({ name, isTopLevel }) => !isTopLevel || isRendered(name))
         .flatMap(({ name, taintedLines }) =>
-          [...taintedLines].map(([{ commentAt }, extent]) => ({ name, start: commentAt, end: commentAt, text: ` #own${extent}${index};` })),
+          [...taintedLines].map(([{ commentOffset }, extent]) => ({
+            name,
+            start: commentOffset,
+            end: commentOffset,
+            text: ` #own${extent}${index};`,
+          })),
         ),
     ),
     ...markChartVersion(inputs, taintedInputs),
@@ -57,58 +67,68 @@ export async function runProbe(
 
   const earlyEdits = isRandom || createMarkers(() => false).length > 0 ? createMarkers(isManifestTemplate) : undefined;
   const earlyOutput = earlyEdits && (await runWith(earlyEdits));
-  if (earlyOutput !== undefined) return { taintedInputs, isRandom, output: earlyOutput, areMarkersUsable: true };
+  if (earlyOutput !== undefined) return { taintedInputs, hasRandomValues: isRandom, output: earlyOutput, areMarkersUsable: true };
 
   const renderedTemplates = new Set((await objects).map(({ template }) => findTemplate(inputs.chart, template)?.name));
   const edits = createMarkers((template) => renderedTemplates.has(template));
   const markedOutput = edits.length > 0 && edits.length !== earlyEdits?.length ? await runWith(edits) : undefined;
   const output = markedOutput ?? (isRandom ? await runWith([]) : undefined);
-  return { taintedInputs, isRandom, output, areMarkersUsable: edits.length === 0 || markedOutput !== undefined };
+  return { taintedInputs, hasRandomValues: isRandom, output, areMarkersUsable: edits.length === 0 || markedOutput !== undefined };
 }
 
 /** If a `lookup` would make whole objects unknown, spends one run of Helm to check whether the chart reaches it at all. */
 async function dropUnreachedLookup(
   inputs: HelmInputs,
-  taintedInputs: readonly TaintedInput[],
-  run: HelmRun,
-): Promise<readonly TaintedInput[]> {
+  taintedInputs: readonly UnknownChartInput[],
+  run: HelmRunner,
+): Promise<readonly UnknownChartInput[]> {
   const lookup = taintedInputs.find(({ kind }) => kind === "lookup");
   const affectsObjects = lookup?.bodies.some(
-    (body) => body.isTopLevel && isManifestTemplate(body.name) && (body.objectLines.size > 0 || body.outerExtent === "value"),
+    (body) =>
+      body.isTopLevel && isManifestTemplate(body.name) && (body.conditionalObjectLines.size > 0 || body.topLevelTaintExtent === "value"),
   );
-  const trapEdits = affectsObjects ? trapLookups(inputs) : undefined;
+  const trapEdits = affectsObjects ? replaceLookupsWithFail(inputs) : undefined;
   const isUnreached = trapEdits !== undefined && "output" in (await run({ edits: trapEdits }));
   return isUnreached ? taintedInputs.filter((input) => input !== lookup) : taintedInputs;
 }
 
 /** Compares the objects with the probe's output, and returns each with its fields that depend on unknown inputs. */
-export function markUnknownFields(objects: readonly HelmObject[], probe: Probe, inputs: HelmInputs): readonly ProbedObject[] {
-  const { taintedInputs, output, areMarkersUsable, isRandom } = probe;
+export function markUnknownFields(
+  objects: readonly HelmObject[],
+  probe: MarkerRunResult,
+  inputs: HelmInputs,
+): readonly ObjectWithUnknownInputs[] {
+  const { taintedInputs, output, areMarkersUsable, hasRandomValues } = probe;
   const templates = objects.map(({ template }) => findTemplate(inputs.chart, template));
   const topLevelBodiesPerInput = taintedInputs.map(
     ({ bodies }) => new Map(bodies.filter((body) => body.isTopLevel).map((body) => [body.name, body])),
   );
-  const counterparts = output === undefined ? objects : matchObjects(objects, parseOutput(output, objects).objects);
-  const hasOpaqueValues = inputs.layers.some((layer) => layer.unknown !== undefined && layer.unknown.paths === undefined);
+  const counterparts = output === undefined ? objects : matchObjectsAcrossRuns(objects, parseHelmOutput(output, objects).objects);
+  const hasUnknownValueKeys = inputs.layers.some((layer) => layer.unknown !== undefined && layer.unknown.paths === undefined);
 
-  const bodiesWithLookupChecks = findBodiesWithLookupChecks(taintedInputs);
+  const bodiesWithLookupChecks = findBodiesValidatingLookups(taintedInputs);
 
   return objects.map((object, index) => {
     const [counterpart, template] = [counterparts[index], templates[index]];
-    const dependentsPerInput = taintedInputs.map(({ name, kind }, inputIndex): DependentFields => {
+    const dependentFieldsPerInput = taintedInputs.map(({ name, kind }, inputIndex): InputDependentFields => {
       const body = topLevelBodiesPerInput[inputIndex]?.get(template?.name ?? "");
       const isUntraced = body?.hasTaintedOutput === true && (!areMarkersUsable || counterpart === undefined);
-      const mayBeDisabled = kind === "values" && hasOpaqueValues && template?.scope.isOptional === true;
-      const isWholeObject = isUntraced || mayBeDisabled || body?.outerExtent === "value";
-      return { name, fields: isWholeObject ? [""] : [], incomplete: body?.outerExtent === "children" ? [""] : [] };
+      const mayBeDisabled = kind === "values" && hasUnknownValueKeys && template?.scope.canBeDisabledByValues === true;
+      const isWholeObject = isUntraced || mayBeDisabled || body?.topLevelTaintExtent === "value";
+      return { name, fields: isWholeObject ? [""] : [], incomplete: body?.topLevelTaintExtent === "children" ? [""] : [] };
     });
-    const randomDependents: DependentFields = { name: "a random value", fields: [], incomplete: [] };
+    const randomValueFields: InputDependentFields = { name: "a random value", fields: [], incomplete: [] };
     const value =
       counterpart === undefined || counterpart === object
         ? object.locatedValue.value
-        : compareRuns(object.locatedValue.value, counterpart, dependentsPerInput, isRandom ? randomDependents : undefined);
-    const unknownInputs = [...dependentsPerInput, randomDependents]
-      .map((input, inputIndex): UnknownInput => {
+        : compareWithMarkerRun(
+            object.locatedValue.value,
+            counterpart,
+            dependentFieldsPerInput,
+            hasRandomValues ? randomValueFields : undefined,
+          );
+    const unknownInputs = [...dependentFieldsPerInput, randomValueFields]
+      .map((input, inputIndex): UnknownTemplateInput => {
         const body = topLevelBodiesPerInput[inputIndex]?.get(template?.name ?? "");
         const kind = taintedInputs[inputIndex]?.kind;
         const demandedKeys = body && bodiesWithLookupChecks.has(body) ? listSecretKeys(value, input.fields) : [];
@@ -117,7 +137,7 @@ export function markUnknownFields(objects: readonly HelmObject[], probe: Probe, 
           ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && { fields: [""], incomplete: [] }),
           ...(input.fields.includes("/kind") && kind === "lookup" && { decidesExistence: true }),
           ...((kind === "lookup" || kind === "time") && { isVolatile: true }),
-          ...(demandedKeys.length > 0 && { demandedKeys }),
+          ...(demandedKeys.length > 0 && { requiredSecretKeys: demandedKeys }),
         };
       })
       .filter(({ fields, incomplete }) => fields.length + incomplete.length > 0);
@@ -125,7 +145,7 @@ export function markUnknownFields(objects: readonly HelmObject[], probe: Probe, 
   });
 }
 
-function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<UnknownInput["demandedKeys"]> {
+function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<UnknownTemplateInput["requiredSecretKeys"]> {
   if (stringAt(object, "kind") !== "Secret") return [];
   return ["data", "stringData"].flatMap((section) =>
     [...([valueAt(object, section)].find(isMap) ?? [])].flatMap(([key, value]) =>
@@ -140,40 +160,40 @@ function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<U
  * Appends a marker to the chart's version as SemVer build metadata, so that the fields that print the version are found like those with a
  * marker comment.
  */
-function markChartVersion({ chart }: HelmInputs, taintedInputs: readonly TaintedInput[]): TemplateEdits {
+function markChartVersion({ chart }: HelmInputs, taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
   const index = taintedInputs.findIndex(({ kind }) => kind === "chartVersion");
   const file = index < 0 ? undefined : chart.files.get("Chart.yaml");
-  const match = file && /^(version: *["']?[\w.-]+)(?:\+[\w.-]*)?/m.exec(getText(file));
+  const match = file && /^(version: *["']?[\w.-]+)(?:\+[\w.-]*)?/m.exec(getChartFileText(file));
   return match
     ? [{ name: "Chart.yaml", start: match.index, end: match.index + match[0].length, text: `${match[1]}+ownvalue${index}` }]
     : [];
 }
 
-interface DependentFields extends UnknownInput {
+interface InputDependentFields extends UnknownTemplateInput {
   readonly fields: string[];
   readonly incomplete: string[];
 }
 
 /**
  * Compares an object from the two runs and returns it with a placeholder for each random value. Adds fields with a marker comment to
- * `dependentsPerInput`, and other random fields to `randomDependents`.
+ * `dependentFieldsPerInput`, and other random fields to `randomValueFields`.
  */
-function compareRuns(
+function compareWithMarkerRun(
   object: Value,
-  counterpart: HelmObject,
-  dependentsPerInput: readonly DependentFields[],
-  randomDependents: DependentFields | undefined,
+  markerRunObject: HelmObject,
+  dependentFieldsPerInput: readonly InputDependentFields[],
+  randomValueFields: InputDependentFields | undefined,
 ): Value {
   function recordMarkers(text: string, pointer: string): boolean {
     const matches = [...text.matchAll(markerCommentPattern)];
     for (const [, extent, inputIndex] of matches)
-      dependentsPerInput[Number(inputIndex)]?.[extent === "value" ? "fields" : "incomplete"].push(pointer);
+      dependentFieldsPerInput[Number(inputIndex)]?.[extent === "value" ? "fields" : "incomplete"].push(pointer);
     return matches.length > 0;
   }
 
   function compareValue(value: Value, secondRunValue: LocatedValue | undefined, pointer: string): Value {
     if (secondRunValue === undefined) return value;
-    const hasMarker = pointer !== "" && recordMarkers(readLineEnd(counterpart.text, secondRunValue), pointer);
+    const hasMarker = pointer !== "" && recordMarkers(readRestOfFieldLine(markerRunObject.text, secondRunValue), pointer);
     if (isMap(value) && isMap(secondRunValue.value)) {
       const fields = getFields(secondRunValue);
       return new Map([...value].map(([key, child]) => [key, compareValue(child, fields.get(key), appendToPointer(pointer, key))]));
@@ -183,21 +203,21 @@ function compareRuns(
       return value.map((item, index) => compareValue(item, items[index], `${pointer}/${index}`));
     }
     if (equalValues(value, secondRunValue.value) || recordMarkers(String(secondRunValue.value), pointer)) return value;
-    if (randomDependents !== undefined) {
-      if (!hasMarker) randomDependents.fields.push(pointer);
+    if (randomValueFields !== undefined) {
+      if (!hasMarker) randomValueFields.fields.push(pointer);
       return unknownValuePlaceholder;
     }
     // The value differs because a marker comment went into a checksum or an encoding.
-    dependentsPerInput[0]?.fields.push(pointer);
+    dependentFieldsPerInput[0]?.fields.push(pointer);
     return value;
   }
-  return compareValue(object, counterpart.locatedValue, "");
+  return compareValue(object, markerRunObject.locatedValue, "");
 }
 
 function usesRandomValues(inputs: HelmInputs): boolean {
   const hasRandomCall = (text: string): boolean => randomCallPattern.test(text);
   const isUsedInTemplates = [...inputs.templates.values()].some(
-    (file) => hasRandomCall(getText(file)) && listActions(file).some(({ code }) => hasRandomCall(code)),
+    (file) => hasRandomCall(getChartFileText(file)) && listTemplateActions(file).some(({ code }) => hasRandomCall(code)),
   );
-  return isUsedInTemplates || findTemplatedValues(inputs, hasRandomCall).length > 0;
+  return isUsedInTemplates || findValuesWithTemplateCode(inputs, hasRandomCall).length > 0;
 }

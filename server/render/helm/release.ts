@@ -1,8 +1,8 @@
 /** A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data. */
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Capabilities } from "../../cluster/ports.ts";
+import type { HelmCapabilities } from "../../cluster/ports.ts";
 import type { DeployerObject } from "../../files/gitOps.ts";
-import type { FileRules } from "../../files/projectConfig.ts";
+import type { ResolvedProjectConfig } from "../../files/projectConfig.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import type { LocatedValue } from "../locatedValues.ts";
 
@@ -40,11 +40,11 @@ export interface Release {
   /** Flux appends a digest or a revision to the chart's version, so `.Chart.Version` is unknown. */
   readonly hasUnknownVersion?: boolean;
   /** Overrides the cluster's capabilities. */
-  readonly capabilities?: Capabilities;
+  readonly capabilities?: HelmCapabilities;
   /**
    * For a release declared in `.field-ownership.yaml`, the settings that the file gives it. They may differ between releases of one chart.
    */
-  readonly rules?: FileRules;
+  readonly rules?: ResolvedProjectConfig;
   /** The Flux or Argo CD object that declares the release. */
   readonly deployer?: DeployerObject;
 }
@@ -66,11 +66,11 @@ export interface UpgradeFlags {
 export interface RemoteChart {
   readonly source: RemoteSource;
   /** The line that declares the chart's version, or else its name. Findings caused only by the chart's own content are reported here. */
-  readonly declaredAt: Declaration;
+  readonly declaredAt: DeclarationLocation;
 }
 
 /** A location in one of the user's files. */
-export interface Declaration {
+export interface DeclarationLocation {
   readonly file: string;
   readonly range: Range;
   /** The whole text of the file. */

@@ -3,23 +3,23 @@ import { createHash } from "node:crypto";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createLruCache, type LruCache } from "../../common/lruCache.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
-import { Refused, type RenderedObject, type Rendering } from "../model.ts";
+import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
-import { findScopes, type LoadOptions, listFiles, loadChart } from "./chart.ts";
-import { type ChartFile, createChartReader, getText } from "./chartFiles.ts";
-import { createLocator } from "./locator.ts";
-import { type Manifest, renderManifest, runBesideFirstRun } from "./manifest.ts";
-import type { HelmInputs, HelmRun } from "./model.ts";
+import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
+import { type ChartFile, createChartReader, getChartFileText } from "./chartFiles.ts";
+import { createTemplateSourceLocator } from "./locator.ts";
+import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "./manifest.ts";
+import type { HelmInputs, HelmRunner } from "./model.ts";
 import { dependsOnOperation } from "./operation.ts";
 import type { Release } from "./release.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
-import { traceFields } from "./trace.ts";
-import { readValues } from "./values.ts";
+import { traceFieldSources } from "./trace.ts";
+import { readValuesLayers } from "./values.ts";
 
-export interface ChartOptions extends RenderContext, Pick<LoadOptions, "isHelmCommand">, Omit<IsolationOptions, "signal"> {
+export interface ChartOptions extends RenderContext, Pick<ChartLoadOptions, "isHelmCommand">, Omit<IsolationOptions, "signal"> {
   /** The repository's root, which the chart's links and dependencies may not leave. */
   readonly top: string;
   /** Nothing is run until the workspace is trusted. */
@@ -32,20 +32,20 @@ const maxCachedReleases = 64;
 const maxFetchedCharts = 16;
 
 export function createChartRenderer(): Renderer<Release, ChartOptions> {
-  const fetchedChartCache: LoadOptions["fetchedChartCache"] = createLruCache(maxFetchedCharts);
-  const manifestCache = createLruCache<string, CachedResult<Manifest>>(maxCachedReleases);
+  const fetchedChartCache: ChartLoadOptions["fetchedChartCache"] = createLruCache(maxFetchedCharts);
+  const manifestCache = createLruCache<string, CachedResult<ReleaseManifest>>(maxCachedReleases);
   const traceCache = createLruCache<string, CachedResult<readonly RenderedObject[]>>(maxCachedReleases);
 
-  async function renderInputs(inputs: HelmInputs, options: ChartOptions): Promise<Omit<Rendering, "files">> {
+  async function renderLoadedChart(inputs: HelmInputs, options: ChartOptions): Promise<Omit<Rendering, "files">> {
     const { release, chart, layers } = inputs;
-    const run: HelmRun = (changes) => runHelm(inputs, changes, options);
+    const run: HelmRunner = (changes) => runHelm(inputs, changes, options);
     const key = JSON.stringify([chart.location, release.namespace, release.name, layers.map(({ file }) => file)]);
-    const digest = digestInputs(inputs);
+    const digest = hashHelmInputs(inputs);
     const manifestPromise = getOrComputeByDigest(manifestCache, key, digest, () => renderManifest(inputs, run));
     const objectsPromise =
       options.trace === "objects"
         ? manifestPromise.then((manifest) => locateObjects(manifest, inputs, []))
-        : getOrComputeByDigest(traceCache, key, digest, () => traceObjects(manifestPromise, inputs, run));
+        : getOrComputeByDigest(traceCache, key, digest, () => traceObjectFieldSources(manifestPromise, inputs, run));
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
     const { errors, crds = [] } = manifest;
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
@@ -66,18 +66,21 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       try {
         const loadOptions = { ...options, fetchedChartCache, reader: createChartReader(options.open) };
         const chart = await loadChart(requestedRelease, loadOptions);
-        const [templates, givenLayers] = [listFiles(chart, "templates/"), await readValues(requestedRelease, chart, loadOptions)];
+        const [templates, givenLayers] = [
+          listChartFilesInFolder(chart, "templates/"),
+          await readValuesLayers(requestedRelease, chart, loadOptions),
+        ];
         const mayBeInstall =
           requestedRelease.operation === undefined && dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers });
         const isInstall = mayBeInstall && (await options.hasRelease?.().catch(() => undefined)) === false;
         const release: Release = isInstall ? { ...requestedRelease, operation: "install" } : requestedRelease;
         const { layers, storedValues } = await addStoredValues(release, givenLayers, options.readLastRelease);
         const loadedInputs = { release, chart, templates, layers };
-        files = collectTexts(loadedInputs);
+        files = collectSourceFileTexts(loadedInputs);
         const { file, range } = chart.declaredAt;
-        if (!options.trusted) throw new Refused("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
+        if (!options.trusted) throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
         const capabilities = await resolveCapabilities(loadedInputs, options.capabilities);
-        const rendering = await renderInputs({ ...loadedInputs, capabilities }, options);
+        const rendering = await renderLoadedChart({ ...loadedInputs, capabilities }, options);
         return {
           ...rendering,
           files,
@@ -85,27 +88,31 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         };
       } catch (error) {
         if (options.signal?.aborted)
-          return { objects: [], files, refusal: new Refused("kubectl", "it was cancelled", requestedRelease.chart).refusal };
-        if (error instanceof Refused) return { objects: [], files, refusal: error.refusal };
+          return { objects: [], files, refusal: new RenderError("kubectl", "it was cancelled", requestedRelease.chart).refusal };
+        if (error instanceof RenderError) return { objects: [], files, refusal: error.refusal };
         throw error;
       }
     },
   };
 }
 
-async function traceObjects(manifestPromise: Promise<Manifest>, inputs: HelmInputs, plainRun: HelmRun): Promise<readonly RenderedObject[]> {
+async function traceObjectFieldSources(
+  manifestPromise: Promise<ReleaseManifest>,
+  inputs: HelmInputs,
+  plainRun: HelmRunner,
+): Promise<readonly RenderedObject[]> {
   const output = manifestPromise.then(({ output }) => output);
-  const tracedSources = await runBesideFirstRun(inputs, manifestPromise, plainRun, (run) => traceFields(output, inputs, run));
+  const tracedSources = await runAlongsideFirstHelmRun(inputs, manifestPromise, plainRun, (run) => traceFieldSources(output, inputs, run));
   return locateObjects(await manifestPromise, inputs, tracedSources);
 }
 
 /** Attaches source locations to the objects. An object that was not traced is located at the start of its template. */
 function locateObjects(
-  manifest: Manifest,
+  manifest: ReleaseManifest,
   inputs: HelmInputs,
   tracedSources: readonly RenderedObject["sources"][],
 ): readonly RenderedObject[] {
-  const getLocator = createLocator(inputs);
+  const getLocator = createTemplateSourceLocator(inputs);
   return manifest.objects.map(({ template, ...object }, index) => ({
     ...object,
     sources: tracedSources[index] ?? new Map([["", getLocator(template).locateLine()]]),
@@ -137,26 +144,27 @@ async function getOrComputeByDigest<T>(
 }
 
 /** Collects the texts of the files that source locations can refer to. */
-function collectTexts({ chart, templates, layers }: Omit<HelmInputs, "capabilities">): Rendering["files"] {
+function collectSourceFileTexts({ chart, templates, layers }: Omit<HelmInputs, "capabilities">): Rendering["files"] {
   const texts = new Map([[chart.declaredAt.file, chart.declaredAt.text]]);
   for (const [name, file] of chart.files)
-    if (!file.isPacked && (templates.has(name) || !findScopes(chart, name)[0]?.isReadOnly)) texts.set(file.file, getText(file));
+    if (!file.isPacked && (templates.has(name) || !findChartScopesOfFile(chart, name)[0]?.isReadOnly))
+      texts.set(file.file, getChartFileText(file));
   for (const { file, text, scope } of layers) if (file !== "" && !scope?.isReadOnly) texts.set(file, text);
   return texts;
 }
 
-const digestFile: (file: ChartFile) => Buffer = memoize(({ file, content }) =>
+const hashChartFile: (file: ChartFile) => Buffer = memoize(({ file, content }) =>
   createHash("sha256").update(`${file}\0`).update(content).digest(),
 );
 
 /** Hashes everything that a rendering depends on. That includes the positions of inline values, since source locations hold offsets. */
-function digestInputs({ release, chart, layers, capabilities }: HelmInputs): string {
+function hashHelmInputs({ release, chart, layers, capabilities }: HelmInputs): string {
   const { deployer: _deployer, values, ...settings } = release;
   const valuesWithPositions = values.map((source) =>
     typeof source !== "string" && "part" in source ? listPositions(source.part) : source,
   );
   const hash = createHash("sha256").update(JSON.stringify([settings, valuesWithPositions, capabilities]));
-  for (const [name, file] of chart.files) hash.update(name).update(digestFile(file));
+  for (const [name, file] of chart.files) hash.update(name).update(hashChartFile(file));
   for (const { name, content } of layers) if (!name.startsWith("chart/")) hash.update(`${content}\0`);
   return hash.digest("base64");
 }

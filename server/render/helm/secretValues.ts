@@ -4,13 +4,13 @@
  */
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { getText } from "./chartFiles.ts";
+import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 
 const secretNamePattern = /pass|secret|token|key|credential|auth|cert|dsn/i;
 
 export function listSecretValues({ templates, layers, release }: HelmInputs): readonly string[] {
-  const secretTemplates = [...templates.values()].map(getText).filter((text) => /\bkind: *["']?Secret\b/.test(text));
+  const secretTemplates = [...templates.values()].map(getChartFileText).filter((text) => /\bkind: *["']?Secret\b/.test(text));
   // Only the last key of a reference counts, so that `.Values.db.password` does not make `db.host` secret.
   const keysInSecretTemplates = new Set(secretTemplates.flatMap((text) => text.match(/(?<=\.)\w+(?![\w.])/g) ?? []));
   const isSecretName = (name: string): boolean => secretNamePattern.test(name) || keysInSecretTemplates.has(name);
@@ -55,7 +55,7 @@ function listJsonStrings(text: string): readonly string[] {
 }
 
 /** Lists the non-secret texts that Helm's errors may quote: Chart.yaml, and the names and texts of the templates. */
-export function listPublicTexts({ chart, templates }: HelmInputs): readonly string[] {
+export function listNonSecretChartTexts({ chart, templates }: HelmInputs): readonly string[] {
   const metadata = [...chart.files].filter(([name]) => name.endsWith("Chart.yaml"));
-  return [...metadata, ...templates].flatMap(([name, file]) => [name, getText(file)]);
+  return [...metadata, ...templates].flatMap(([name, file]) => [name, getChartFileText(file)]);
 }

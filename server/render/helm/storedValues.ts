@@ -9,10 +9,10 @@ import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
 import { appendToPointer, type Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
-import type { ProbedObject } from "./probe.ts";
+import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { Release } from "./release.ts";
 import { unknownValuePlaceholder, type ValuesLayer } from "./values.ts";
-import { parseFile, parseOutput } from "./yaml.ts";
+import { parseChartYamlFile, parseHelmOutput } from "./yaml.ts";
 
 /** The name of the values layer that is passed on stdin, as in `--values=-`. */
 export const stdinLayerName = "-";
@@ -54,7 +54,7 @@ export async function addStoredValues(
 function createLayer(name: string, values: Value): ValuesLayer {
   const content = printJson(values);
   const file = { file: "", content: Buffer.from(content) };
-  return { name, content, file: "", text: "", documents: () => parseFile(file) };
+  return { name, content, file: "", text: "", documents: () => parseChartYamlFile(file) };
 }
 
 function mergeValues(base: Value | undefined, override: Value): Value {
@@ -71,13 +71,16 @@ const maxSearchedCharacters = 1_000_000_000;
  * Replaces a rendered field with a placeholder if it would reveal a stored value that the last release had only in Secrets, or did not
  * render at all. Map entries whose keys would reveal one become one placeholder entry, so that the object does not count as unchanged.
  */
-export function hideStoredValues(objects: readonly ProbedObject[], layers: readonly ValuesLayer[]): readonly ProbedObject[] {
+export function maskSecretStoredValues(
+  objects: readonly ObjectWithUnknownInputs[],
+  layers: readonly ValuesLayer[],
+): readonly ObjectWithUnknownInputs[] {
   const lastRelease = layers.find(({ storedRelease }) => storedRelease !== undefined)?.storedRelease;
   if (lastRelease === undefined) return objects;
-  const lastObjects = parseOutput(lastRelease.manifest).objects.map(({ locatedValue }) => locatedValue.value);
+  const lastObjects = parseHelmOutput(lastRelease.manifest).objects.map(({ locatedValue }) => locatedValue.value);
   const publicValues = lastObjects.flatMap((object) => (hasSecretKind(object) ? [] : listScalarTexts(object)));
-  const revealsSecret = createSecretTest(lastRelease, publicValues);
-  const isSecretKey = createSecretTest(lastRelease, [...publicValues, ...lastObjects.flatMap(listKeys)]);
+  const revealsSecret = createRevealsSecretPredicate(lastRelease, publicValues);
+  const isSecretKey = createRevealsSecretPredicate(lastRelease, [...publicValues, ...lastObjects.flatMap(listNestedMapKeys)]);
   return objects.map((object) => {
     const hiddenPointers: string[] = [];
     const incompletePointers: string[] = [];
@@ -102,7 +105,7 @@ export function hideStoredValues(objects: readonly ProbedObject[], layers: reado
 }
 
 /** `shownTexts`: what the last release shows to anyone who may read its objects. */
-function createSecretTest({ values }: StoredRelease, shownTexts: readonly string[]): (text: string) => boolean {
+function createRevealsSecretPredicate({ values }: StoredRelease, shownTexts: readonly string[]): (text: string) => boolean {
   const publicTexts = new Set(shownTexts);
   const joinedPublicTexts = [...publicTexts].join("\n");
   // Also search for each value's lines, JSON escape and base64 form, since templates indent, quote and encode values.
@@ -129,7 +132,7 @@ function listScalarTexts(value: Value): readonly string[] {
   return listScalars(value).flatMap((scalar) => (typeof scalar === "boolean" ? [] : String(scalar)));
 }
 
-function listKeys(value: Value): readonly string[] {
-  if (isMap(value)) return [...value].flatMap(([key, child]) => [key, ...listKeys(child)]);
-  return isList(value) ? value.flatMap(listKeys) : [];
+function listNestedMapKeys(value: Value): readonly string[] {
+  if (isMap(value)) return [...value].flatMap(([key, child]) => [key, ...listNestedMapKeys(child)]);
+  return isList(value) ? value.flatMap(listNestedMapKeys) : [];
 }

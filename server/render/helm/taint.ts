@@ -5,8 +5,8 @@
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import type { ChartFile, ChartFiles } from "./chartFiles.ts";
-import { findKeyLines, type KeyLine } from "./templateLines.ts";
-import { type Line, parseTemplate, readKeyword, type TemplateAction } from "./templateSyntax.ts";
+import { findYamlKeyLines, type YamlKeyLine } from "./templateLines.ts";
+import { type ParsedTemplateLine, parseTemplate, readControlKeyword, type TemplateAction } from "./templateSyntax.ts";
 
 /**
  * How much of a field is tainted. `value`: the field and everything below it is unknown. `children`: it may have more keys or items than
@@ -15,38 +15,38 @@ import { type Line, parseTemplate, readKeyword, type TemplateAction } from "./te
 export type TaintExtent = "value" | "children";
 
 /** The taint analysis result for a template file's top level, or for one of its named templates. */
-export interface TaintedBody {
+export interface TaintedTemplateBody {
   /** The file's name in the chart. */
   readonly name: string;
   readonly isTopLevel: boolean;
   /** The name after `define`; undefined for a file's top level. */
   readonly definedName: string | undefined;
   /** Whether the body has literal text outside of template actions. */
-  readonly hasText: boolean;
-  readonly taintedLines: Map<KeyLine, TaintExtent>;
+  readonly hasLiteralText: boolean;
+  readonly taintedLines: Map<YamlKeyLine, TaintExtent>;
   /** The template actions that read the unknown input, or that run only under a condition that reads it. */
   readonly actions: Set<TemplateAction>;
   /** The named templates that the tainted `actions` include. */
-  readonly callees: Set<TaintedBody>;
+  readonly includedTemplates: Set<TaintedTemplateBody>;
   readonly allActions: () => readonly TemplateAction[];
   /** The extent of tainted output that is not nested under any YAML key line of this body. */
-  outerExtent?: TaintExtent;
+  topLevelTaintExtent?: TaintExtent;
   /** The lines on which the unknown input may decide whether an object is rendered at all. */
-  readonly objectLines: Set<Line>;
+  readonly conditionalObjectLines: Set<ParsedTemplateLine>;
   /** Whether any output depends on the unknown input, including the output of included templates. */
   hasTaintedOutput: boolean;
 }
 
-export type ActionPredicate = (action: TemplateAction, fileName: string) => boolean;
+export type TemplateActionPredicate = (action: TemplateAction, fileName: string) => boolean;
 
 interface TemplateBody {
   /** The name after `define`. */
   readonly definedName: string | undefined;
   /** The body's actions and literal text, in order. A token without an action is literal text. */
-  readonly tokens: { readonly line: Line; readonly action?: TemplateAction }[];
+  readonly tokens: { readonly line: ParsedTemplateLine; readonly action?: TemplateAction }[];
 }
 
-interface BodyInFile extends TemplateBody {
+interface TemplateBodyInFile extends TemplateBody {
   readonly name: string;
   readonly file: ChartFile;
 }
@@ -59,30 +59,30 @@ const maxIncludeDepth = 100;
  */
 export function analyzeTaint(
   templates: ChartFiles,
-  isTaintSource: ActionPredicate,
-  isConditionFalse?: ActionPredicate,
-): readonly TaintedBody[] {
-  const bodies = [...templates].flatMap(([name, file]) => splitBodies(file).map((body) => ({ ...body, name, file })));
+  isTaintSource: TemplateActionPredicate,
+  isConditionFalse?: TemplateActionPredicate,
+): readonly TaintedTemplateBody[] {
+  const bodies = [...templates].flatMap(([name, file]) => splitTemplateBodies(file).map((body) => ({ ...body, name, file })));
   const bodiesByName = groupBy(bodies, ({ definedName, name }) => definedName ?? getBaseName(name));
-  const taintByBody = new Map<BodyInFile, TaintedBody>();
+  const taintByBody = new Map<TemplateBodyInFile, TaintedTemplateBody>();
 
-  function analyzeBody(body: BodyInFile, depth: number): TaintedBody {
+  function analyzeBody(body: TemplateBodyInFile, depth: number): TaintedTemplateBody {
     const cachedTaint = taintByBody.get(body);
     if (cachedTaint !== undefined) return cachedTaint;
-    const taintedBody: TaintedBody = {
+    const taintedBody: TaintedTemplateBody = {
       name: body.name,
       isTopLevel: body.definedName === undefined,
       definedName: body.definedName,
-      hasText: body.tokens.some(({ action }) => action === undefined),
+      hasLiteralText: body.tokens.some(({ action }) => action === undefined),
       taintedLines: new Map(),
       actions: new Set(),
-      callees: new Set(),
-      objectLines: new Set(),
+      includedTemplates: new Set(),
+      conditionalObjectLines: new Set(),
       allActions: () => body.tokens.flatMap(({ action }) => action ?? []),
       hasTaintedOutput: false,
     };
     taintByBody.set(body, taintedBody);
-    const findIncludedBodies = ({ code, text }: TemplateAction): readonly TaintedBody[] => {
+    const findIncludedBodies = ({ code, text }: TemplateAction): readonly TaintedTemplateBody[] => {
       if (depth > maxIncludeDepth || !/\b(?:include|template)\b/.test(code)) return [];
       const literals = text.split('"').filter((_, index) => index % 2 === 1);
       return literals
@@ -107,16 +107,16 @@ function getBaseName(name: string): string {
   return name.slice(name.lastIndexOf("/") + 1);
 }
 
-const splitBodies: (file: ChartFile) => readonly TemplateBody[] = memoize((file) => {
+const splitTemplateBodies: (file: ChartFile) => readonly TemplateBody[] = memoize((file) => {
   const topLevel: TemplateBody = { definedName: undefined, tokens: [] };
   const bodies = [topLevel];
   let [currentBody, depth] = [topLevel, 0];
   for (const line of parseTemplate(file)) {
     let offset = 0;
     for (const action of line.actions) {
-      if (line.blankedText.slice(offset, action.start - line.start).trim() !== "") currentBody.tokens.push({ line });
+      if (line.textWithActionsBlanked.slice(offset, action.start - line.start).trim() !== "") currentBody.tokens.push({ line });
       offset = action.end - line.start;
-      const keyword = readKeyword(action);
+      const keyword = readControlKeyword(action);
       if (keyword !== undefined && keyword !== "else") depth += keyword === "end" ? -1 : 1;
       if (keyword === "define") {
         currentBody = { definedName: action.text.split('"')[1] ?? "", tokens: [] };
@@ -124,14 +124,14 @@ const splitBodies: (file: ChartFile) => readonly TemplateBody[] = memoize((file)
       } else if (depth === 0 && currentBody !== topLevel) currentBody = topLevel;
       else currentBody.tokens.push({ line, action });
     }
-    if (line.blankedText.slice(offset).trim() !== "") currentBody.tokens.push({ line });
+    if (line.textWithActionsBlanked.slice(offset).trim() !== "") currentBody.tokens.push({ line });
   }
   return bodies;
 });
 
 /** A template line that writes a YAML key, linked to the key lines that enclose it. */
 interface EnclosingKeyLine {
-  readonly keyLine: KeyLine;
+  readonly keyLine: YamlKeyLine;
   readonly column: number;
   readonly parent: EnclosingKeyLine | undefined;
 }
@@ -149,11 +149,11 @@ interface ControlBlock {
 const verbatimIncludePattern = /^\{\{-?\s*(?:include|template) [^|]*(?:\| *(?:n?indent \d+|trim) *){0,3}-?\}\}$/;
 
 function propagateTaint(
-  { tokens, file }: BodyInFile,
-  taintedBody: TaintedBody,
+  { tokens, file }: TemplateBodyInFile,
+  taintedBody: TaintedTemplateBody,
   isTaintSource: (action: TemplateAction) => boolean,
   isConditionFalse: (action: TemplateAction) => boolean,
-  findIncludedBodies: (action: TemplateAction) => readonly TaintedBody[],
+  findIncludedBodies: (action: TemplateAction) => readonly TaintedTemplateBody[],
 ): void {
   if (
     !tokens.some(
@@ -161,21 +161,21 @@ function propagateTaint(
     )
   )
     return;
-  const keyLines = findKeyLines(file);
+  const keyLines = findYamlKeyLines(file);
   const taintedVariables = new Set<string>();
   const openBlocks: ControlBlock[] = [];
   let innermostKeyLine: EnclosingKeyLine | undefined;
 
-  function markTainted(keyLine: KeyLine | undefined, extent: TaintExtent): void {
+  function markTainted(keyLine: YamlKeyLine | undefined, extent: TaintExtent): void {
     taintedBody.hasTaintedOutput = true;
-    if (keyLine === undefined) taintedBody.outerExtent = taintedBody.outerExtent === "value" ? "value" : extent;
+    if (keyLine === undefined) taintedBody.topLevelTaintExtent = taintedBody.topLevelTaintExtent === "value" ? "value" : extent;
     else if (taintedBody.taintedLines.get(keyLine) !== "value") taintedBody.taintedLines.set(keyLine, extent);
   }
 
-  function visitOutput(line: Line, extent: TaintExtent | undefined): void {
-    if (/^\s*(?:#|---)/.test(line.blankedText)) return;
+  function visitOutput(line: ParsedTemplateLine, extent: TaintExtent | undefined): void {
+    if (/^\s*(?:#|---)/.test(line.textWithActionsBlanked)) return;
     const keyLine = keyLines.get(line);
-    const column = findColumn(line, keyLine !== undefined);
+    const column = findOutputIndent(line, keyLine !== undefined);
     let parent = innermostKeyLine;
     while (parent !== undefined && parent.column >= column) parent = parent.parent;
     if (keyLine !== undefined) innermostKeyLine = { keyLine, column, parent };
@@ -183,8 +183,8 @@ function propagateTaint(
     markTainted(keyLine ?? parent?.keyLine, extent);
     const isConditional = openBlocks.at(-1)?.isTainted === true;
     if (keyLine !== undefined && isConditional) markTainted(parent?.keyLine, "children");
-    if (isConditional && (line.blankedText.startsWith("kind:") || (taintedBody.isTopLevel && !keyLine && !parent)))
-      taintedBody.objectLines.add(line);
+    if (isConditional && (line.textWithActionsBlanked.startsWith("kind:") || (taintedBody.isTopLevel && !keyLine && !parent)))
+      taintedBody.conditionalObjectLines.add(line);
   }
 
   for (const { line, action } of tokens) {
@@ -193,7 +193,7 @@ function propagateTaint(
       if (!openBlocks.at(-1)?.isSkipped) visitOutput(line, inTaintedBlock ? "value" : undefined);
       continue;
     }
-    const keyword = readKeyword(action);
+    const keyword = readControlKeyword(action);
     if (keyword === "end" || keyword === "else") innermostKeyLine = openBlocks.pop()?.parent;
     if (keyword === "end") continue;
     if (openBlocks.at(-1)?.isSkipped || isConditionFalse(action)) {
@@ -208,18 +208,24 @@ function propagateTaint(
     const isTainted = isDirectlyTainted || taintedIncludes.length > 0;
     if (isTainted) {
       taintedBody.actions.add(action);
-      for (const callee of findIncludedBodies(action)) taintedBody.callees.add(callee);
+      for (const callee of findIncludedBodies(action)) taintedBody.includedTemplates.add(callee);
       for (const name of findAssignedNames(action)) taintedVariables.add(name);
     }
     if (keyword !== undefined) openBlocks.push({ isTainted, isSkipped: false, parent: innermostKeyLine });
     if (!action.hasOutput || /\bfail\b/.test(action.code)) continue;
     taintedBody.hasTaintedOutput ||= isTainted;
-    if (taintedIncludes.some(({ objectLines }) => objectLines.size > 0) && !keyLines.has(line)) taintedBody.objectLines.add(line);
-    const isOpaque =
+    if (taintedIncludes.some(({ conditionalObjectLines }) => conditionalObjectLines.size > 0) && !keyLines.has(line))
+      taintedBody.conditionalObjectLines.add(line);
+    const isWholeOutputTainted =
       isDirectlyTainted ||
       (isTainted && !verbatimIncludePattern.test(action.code)) ||
-      taintedIncludes.some(({ outerExtent }) => outerExtent === "value");
-    visitOutput(line, isOpaque ? "value" : taintedIncludes.find(({ outerExtent }) => outerExtent !== undefined)?.outerExtent);
+      taintedIncludes.some(({ topLevelTaintExtent }) => topLevelTaintExtent === "value");
+    visitOutput(
+      line,
+      isWholeOutputTainted
+        ? "value"
+        : taintedIncludes.find(({ topLevelTaintExtent }) => topLevelTaintExtent !== undefined)?.topLevelTaintExtent,
+    );
   }
 }
 
@@ -236,7 +242,9 @@ function findAssignedNames({ code, text }: TemplateAction): readonly string[] {
 }
 
 /** The indentation of a line's output. A list item counts as deeper than a key in the same column, which is its parent. */
-function findColumn({ blankedText, actions }: Line, isKeyLine: boolean): number {
+function findOutputIndent({ textWithActionsBlanked, actions }: ParsedTemplateLine, isKeyLine: boolean): number {
   const indent = isKeyLine ? undefined : /\bn?indent (\d+)/.exec(actions.map(({ code }) => code).join(""))?.[1];
-  return indent === undefined ? blankedText.search(/\S|$/) + (blankedText.trimStart().startsWith("-") ? 1 : 0) : Number(indent);
+  return indent === undefined
+    ? textWithActionsBlanked.search(/\S|$/) + (textWithActionsBlanked.trimStart().startsWith("-") ? 1 : 0)
+    : Number(indent);
 }

@@ -5,8 +5,8 @@
  */
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { type ChartFile, getText } from "./chartFiles.ts";
-import { type Line, parseTemplate, type Replacement } from "./templateSyntax.ts";
+import { type ChartFile, getChartFileText } from "./chartFiles.ts";
+import { type ParsedTemplateLine, parseTemplate, type TextReplacement } from "./templateSyntax.ts";
 
 export interface TemplateLine {
   readonly file: string;
@@ -15,18 +15,18 @@ export interface TemplateLine {
   /** The range of the rest of the line after the key. */
   readonly value: Range;
   /** True if the line's value is an action, such as one with `nindent`, whose output goes on the following lines. */
-  readonly isBlock?: boolean;
+  readonly isValueOnNextLines?: boolean;
 }
 
-export interface KeyLine extends TemplateLine {
+export interface YamlKeyLine extends TemplateLine {
   /** The offset at which a comment can be inserted. */
-  readonly commentAt: number;
+  readonly commentOffset: number;
 }
 
 export interface LineSentinels {
-  insert(file: ChartFile): readonly Replacement[];
+  createSentinelEdits(file: ChartFile): readonly TextReplacement[];
   /** Returns the template line that the first sentinel in `text` stands for. */
-  find(text: string): TemplateLine | undefined;
+  findLineBySentinel(text: string): TemplateLine | undefined;
 }
 
 const maxSentinelLines = 500_000;
@@ -34,11 +34,11 @@ const maxSentinelLines = 500_000;
 export function createLineSentinels(): LineSentinels {
   const lines: TemplateLine[] = [];
   return {
-    insert: (file) =>
-      [...findKeyLines(file).values()]
+    createSentinelEdits: (file) =>
+      [...findYamlKeyLines(file).values()]
         .slice(0, maxSentinelLines - lines.length)
-        .map(({ commentAt, ...line }) => ({ start: commentAt, end: commentAt, text: ` #ownline${lines.push(line) - 1};` })),
-    find(text) {
+        .map(({ commentOffset, ...line }) => ({ start: commentOffset, end: commentOffset, text: ` #ownline${lines.push(line) - 1};` })),
+    findLineBySentinel(text) {
       const id = /#ownline(\d+);/.exec(text)?.[1];
       return id === undefined ? undefined : lines[Number(id)];
     },
@@ -46,11 +46,11 @@ export function createLineSentinels(): LineSentinels {
 }
 
 /** Finds the template lines that write a YAML key or list item and can safely take a trailing comment. */
-export const findKeyLines: (file: ChartFile) => ReadonlyMap<Line, KeyLine> = memoize((file) => {
-  const keyLines = new Map<Line, KeyLine>();
+export const findYamlKeyLines: (file: ChartFile) => ReadonlyMap<ParsedTemplateLine, YamlKeyLine> = memoize((file) => {
+  const keyLines = new Map<ParsedTemplateLine, YamlKeyLine>();
   let followsJson = false;
   for (const line of parseTemplate(file)) {
-    const isJson = /[,{[]$/.test(line.blankedText.trimEnd());
+    const isJson = /[,{[]$/.test(line.textWithActionsBlanked.trimEnd());
     // JSON has no comments, and its last line looks like YAML.
     const keyLine = isJson || followsJson ? undefined : parseKeyLine(file, line);
     if (keyLine !== undefined) keyLines.set(line, keyLine);
@@ -61,12 +61,12 @@ export const findKeyLines: (file: ChartFile) => ReadonlyMap<Line, KeyLine> = mem
 
 const keyOrItemPattern = /^(\s*(?:- +)*)(?:([\w./$-]+|"[^"\n]+"|'[^'\n]+')\s*:(?=\s|$)|- |-$)/;
 
-function parseKeyLine(file: ChartFile, { start, end, blankedText, actions }: Line): KeyLine | undefined {
-  const match = keyOrItemPattern.exec(blankedText);
-  if (match === null || absorbsComment(getText(file), start, end)) return undefined;
+function parseKeyLine(file: ChartFile, { start, end, textWithActionsBlanked, actions }: ParsedTemplateLine): YamlKeyLine | undefined {
+  const match = keyOrItemPattern.exec(textWithActionsBlanked);
+  if (match === null || wouldCommentCorruptValue(getChartFileText(file), start, end)) return undefined;
   const [matchedText, indentAndDashes = "", key] = match;
-  const valueText = blankedText.slice(matchedText.length);
-  const contentEnd = start + blankedText.trimEnd().length;
+  const valueText = textWithActionsBlanked.slice(matchedText.length);
+  const contentEnd = start + textWithActionsBlanked.trimEnd().length;
   const value = {
     start: Math.min(start + matchedText.length + (valueText.length - valueText.trimStart().length), contentEnd),
     end: contentEnd,
@@ -80,8 +80,8 @@ function parseKeyLine(file: ChartFile, { start, end, blankedText, actions }: Lin
     file: file.file,
     key: { start: keyStart, end: key === undefined ? contentEnd : keyStart + key.length },
     value,
-    isBlock: isValueBelow,
-    commentAt: isValueBelow ? value.start : end,
+    isValueOnNextLines: isValueBelow,
+    commentOffset: isValueBelow ? value.start : end,
   };
 }
 
@@ -89,7 +89,7 @@ function parseKeyLine(file: ChartFile, { start, end, blankedText, actions }: Lin
  * Whether a trailing comment would corrupt the line's value: `-}}` joins the comment to the value, and a comment cuts off a scalar that
  * continues on the next line.
  */
-function absorbsComment(text: string, start: number, end: number): boolean {
+function wouldCommentCorruptValue(text: string, start: number, end: number): boolean {
   if (/-\}\}\s*$/.test(text.slice(Math.max(start, end - 20), end))) return true;
   const line = text.slice(start, end);
   const next = /^\r?\n( *)(\S\S?)/.exec(text.slice(end, end + 200));

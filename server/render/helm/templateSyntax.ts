@@ -1,15 +1,15 @@
 /** Splits a Go template into lines and actions. It does not validate: Helm does. */
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { type ChartFile, getText } from "./chartFiles.ts";
+import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 
-/** A template line. An action that spans several lines belongs to a single `Line`. */
-export interface Line extends Range {
+/** A template line. An action that spans several lines belongs to a single `ParsedTemplateLine`. */
+export interface ParsedTemplateLine extends Range {
   /**
    * The line's text with actions blanked to the same length: `x` for actions that print, spaces for those that do
    * not.
    */
-  readonly blankedText: string;
+  readonly textWithActionsBlanked: string;
   /** The line's actions, without comments. */
   readonly actions: readonly TemplateAction[];
 }
@@ -22,22 +22,22 @@ export interface TemplateAction extends Range {
   readonly hasOutput: boolean;
 }
 
-export interface Replacement extends Range {
+export interface TextReplacement extends Range {
   readonly text: string;
 }
 
-export const parseTemplate: (file: ChartFile) => readonly Line[] = memoize((file) => splitLines(getText(file)));
+export const parseTemplate: (file: ChartFile) => readonly ParsedTemplateLine[] = memoize((file) => splitLines(getChartFileText(file)));
 
-export const listActions: (file: ChartFile) => readonly TemplateAction[] = memoize((file) =>
+export const listTemplateActions: (file: ChartFile) => readonly TemplateAction[] = memoize((file) =>
   parseTemplate(file).flatMap(({ actions }) => actions),
 );
 
 const actionOrNewlinePattern = /\{\{|\r?\n/g;
 const literalOrEndPattern = /"(?:[^"\\\n]|\\.)*"?|`[^`]*`?|'(?:[^'\\\n]|\\.)*'?|\}\}/g;
-const silentActionPattern = /^\{\{-?\s*(?:(?:if|else|end|range|with|define|block|break|continue)\b|\$\w*\s*(?:,\s*\$\w+\s*)?:?=)/;
+const nonPrintingActionPattern = /^\{\{-?\s*(?:(?:if|else|end|range|with|define|block|break|continue)\b|\$\w*\s*(?:,\s*\$\w+\s*)?:?=)/;
 
-function splitLines(text: string): readonly Line[] {
-  const lines: Line[] = [];
+function splitLines(text: string): readonly ParsedTemplateLine[] {
+  const lines: ParsedTemplateLine[] = [];
   let start = 0;
   let blankedText = "";
   let actions: TemplateAction[] = [];
@@ -53,11 +53,11 @@ function splitLines(text: string): readonly Line[] {
       blankedText += (action?.hasOutput ? "x" : " ").repeat(offset - literalEnd);
       continue;
     }
-    lines.push({ start, end: literalEnd, blankedText, actions });
+    lines.push({ start, end: literalEnd, textWithActionsBlanked: blankedText, actions });
     start = offset = literalEnd + (match?.[0].length ?? 0);
     [blankedText, actions] = ["", []];
   }
-  if (blankedText !== "") lines.push({ start, end: text.length, blankedText, actions });
+  if (blankedText !== "") lines.push({ start, end: text.length, textWithActionsBlanked: blankedText, actions });
   return lines;
 }
 
@@ -75,10 +75,10 @@ function readAction(text: string, start: number): TemplateAction {
     code += text.slice(start + code.length, match.index) + '"'.padEnd(match[0].length - 1).padEnd(match[0].length, '"');
   const end = match === null ? text.length : literalOrEndPattern.lastIndex;
   code += text.slice(start + code.length, end);
-  return { start, end, text: text.slice(start, end), code, hasOutput: !silentActionPattern.test(code.slice(0, 120)) };
+  return { start, end, text: text.slice(start, end), code, hasOutput: !nonPrintingActionPattern.test(code.slice(0, 120)) };
 }
 
-export function readKeyword({ code }: TemplateAction): string | undefined {
+export function readControlKeyword({ code }: TemplateAction): string | undefined {
   return /^\{\{-?\s*(if|with|range|block|define|else|end)\b/.exec(code)?.[1];
 }
 
@@ -88,12 +88,12 @@ export function findValueReferences(code: string): readonly (readonly string[])[
 }
 
 /** Edits that replace the matches of a global pattern in an action's code. */
-export function replaceInAction({ start, code }: TemplateAction, pattern: RegExp, text: string): readonly Replacement[] {
+export function replaceInAction({ start, code }: TemplateAction, pattern: RegExp, text: string): readonly TextReplacement[] {
   return [...code.matchAll(pattern)].map(({ index, 0: match }) => ({ start: start + index, end: start + index + match.length, text }));
 }
 
 /** Applies edits to a template's text. If edits overlap, only the first is applied. */
-export function editTemplate(text: string, edits: readonly Replacement[]): string {
+export function editTemplate(text: string, edits: readonly TextReplacement[]): string {
   let [editedText, copiedUpTo] = ["", 0];
   for (const edit of edits.toSorted((a, b) => a.start - b.start)) {
     if (edit.start < copiedUpTo) continue;

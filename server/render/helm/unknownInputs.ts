@@ -2,58 +2,62 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import { findScopes } from "./chart.ts";
-import { getText } from "./chartFiles.ts";
+import { findChartScopesOfFile } from "./chart.ts";
+import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
-import { type ActionPredicate, analyzeTaint, type TaintedBody } from "./taint.ts";
-import { findValueReferences, listActions, type Replacement, replaceInAction, type TemplateAction } from "./templateSyntax.ts";
+import { analyzeTaint, type TaintedTemplateBody, type TemplateActionPredicate } from "./taint.ts";
+import { findValueReferences, listTemplateActions, replaceInAction, type TemplateAction, type TextReplacement } from "./templateSyntax.ts";
 import {
-  findValue,
-  listChildren,
-  listKeys,
+  type ChartValueNode,
+  findEffectiveChartValue,
+  getChildValuesByKey,
+  getValueKeyPath,
   listRootValues,
   mayBeSetByFlag,
-  qualifyKeys,
   startsWithKeys,
+  toReleaseKeyPath,
   unknownValuePlaceholder,
-  type WrittenValue,
 } from "./values.ts";
 
-export interface TaintedInput {
+export interface UnknownChartInput {
   readonly kind: "lookup" | "capabilities" | "time" | "chartVersion" | "values";
   /** The input's description in messages, worded to follow "depends on". */
   readonly name: string;
   readonly nextStep?: string | undefined;
-  readonly bodies: readonly TaintedBody[];
+  readonly bodies: readonly TaintedTemplateBody[];
 }
 
 const lookupCallPattern = /(?<![\w.$])lookup\b/g;
 const failCallPattern = /(?<![\w.$])fail\b/g;
 
-export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
+export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInput[] {
   const { release, capabilities, layers, templates, chart } = inputs;
-  const taintedInputs: TaintedInput[] = [];
+  const taintedInputs: UnknownChartInput[] = [];
 
-  function createReadsValuesTest(test: (keys: readonly string[]) => boolean): ActionPredicate {
+  function createReadsValuesPredicate(test: (keys: readonly string[]) => boolean): TemplateActionPredicate {
     return ({ code }, name) =>
-      findValueReferences(code).some((keys) => findScopes(chart, name).some((scope) => test(qualifyKeys(scope, keys))));
+      findValueReferences(code).some((keys) => findChartScopesOfFile(chart, name).some((scope) => test(toReleaseKeyPath(scope, keys))));
   }
 
   const areValuesKnown = layers.every((layer) => layer.unknown === undefined);
-  const isConditionFalse: ActionPredicate = (action, name) =>
+  const isConditionFalse: TemplateActionPredicate = (action, name) =>
     areValuesKnown &&
-    findRequiredValues(action).some(
+    findValuesRequiredTruthy(action).some(
       (keys) =>
         !mayBeSetByFlag(release, keys) &&
-        findScopes(chart, name).every((scope) => findValue(layers, qualifyKeys(scope, keys))?.locatedValue.value === false),
+        findChartScopesOfFile(chart, name).every(
+          (scope) => findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys))?.locatedValue.value === false,
+        ),
     );
 
-  function addInputIfUsed(pattern: RegExp, input: Omit<TaintedInput, "bodies">): void {
+  function addInputIfUsed(pattern: RegExp, input: Omit<UnknownChartInput, "bodies">): void {
     const matches = (text: string): boolean => text.search(pattern) >= 0;
-    const templatedValuePaths = findTemplatedValues(inputs, matches);
-    const isUsed = [...templates.values()].some((file) => matches(getText(file)) && listActions(file).some(({ code }) => matches(code)));
+    const templatedValuePaths = findValuesWithTemplateCode(inputs, matches);
+    const isUsed = [...templates.values()].some(
+      (file) => matches(getChartFileText(file)) && listTemplateActions(file).some(({ code }) => matches(code)),
+    );
     if (!isUsed && templatedValuePaths.length === 0) return;
-    const readsTemplatedValue = createReadsValuesTest((keys) =>
+    const readsTemplatedValue = createReadsValuesPredicate((keys) =>
       templatedValuePaths.some((valuePath) => doKeyPathsOverlap(valuePath, keys)),
     );
     taintedInputs.push({
@@ -89,12 +93,12 @@ export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
   for (const [index, { unknown }] of layers.entries()) {
     if (unknown === undefined) continue;
     const isOverridden = (keys: readonly string[]): boolean =>
-      !isMap(findValue(layers.slice(index + 1), keys)?.locatedValue.value ?? new Map());
-    const readsUnknownValue = createReadsValuesTest(
+      !isMap(findEffectiveChartValue(layers.slice(index + 1), keys)?.locatedValue.value ?? new Map());
+    const readsUnknownValue = createReadsValuesPredicate(
       (keys) => (unknown.paths ?? [[]]).some((unknownPath) => doKeyPathsOverlap(unknownPath, keys)) && !isOverridden(keys),
     );
     // `tpl` renders a string as a template, which may read any value.
-    const isTaintSource: ActionPredicate = (action, name) =>
+    const isTaintSource: TemplateActionPredicate = (action, name) =>
       readsUnknownValue(action, name) || (/\btpl\b/.test(action.code) && unknown.paths === undefined);
     taintedInputs.push({
       kind: "values",
@@ -107,7 +111,7 @@ export function findUnknownInputs(inputs: HelmInputs): readonly TaintedInput[] {
 }
 
 /** The values that must be true for a condition to hold: its only operand, or those of an outermost `and`. */
-function findRequiredValues({ code }: TemplateAction): readonly (readonly string[])[] {
+function findValuesRequiredTruthy({ code }: TemplateAction): readonly (readonly string[])[] {
   const operands = /^\{\{-? *if (and [^|]*|\$?\.Values[.\w]+ *-?)\}\}$/.exec(code)?.[1] ?? "";
   let depth = 0;
   return operands
@@ -128,12 +132,12 @@ function doKeyPathsOverlap(keys: readonly string[], otherKeys: readonly string[]
 }
 
 /** Finds the key paths of values that contain a matching template action. A chart may pass such values to `tpl`. */
-export function findTemplatedValues({ layers }: HelmInputs, matches: (text: string) => boolean): readonly (readonly string[])[] {
+export function findValuesWithTemplateCode({ layers }: HelmInputs, matches: (text: string) => boolean): readonly (readonly string[])[] {
   const hasAction = (text: string): boolean =>
     text.split("{{").some((afterBraces, index) => index > 0 && matches(afterBraces.split("}}", 1)[0] ?? ""));
-  const visit = (value: WrittenValue): readonly (readonly string[])[] => {
-    if (isMap(value.locatedValue.value)) return [...listChildren(value).values()].flatMap(visit);
-    return hasAction(printJson(value.locatedValue.value)) ? [qualifyKeys(value.layer.scope, listKeys(value))] : [];
+  const visit = (value: ChartValueNode): readonly (readonly string[])[] => {
+    if (isMap(value.locatedValue.value)) return [...getChildValuesByKey(value).values()].flatMap(visit);
+    return hasAction(printJson(value.locatedValue.value)) ? [toReleaseKeyPath(value.layer.scope, getValueKeyPath(value))] : [];
   };
   return layers
     .filter(({ content }) => hasAction(content))
@@ -142,25 +146,29 @@ export function findTemplatedValues({ layers }: HelmInputs, matches: (text: stri
 }
 
 /** Disables the `fail` and `required` calls among these actions. */
-export function disableChecks(bodies: readonly { readonly name: string; readonly actions: Iterable<TemplateAction> }[]): TemplateEdits {
-  return bodies.flatMap(({ name, actions }) => [...actions].flatMap(disableCheck).map((edit) => ({ name, ...edit })));
+export function disableFailAndRequiredCalls(
+  bodies: readonly { readonly name: string; readonly actions: Iterable<TemplateAction> }[],
+): TemplateEdits {
+  return bodies.flatMap(({ name, actions }) => [...actions].flatMap(disableValidationsInAction).map((edit) => ({ name, ...edit })));
 }
 
 /** Disables the `fail` and `required` calls next to a `lookup`, which fail only because `lookup` finds nothing offline. */
-export function disableLookupChecks(taintedInputs: readonly TaintedInput[]): TemplateEdits {
-  return listLookupBodies(taintedInputs).flatMap(disableOwnLookupChecks);
+export function disableLookupValidations(taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
+  return listLookupTaintedBodies(taintedInputs).flatMap(disableLookupValidationsInBody);
 }
 
-function listLookupBodies(taintedInputs: readonly TaintedInput[]): readonly TaintedBody[] {
+function listLookupTaintedBodies(taintedInputs: readonly UnknownChartInput[]): readonly TaintedTemplateBody[] {
   return taintedInputs.find(({ kind }) => kind === "lookup")?.bodies ?? [];
 }
 
-function disableOwnLookupChecks(body: TaintedBody): TemplateEdits {
+function disableLookupValidationsInBody(body: TaintedTemplateBody): TemplateEdits {
   if (![...body.actions].some(({ code }) => code.search(lookupCallPattern) >= 0)) return [];
   // For an upgrade-only helper that only validates, disable this call rather than the helper itself, which must keep failing for its other
   // callers.
-  const upgradeHelpers = [...body.callees].filter(({ allActions }) => allActions().some(({ code }) => code.includes(".IsUpgrade")));
-  const skippedHelperNames = new Set(upgradeHelpers.filter(isPureCheck).map(({ definedName }) => definedName));
+  const upgradeHelpers = [...body.includedTemplates].filter(({ allActions }) =>
+    allActions().some(({ code }) => code.includes(".IsUpgrade")),
+  );
+  const skippedHelperNames = new Set(upgradeHelpers.filter(isValidationOnlyTemplate).map(({ definedName }) => definedName));
   const skippedIncludes = [...body.actions].filter(({ text }) =>
     skippedHelperNames.has(/^\{\{-? *include "([^"]*)"/.exec(text)?.[1] ?? ""),
   );
@@ -168,44 +176,46 @@ function disableOwnLookupChecks(body: TaintedBody): TemplateEdits {
     ...skippedIncludes
       .flatMap((action) => replaceInAction(action, /\binclude\b/g, 'and ""').slice(0, 1))
       .map((edit) => ({ name: body.name, ...edit })),
-    ...disableChecks([
+    ...disableFailAndRequiredCalls([
       body,
-      ...upgradeHelpers.filter((helper) => !isPureCheck(helper)).map(({ name, allActions }) => ({ name, actions: allActions() })),
+      ...upgradeHelpers
+        .filter((helper) => !isValidationOnlyTemplate(helper))
+        .map(({ name, allActions }) => ({ name, actions: allActions() })),
     ]),
   ];
 }
 
-function isPureCheck({ allActions, hasText }: TaintedBody): boolean {
-  return !hasText && allActions().every(({ hasOutput, code }) => !hasOutput || code.search(failCallPattern) >= 0);
+function isValidationOnlyTemplate({ allActions, hasLiteralText }: TaintedTemplateBody): boolean {
+  return !hasLiteralText && allActions().every(({ hasOutput, code }) => !hasOutput || code.search(failCallPattern) >= 0);
 }
 
 /**
  * Finds the templates that reach a `fail` or `required` call next to a `lookup`. The real upgrade runs those checks and may fail on them.
  */
-export function findBodiesWithLookupChecks(taintedInputs: readonly TaintedInput[]): ReadonlySet<TaintedBody> {
-  const bodies = listLookupBodies(taintedInputs);
+export function findBodiesValidatingLookups(taintedInputs: readonly UnknownChartInput[]): ReadonlySet<TaintedTemplateBody> {
+  const bodies = listLookupTaintedBodies(taintedInputs);
   const callsByCallee = groupBy(
-    bodies.flatMap((caller) => [...caller.callees].map((callee) => ({ caller, callee }))),
+    bodies.flatMap((caller) => [...caller.includedTemplates].map((callee) => ({ caller, callee }))),
     ({ callee }) => callee,
   );
-  const checkingBodies = new Set(bodies.filter((body) => disableOwnLookupChecks(body).length > 0));
+  const checkingBodies = new Set(bodies.filter((body) => disableLookupValidationsInBody(body).length > 0));
   for (const body of checkingBodies) for (const { caller } of callsByCallee.get(body) ?? []) checkingBodies.add(caller);
   return checkingBodies;
 }
 
 /** Disables the `fail` and `required` calls that depend on `.Release.IsUpgrade` or `.Release.IsInstall`. */
-export function disableUpgradeChecks({ templates }: HelmInputs): TemplateEdits {
-  return disableChecks(analyzeTaint(templates, ({ code }) => /\.Release\.Is(?:Upgrade|Install)\b/.test(code)));
+export function disableUpgradeValidations({ templates }: HelmInputs): TemplateEdits {
+  return disableFailAndRequiredCalls(analyzeTaint(templates, ({ code }) => /\.Release\.Is(?:Upgrade|Install)\b/.test(code)));
 }
 
 /** Disables all `fail` calls for traced runs, since a chart that validates its values would reject the sentinels. */
 export function disableFailCalls({ templates }: HelmInputs): TemplateEdits {
   return [...templates].flatMap(([name, file]) =>
-    listActions(file).flatMap((action) => replaceInAction(action, failCallPattern, 'and ""').map((edit) => ({ name, ...edit }))),
+    listTemplateActions(file).flatMap((action) => replaceInAction(action, failCallPattern, 'and ""').map((edit) => ({ name, ...edit }))),
   );
 }
 
-function disableCheck(action: TemplateAction): readonly Replacement[] {
+function disableValidationsInAction(action: TemplateAction): readonly TextReplacement[] {
   return [
     ...replaceInAction(action, failCallPattern, 'and ""'),
     ...replaceInAction(action, /(?<![\w.$])required +(?:" *"|\([^()]{0,500}\)|\$\w+)/g, `default "${unknownValuePlaceholder}"`),
@@ -216,16 +226,16 @@ function disableCheck(action: TemplateAction): readonly Replacement[] {
  * Returns edits that make the render fail if it reaches a `lookup`. Undefined if the values contain a `lookup`, since that one cannot be
  * edited.
  */
-export function trapLookups(inputs: HelmInputs): TemplateEdits | undefined {
-  if (findTemplatedValues(inputs, (text) => text.search(lookupCallPattern) >= 0).length > 0) return undefined;
+export function replaceLookupsWithFail(inputs: HelmInputs): TemplateEdits | undefined {
+  if (findValuesWithTemplateCode(inputs, (text) => text.search(lookupCallPattern) >= 0).length > 0) return undefined;
   return [...inputs.templates].flatMap(([name, file]) =>
-    listActions(file).flatMap((action) => replaceInAction(action, lookupCallPattern, "fail").map((edit) => ({ name, ...edit }))),
+    listTemplateActions(file).flatMap((action) => replaceInAction(action, lookupCallPattern, "fail").map((edit) => ({ name, ...edit }))),
   );
 }
 
 /** Makes `lookup` find a stub, for templates that read its result without testing it. */
-export function stubLookups(taintedInputs: readonly TaintedInput[]): TemplateEdits {
-  return listLookupBodies(taintedInputs).flatMap(({ name, actions }) =>
+export function stubLookups(taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
+  return listLookupTaintedBodies(taintedInputs).flatMap(({ name, actions }) =>
     [...actions].flatMap((action) =>
       replaceInAction(action, lookupCallPattern, createLookupStub(actions)).map((edit) => ({ name, ...edit })),
     ),

@@ -3,43 +3,48 @@ import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { listItems } from "../locatedValues.ts";
 import type { ChartScope } from "./chart.ts";
-import { type ChartFile, getText } from "./chartFiles.ts";
+import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 import type { TemplateLine } from "./templateLines.ts";
-import { findValueReferences, listActions, readKeyword } from "./templateSyntax.ts";
+import { findValueReferences, listTemplateActions, readControlKeyword } from "./templateSyntax.ts";
 import {
-  findValue,
-  listChildren,
-  listKeys,
+  type ChartValueNode,
+  findEffectiveChartValue,
+  getChildValuesByKey,
+  getValueKeyPath,
   listRootValues,
   mayBeSetByFlag,
-  qualifyKeys,
   startsWithKeys,
-  type WrittenValue,
+  toReleaseKeyPath,
 } from "./values.ts";
 
-export interface ValueSearch {
+export interface ChartValueSearch {
   /**
    * Finds the value that a template line refers to and that equals the rendered value. If the line computes its key, a value named like the
    * field also qualifies.
    */
-  findOnLine(line: TemplateLine, name: string, renderedValue: Value, scope: ChartScope | undefined): WrittenValue | undefined;
+  findValueReferencedOnLine(
+    line: TemplateLine,
+    name: string,
+    renderedValue: Value,
+    scope: ChartScope | undefined,
+  ): ChartValueNode | undefined;
   /** The only value that a line computes its output from, such as the name of a resources preset. */
-  findArgument(line: TemplateLine, scope: ChartScope | undefined): WrittenValue | undefined;
+  findOnlyValueUsedOnLine(line: TemplateLine, scope: ChartScope | undefined): ChartValueNode | undefined;
   /** The keys of the value that a line prints with a fallback, as in `.Values.replicas | default 1`. */
-  findDefaultedKeys(line: TemplateLine, scope: ChartScope | undefined): readonly string[] | undefined;
+  findKeyPathWithDefault(line: TemplateLine, scope: ChartScope | undefined): readonly string[] | undefined;
   /** If the line starts a conditional block, finds the user's value that the condition tests, such as `persistence.enabled`. */
-  findEnablingValue(line: TemplateLine, scope: ChartScope | undefined): WrittenValue | undefined;
+  findEnablingValue(line: TemplateLine, scope: ChartScope | undefined): ChartValueNode | undefined;
   /** Finds the effective value whose last key is `name`; undefined unless there is exactly one. */
-  findByName(name: string, scope: ChartScope | undefined): WrittenValue | undefined;
+  findValueByLastKey(name: string, scope: ChartScope | undefined): ChartValueNode | undefined;
 }
 
-export function createValueSearch({ templates, layers, release }: HelmInputs): ValueSearch {
+export function createChartValueSearch({ templates, layers, release }: HelmInputs): ChartValueSearch {
   const templatesByFile = new Map([...templates.values()].map((file) => [file.file, file]));
   const scalarsByName = groupBy(layers.flatMap(listRootValues).flatMap(listScalars), ({ name }) => name);
-  const getQualifiedKeys = (value: WrittenValue): readonly string[] => qualifyKeys(value.layer.scope, listKeys(value));
+  const getQualifiedKeys = (value: ChartValueNode): readonly string[] => toReleaseKeyPath(value.layer.scope, getValueKeyPath(value));
 
-  function findEffectiveValues(name: string, scope: ChartScope | undefined): readonly WrittenValue[] {
+  function findEffectiveValues(name: string, scope: ChartScope | undefined): readonly ChartValueNode[] {
     const valuesInScope = (scalarsByName.get(name) ?? [])
       .slice(-maxCandidates)
       .filter((value) => startsWithKeys(getQualifiedKeys(value), scope?.valuesPath ?? []));
@@ -49,7 +54,7 @@ export function createValueSearch({ templates, layers, release }: HelmInputs): V
   /** Returns the code of a line's actions, followed by the action that last set each variable or `.` that they use. */
   function readLineActions({ file, value }: TemplateLine): readonly string[] {
     const template = templatesByFile.get(file);
-    const actions = template === undefined ? [] : listActions(template);
+    const actions = template === undefined ? [] : listTemplateActions(template);
     const lineActions = actions
       .filter(({ start, end, hasOutput }) => hasOutput && start >= value.start && end <= value.end)
       .map(({ code }) => code);
@@ -65,16 +70,16 @@ export function createValueSearch({ templates, layers, release }: HelmInputs): V
 
   function hasComputedKey({ file, key }: TemplateLine): boolean {
     const template = templatesByFile.get(file);
-    return template !== undefined && listActions(template).some(({ start, end }) => start === key.start && end === key.end);
+    return template !== undefined && listTemplateActions(template).some(({ start, end }) => start === key.start && end === key.end);
   }
 
   return {
-    findOnLine(line, name, renderedValue, scope) {
+    findValueReferencedOnLine(line, name, renderedValue, scope) {
       const code = readLineActions(line).join(" ");
-      const isEqual = ({ locatedValue }: WrittenValue): boolean =>
+      const isEqual = ({ locatedValue }: ChartValueNode): boolean =>
         !isList(locatedValue.value) && String(locatedValue.value) === String(renderedValue);
       const referencedValue = findValueReferences(code)
-        .flatMap((keys) => findValue(layers, qualifyKeys(scope, keys)) ?? [])
+        .flatMap((keys) => findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys)) ?? [])
         .find(isEqual);
       if (referencedValue !== undefined) return referencedValue;
       const relativeReferences = (code.match(/[$.][\w.]*/g) ?? []).filter((chain) => !/\.[A-Z]/.test(chain) && chain.includes("."));
@@ -84,11 +89,11 @@ export function createValueSearch({ templates, layers, release }: HelmInputs): V
         .filter(isEqual);
       return candidates.length === 1 ? candidates[0] : undefined;
     },
-    findArgument(line, scope) {
+    findOnlyValueUsedOnLine(line, scope) {
       const [keys, secondReference] = findValueReferences(readLineActions(line).join(" "));
-      return keys && secondReference === undefined ? findValue(layers, qualifyKeys(scope, keys)) : undefined;
+      return keys && secondReference === undefined ? findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys)) : undefined;
     },
-    findDefaultedKeys(line, scope) {
+    findKeyPathWithDefault(line, scope) {
       const [code = "", secondAction] = readLineActions(line);
       const isSimpleDefault =
         /^\{\{-? *(?:\$?\.Values[.\w]+ *\| *default (?:[\w.]+|" *")|default (?:[\w.]+|" *") \$?\.Values[.\w]+) *(?:\| *quote *)?\}\}$/.test(
@@ -98,21 +103,23 @@ export function createValueSearch({ templates, layers, release }: HelmInputs): V
       const isWholeValue = secondAction === undefined && code.length === line.value.end - line.value.start;
       if (!isSimpleDefault || !isWholeValue || keys === undefined || secondReference !== undefined) return undefined;
       // A `--set` flag or a stored value would override an edit of the values files, so return no keys to edit.
-      const qualifiedKeys = qualifyKeys(scope, keys);
-      return mayBeSetByFlag(release, qualifiedKeys) || findValue(layers, qualifiedKeys)?.layer.storedRelease ? undefined : qualifiedKeys;
+      const qualifiedKeys = toReleaseKeyPath(scope, keys);
+      return mayBeSetByFlag(release, qualifiedKeys) || findEffectiveChartValue(layers, qualifiedKeys)?.layer.storedRelease
+        ? undefined
+        : qualifiedKeys;
     },
     findEnablingValue({ file, key }, scope) {
       const template = templatesByFile.get(file);
       const testedKeyPaths = template === undefined ? [] : readConditionsBefore(template, key.start).flatMap(findValueReferences);
       return testedKeyPaths
-        .flatMap((keys) => findValue(layers, qualifyKeys(scope, keys)) ?? [])
+        .flatMap((keys) => findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys)) ?? [])
         .find(
           (testedValue) =>
             !isMap(testedValue.locatedValue.value) &&
             (testedValue.layer.scope === undefined || mayBeSetByFlag(release, getQualifiedKeys(testedValue))),
         );
     },
-    findByName(name, scope) {
+    findValueByLastKey(name, scope) {
       const [firstMatch, secondMatch] = name === "" ? [] : findEffectiveValues(name, scope);
       return secondMatch === undefined ? firstMatch : undefined;
     },
@@ -123,19 +130,19 @@ const maxCandidates = 200;
 
 /** If a branch of an `if` begins right before the offset, returns its condition and the conditions of the earlier branches. */
 function readConditionsBefore(template: ChartFile, offset: number): readonly string[] {
-  const actions = listActions(template);
+  const actions = listTemplateActions(template);
   const index = actions.findLastIndex(({ end }) => end <= offset);
   const precedingAction = actions[index];
   if (
     precedingAction === undefined ||
-    !["if", "else"].includes(readKeyword(precedingAction) ?? "") ||
-    getText(template).slice(precedingAction.end, offset).trim() !== ""
+    !["if", "else"].includes(readControlKeyword(precedingAction) ?? "") ||
+    getChartFileText(template).slice(precedingAction.end, offset).trim() !== ""
   )
     return [];
   const conditions: string[] = [];
   let depth = 0;
   for (const action of actions.slice(Math.max(0, index - maxCandidates), index + 1).toReversed()) {
-    const keyword = readKeyword(action);
+    const keyword = readControlKeyword(action);
     if (keyword === undefined) continue;
     if (depth === 0 && keyword !== "end") conditions.push(action.code);
     if (keyword !== "else") depth += keyword === "end" ? 1 : -1;
@@ -144,9 +151,9 @@ function readConditionsBefore(template: ChartFile, offset: number): readonly str
   return conditions;
 }
 
-function listScalars(parent: WrittenValue): readonly WrittenValue[] {
+function listScalars(parent: ChartValueNode): readonly ChartValueNode[] {
   const { locatedValue, layer } = parent;
-  if (isMap(locatedValue.value)) return [...listChildren(parent).values()].flatMap(listScalars);
+  if (isMap(locatedValue.value)) return [...getChildValuesByKey(parent).values()].flatMap(listScalars);
   return isList(locatedValue.value)
     ? listItems(locatedValue).flatMap((item) => listScalars({ locatedValue: item, name: "", parent, layer }))
     : [parent];

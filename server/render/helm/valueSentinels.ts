@@ -6,22 +6,22 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { listItems } from "../locatedValues.ts";
-import type { Source } from "../model.ts";
-import { listChildren, listRootValues, type ValuesLayer, type WrittenValue } from "./values.ts";
+import type { FieldSource } from "../model.ts";
+import { type ChartValueNode, getChildValuesByKey, listRootValues, type ValuesLayer } from "./values.ts";
 
-export interface FoundValue {
-  readonly written: WrittenValue;
+export interface ChartValueMatch {
+  readonly written: ChartValueNode;
   /** The text before and after the chart value in the rendered field; undefined if the template transformed the value. */
-  readonly around: Source["around"];
+  readonly around: FieldSource["around"];
 }
 
 export interface ValueSentinels {
   /** The layer's content with sentinels for the selected scalars; undefined where none is selected. */
-  insert(layer: ValuesLayer, select: (value: WrittenValue) => boolean): string | undefined;
+  insertIntoLayer(layer: ValuesLayer, select: (value: ChartValueNode) => boolean): string | undefined;
   /** The values whose sentinels are in a text. */
-  findAll(text: string): readonly WrittenValue[];
+  findValuesInText(text: string): readonly ChartValueNode[];
   /** Finds the chart value that set a field, given the field's value in a traced run and in the plain run. */
-  find(tracedValue: Value, renderedValue: Value): FoundValue | undefined;
+  findValueOfField(tracedValue: Value, renderedValue: Value): ChartValueMatch | undefined;
 }
 
 /** The range of numeric sentinels. They have six digits, since Helm prints longer numbers with an exponent. */
@@ -29,12 +29,12 @@ const [firstSentinelNumber, lastSentinelNumber] = [710_000, 999_999];
 const sentinelPattern = /(?:ownval|999\.710\.)(\d+)z?|(?<!\d)(\d{6})(?!\d)/g;
 
 export function createValueSentinels(): ValueSentinels {
-  const replacedStrings: WrittenValue[] = [];
-  const replacedNumbers: WrittenValue[] = [];
+  const replacedStrings: ChartValueNode[] = [];
+  const replacedNumbers: ChartValueNode[] = [];
 
-  function createSentinel(writtenValue: WrittenValue): Value {
+  function createSentinel(writtenValue: ChartValueNode): Value {
     // Templates pass versions to semverCompare, which fails on anything else.
-    if (typeof writtenValue.locatedValue.value !== "number" && isVersion(writtenValue))
+    if (typeof writtenValue.locatedValue.value !== "number" && hasVersionOrTagKey(writtenValue))
       return `999.710.${replacedStrings.push(writtenValue) - 1}`;
     if (typeof writtenValue.locatedValue.value !== "number") return `ownval${replacedStrings.push(writtenValue) - 1}z`;
     return firstSentinelNumber + replacedNumbers.length > lastSentinelNumber
@@ -42,7 +42,7 @@ export function createValueSentinels(): ValueSentinels {
       : firstSentinelNumber + replacedNumbers.push(writtenValue) - 1;
   }
 
-  function locateSentinels(text: string): readonly ({ readonly written: WrittenValue } & Range)[] {
+  function locateSentinels(text: string): readonly ({ readonly written: ChartValueNode } & Range)[] {
     return [...text.matchAll(sentinelPattern)].flatMap((match) => {
       const written = match[1] === undefined ? replacedNumbers[Number(match[2]) - firstSentinelNumber] : replacedStrings[Number(match[1])];
       return written === undefined ? [] : [{ written, start: match.index, end: match.index + match[0].length }];
@@ -50,15 +50,15 @@ export function createValueSentinels(): ValueSentinels {
   }
 
   return {
-    insert(layer, select) {
+    insertIntoLayer(layer, select) {
       const previousCount = replacedStrings.length + replacedNumbers.length;
-      const replaceWithSentinels = (writtenValue: WrittenValue): Value => {
+      const replaceWithSentinels = (writtenValue: ChartValueNode): Value => {
         const { value } = writtenValue.locatedValue;
         if (isList(value))
           return listItems(writtenValue.locatedValue).map((part) =>
             replaceWithSentinels({ locatedValue: part, name: "", parent: writtenValue, layer }),
           );
-        if (isMap(value)) return new Map([...listChildren(writtenValue)].map(([key, child]) => [key, replaceWithSentinels(child)]));
+        if (isMap(value)) return new Map([...getChildValuesByKey(writtenValue)].map(([key, child]) => [key, replaceWithSentinels(child)]));
         return select(writtenValue) ? createSentinel(writtenValue) : value;
       };
       const documents = listRootValues(layer).map(replaceWithSentinels);
@@ -66,8 +66,8 @@ export function createValueSentinels(): ValueSentinels {
         ? undefined
         : documents.map((document) => `${printJson(document)}\n`).join("---\n");
     },
-    findAll: (text) => locateSentinels(text).map(({ written }) => written),
-    find(tracedValue, renderedValue) {
+    findValuesInText: (text) => locateSentinels(text).map(({ written }) => written),
+    findValueOfField(tracedValue, renderedValue) {
       const [tracedText, plainText] = [String(tracedValue), String(renderedValue)];
       const sentinels = tracedText === plainText ? [] : locateSentinels(tracedText);
       // If a field combines several values, choose the last: in an image reference that is the tag, which is what users change.
@@ -85,7 +85,7 @@ export function createValueSentinels(): ValueSentinels {
       if (
         previousSentinel !== undefined &&
         previousSentinel.end < lastSentinel.start &&
-        sentinels.slice(0, -1).some((sentinel) => isEmpty(sentinel.written.locatedValue.value))
+        sentinels.slice(0, -1).some((sentinel) => isEmptyStringOrNull(sentinel.written.locatedValue.value))
       ) {
         const separator = tracedText.slice(previousSentinel.end, lastSentinel.start);
         if (plainText.includes(separator)) before = plainText.slice(0, plainText.lastIndexOf(separator) + separator.length);
@@ -93,7 +93,7 @@ export function createValueSentinels(): ValueSentinels {
       const after = tracedText.slice(offset);
       // Multi-line text is attributed to the template rather than to the value.
       if (`${before}${after}`.includes("\n")) return undefined;
-      const isMatch = isEmpty(written.locatedValue.value)
+      const isMatch = isEmptyStringOrNull(written.locatedValue.value)
         ? plainText.length > before.length + after.length && plainText.startsWith(before) && plainText.endsWith(after)
         : plainText === before + String(written.locatedValue.value) + after;
       if (isMatch) return { written, around: { before, after } };
@@ -104,16 +104,16 @@ export function createValueSentinels(): ValueSentinels {
   };
 }
 
-export function isVersion({ name }: WrittenValue): boolean {
+export function hasVersionOrTagKey({ name }: ChartValueNode): boolean {
   return /(?:tag|version)$/i.test(name);
 }
 
-export function isEmpty(value: Value): boolean {
+export function isEmptyStringOrNull(value: Value): boolean {
   return value === "" || value === null;
 }
 
 /** Whether a value can be replaced by a sentinel. Empty, zero and boolean values cannot, since templates branch on them. */
-export function isTraceable(value: Value): boolean {
+export function canReplaceWithSentinel(value: Value): boolean {
   if (typeof value === "string") return value !== "" && value !== "true" && value !== "false";
   return typeof value === "number" && Number.isInteger(value) && value > 0;
 }

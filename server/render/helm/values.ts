@@ -5,11 +5,11 @@ import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
 import { getFields, type LocatedValue } from "../locatedValues.ts";
-import { Refused } from "../model.ts";
-import type { Chart, ChartScope, LoadOptions } from "./chart.ts";
-import { type ChartFile, getText } from "./chartFiles.ts";
+import { RenderError } from "../model.ts";
+import type { Chart, ChartLoadOptions, ChartScope } from "./chart.ts";
+import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { Release, UnknownValues } from "./release.ts";
-import { parseFile } from "./yaml.ts";
+import { parseChartYamlFile } from "./yaml.ts";
 
 export interface ValuesLayer {
   /** The layer's file path in Helm's temporary working folder. */
@@ -29,11 +29,11 @@ export interface ValuesLayer {
 }
 
 /** A value in a values layer, linked to the map or list that contains it. */
-export interface WrittenValue {
+export interface ChartValueNode {
   readonly locatedValue: LocatedValue;
   /** The value's key in its parent map; empty for a list item and for a document's root. */
   readonly name: string;
-  readonly parent: WrittenValue | undefined;
+  readonly parent: ChartValueNode | undefined;
   readonly layer: ValuesLayer;
 }
 
@@ -42,9 +42,9 @@ export const unknownValuePlaceholder = "<made by Helm>";
 
 /**
  * Reads a release's values layers in increasing precedence: the subcharts' defaults, the chart's defaults, then the release's values.
- * Throws `Refused`.
+ * Throws `RenderError`.
  */
-export async function readValues(release: Release, chart: Chart, { reader, top }: LoadOptions): Promise<readonly ValuesLayer[]> {
+export async function readValuesLayers(release: Release, chart: Chart, { reader, top }: ChartLoadOptions): Promise<readonly ValuesLayer[]> {
   const layers = chart.scopes.toReversed().flatMap((scope) => {
     const file = chart.files.get(`${scope.folder}values.yaml`);
     const isReplaced = release.replacesDefaults === true && scope.folder === "";
@@ -58,7 +58,9 @@ export async function readValues(release: Release, chart: Chart, { reader, top }
       const { part, text } = source;
       layers.push({ name, content: printJson(part.value), file: part.text.file, text, documents: () => [part] });
     } else if ("unknown" in source) {
-      const stringKeyPaths = (source.paths ?? []).filter((keys) => typeof (findValue(layers, keys)?.locatedValue.value ?? "") === "string");
+      const stringKeyPaths = (source.paths ?? []).filter(
+        (keys) => typeof (findEffectiveChartValue(layers, keys)?.locatedValue.value ?? "") === "string",
+      );
       const content = printJson(stringKeyPaths.reduce<Value>(setPlaceholder, new Map()));
       layers.push({ name, content, file: "", text: "", unknown: source, documents: () => [] });
     } else {
@@ -66,9 +68,9 @@ export async function readValues(release: Release, chart: Chart, { reader, top }
         const file = chart.files.get(source.inChart) ?? (await reader.readFile(path.join(chart.location, source.inChart), chart.root));
         layers.push(createLayer(name, file, chart.scopes[0]?.isReadOnly ? chart.scopes[0] : undefined));
       } catch (error) {
-        if (!(error instanceof Refused)) throw error;
+        if (!(error instanceof RenderError)) throw error;
         if (source.optional !== true || error.refusal.code !== "broken")
-          throw new Refused(error.refusal.code, error.message, chart.declaredAt.file, chart.declaredAt.range);
+          throw new RenderError(error.refusal.code, error.message, chart.declaredAt.file, chart.declaredAt.range);
       }
     }
   }
@@ -76,7 +78,14 @@ export async function readValues(release: Release, chart: Chart, { reader, top }
 }
 
 function createLayer(name: string, file: ChartFile, scope?: ChartScope): ValuesLayer {
-  return { name, content: getText(file), file: file.file, text: getText(file), scope, documents: () => parseFile(file) };
+  return {
+    name,
+    content: getChartFileText(file),
+    file: file.file,
+    text: getChartFileText(file),
+    scope,
+    documents: () => parseChartYamlFile(file),
+  };
 }
 
 function setPlaceholder(value: Value, [key, ...remainingKeys]: readonly string[]): Value {
@@ -85,24 +94,24 @@ function setPlaceholder(value: Value, [key, ...remainingKeys]: readonly string[]
   return map.set(key, setPlaceholder(map.get(key) ?? null, remainingKeys));
 }
 
-export const listRootValues: (layer: ValuesLayer) => readonly WrittenValue[] = memoize((layer) =>
+export const listRootValues: (layer: ValuesLayer) => readonly ChartValueNode[] = memoize((layer) =>
   layer.documents().map((part) => ({ locatedValue: part, name: "", parent: undefined, layer })),
 );
 
-export const listChildren: (parent: WrittenValue) => ReadonlyMap<string, WrittenValue> = memoize(
+export const getChildValuesByKey: (parent: ChartValueNode) => ReadonlyMap<string, ChartValueNode> = memoize(
   (parent) =>
     new Map([...getFields(parent.locatedValue)].map(([name, part]) => [name, { locatedValue: part, name, parent, layer: parent.layer }])),
 );
 
 /** The value at these keys of the release's values, in the last layer that sets it. */
-export function findValue(layers: readonly ValuesLayer[], keys: readonly string[]): WrittenValue | undefined {
+export function findEffectiveChartValue(layers: readonly ValuesLayer[], keys: readonly string[]): ChartValueNode | undefined {
   for (const layer of layers.toReversed()) {
     const prefix = layer.scope?.valuesPath ?? [];
     if (!startsWithKeys(keys, prefix)) continue;
     for (const root of listRootValues(layer).toReversed()) {
       const writtenValue = keys
         .slice(prefix.length)
-        .reduce<WrittenValue | undefined>((parentValue, key) => parentValue && listChildren(parentValue).get(key), root);
+        .reduce<ChartValueNode | undefined>((parentValue, key) => parentValue && getChildValuesByKey(parentValue).get(key), root);
       if (writtenValue !== undefined) return writtenValue;
     }
   }
@@ -110,12 +119,12 @@ export function findValue(layers: readonly ValuesLayer[], keys: readonly string[
 }
 
 /** Returns the key path of a value within its own layer. An empty key stands for a list item. */
-export function listKeys({ parent, name }: WrittenValue): readonly string[] {
-  return parent === undefined ? [] : [...listKeys(parent), name];
+export function getValueKeyPath({ parent, name }: ChartValueNode): readonly string[] {
+  return parent === undefined ? [] : [...getValueKeyPath(parent), name];
 }
 
 /** Converts a key path under `.Values` in a subchart's template to the key path in the release's values. */
-export function qualifyKeys(scope: ChartScope | undefined, keys: readonly string[]): readonly string[] {
+export function toReleaseKeyPath(scope: ChartScope | undefined, keys: readonly string[]): readonly string[] {
   return scope === undefined || keys[0] === "global" ? keys : [...scope.valuesPath, ...keys];
 }
 

@@ -4,7 +4,7 @@ import { locateValue } from "../locatedValues.ts";
 import type { Rendering } from "../model.ts";
 import type { ChartFile } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
-import { findValue } from "./values.ts";
+import { findEffectiveChartValue } from "./values.ts";
 
 export interface OfflineSchema {
   /** The schema without external references. It accepts every value that the original schema accepts. */
@@ -13,7 +13,7 @@ export interface OfflineSchema {
 }
 
 /** Whether the file is a values.schema.json. The match is case-insensitive, as some file systems are. */
-export function isSchemaFile(name: string): boolean {
+export function isValuesSchemaFile(name: string): boolean {
   return /(?:^|\/)values\.schema\.json$/i.test(name);
 }
 
@@ -47,12 +47,12 @@ export const makeOfflineSchema: (file: ChartFile) => OfflineSchema = memoize(({ 
   }
 });
 
-export function isSchemaFailure(stderr: string): boolean {
+export function isValuesSchemaFailure(stderr: string): boolean {
   return stderr.includes("values don't meet the specifications") || /^- at '/m.test(stderr);
 }
 
 /** Parses the schema violations that Helm printed, and locates each at the value in the user's files. */
-export function parseViolations(stderr: string, { chart, layers }: HelmInputs): NonNullable<Rendering["errors"]> {
+export function parseValuesSchemaViolations(stderr: string, { chart, layers }: HelmInputs): NonNullable<Rendering["errors"]> {
   let subchartKeys: readonly string[] = [];
   return stderr.split("\n").flatMap((line) => {
     if (/^[\w.-]+:$/.test(line)) subchartKeys = chart.scopes.find(({ valuesPath }) => `${valuesPath.at(-1)}:` === line)?.valuesPath ?? [];
@@ -71,13 +71,13 @@ export function parseViolations(stderr: string, { chart, layers }: HelmInputs): 
       ...(unexpectedKey === undefined ? [] : [unexpectedKey]),
     ];
     const editableLayers = layers.filter(({ scope }) => scope?.isReadOnly !== true);
-    const nearestValue = keys.flatMap((_, index) => findValue(editableLayers, keys.slice(0, index + 1)) ?? []).at(-1);
+    const nearestValue = keys.flatMap((_, index) => findEffectiveChartValue(editableLayers, keys.slice(0, index + 1)) ?? []).at(-1);
     const location = nearestValue === undefined || nearestValue.layer.storedRelease ? undefined : locateValue(nearestValue.locatedValue);
     const { file, range } = location === undefined ? chart.declaredAt : { file: location.file, range: location.key ?? location.value };
     const subject = keys.length === 0 ? "the values" : keys.join(".");
     return {
       keys,
-      message: `values.schema.json rejects ${subject} (${unexpectedKey === undefined ? describeProblem(problem) : "no such value"})`,
+      message: `values.schema.json rejects ${subject} (${unexpectedKey === undefined ? describeSchemaViolation(problem) : "no such value"})`,
       file,
       range,
     };
@@ -88,7 +88,7 @@ export function parseViolations(stderr: string, { chart, layers }: HelmInputs): 
  * Describes a schema violation without the offending value, which may be a password. Only messages that never quote the value are passed on
  * unchanged.
  */
-function describeProblem(problem: string): string {
+function describeSchemaViolation(problem: string): string {
   if (/^(?:got \w+, want |missing propert|value must be |Invalid type\.|\S+ is required$|\S+ must be one of)/.test(problem))
     return problem.slice(0, 200);
   const [, keyword, limit] = /^(\w+): got [^ ]+ want (.*)$/.exec(problem) ?? [];

@@ -7,7 +7,7 @@ import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems, locateWholeFile, type TextLocation } from "../locatedValues.ts";
-import { type ChartFile, getText } from "./chartFiles.ts";
+import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 
 /** An object as Helm prints it. */
 export interface HelmObject {
@@ -25,16 +25,16 @@ export interface HelmOutput {
 }
 
 /** The valid, non-empty documents of a file. */
-export const parseFile: (file: ChartFile) => readonly LocatedValue[] = memoize((file) => {
-  const location = locateWholeFile(file.file, getText(file));
-  return splitDocuments(getText(file)).flatMap(({ text, start: offset }) => {
+export const parseChartYamlFile: (file: ChartFile) => readonly LocatedValue[] = memoize((file) => {
+  const location = locateWholeFile(file.file, getChartFileText(file));
+  return splitDocuments(getChartFileText(file)).flatMap(({ text, start: offset }) => {
     const toFileRange = ({ start, end }: Range): Range => ({ start: start + offset, end: end + offset });
     return parseDocument(text, { ...location, toFileRange }) ?? [];
   });
 });
 
 /** Parses Helm's output into objects. Documents that are identical in `previousObjects` are not parsed again. */
-export function parseOutput(output: string, previousObjects: readonly HelmObject[] = []): HelmOutput {
+export function parseHelmOutput(output: string, previousObjects: readonly HelmObject[] = []): HelmOutput {
   const previousByText = groupBy(previousObjects, ({ text }) => text);
   const unparsableTemplates: string[] = [];
   let template = "";
@@ -51,7 +51,10 @@ export function parseOutput(output: string, previousObjects: readonly HelmObject
 }
 
 /** Finds each object's counterpart in the output of another run of Helm. */
-export function matchObjects(objects: readonly HelmObject[], otherRunObjects: readonly HelmObject[]): readonly (HelmObject | undefined)[] {
+export function matchObjectsAcrossRuns(
+  objects: readonly HelmObject[],
+  otherRunObjects: readonly HelmObject[],
+): readonly (HelmObject | undefined)[] {
   const getKindKey = ({ locatedValue, template }: HelmObject): string => `${template} ${stringAt(locatedValue.value, "kind")}`;
   const getNameKey = (object: HelmObject): string =>
     [getKindKey(object), ...["namespace", "name"].map((key) => stringAt(object.locatedValue.value, "metadata", key))].join(" ");
@@ -76,7 +79,7 @@ export function matchObjects(objects: readonly HelmObject[], otherRunObjects: re
 }
 
 /** Returns the rest of the line on which a field begins, which is where an instrumented template prints its marker comments. */
-export function readLineEnd(text: string, { key, node }: LocatedValue): string {
+export function readRestOfFieldLine(text: string, { key, node }: LocatedValue): string {
   const keyEnd = key?.end ?? node.start;
   const newlineOffset = text.indexOf("\n", keyEnd);
   const end = newlineOffset < 0 ? text.length : newlineOffset;

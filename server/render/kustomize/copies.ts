@@ -6,52 +6,52 @@ import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { extractEmbeddedText, getFields, type LocatedValue, listItems, parseLocatedDocuments } from "../locatedValues.ts";
-import { Refused } from "../model.ts";
-import { isInlinePatch, parseFileSource } from "./kustomizationFields.ts";
-import { isLayer, type Layer, type ReferencedFile } from "./layerModel.ts";
+import { RenderError } from "../model.ts";
+import { isInlinePatch, parseGeneratorFileEntry } from "./kustomizationFields.ts";
+import { isLayer, type KustomizeLayer, type ReferencedFile } from "./layerModel.ts";
 import type { Sentinels } from "./sentinels.ts";
 
-const maxCopyOperations = 12;
+const maxJsonPatchCopyOperations = 12;
 
 /** A sanitized copy of a kustomization tree: its file contents by path, and the folder to build. */
-export interface SanitizedCopy {
+export interface SanitizedKustomizeTree {
   readonly folder: string;
   readonly files: ReadonlyMap<string, string | Buffer>;
   /** Returns the original of a copied path, given relative to `folder`. */
-  findOriginal(path: string): Layer | ReferencedFile | undefined;
+  findOriginal(path: string): KustomizeLayer | ReferencedFile | undefined;
 }
 
 /**
- * Creates the sanitized copy. Files for which `isLeftOut` holds are omitted. If `sentinels` is given, values are replaced with sentinels
+ * Creates the sanitized copy. Files for which `isOmittedFromCopy` holds are omitted. If `sentinels` is given, values are replaced with sentinels
  * that identify their source; with "origins", objects get origin annotations instead.
  */
-export function createCopy(
-  root: Layer,
-  isLeftOut: (documents: readonly LocatedValue[]) => boolean,
+export function createSanitizedTree(
+  root: KustomizeLayer,
+  isOmittedFromCopy: (documents: readonly LocatedValue[]) => boolean,
   sentinels?: Sentinels | "origins",
-): SanitizedCopy {
-  return buildCopy(root, isLeftOut, sentinels === "origins" ? undefined : sentinels, sentinels === "origins");
+): SanitizedKustomizeTree {
+  return buildSanitizedTree(root, isOmittedFromCopy, sentinels === "origins" ? undefined : sentinels, sentinels === "origins");
 }
 
-function buildCopy(
-  root: Layer,
-  isLeftOut: (documents: readonly LocatedValue[]) => boolean,
+function buildSanitizedTree(
+  root: KustomizeLayer,
+  isOmittedFromCopy: (documents: readonly LocatedValue[]) => boolean,
   sentinels: Sentinels | undefined,
-  addsOrigins: boolean,
-): SanitizedCopy {
+  addsOriginAnnotations: boolean,
+): SanitizedKustomizeTree {
   const files = new Map<string, string | Buffer>();
-  const originalsByPath = new Map<string, Layer | ReferencedFile>();
-  const writtenLayers = new Set<Layer>();
+  const originalsByPath = new Map<string, KustomizeLayer | ReferencedFile>();
+  const writtenLayers = new Set<KustomizeLayer>();
   let copyOperationCount = 0;
 
   /** Counts JSON patch `copy` operations, each of which can double an object's size. */
   function countCopyOperations(patches: readonly LocatedValue[]): void {
     copyOperationCount += patches.flatMap(listItems).filter(({ value }) => stringAt(value, "op") === "copy").length;
-    if (copyOperationCount > maxCopyOperations)
-      throw new Refused("tooLarge", `its patches copy more than ${maxCopyOperations} times`, root.file);
+    if (copyOperationCount > maxJsonPatchCopyOperations)
+      throw new RenderError("tooLarge", `its patches copy more than ${maxJsonPatchCopyOperations} times`, root.file);
   }
 
-  function writeLayer(layer: Layer): void {
+  function writeLayer(layer: KustomizeLayer): void {
     if (writtenLayers.has(layer)) return;
     writtenLayers.add(layer);
     // Write outer layers last, so that their sentinels get the higher numbers.
@@ -61,7 +61,7 @@ function buildCopy(
     files.set(copyPath, `${printJson(regenerateKustomization(layer))}\n`);
   }
 
-  function regenerateKustomization(layer: Layer): Value {
+  function regenerateKustomization(layer: KustomizeLayer): Value {
     const addFile = (file: ReferencedFile, kind: string, addSentinels: ((sentinels: Sentinels) => string) | undefined): string => {
       const name = `${kind}${file.id}.yaml`;
       const copyPath = `${getFolderName(layer)}/${name}`;
@@ -76,33 +76,35 @@ function buildCopy(
     };
     const copyPatchFile = (name: Value): Value => {
       countCopyOperations((typeof name === "string" && layer.inputs.get(name)?.documents) || []);
-      return copyInput(name, "patch", (activeSentinels, { documents }) => activeSentinels.markDocuments(documents, "patches"));
+      return copyInput(name, "patch", (activeSentinels, { documents }) => activeSentinels.printWithSentinels(documents, "patches"));
     };
     const copyInlinePatch = (inlinePatch: LocatedValue): Value => {
       const { text, location } = extractEmbeddedText(inlinePatch);
       const documents = parseLocatedDocuments(text, location);
       countCopyOperations(documents);
-      return sentinels === undefined ? inlinePatch.value : sentinels.markDocuments(documents, "patches");
+      return sentinels === undefined ? inlinePatch.value : sentinels.printWithSentinels(documents, "patches");
     };
-    const markValue = (field: LocatedValue): Value => sentinels?.markValue(field) ?? field.value;
-    const markFields = (locatedMap: LocatedValue): Value => mapFieldValues(locatedMap, markValue);
+    const addSentinelToValue = (field: LocatedValue): Value => sentinels?.createValueSentinel(field) ?? field.value;
+    const addSentinelsToFields = (locatedMap: LocatedValue): Value => mapFieldValues(locatedMap, addSentinelToValue);
     const copyPatchEntry = (entry: LocatedValue): Value =>
       mapFieldValues(entry, (field, name) =>
         name === "path" ? copyPatchFile(field.value) : name === "patch" ? copyInlinePatch(field) : field.value,
       );
     const copyGeneratorOptions = (generatorOptions: LocatedValue): Value =>
-      mapFieldValues(generatorOptions, (field, name) => (name === "labels" || name === "annotations" ? markFields(field) : field.value));
+      mapFieldValues(generatorOptions, (field, name) =>
+        name === "labels" || name === "annotations" ? addSentinelsToFields(field) : field.value,
+      );
 
     const copyLiteral = (entry: LocatedValue): Value => {
       const [key = ""] = String(entry.value).split("=", 1);
-      return sentinels === undefined ? entry.value : `${key}=${sentinels.markLiteral(entry)}`;
+      return sentinels === undefined ? entry.value : `${key}=${sentinels.createLiteralSentinel(entry)}`;
     };
     const copyFileSource = (entry: LocatedValue): Value => {
-      const { key, path } = parseFileSource(String(entry.value));
-      return `${key}=${String(copyInput(path, "content", (activeSentinels, file) => activeSentinels.markFileContent(file)))}`;
+      const { key, path } = parseGeneratorFileEntry(String(entry.value));
+      return `${key}=${String(copyInput(path, "content", (activeSentinels, file) => activeSentinels.createFileContentSentinel(file)))}`;
     };
     const copyEnvFile = (entry: LocatedValue): Value =>
-      copyInput(entry.value, "variables", (activeSentinels, file) => activeSentinels.markEnvFile(file));
+      copyInput(entry.value, "variables", (activeSentinels, file) => activeSentinels.printEnvFileWithSentinels(file));
     const copyGenerator = (entry: LocatedValue): Value => {
       const copiedGenerator = mapFieldValues(entry, (field, name) => {
         if (name === "literals") return listItems(field).map(copyLiteral);
@@ -115,17 +117,17 @@ function buildCopy(
       const literals = copiedGenerator.get("literals");
       return new Map([
         ...copiedGenerator,
-        ["literals", [...(Array.isArray(literals) ? (literals as Value[]) : []), `${sentinels.createKey(entry)}=`]],
+        ["literals", [...(Array.isArray(literals) ? (literals as Value[]) : []), `${sentinels.createSentinelKey(entry)}=`]],
       ]);
     };
     const copyImageEntry = (entry: LocatedValue): Value =>
       mapFieldValues(entry, (field, name) =>
-        name === "newTag" || name === "digest" || name === "tagSuffix" ? markValue(field) : field.value,
+        name === "newTag" || name === "digest" || name === "tagSuffix" ? addSentinelToValue(field) : field.value,
       );
     const copyReplicasEntry = (entry: LocatedValue): Value =>
-      mapFieldValues(entry, (field, name) => (name === "count" ? markValue(field) : field.value));
+      mapFieldValues(entry, (field, name) => (name === "count" ? addSentinelToValue(field) : field.value));
     const copyTransformerField = (field: LocatedValue, name: string): Value => {
-      if (name === "labels" || name === "annotations") return markFields(field);
+      if (name === "labels" || name === "annotations") return addSentinelsToFields(field);
       return name === "imageTag" ? copyImageEntry(field) : name === "replica" ? copyReplicasEntry(field) : field.value;
     };
     /** Regenerate transformers too, so that kustomize sees only what we parsed. */
@@ -139,13 +141,13 @@ function buildCopy(
       return `./${name}`;
     };
 
-    const copyResource = (resource: Layer | ReferencedFile): string =>
+    const copyResource = (resource: KustomizeLayer | ReferencedFile): string =>
       isLayer(resource)
         ? `../${getFolderName(resource)}`
-        : addFile(resource, "object", (activeSentinels) => activeSentinels.markDocuments(resource.documents, "objects"));
-    const resources = layer.resources.filter((resource) => isLayer(resource) || !isLeftOut(resource.documents));
+        : addFile(resource, "object", (activeSentinels) => activeSentinels.printWithSentinels(resource.documents, "objects"));
+    const resources = layer.resources.filter((resource) => isLayer(resource) || !isOmittedFromCopy(resource.documents));
     const kustomization = new Map<string, Value>([
-      ["resources", (addsOrigins ? resources : joinConsecutiveFiles(resources)).map(copyResource)],
+      ["resources", (addsOriginAnnotations ? resources : joinConsecutiveFiles(resources)).map(copyResource)],
       ["components", layer.components.map((component) => `../${getFolderName(component)}`)],
     ]);
     for (const [name, field] of layer.fields) {
@@ -206,19 +208,19 @@ function buildCopy(
           kustomization.set(
             name,
             mapEntries((entry) =>
-              mapFieldValues(entry, (entryField, key) => (key === "pairs" ? markFields(entryField) : entryField.value)),
+              mapFieldValues(entry, (entryField, key) => (key === "pairs" ? addSentinelsToFields(entryField) : entryField.value)),
             ),
           );
           break;
         case "commonLabels":
         case "commonAnnotations":
-          kustomization.set(name, markFields(field));
+          kustomization.set(name, addSentinelsToFields(field));
           break;
         default:
           kustomization.set(name, field.value);
       }
     }
-    if (addsOrigins && layer === root) kustomization.set("buildMetadata", ["originAnnotations"]);
+    if (addsOriginAnnotations && layer === root) kustomization.set("buildMetadata", ["originAnnotations"]);
     return kustomization;
   }
 
@@ -227,8 +229,8 @@ function buildCopy(
 }
 
 /** Concatenates consecutive files, since many small files are slow to write, read and delete. */
-function joinConsecutiveFiles(resources: Layer["resources"]): Layer["resources"] {
-  const groups: (Layer | ReferencedFile | [ReferencedFile, ...ReferencedFile[]])[] = [];
+function joinConsecutiveFiles(resources: KustomizeLayer["resources"]): KustomizeLayer["resources"] {
+  const groups: (KustomizeLayer | ReferencedFile | [ReferencedFile, ...ReferencedFile[]])[] = [];
   for (const resource of resources) {
     const lastGroup = groups.at(-1);
     if (isLayer(resource) || !canConcatenate(resource)) groups.push(resource);
@@ -257,13 +259,13 @@ function mapFieldValues(locatedMap: LocatedValue, transform: (field: LocatedValu
   return new Map([...getFields(locatedMap)].map(([name, field]) => [name, transform(field, name)]));
 }
 
-function getFolderName({ id }: Layer): string {
+function getFolderName({ id }: KustomizeLayer): string {
   return `layer${id}`;
 }
 
 /** Collects the fields and delimiters that sentinels must preserve because the tree matches on them. */
-export function collectComparedFields(layers: Iterable<Layer>): {
-  readonly kept: ReadonlySet<string>;
+export function collectFieldsUsedInSelectors(layers: Iterable<KustomizeLayer>): {
+  readonly preservedFields: ReadonlySet<string>;
   readonly delimiters: readonly string[];
 } {
   const keptFields = new Set<string>();
@@ -284,5 +286,5 @@ export function collectComparedFields(layers: Iterable<Layer>): {
     for (const { documents } of inputs.values())
       for (const { value } of documents) if (stringAt(value, "kind") === undefined) scanValue(value);
   }
-  return { kept: keptFields, delimiters: [...delimiters] };
+  return { preservedFields: keptFields, delimiters: [...delimiters] };
 }

@@ -1,9 +1,9 @@
 /** Rewrites kustomize's errors, which name the files of our copy and quote whole inputs. */
 import path from "node:path";
 import { toSlashes } from "../../files/findFiles.ts";
-import type { Layer } from "./layerModel.ts";
+import type { KustomizeLayer } from "./layerModel.ts";
 
-const copiedNamePattern =
+const tempFileNamePattern =
   /(?:\.\.?[\\/])?(?:layer\d+[\\/])?\b(?:object|patch|other|content|variables|transformer)(\d+)\.yaml|(?:\.\.[\\/])?\blayer(\d+)\b/g;
 
 /**
@@ -23,7 +23,7 @@ export function findRootCause(stderr: string): string {
 /** Removes the inputs that an error quotes. They may hold Secret values, and a long quotation would bury the cause. */
 function dropQuotedInputs(error: string): string {
   if (error.includes("invalid literal source ")) return "a generator's literal is not of the form key=value";
-  const withoutDumps = dropBetween(dropBetween(error, "literal sources [", "]: "), " with config: `", "`");
+  const withoutDumps = removeTextBetween(removeTextBetween(error, "literal sources [", "]: "), " with config: `", "`");
   return withoutDumps
     .replace(/\bline \[[\d ]*\] has invalid utf8 bytes.*/s, "a line is not UTF-8 text")
     .replace(/: node contents:.*/s, "")
@@ -33,18 +33,18 @@ function dropQuotedInputs(error: string): string {
 }
 
 /** Removes the text from the first `start` to the last `end`. */
-function dropBetween(text: string, start: string, end: string): string {
+function removeTextBetween(text: string, start: string, end: string): string {
   const [from, to] = [text.indexOf(start), text.lastIndexOf(end)];
   return from < 0 ? text : text.slice(0, from) + (to < from + start.length ? "" : text.slice(to + end.length));
 }
 
-export function restoreFileNames(message: string, layers: readonly Layer[], repositoryRoot: string): string {
+export function restoreFileNames(message: string, layers: readonly KustomizeLayer[], repositoryRoot: string): string {
   const files = layers.flatMap(({ resources, inputs }) => [...resources, ...inputs.values()]);
   const pathsById = new Map([
     ...files.map(({ id, file }) => [id, file] as const),
     ...layers.map(({ id, file }) => [id, path.dirname(file)] as const),
   ]);
-  return message.replace(copiedNamePattern, (name, fileId: string | undefined, layerId: string | undefined) => {
+  return message.replace(tempFileNamePattern, (name, fileId: string | undefined, layerId: string | undefined) => {
     const originalPath = pathsById.get(Number(fileId ?? layerId));
     return originalPath === undefined ? name : toSlashes(path.relative(repositoryRoot, originalPath)) || ".";
   });

@@ -4,17 +4,17 @@ import { isMap, stringAt, stringsAt, type Value, valueAt } from "../../../shared
 import { pathExists } from "../../files/repository.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
-import { assembleMap, getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { assembleLocatedMap, getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import type { RenderedObject, Rendering } from "../model.ts";
-import { refuseAt, throwRefusal } from "../refusals.ts";
+import { throwRenderError, throwRenderErrorAt } from "../refusals.ts";
 import type { Renderer } from "../renderer.ts";
 import { readVersionField } from "../versionFields.ts";
-import { createGeneratedFile, type GeneratedFile } from "./generatedFile.ts";
-import type { BuildOverrides } from "./layerModel.ts";
-import { relocatePulledChart } from "./pulledChart.ts";
+import { createInMemoryManifestFile, type InMemoryManifestFile } from "./generatedFile.ts";
+import type { DeployerBuildOptions } from "./layerModel.ts";
+import { relocatePulledChartSources } from "./pulledChart.ts";
 
 /** One entry of `helmCharts`. */
-export interface ChartEntry {
+export interface HelmChartsEntry {
   readonly entry: LocatedValue;
   /** The text of the kustomization that contains the entry. */
   readonly text: string;
@@ -29,19 +29,19 @@ export interface ChartEntry {
 }
 
 export interface ChartInflater {
-  /** Renders a chart into an in-memory file of objects for kustomize. Throws `Refused`. */
-  inflate(entry: ChartEntry): Promise<GeneratedFile>;
+  /** Renders a chart into an in-memory file of objects for kustomize. Throws `RenderError`. */
+  inflate(entry: HelmChartsEntry): Promise<InMemoryManifestFile>;
   /** Maps the built objects back to the charts' files, and adds what the charts left out. */
-  restore(rendering: Rendering): Rendering;
+  restoreChartSources(rendering: Rendering): Rendering;
 }
 
 /** Since kustomize 5.8, `namespace` leaves objects with this annotation alone. */
-const generatedAnnotation = "internal.config.kubernetes.io/helm-generated";
+const helmGeneratedAnnotation = "internal.config.kubernetes.io/helm-generated";
 const maxHelmCharts = 100;
 
 export function createChartInflater(
   helm: Renderer<Release, ChartOptions>,
-  options: ChartOptions & { readonly overrides?: BuildOverrides },
+  options: ChartOptions & { readonly overrides?: DeployerBuildOptions },
 ): ChartInflater {
   const { overrides, ...helmOptions } = options;
   const inflatedCharts: InflatedChart[] = [];
@@ -50,44 +50,44 @@ export function createChartInflater(
     async inflate(chart) {
       const { entry, top } = chart;
       if (overrides !== undefined && !overrides.inflatesCharts)
-        refuseAt(entry, "its deployer does not support helmCharts", "Deploy the chart as a release of its own", "helm");
+        throwRenderErrorAt(entry, "its deployer does not support helmCharts", "Deploy the chart as a release of its own", "helm");
       if (++chartCount > maxHelmCharts)
-        refuseAt(entry, `it has more than ${maxHelmCharts} helmCharts`, "Check its bases one by one", "tooLarge");
+        throwRenderErrorAt(entry, `it has more than ${maxHelmCharts} helmCharts`, "Check its bases one by one", "tooLarge");
       const release = await toRelease(chart, overrides);
       const rendering = await helm.render(release, { ...helmOptions, top });
-      if (rendering.refusal !== undefined) throwRefusal(rendering.refusal);
+      if (rendering.refusal !== undefined) throwRenderError(rendering.refusal);
       const isSkipped = ({ value }: RenderedObject): boolean =>
         valueAt(entry.value, "skipTests") === true && /\btest\b/.test(stringAt(value, "metadata", "annotations", "helm.sh/hook") ?? "");
       const chartEntry = { file: entry.text.file, value: entry.value };
       const objects = rendering.objects
         .filter((object) => !isSkipped(object))
         .map((object) => ({
-          ...relocatePulledChart(object, release, entry),
+          ...relocatePulledChartSources(object, release, entry),
           chartEntry,
-          value: setGeneratedAnnotation(object.value, true),
+          value: setHelmGeneratedAnnotation(object.value, true),
         }));
-      const entryPosition = entry.text.lines().positionAt(locateValue(entry).value.start);
-      const generatedFile = createGeneratedFile(`${entry.text.file}:${entryPosition.line + 1}:${entryPosition.column + 1}`, objects);
+      const entryPosition = entry.text.getLineIndex().positionAt(locateValue(entry).value.start);
+      const generatedFile = createInMemoryManifestFile(`${entry.text.file}:${entryPosition.line + 1}:${entryPosition.column + 1}`, objects);
       inflatedCharts.push({ rendering, generatedFile });
       return generatedFile;
     },
-    restore: (builtRendering) => inflatedCharts.reduce(restoreChart, builtRendering),
+    restoreChartSources: (builtRendering) => inflatedCharts.reduce(restoreSourcesOfChart, builtRendering),
   };
 }
 
 interface InflatedChart {
   readonly rendering: Rendering;
-  readonly generatedFile: GeneratedFile;
+  readonly generatedFile: InMemoryManifestFile;
 }
 
-function restoreChart(
+function restoreSourcesOfChart(
   builtRendering: Rendering,
   { rendering: { files, leftOut, errors, notes }, generatedFile }: InflatedChart,
 ): Rendering {
   return {
     ...builtRendering,
     objects: builtRendering.objects.map((object) =>
-      generatedFile.restore({ ...object, value: setGeneratedAnnotation(object.value, false) }),
+      generatedFile.restoreOriginalSources({ ...object, value: setHelmGeneratedAnnotation(object.value, false) }),
     ),
     files: new Map([...builtRendering.files, ...files].filter(([file]) => file !== generatedFile.file)),
     ...(leftOut && { leftOut: [...(builtRendering.leftOut ?? []), ...leftOut] }),
@@ -100,17 +100,17 @@ function restoreChart(
  * Converts a `helmCharts` entry to a release. `overrides` is set if a deployer runs the build. Hooks are then left out, since the deployer
  * runs them itself.
  */
-async function toRelease(chart: ChartEntry, overrides: BuildOverrides | undefined): Promise<Release> {
+async function toRelease(chart: HelmChartsEntry, overrides: DeployerBuildOptions | undefined): Promise<Release> {
   const { value } = chart.entry;
   const [kubeVersion, apiVersions] = [stringAt(value, "kubeVersion"), stringsAt(value, "apiVersions")];
   const name = stringAt(value, "releaseName") || stringAt(value, "nameTemplate") || "release-name";
   if (name.includes("{{") || valueAt(value, "devel") === true)
-    refuseAt(chart.entry, "nameTemplate and devel are not modelled", "Set releaseName and version", "helm");
+    throwRenderErrorAt(chart.entry, "nameTemplate and devel are not modelled", "Set releaseName and version", "helm");
   return {
     ...(await locateChart(chart)),
     name,
     namespace: stringAt(value, "namespace") || chart.namespace || "default",
-    values: await listValues(chart),
+    values: await listValuesSources(chart),
     flags: [],
     operation: "template",
     includeCrds: valueAt(value, "includeCRDs") === true,
@@ -124,14 +124,14 @@ async function toRelease(chart: ChartEntry, overrides: BuildOverrides | undefine
  * Locates an entry's chart: in `chartHome` if it is there, for example from an earlier pull by kustomize, and otherwise in its remote
  * repository.
  */
-async function locateChart({ entry, text, chartHome }: ChartEntry): Promise<Pick<Release, "chart" | "remote">> {
+async function locateChart({ entry, text, chartHome }: HelmChartsEntry): Promise<Pick<Release, "chart" | "remote">> {
   const fields = getFields(entry);
   const [chart = "", repository] = ["name", "repo"].map((key) => String(fields.get(key)?.value ?? ""));
   const version = readVersionField(fields.get("version"));
   const folder = path.join(chartHome, repository && version ? `${chart}-${version}` : "", chart);
   if (await pathExists(path.join(folder, "Chart.yaml"))) return { chart: folder };
   if (!repository)
-    refuseAt(
+    throwRenderErrorAt(
       entry,
       `the chart ${chart} is not in ${path.basename(chartHome)}/ and has no repo`,
       "Add repo, or correct helmGlobals.chartHome",
@@ -144,7 +144,7 @@ async function locateChart({ entry, text, chartHome }: ChartEntry): Promise<Pick
   };
 }
 
-async function listValues({ entry, text, resolveValuesFile }: ChartEntry): Promise<readonly ValuesSource[]> {
+async function listValuesSources({ entry, text, resolveValuesFile }: HelmChartsEntry): Promise<readonly ValuesSource[]> {
   const fields = getFields(entry);
   const [valuesFile, valuesInline, additionalFiles] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map((key) => fields.get(key));
   const mainValuesPaths = valuesFile?.value ? [await resolveValuesFile(valuesFile)] : [];
@@ -162,17 +162,17 @@ async function listValues({ entry, text, resolveValuesFile }: ChartEntry): Promi
 function withoutNulls(locatedValue: LocatedValue): LocatedValue {
   const fields = [...getFields(locatedValue)].filter(([, { value }]) => value !== null);
   return isMap(locatedValue.value)
-    ? assembleMap(new Map(fields.map(([key, field]) => [key, withoutNulls(field)])), locatedValue)
+    ? assembleLocatedMap(new Map(fields.map(([key, field]) => [key, withoutNulls(field)])), locatedValue)
     : locatedValue;
 }
 
 /** Adds or removes the `helm-generated` annotation. Removal is needed because older versions of kustomize leave it on the object. */
-function setGeneratedAnnotation(object: Value, isMarked: boolean): Value {
+function setHelmGeneratedAnnotation(object: Value, isMarked: boolean): Value {
   const [originalMetadata, originalAnnotations] = [valueAt(object, "metadata"), valueAt(object, "metadata", "annotations")];
   const annotations = new Map(isMap(originalAnnotations) ? originalAnnotations : []);
-  if (!isMap(object) || !isMap(originalMetadata) || annotations.has(generatedAnnotation) === isMarked) return object;
-  if (isMarked) annotations.set(generatedAnnotation, "true");
-  else annotations.delete(generatedAnnotation);
+  if (!isMap(object) || !isMap(originalMetadata) || annotations.has(helmGeneratedAnnotation) === isMarked) return object;
+  if (isMarked) annotations.set(helmGeneratedAnnotation, "true");
+  else annotations.delete(helmGeneratedAnnotation);
   const metadata = new Map(originalMetadata).set("annotations", annotations);
   if (annotations.size === 0) metadata.delete("annotations");
   return new Map(object).set("metadata", metadata);

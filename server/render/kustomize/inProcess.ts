@@ -7,9 +7,9 @@ import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
-import { appendToPointer, Refused, type RenderedObject, type Source } from "../model.ts";
+import { appendToPointer, type FieldSource, RenderError, type RenderedObject } from "../model.ts";
 import { isKnownKustomization, isKnownManifest } from "./knownShapes.ts";
-import { isLayer, type Layer } from "./layerModel.ts";
+import { isLayer, type KustomizeLayer } from "./layerModel.ts";
 import { getImageName } from "./sentinels.ts";
 import { toValueSource } from "./sources.ts";
 
@@ -22,7 +22,7 @@ const fieldsNotAffectingCrds: ReadonlySet<string> = new Set([
 /** An object that is being transformed. */
 export interface TransformedObject {
   value: Value;
-  readonly sources: Map<string, Source>;
+  readonly sources: Map<string, FieldSource>;
   /** True once a kustomization has set its namespace. kustomize then rewrites the references to it. */
   isMoved?: boolean;
 }
@@ -31,7 +31,7 @@ export interface TransformedObject {
 const needsKustomizeError = new Error("kustomize is needed");
 
 /** Renders the objects without running kustomize; undefined if the kustomization needs kustomize. */
-export function renderInProcess(root: Layer): readonly RenderedObject[] | undefined {
+export function renderWithoutKustomize(root: KustomizeLayer): readonly RenderedObject[] | undefined {
   return tryRender(() => renderLayer(root, [], false));
 }
 
@@ -39,7 +39,7 @@ export function renderInProcess(root: Layer): readonly RenderedObject[] | undefi
  * Renders only the files that hold nothing but CRDs. They are large and rarely modified, and kustomize is several times faster
  * without them. Returns undefined if one needs kustomize.
  */
-export function renderCrdFiles(root: Layer, layers: readonly Layer[]): readonly RenderedObject[] | undefined {
+export function renderCrdFiles(root: KustomizeLayer, layers: readonly KustomizeLayer[]): readonly RenderedObject[] | undefined {
   return layers.some(mayTargetCrds) ? undefined : tryRender(() => renderLayer(root, [], true));
 }
 
@@ -53,7 +53,7 @@ function isCrd(object: Value): boolean {
 }
 
 /** Whether a patch or replacement may target a CRD: it names that kind, or no kind. */
-function mayTargetCrds({ fields, inputs }: Layer): boolean {
+function mayTargetCrds({ fields, inputs }: KustomizeLayer): boolean {
   const mayMatchCrd = (target: Value | undefined): boolean => /^$|Custom|[^A-Za-z]/.test(stringAt(target, "kind") ?? "");
   const documents = [...inputs.values()].flatMap((file) => file.documents.map(({ value }) => value));
   const patchEntries = ["patches", "patchesJson6902"].flatMap((name) => listAt(fields, name));
@@ -79,7 +79,7 @@ function listAt(fields: ReadonlyMap<string, LocatedValue>, name: string): readon
 function tryRender(renderObjects: () => readonly TransformedObject[]): readonly RenderedObject[] | undefined {
   try {
     const objects = renderObjects();
-    refuseDuplicates(objects);
+    assertNoDuplicateObjects(objects);
     if (hasReferenceToRewrite(objects)) throw needsKustomizeError;
     return objects.map(({ value, sources }) => ({ value, sources }));
   } catch (error) {
@@ -89,7 +89,7 @@ function tryRender(renderObjects: () => readonly TransformedObject[]): readonly 
 }
 
 /** Rejects duplicate objects here, since kustomize's own error would name our temporary copies. */
-function refuseDuplicates(objects: readonly TransformedObject[]): void {
+function assertNoDuplicateObjects(objects: readonly TransformedObject[]): void {
   const filesByObjectId = new Map<string, string>();
   for (const { value, sources } of objects) {
     const { file = "" } = sources.get("") ?? {};
@@ -98,7 +98,7 @@ function refuseDuplicates(objects: readonly TransformedObject[]): void {
     if (earlierFile !== undefined) {
       const locationText =
         earlierFile === file ? `twice in ${path.basename(file)}` : `in ${path.basename(earlierFile)} and ${path.basename(file)}`;
-      throw new Refused("failed", `${name} stands ${locationText}, which kustomize refuses`, file);
+      throw new RenderError("failed", `${name} stands ${locationText}, which kustomize refuses`, file);
     }
     filesByObjectId.set(id, file);
   }
@@ -111,7 +111,7 @@ function getObjectId(object: Value): string {
 }
 
 /** Renders one kustomization. For a component, `parentObjects` are the including layer's objects, which the component also modifies. */
-function renderLayer(layer: Layer, parentObjects: readonly TransformedObject[], onlyCrds: boolean): readonly TransformedObject[] {
+function renderLayer(layer: KustomizeLayer, parentObjects: readonly TransformedObject[], onlyCrds: boolean): readonly TransformedObject[] {
   if (!isKnownKustomization(layer, onlyCrds ? fieldsNotAffectingCrds : new Set())) throw needsKustomizeError;
   const ownObjects = layer.resources.flatMap((resource) => {
     if (isLayer(resource)) return renderLayer(resource, [], onlyCrds);
@@ -129,8 +129,8 @@ function renderLayer(layer: Layer, parentObjects: readonly TransformedObject[], 
 
 function toTransformedObject(document: LocatedValue): TransformedObject {
   if (!isKnownManifest(document)) throw needsKustomizeError;
-  const sources = new Map<string, Source>();
-  addSources(document, "", sources);
+  const sources = new Map<string, FieldSource>();
+  recordFieldSources(document, "", sources);
   return { value: dropEmptyAnnotations(document.value), sources };
 }
 
@@ -140,10 +140,10 @@ function dropEmptyAnnotations(object: Value): Value {
   return new Map([...object, ["metadata", new Map([...metadata].filter(([name]) => name !== "annotations"))]]);
 }
 
-function addSources(locatedValue: LocatedValue, pointer: string, sources: Map<string, Source>): void {
+function recordFieldSources(locatedValue: LocatedValue, pointer: string, sources: Map<string, FieldSource>): void {
   sources.set(pointer, toValueSource(locatedValue, locatedValue.value));
-  for (const [name, field] of getFields(locatedValue)) addSources(field, appendToPointer(pointer, name), sources);
-  for (const [index, item] of listItems(locatedValue).entries()) addSources(item, `${pointer}/${index}`, sources);
+  for (const [name, field] of getFields(locatedValue)) recordFieldSources(field, appendToPointer(pointer, name), sources);
+  for (const [index, item] of listItems(locatedValue).entries()) recordFieldSources(item, `${pointer}/${index}`, sources);
 }
 
 /** The kinds that kustomize knows to have no namespace. It sets one on all others, which the API server ignores where there is none. */
@@ -167,14 +167,16 @@ function isClusterScoped(object: Value): boolean {
 function setNamespace(object: TransformedObject, namespaceField: LocatedValue): void {
   const [apiVersion, kind] = [stringAt(object.value, "apiVersion") ?? "", stringAt(object.value, "kind") ?? ""];
   const namespace = namespaceField.value;
-  if (apiVersion === "v1" && kind === "Namespace") setAt(object, ["metadata", "name"], namespace, toValueSource(namespaceField, namespace));
+  if (apiVersion === "v1" && kind === "Namespace")
+    setFieldWithSource(object, ["metadata", "name"], namespace, toValueSource(namespaceField, namespace));
   // kustomize gives a namespace to any subject named `default`.
   const isRewritten = (reference: Value): boolean =>
     valueAt(reference, "namespace") !== namespace &&
     (!/^(?:User|Group)$/.test(stringAt(reference, "kind") ?? "") || stringAt(reference, "name") === "default");
   if (listReferences(object.value).some(isRewritten)) throw needsKustomizeError;
   if (kind === "APIService" && !isMap(valueAt(object.value, "spec", "service"))) throw needsKustomizeError;
-  if (!isClusterScoped(object.value)) setAt(object, ["metadata", "namespace"], namespace, toValueSource(namespaceField, namespace));
+  if (!isClusterScoped(object.value))
+    setFieldWithSource(object, ["metadata", "namespace"], namespace, toValueSource(namespaceField, namespace));
   object.isMoved = true;
 }
 
@@ -211,7 +213,7 @@ function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, o
   const pairs = fields.get("pairs");
   if (pairs === undefined) return;
   for (const [name, label] of getFields(pairs))
-    for (const object of objects) setAt(object, ["metadata", "labels", name], label.value, toValueSource(label, label.value));
+    for (const object of objects) setFieldWithSource(object, ["metadata", "labels", name], label.value, toValueSource(label, label.value));
 }
 
 function setImage(object: TransformedObject, entry: LocatedValue): void {
@@ -235,7 +237,7 @@ function setImage(object: TransformedObject, entry: LocatedValue): void {
     const finalName = newName || currentName;
     const sourceField = fields.get(newTag !== "" ? "newTag" : digest !== "" ? "digest" : "newName");
     const value = finalName + version;
-    if (sourceField !== undefined && value !== image) setAt(object, path, value, toValueSource(sourceField, value));
+    if (sourceField !== undefined && value !== image) setFieldWithSource(object, path, value, toValueSource(sourceField, value));
   }
 }
 
@@ -260,7 +262,7 @@ function* listImages(
 }
 
 /** Sets a value, creating missing parent maps. */
-export function setAt(object: TransformedObject, path: readonly string[], value: Value, source: Source): void {
+export function setFieldWithSource(object: TransformedObject, path: readonly string[], value: Value, source: FieldSource): void {
   const writeInto = (parentValue: Value | undefined, depth: number, pointer: string): Value => {
     const name = path[depth];
     if (!object.sources.has(pointer)) object.sources.set(pointer, source);

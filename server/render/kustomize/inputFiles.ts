@@ -11,19 +11,19 @@ import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
 import { getErrorCode, readRegularFile, withDiskTimeout } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments } from "../locatedValues.ts";
-import { type Refusal, Refused } from "../model.ts";
-import type { ReadOptions, ReferencedFile } from "./layerModel.ts";
+import { RenderError, type RenderProblem } from "../model.ts";
+import type { KustomizeReadOptions, ReferencedFile } from "./layerModel.ts";
 
-export interface InputFiles {
+export interface KustomizeInputReader {
   /** The texts of all files that were read. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Reads a file. `referrer` is the kustomization entry that references it, where errors are reported. Throws `Refused`. */
+  /** Reads a file. `referrer` is the kustomization entry that references it, where errors are reported. Throws `RenderError`. */
   read(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile>;
   /** Adds a file that exists only in memory. */
   addInMemoryFile(file: string, text: string): ReferencedFile;
   nextId(): number;
   /** Resolves symlinks in the path of a folder in the repository, since kustomize resolves `..` from the real location. */
-  resolveLinks(folder: string): Promise<string>;
+  resolveSymlinks(folder: string): Promise<string>;
 }
 
 const maxInputFiles = 10_000;
@@ -31,10 +31,10 @@ export const maxInputBytes: number = 32 * 1024 * 1024;
 const maxExpandedValues = 1_000_000;
 
 /** Creates the reader for one build. `findFetchedRoot` returns the checkout that a fetched file must stay inside. */
-export async function createInputFiles(
-  { top, open = new Map<string, string>() }: ReadOptions,
+export async function createKustomizeInputReader(
+  { top, open = new Map<string, string>() }: KustomizeReadOptions,
   findFetchedRoot: (file: string) => string | undefined,
-): Promise<InputFiles> {
+): Promise<KustomizeInputReader> {
   const realRepositoryRoot = await withDiskTimeout(() => realpath(top)).catch(() => top);
   const texts = new Map<string, string>();
   const readCache = new Map<string, Promise<ReferencedFile>>();
@@ -50,7 +50,7 @@ export async function createInputFiles(
       unsavedText === undefined ? Promise.reject(error) : resolveNearestFolder(file),
     );
     const realPath = await realPathPromise.catch((error: unknown) =>
-      refuseInput("broken", `${name} ${describeReadError(error)}`, referrer, file),
+      throwInputFileError("broken", `${name} ${describeReadError(error)}`, referrer, file),
     );
     const fetchedRoot = findFetchedRoot(file);
     if (
@@ -59,21 +59,21 @@ export async function createInputFiles(
         fetchedRoot === undefined ? realRepositoryRoot : await withDiskTimeout(() => realpath(fetchedRoot)).catch(() => fetchedRoot),
       )
     )
-      refuseInput("outside", `${name} lies outside of the repository`, referrer, file);
+      throwInputFileError("outside", `${name} lies outside of the repository`, referrer, file);
     const content =
       unsavedText === undefined
         ? await readRegularFile(file, maxInputBytes).catch((error: unknown) =>
-            refuseInput("broken", `${name} ${describeReadError(error)}`, referrer, file),
+            throwInputFileError("broken", `${name} ${describeReadError(error)}`, referrer, file),
           )
         : Buffer.from(unsavedText);
     totalBytes += content.length;
     if (totalBytes > maxInputBytes || readCache.size > maxInputFiles)
-      refuseInput("tooLarge", "the files of this kustomization are too many or too large", referrer, file);
+      throwInputFileError("tooLarge", "the files of this kustomization are too many or too large", referrer, file);
     const text = unsavedText ?? decodeText(content);
     texts.set(file, text);
     const documents = isYaml ? parseLocatedDocuments(text, locateWholeFile(file, text)) : [];
-    for (const { value } of documents) totalValues += countValues(value, maxExpandedValues - totalValues);
-    if (totalValues >= maxExpandedValues) refuseInput("tooLarge", "with its aliases this file is too large", undefined, file);
+    for (const { value } of documents) totalValues += countExpandedYamlValues(value, maxExpandedValues - totalValues);
+    if (totalValues >= maxExpandedValues) throwInputFileError("tooLarge", "with its aliases this file is too large", undefined, file);
     return { file, id: idCounter++, content, text, documents };
   }
 
@@ -92,7 +92,7 @@ export async function createInputFiles(
       };
     },
     nextId: () => idCounter++,
-    async resolveLinks(folder) {
+    async resolveSymlinks(folder) {
       const realPath = isWithin(folder, top) ? await withDiskTimeout(() => realpath(folder)).catch(() => undefined) : undefined;
       return realPath !== undefined && isWithin(realPath, realRepositoryRoot)
         ? path.join(top, path.relative(realRepositoryRoot, realPath))
@@ -101,9 +101,14 @@ export async function createInputFiles(
   };
 }
 
-export function refuseInput(code: Refusal["code"], message: string, referrer: LocatedValue | undefined, file?: string): never {
+export function throwInputFileError(
+  code: RenderProblem["code"],
+  message: string,
+  referrer: LocatedValue | undefined,
+  file?: string,
+): never {
   const location = referrer && locateValue(referrer);
-  throw new Refused(code, message, location?.file ?? file ?? "", location?.value);
+  throw new RenderError(code, message, location?.file ?? file ?? "", location?.value);
 }
 
 /** Describes a read error, as a phrase that follows the file name. */
@@ -130,8 +135,9 @@ export async function isFile(file: string): Promise<boolean> {
 }
 
 /** Counts values with aliases expanded, stopping at `limit`. */
-export function countValues(value: Value, limit: number): number {
+export function countExpandedYamlValues(value: Value, limit: number): number {
   let count = 1;
-  if (isMap(value) || isList(value)) for (const item of value.values()) if (count < limit) count += countValues(item, limit - count);
+  if (isMap(value) || isList(value))
+    for (const item of value.values()) if (count < limit) count += countExpandedYamlValues(item, limit - count);
   return count;
 }

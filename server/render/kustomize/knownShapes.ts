@@ -6,7 +6,7 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fi
 import { resolveAlias, type YamlNode } from "../../../shared/yaml/node.ts";
 import type { LocatedValue } from "../locatedValues.ts";
 import { listFieldNames } from "./kustomizationFields.ts";
-import { isLayer, type Layer } from "./layerModel.ts";
+import { isLayer, type KustomizeLayer } from "./layerModel.ts";
 
 type Shape = (value: Value) => boolean;
 
@@ -59,7 +59,7 @@ const hasKnownFields = mapOf({
 });
 
 /** Whether a kustomization's fields, apart from the ignored ones, have known shapes, and those that it includes are of the right kinds. */
-export function isKnownKustomization(layer: Layer, ignoredFields: ReadonlySet<string>): boolean {
+export function isKnownKustomization(layer: KustomizeLayer, ignoredFields: ReadonlySet<string>): boolean {
   const fields = new Map([...layer.fields].flatMap(([name, { value }]) => (ignoredFields.has(name) ? [] : [[name, value] as const])));
   const apiVersion = `kustomize.config.k8s.io/${layer.isComponent ? "v1alpha1" : "v1beta1"}`;
   return (

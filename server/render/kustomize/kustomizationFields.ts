@@ -5,8 +5,8 @@
 import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
-import type { Refusal } from "../model.ts";
-import { refuseInput } from "./inputFiles.ts";
+import type { RenderProblem } from "../model.ts";
+import { throwInputFileError } from "./inputFiles.ts";
 
 /** A path that a kustomization references. */
 export interface PathReference {
@@ -18,19 +18,19 @@ export interface PathReference {
 }
 
 /** Whether kustomize would fetch this path. It also recognizes repositories by host name. */
-export function isRemote(name: string): boolean {
+export function isRemoteReference(name: string): boolean {
   return /^(?:[a-z][a-z0-9+.-]*:|[\w.-]+@|(?:www\.)?github\.com[/:])/i.test(name) || /[?]ref=/.test(name);
 }
 
 /** Keys that would run programs or fetch content, with the refusal for each. */
-const refusedKeys: ReadonlyMap<string, readonly [Refusal["code"], string]> = new Map([
+const unsupportedKeyErrors: ReadonlyMap<string, readonly [RenderProblem["code"], string]> = new Map([
   ["generators", ["plugin", "generators are plugins, which are never run"]],
   ["validators", ["plugin", "validators are plugins, which are never run"]],
   ["helmChartInflationGenerator", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
 ]);
 
 /** Whether a transformer is built in and references no file. An annotation could turn it into a plugin. */
-export function isHarmlessTransformer(value: Value): boolean {
+export function isSafeBuiltinTransformer(value: Value): boolean {
   const metadata = valueAt(value, "metadata");
   return (
     stringAt(value, "apiVersion") === "builtin" &&
@@ -59,7 +59,7 @@ const patchKeys: readonly string[] = ["path", "patch", "target", "options"];
  * The allowlist of kustomization keys, with the sub-keys of entries that reference files. kustomize matches keys
  * case-insensitively (`Path` is a path too), so any key not spelled exactly as here refuses the build.
  */
-const knownKeys: ReadonlyMap<string, readonly string[] | undefined> = new Map([
+const allowedSubKeysByKey: ReadonlyMap<string, readonly string[] | undefined> = new Map([
   ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions", "buildMetadata"].map(withoutSubKeys),
   ...["resources", "bases", "components", "crds", "configurations", "patchesStrategicMerge", "transformers"].map(withoutSubKeys),
   ...["commonLabels", "commonAnnotations", "labels", "images", "imageTags", "replicas", "vars", "generatorOptions"].map(withoutSubKeys),
@@ -77,19 +77,20 @@ function withoutSubKeys(name: string): [string, undefined] {
   return [name, undefined];
 }
 
-export function refuseUnknownKeys(fields: ReadonlyMap<string, LocatedValue>): void {
+export function assertOnlySupportedKeys(fields: ReadonlyMap<string, LocatedValue>): void {
   for (const [name, field] of fields) {
-    const refusal = refusedKeys.get(name);
-    if (refusal !== undefined && !isEmpty(field.value)) refuseInput(...refusal, field);
-    if (!knownKeys.has(name) && refusal === undefined) refuseInput("broken", `"${name}" is not a key of a kustomization`, field);
+    const refusal = unsupportedKeyErrors.get(name);
+    if (refusal !== undefined && !isEmpty(field.value)) throwInputFileError(...refusal, field);
+    if (!allowedSubKeysByKey.has(name) && refusal === undefined)
+      throwInputFileError("broken", `"${name}" is not a key of a kustomization`, field);
     // The other buildMetadata options would record paths of our temporary copy.
     if (name === "buildMetadata" && isList(field.value) && field.value.some((option) => option !== "managedByLabel"))
-      refuseInput("broken", "its buildMetadata would write into each object where it comes from", field);
-    const allowedSubKeys = knownKeys.get(name);
+      throwInputFileError("broken", "its buildMetadata would write into each object where it comes from", field);
+    const allowedSubKeys = allowedSubKeysByKey.get(name);
     if (allowedSubKeys === undefined) continue;
     for (const entry of isMap(field.value) ? [field] : listItems(field)) {
       for (const [key, subField] of getFields(entry))
-        if (!allowedSubKeys.includes(key)) refuseInput("broken", `"${key}" is not a key of ${name}`, subField);
+        if (!allowedSubKeys.includes(key)) throwInputFileError("broken", `"${key}" is not a key of ${name}`, subField);
     }
   }
 }
@@ -105,7 +106,8 @@ export const listFieldNames: readonly string[] = [
 export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>): void {
   const refuseNonLists = (mapFields: ReadonlyMap<string, LocatedValue>, names: readonly string[]): void => {
     for (const [name, field] of mapFields)
-      if (names.includes(name) && field.value !== null && !isList(field.value)) refuseInput("broken", `${name} must be a list`, field);
+      if (names.includes(name) && field.value !== null && !isList(field.value))
+        throwInputFileError("broken", `${name} must be a list`, field);
   };
   refuseNonLists(fields, listFieldNames);
   for (const [name, field] of fields) {
@@ -113,7 +115,7 @@ export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>):
       if (name === "configMapGenerator" || name === "secretGenerator") refuseNonLists(getFields(entry), ["literals", "files", "envs"]);
       const isPathList = name === "resources" || name === "bases" || name === "components";
       if (isPathList && (typeof entry.value !== "string" || entry.value === ""))
-        refuseInput("broken", `each entry of ${name} must be a path`, entry);
+        throwInputFileError("broken", `each entry of ${name} must be a path`, entry);
     }
   }
 }
@@ -130,7 +132,7 @@ function isEmpty(value: Value): boolean {
   return value === null || (isList(value) && value.length === 0);
 }
 
-export function listReferences(fields: ReadonlyMap<string, LocatedValue>): readonly PathReference[] {
+export function listPathReferences(fields: ReadonlyMap<string, LocatedValue>): readonly PathReference[] {
   const listEntries = (...names: readonly string[]): readonly LocatedValue[] =>
     names.flatMap((name) => {
       const field = fields.get(name);
@@ -156,7 +158,7 @@ export function listReferences(fields: ReadonlyMap<string, LocatedValue>): reado
     // Raw inputs come first, so that a file that is also a patch is read as a patch.
     ...toReferences("raw", openapi === undefined ? [] : [getFields(openapi).get("path")]),
     ...toReferences("raw", [...listGeneratorItems("envs"), ...pickField("env", generators)]),
-    ...toReferences("raw", listGeneratorItems("files"), (text) => parseFileSource(text).path),
+    ...toReferences("raw", listGeneratorItems("files"), (text) => parseGeneratorFileEntry(text).path),
     ...toReferences("yaml", listEntries("crds", "configurations", "transformers")),
     ...toReferences(
       "yaml",
@@ -172,7 +174,7 @@ export function isInlinePatch(value: Value): boolean {
 }
 
 /** Parses an entry of a generator's `files` into the path and the data key under which its content is stored. */
-export function parseFileSource(text: string): { readonly key: string; readonly path: string } {
+export function parseGeneratorFileEntry(text: string): { readonly key: string; readonly path: string } {
   const equalsIndex = text.indexOf("=");
   return equalsIndex < 0
     ? { key: path.posix.basename(text), path: text }

@@ -4,18 +4,18 @@ import type { LocatedValue } from "../locatedValues.ts";
 export type KustomizationFields = ReadonlyMap<string, LocatedValue>;
 
 /** One kustomization in the tree, such as an overlay, a base or a component. */
-export interface Layer {
+export interface KustomizeLayer {
   readonly file: string;
   /** The number that names the layer's folder in the sanitized copy; unique among layers and files. */
   readonly id: number;
   /** The kustomization's fields, with the deployer's edits. */
   readonly fields: KustomizationFields;
   /** True if the deployer's edits changed a field. */
-  readonly isEdited: boolean;
+  readonly isEditedByDeployer: boolean;
   readonly isComponent: boolean;
   /** The nested kustomizations and manifest files, in the order in which the kustomization lists them. */
-  readonly resources: readonly (Layer | ReferencedFile)[];
-  readonly components: readonly Layer[];
+  readonly resources: readonly (KustomizeLayer | ReferencedFile)[];
+  readonly components: readonly KustomizeLayer[];
   /** Patches, generator sources and other inputs, keyed by the path as written. */
   readonly inputs: ReadonlyMap<string, ReferencedFile>;
 }
@@ -29,22 +29,22 @@ export interface ReferencedFile {
   readonly documents: readonly LocatedValue[];
 }
 
-export interface ReadOptions {
+export interface KustomizeReadOptions {
   /** The repository root. Nothing outside it is read. */
   readonly top: string;
   /** Unsaved texts by absolute path. */
   readonly open?: ReadonlyMap<string, string>;
-  readonly overrides?: BuildOverrides;
+  readonly overrides?: DeployerBuildOptions;
   /** A kustomization may name files outside its own folder, as with `--load-restrictor=LoadRestrictionsNone`. */
   readonly loadsOutsideRoot?: boolean;
 }
 
 /** How a deployer builds a folder differently from `kubectl kustomize`. */
-export interface BuildOverrides extends Pick<ReadOptions, "loadsOutsideRoot"> {
+export interface DeployerBuildOptions extends Pick<KustomizeReadOptions, "loadsOutsideRoot"> {
   /** The field of the deployer's object that names the folder to build. */
   readonly declaration: LocatedValue;
   /** Edits the folder's own kustomization. */
-  edit(fields: KustomizationFields): KustomizationFields;
+  editKustomization(fields: KustomizationFields): KustomizationFields;
   /** Lists the resources for the kustomization that the deployer generates if the folder has none. */
   listResources?(): Promise<readonly string[]>;
   /** True if the deployer can build with `--enable-helm`. */
@@ -53,6 +53,6 @@ export interface BuildOverrides extends Pick<ReadOptions, "loadsOutsideRoot"> {
   readonly passesCapabilities?: boolean;
 }
 
-export function isLayer(resource: Layer | ReferencedFile): resource is Layer {
+export function isLayer(resource: KustomizeLayer | ReferencedFile): resource is KustomizeLayer {
   return "inputs" in resource;
 }

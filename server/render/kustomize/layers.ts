@@ -7,28 +7,28 @@ import { isWithin } from "../../files/findFiles.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
 import { withDiskTimeout } from "../../files/regularFile.ts";
 import { getFields, type LocatedValue, listItems, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
-import { Refused } from "../model.ts";
+import { RenderError } from "../model.ts";
 import type { ChartInflater } from "./helmCharts.ts";
-import { createInputFiles, describeReadError, isFile, maxInputBytes, refuseInput } from "./inputFiles.ts";
+import { createKustomizeInputReader, describeReadError, isFile, maxInputBytes, throwInputFileError } from "./inputFiles.ts";
 import {
+  assertOnlySupportedKeys,
   hasNoContent,
-  isHarmlessTransformer,
   isInlinePatch,
-  isRemote,
-  listReferences,
+  isRemoteReference,
+  isSafeBuiltinTransformer,
+  listPathReferences,
   type PathReference,
   refuseMalformedLists,
-  refuseUnknownKeys,
 } from "./kustomizationFields.ts";
-import { type BuildOverrides, isLayer, type Layer, type ReadOptions, type ReferencedFile } from "./layerModel.ts";
-import { createRemoteEntries, type RemoteEntries } from "./remoteEntries.ts";
+import { type DeployerBuildOptions, isLayer, type KustomizeLayer, type KustomizeReadOptions, type ReferencedFile } from "./layerModel.ts";
+import { createRemoteResourceResolver, type RemoteResourceResolver } from "./remoteEntries.ts";
 
 const maxLayers = 1_000;
 /** The bytes that each layer counts against the size limit, in addition to its files. */
 const layerOverheadBytes = 1_000;
 
 /** A kustomization whose nested kustomizations are still folder paths rather than layers. */
-interface UnresolvedLayer extends Omit<Layer, "resources" | "components"> {
+interface UnresolvedLayer extends Omit<KustomizeLayer, "resources" | "components"> {
   /** The listed resources. A string is the path of a nested kustomization's folder. */
   readonly resources: readonly (string | ReferencedFile)[];
   readonly components: readonly string[];
@@ -36,19 +36,19 @@ interface UnresolvedLayer extends Omit<Layer, "resources" | "components"> {
 
 /** Supplies the inputs that are not plain files of the repository: remote entries and rendered Helm charts. */
 export interface ExternalInputs {
-  readonly remotes: RemoteEntries;
+  readonly remoteResolver: RemoteResourceResolver;
   readonly charts?: ChartInflater;
 }
 
-/** Reads the kustomization in a folder and everything that it references. Throws `Refused` if the tree cannot be built. */
-export async function readLayers(
+/** Reads the kustomization in a folder and everything that it references. Throws `RenderError` if the tree cannot be built. */
+export async function readKustomizationTree(
   folder: string,
-  options: ReadOptions,
-  external: ExternalInputs = { remotes: createRemoteEntries({}) },
+  options: KustomizeReadOptions,
+  external: ExternalInputs = { remoteResolver: createRemoteResourceResolver({}) },
 ): Promise<{
-  readonly root: Layer;
+  readonly root: KustomizeLayer;
   readonly files: ReadonlyMap<string, string>;
-  readonly leftOut: Refused | undefined;
+  readonly leftOut: RenderError | undefined;
 }> {
   const reader = await createLayerReader(options, external);
   const unresolvedByFolder = new Map<string, UnresolvedLayer>();
@@ -67,18 +67,18 @@ export async function readLayers(
     for (const layerFolder of unresolvedByFolder.keys()) pendingFolders.delete(layerFolder);
     const [referrer] = pendingFolders.values();
     if (referrer !== undefined && unresolvedByFolder.size + pendingFolders.size > maxLayers)
-      refuseInput("tooLarge", `more than ${maxLayers} kustomizations belong to this one`, referrer);
+      throwInputFileError("tooLarge", `more than ${maxLayers} kustomizations belong to this one`, referrer);
   }
-  const layersByFolder = new Map<string, Layer>();
+  const layersByFolder = new Map<string, KustomizeLayer>();
   /** The expanded size of each layer, counting shared layers once per use. Diamond-shaped includes grow exponentially. */
-  const expandedSizes = new Map<Layer, number>();
-  const assembleLayer = (layerFolder: string, includingFolders: readonly string[]): Layer => {
+  const expandedSizes = new Map<KustomizeLayer, number>();
+  const assembleLayer = (layerFolder: string, includingFolders: readonly string[]): KustomizeLayer => {
     const cachedLayer = layersByFolder.get(layerFolder);
     if (cachedLayer !== undefined) return cachedLayer;
     const layer = unresolvedByFolder.get(layerFolder) as UnresolvedLayer;
     // Including an ancestor folder also counts as a cycle.
     if (includingFolders.some((includingFolder) => isWithin(includingFolder, layerFolder)))
-      throw new Refused("broken", "kustomize refuses a kustomization that uses itself or a folder around it", layer.file);
+      throw new RenderError("broken", "kustomize refuses a kustomization that uses itself or a folder around it", layer.file);
     const includeChain = [...includingFolders, layerFolder];
     const resources = layer.resources.map((resource) => (typeof resource === "string" ? assembleLayer(resource, includeChain) : resource));
     const components = layer.components.map((componentFolder) => assembleLayer(componentFolder, includeChain));
@@ -87,7 +87,7 @@ export async function readLayers(
       isLayer(child) ? (expandedSizes.get(child) ?? 0) : child.content.length,
     );
     const size = childSizes.reduce((sum, childSize) => sum + childSize, layerOverheadBytes);
-    if (size > maxInputBytes) throw new Refused("tooLarge", "this kustomization uses others too many times over", layer.file);
+    if (size > maxInputBytes) throw new RenderError("tooLarge", "this kustomization uses others too many times over", layer.file);
     expandedSizes.set(assembledLayer, size);
     layersByFolder.set(layerFolder, assembledLayer);
     return assembledLayer;
@@ -98,50 +98,60 @@ export async function readLayers(
 interface LayerReader {
   readonly texts: ReadonlyMap<string, string>;
   /** The reasons why remote resources were omitted. */
-  readonly leftOut: readonly Refused[];
+  readonly leftOut: readonly RenderError[];
   /** Reads the kustomization in a folder, and lists the folders that it references. */
   readLayer(
     folder: string,
     referrer: LocatedValue | undefined,
-    overrides: BuildOverrides | undefined,
+    overrides: DeployerBuildOptions | undefined,
   ): Promise<{ readonly layer: UnresolvedLayer; readonly folders: readonly (readonly [folder: string, by: LocatedValue])[] }>;
 }
 
-async function createLayerReader(options: ReadOptions, { remotes, charts }: ExternalInputs): Promise<LayerReader> {
+async function createLayerReader(options: KustomizeReadOptions, { remoteResolver, charts }: ExternalInputs): Promise<LayerReader> {
   const { open = new Map<string, string>() } = options;
-  const { texts, read: readOnce, addInMemoryFile, nextId, resolveLinks } = await createInputFiles(options, remotes.findFetchedRoot);
+  const {
+    texts,
+    read: readOnce,
+    addInMemoryFile,
+    nextId,
+    resolveSymlinks,
+  } = await createKustomizeInputReader(options, remoteResolver.findFetchedRoot);
   /** The namespace that each folder's `helmCharts` inherit from the including kustomization. */
   const namespaceByFolder = new Map<string, string | undefined>();
   const namespaceConflictFolders = new Set<string>();
-  const leftOut: Refused[] = [];
+  const missingRemoteErrors: RenderError[] = [];
 
   async function resolveReference({ path: name, entry }: PathReference, folder: string): Promise<string> {
-    if (isRemote(name)) return remotes.resolve(name, entry);
-    if (path.isAbsolute(name)) refuseInput("outside", `${name} is an absolute path`, entry);
-    const target = path.resolve(name.includes("..") ? await resolveLinks(folder) : folder, name);
-    if (remotes.findFetchedRoot(target) !== remotes.findFetchedRoot(folder))
-      refuseInput("outside", `${name} lies outside of the repository`, entry);
+    if (isRemoteReference(name)) return remoteResolver.resolve(name, entry);
+    if (path.isAbsolute(name)) throwInputFileError("outside", `${name} is an absolute path`, entry);
+    const target = path.resolve(name.includes("..") ? await resolveSymlinks(folder) : folder, name);
+    if (remoteResolver.findFetchedRoot(target) !== remoteResolver.findFetchedRoot(folder))
+      throwInputFileError("outside", `${name} lies outside of the repository`, entry);
     return target;
   }
 
   /** Records an unavailable remote resource as a gap, so that the other resources are still checked. Rethrows any other error. */
   function recordMissingRemote(error: unknown): undefined {
-    if (!(error instanceof Refused) || error.refusal.code !== "remote") throw error;
-    leftOut.push(error);
+    if (!(error instanceof RenderError) || error.refusal.code !== "remote") throw error;
+    missingRemoteErrors.push(error);
   }
 
-  async function inflateCharts(fields: Layer["fields"], folder: string, namespace: string | undefined): Promise<readonly ReferencedFile[]> {
+  async function inflateCharts(
+    fields: KustomizeLayer["fields"],
+    folder: string,
+    namespace: string | undefined,
+  ): Promise<readonly ReferencedFile[]> {
     const helmChartsField = fields.get("helmCharts");
     const chartHomePath = stringAt(fields.get("helmGlobals")?.value, "chartHome") || "charts";
     const resolveValuesFile = async (valuesFileEntry: LocatedValue): Promise<string> =>
       (await readInput({ path: String(valuesFileEntry.value), role: "raw", entry: valuesFileEntry }, folder))[1].file;
     const files: ReferencedFile[] = [];
     for (const entry of helmChartsField === undefined ? [] : listItems(helmChartsField)) {
-      if (charts === undefined) refuseInput("helm", "its Helm charts are not rendered", entry);
+      if (charts === undefined) throwInputFileError("helm", "its Helm charts are not rendered", entry);
       if (namespaceConflictFolders.has(folder) && !stringAt(entry.value, "namespace"))
-        refuseInput("helm", "the chart inherits several namespaces in one build", entry);
+        throwInputFileError("helm", "the chart inherits several namespaces in one build", entry);
       const chartHome = await resolveReference({ path: chartHomePath, role: "raw", entry }, folder);
-      const [text = "", top = options.top] = [texts.get(entry.text.file), remotes.findFetchedRoot(folder)];
+      const [text = "", top = options.top] = [texts.get(entry.text.file), remoteResolver.findFetchedRoot(folder)];
       const generatedFile = await charts.inflate({ entry, text, chartHome, top, namespace, resolveValuesFile }).catch(recordMissingRemote);
       if (generatedFile !== undefined) files.push(addInMemoryFile(generatedFile.file, generatedFile.text));
     }
@@ -159,20 +169,24 @@ async function createLayerReader(options: ReadOptions, { remotes, charts }: Exte
 
   async function readInput(reference: PathReference, folder: string): Promise<readonly [string, ReferencedFile]> {
     const file = await resolveReference(reference, folder);
-    if (!options.loadsOutsideRoot && !isRemote(reference.path) && !isWithin(file, folder))
-      refuseInput("outside", `kubectl refuses ${reference.path}, which lies outside of the kustomization's folder`, reference.entry);
+    if (!options.loadsOutsideRoot && !isRemoteReference(reference.path) && !isWithin(file, folder))
+      throwInputFileError(
+        "outside",
+        `kubectl refuses ${reference.path}, which lies outside of the kustomization's folder`,
+        reference.entry,
+      );
     return [reference.path, await readOnce(file, reference.role !== "raw", reference.entry)];
   }
 
-  async function refusePlugin(transformerEntry: LocatedValue, folder: string): Promise<void> {
+  async function assertNotPluginTransformer(transformerEntry: LocatedValue, folder: string): Promise<void> {
     const reference: PathReference = { path: String(transformerEntry.value), role: "yaml", entry: transformerEntry };
     const isOneFile =
       typeof transformerEntry.value === "string" &&
       !isInlinePatch(transformerEntry.value) &&
       (await isFile(await resolveReference(reference, folder)));
     const [, file] = isOneFile ? await readInput(reference, folder) : [];
-    if (file?.documents.every(({ value }) => isHarmlessTransformer(value)) !== true)
-      refuseInput(
+    if (file?.documents.every(({ value }) => isSafeBuiltinTransformer(value)) !== true)
+      throwInputFileError(
         "plugin",
         "of transformers only kustomize's own for labels, annotations, names, images and replicas are run",
         transformerEntry,
@@ -183,14 +197,14 @@ async function createLayerReader(options: ReadOptions, { remotes, charts }: Exte
   async function readKustomization(
     folder: string,
     referrer: LocatedValue | undefined,
-    overrides: BuildOverrides | undefined,
-  ): Promise<Pick<Layer, "file" | "id" | "fields">> {
+    overrides: DeployerBuildOptions | undefined,
+  ): Promise<Pick<KustomizeLayer, "file" | "id" | "fields">> {
     const existenceFlags = await Promise.all(kustomizationNames.map((name) => isFile(path.join(folder, name))));
     const [name, secondName] = kustomizationNames.filter((_, index) => existenceFlags[index]);
     if (name === undefined) {
       if (overrides?.listResources === undefined) {
         const problem = await withDiskTimeout(() => stat(folder)).then(() => "has no kustomization.yaml", describeReadError);
-        refuseInput("broken", `${path.basename(folder)} ${problem}`, referrer ?? overrides?.declaration, folder);
+        throwInputFileError("broken", `${path.basename(folder)} ${problem}`, referrer ?? overrides?.declaration, folder);
       }
       const [generatedDocument] = parseLocatedDocuments(
         printJson(new Map([["resources", await overrides.listResources()]])),
@@ -202,28 +216,29 @@ async function createLayerReader(options: ReadOptions, { remotes, charts }: Exte
         fields: generatedDocument === undefined ? new Map() : getFields(generatedDocument),
       };
     }
-    if (secondName !== undefined) refuseInput("broken", `${path.basename(folder)} has both ${name} and ${secondName}`, referrer, folder);
+    if (secondName !== undefined)
+      throwInputFileError("broken", `${path.basename(folder)} has both ${name} and ${secondName}`, referrer, folder);
     const file = path.join(folder, name);
     const { id, documents } = await readOnce(file, true, referrer);
     const [document] = documents;
     if (document === undefined || documents.length > 1 || !isMap(document.value))
-      throw new Refused("broken", "a kustomization is one YAML document", file);
+      throw new RenderError("broken", "a kustomization is one YAML document", file);
     return { file, id, fields: getFields(document) };
   }
 
   return {
     texts,
-    leftOut,
+    leftOut: missingRemoteErrors,
     async readLayer(folder, referrer, overrides) {
       const { fields: originalFields, ...kustomization } = await readKustomization(folder, referrer, overrides);
-      const fields = overrides?.edit(originalFields) ?? originalFields;
-      refuseUnknownKeys(fields);
+      const fields = overrides?.editKustomization(originalFields) ?? originalFields;
+      assertOnlySupportedKeys(fields);
       refuseMalformedLists(fields);
       if (referrer !== undefined && hasNoContent(fields))
-        throw new Refused("broken", "kustomize refuses an empty kustomization", kustomization.file);
+        throw new RenderError("broken", "kustomize refuses an empty kustomization", kustomization.file);
       const transformers = fields.get("transformers");
-      for (const entry of transformers === undefined ? [] : listItems(transformers)) await refusePlugin(entry, folder);
-      const references = listReferences(fields);
+      for (const entry of transformers === undefined ? [] : listItems(transformers)) await assertNotPluginTransformer(entry, folder);
+      const references = listPathReferences(fields);
       const folders: (readonly [string, LocatedValue])[] = [];
       const components: string[] = [];
       for (const reference of references.filter(({ role }) => role === "component")) {
@@ -252,7 +267,7 @@ async function createLayerReader(options: ReadOptions, { remotes, charts }: Exte
         layer: {
           ...kustomization,
           fields: withoutCharts,
-          isEdited: [...fields].some(([name, field]) => originalFields.get(name) !== field),
+          isEditedByDeployer: [...fields].some(([name, field]) => originalFields.get(name) !== field),
           isComponent,
           resources: [...resolvedResources.flat(), ...chartFiles],
           components,

@@ -5,7 +5,7 @@
  */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import {
-  assembleList,
+  assembleLocatedList,
   extractEmbeddedText,
   getFields,
   type LocatedValue,
@@ -13,60 +13,68 @@ import {
   locateValue,
   parseLocatedDocuments,
 } from "../locatedValues.ts";
-import type { Refusal } from "../model.ts";
+import type { RenderProblem } from "../model.ts";
 import { isInlinePatch } from "./kustomizationFields.ts";
-import { isLayer, type Layer } from "./layerModel.ts";
+import { isLayer, type KustomizeLayer } from "./layerModel.ts";
 
-export interface LocalPart {
-  readonly root: Layer;
+export interface TreeWithoutRemotes {
+  readonly root: KustomizeLayer;
   /** Patches that were dropped because their targets are not local. */
-  readonly leftOut: readonly Refusal[];
+  readonly leftOut: readonly RenderProblem[];
   /** Returns a reference in the object whose target a remote base might rename, if there is one. */
   findExternalReference(object: Value): string | undefined;
 }
 
 /** Kustomization fields that can rename any object or copy values from any object, including remote ones. */
-const globalFields: readonly string[] = ["namePrefix", "nameSuffix", "replacements", "vars", "configurations", "openapi", "transformers"];
+const treeWideFieldNames: readonly string[] = [
+  "namePrefix",
+  "nameSuffix",
+  "replacements",
+  "vars",
+  "configurations",
+  "openapi",
+  "transformers",
+];
 
 /** Extracts the part of the tree that needs no remote resource. Returns undefined if every local object may depend on a remote one. */
-export function extractLocalPart(root: Layer, layers: readonly Layer[]): LocalPart | undefined {
-  if (layers.some(({ fields }) => globalFields.some((name) => !isUnset(fields.get(name)?.value)))) return undefined;
-  const localNames = new Set(layers.flatMap(listLocalNames));
+export function extractTreeWithoutRemotes(root: KustomizeLayer, layers: readonly KustomizeLayer[]): TreeWithoutRemotes | undefined {
+  if (layers.some(({ fields }) => treeWideFieldNames.some((name) => !isUnset(fields.get(name)?.value)))) return undefined;
+  const localNames = new Set(layers.flatMap(listLocalObjectNames));
   const isLocal = (object: Value): boolean => localNames.has(`${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`);
   const namesWithoutKind = new Set([...localNames].map((kindAndName) => kindAndName.replace(/^\S* /, "")));
   const isLocalName = (name: Value | undefined): boolean => namesWithoutKind.has(String(name));
-  const leftOut: Refusal[] = [];
-  let hasMixedPatch = false;
+  const leftOut: RenderProblem[] = [];
+  let hasLocalAndRemotePatch = false;
 
   /** Whether to keep a patch: it matches a local object, or has a `target`, which may match nothing. */
-  function shouldKeepEntry(layer: Layer, name: string, entry: LocatedValue): boolean {
+  function shouldKeepEntry(layer: KustomizeLayer, name: string, entry: LocatedValue): boolean {
     if (name === "replicas") return isLocalName(valueAt(entry.value, "name"));
     if (name.endsWith("Generator")) return isUnset(valueAt(entry.value, "behavior")) || isLocalName(valueAt(entry.value, "name"));
     if (isMap(valueAt(entry.value, "target"))) return true;
     const patchLocalFlags = listPatches(layer, entry).map(({ value }) => isLocal(value));
-    if (patchLocalFlags.includes(true) && patchLocalFlags.includes(false)) hasMixedPatch = true;
+    if (patchLocalFlags.includes(true) && patchLocalFlags.includes(false)) hasLocalAndRemotePatch = true;
     return !patchLocalFlags.includes(false);
   }
 
-  function filterFields(layer: Layer): Layer["fields"] {
+  function dropEntriesForRemoteObjects(layer: KustomizeLayer): KustomizeLayer["fields"] {
     return new Map(
       [...layer.fields].map(([name, field]) => {
-        if (!targetedFields.includes(name)) return [name, field];
+        if (!objectTargetingFields.includes(name)) return [name, field];
         const keptEntries = listItems(field).filter((entry) => {
           const isKept = shouldKeepEntry(layer, name, entry);
-          if (!isKept) leftOut.push(createRemoteRefusal(entry, "it is for an object that lies elsewhere, which is not read"));
+          if (!isKept) leftOut.push(createRemoteResourceProblem(entry, "it is for an object that lies elsewhere, which is not read"));
           return isKept;
         });
-        return [name, assembleList(keptEntries, field)];
+        return [name, assembleLocatedList(keptEntries, field)];
       }),
     );
   }
 
-  const localLayerCache = new Map<Layer, Layer>();
-  const toLocalLayer = (layer: Layer): Layer => {
+  const localLayerCache = new Map<KustomizeLayer, KustomizeLayer>();
+  const toLocalLayer = (layer: KustomizeLayer): KustomizeLayer => {
     const localLayer = localLayerCache.get(layer) ?? {
       ...layer,
-      fields: filterFields(layer),
+      fields: dropEntriesForRemoteObjects(layer),
       resources: layer.resources.map((resource) => (isLayer(resource) ? toLocalLayer(resource) : resource)),
       components: layer.components.map(toLocalLayer),
     };
@@ -74,14 +82,14 @@ export function extractLocalPart(root: Layer, layers: readonly Layer[]): LocalPa
     return localLayer;
   };
   const localRoot = toLocalLayer(root);
-  return hasMixedPatch
+  return hasLocalAndRemotePatch
     ? undefined
     : { root: localRoot, leftOut, findExternalReference: (object) => findRemoteReference(object, "", localNames) };
 }
 
-const targetedFields: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
+const objectTargetingFields: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
 
-export function createRemoteRefusal(entry: LocatedValue, reason: string): Refusal {
+export function createRemoteResourceProblem(entry: LocatedValue, reason: string): RenderProblem {
   const { file, value } = locateValue(entry);
   return { code: "remote", message: reason, file, range: value };
 }
@@ -90,7 +98,7 @@ function isUnset(value: Value | undefined): boolean {
   return value === undefined || value === null || value === "" || (isList(value) && value.length === 0);
 }
 
-function listPatches({ inputs }: Layer, entry: LocatedValue): readonly LocatedValue[] {
+function listPatches({ inputs }: KustomizeLayer, entry: LocatedValue): readonly LocatedValue[] {
   const inlinePatch = isMap(entry.value) ? getFields(entry).get("patch") : isInlinePatch(entry.value) ? entry : undefined;
   if (inlinePatch !== undefined) {
     const { text, location } = extractEmbeddedText(inlinePatch);
@@ -101,7 +109,7 @@ function listPatches({ inputs }: Layer, entry: LocatedValue): readonly LocatedVa
 }
 
 /** Names the objects that a layer itself lists or generates, such as "ConfigMap settings". */
-function listLocalNames({ resources, fields }: Layer): readonly string[] {
+function listLocalObjectNames({ resources, fields }: KustomizeLayer): readonly string[] {
   const listedDocuments = resources.flatMap((resource) => (isLayer(resource) ? [] : resource.documents));
   const listGeneratedNames = (name: string, kind: string): readonly string[] => {
     const generatorField = fields.get(name);

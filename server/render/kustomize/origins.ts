@@ -7,26 +7,26 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
-import { appendToPointer, type RenderedObject, type Source } from "../model.ts";
-import { isLayer, type Layer, type ReferencedFile } from "./layerModel.ts";
+import { appendToPointer, type FieldSource, type RenderedObject } from "../model.ts";
+import { isLayer, type KustomizeLayer, type ReferencedFile } from "./layerModel.ts";
 
 /**
  * Locates objects by kustomize's origin annotations. `annotatedObjects` are the same objects built with those annotations; empty if that
  * build failed too. `findOriginal` maps a path in the copy to its original.
  */
-export function attachOrigins(
+export function locateByOriginAnnotation(
   plainObjects: readonly Value[],
   annotatedObjects: readonly Value[],
-  findOriginal: (path: string) => Layer | ReferencedFile | undefined,
-  root: Layer,
+  findOriginal: (path: string) => KustomizeLayer | ReferencedFile | undefined,
+  root: KustomizeLayer,
 ): readonly RenderedObject[] {
   return plainObjects.map((value, index) => {
     const originAnnotation = stringAt(annotatedObjects[index], "metadata", "annotations", "config.kubernetes.io/origin") ?? "";
     const [, path = ""] = /^(?:path|configuredIn): (.*)$/m.exec(originAnnotation) ?? [];
     const origin = findOriginal(path) ?? root;
-    const sources = new Map<string, Source>([["", { ...unknownSource, file: origin.file }]]);
+    const sources = new Map<string, FieldSource>([["", { ...unknownSource, file: origin.file }]]);
     const sourceDocument = isLayer(origin) ? undefined : findSourceDocument(value, origin.documents);
-    if (sourceDocument !== undefined) addEqualFields(value, sourceDocument, "", sources);
+    if (sourceDocument !== undefined) recordUnchangedFieldSources(value, sourceDocument, "", sources);
     return { value, sources };
   });
 }
@@ -35,8 +35,11 @@ export function attachOrigins(
  * Finds where each object begins by matching its kind and name, without another run of kustomize. Undefined if a match is missing or
  * ambiguous.
  */
-export function matchOrigins(objects: readonly Value[], layers: readonly Layer[]): readonly RenderedObject[] | undefined {
-  const declarationsByKind = groupBy(layers.flatMap(listDeclarations), ({ kind }) => kind);
+export function locateObjectsByKindAndName(
+  objects: readonly Value[],
+  layers: readonly KustomizeLayer[],
+): readonly RenderedObject[] | undefined {
+  const declarationsByKind = groupBy(layers.flatMap(listObjectDeclarations), ({ kind }) => kind);
   const usedDeclarations = new Set<ObjectDeclaration>();
   const matchedObjects: RenderedObject[] = [];
   for (const value of objects) {
@@ -59,8 +62,8 @@ interface ObjectDeclaration {
   readonly locatedValue: LocatedValue;
 }
 
-function listDeclarations({ resources, fields }: Layer): readonly ObjectDeclaration[] {
-  const listGenerated = (field: string, kind: string): readonly ObjectDeclaration[] =>
+function listObjectDeclarations({ resources, fields }: KustomizeLayer): readonly ObjectDeclaration[] {
+  const listGeneratorDeclarations = (field: string, kind: string): readonly ObjectDeclaration[] =>
     [fields.get(field) ?? []]
       .flat()
       .flatMap(listItems)
@@ -72,7 +75,11 @@ function listDeclarations({ resources, fields }: Layer): readonly ObjectDeclarat
       name: stringAt(document.value, "metadata", "name") ?? "",
       locatedValue: document,
     }));
-  return [...manifestDeclarations, ...listGenerated("configMapGenerator", "ConfigMap"), ...listGenerated("secretGenerator", "Secret")];
+  return [
+    ...manifestDeclarations,
+    ...listGeneratorDeclarations("configMapGenerator", "ConfigMap"),
+    ...listGeneratorDeclarations("secretGenerator", "Secret"),
+  ];
 }
 
 /** A non-editable source, for fields that a patch may also set. */
@@ -87,18 +94,18 @@ function findSourceDocument(object: Value, documents: readonly LocatedValue[]): 
     .toSorted((a, b) => getName(b).length - getName(a).length)[0];
 }
 
-function addEqualFields(value: Value, locatedValue: LocatedValue, pointer: string, sources: Map<string, Source>): void {
+function recordUnchangedFieldSources(value: Value, locatedValue: LocatedValue, pointer: string, sources: Map<string, FieldSource>): void {
   const isCollection = isMap(value) || isList(value);
   if (!isCollection && !equalValues(value, locatedValue.value)) return;
   sources.set(pointer, { ...locateValue(locatedValue), isText: false, around: undefined });
   if (isMap(value)) {
     for (const [name, field] of getFields(locatedValue)) {
       const childValue = value.get(name);
-      if (childValue !== undefined) addEqualFields(childValue, field, appendToPointer(pointer, name), sources);
+      if (childValue !== undefined) recordUnchangedFieldSources(childValue, field, appendToPointer(pointer, name), sources);
     }
   }
   if (!isList(value)) return;
   const items = listItems(locatedValue);
   if (items.length === value.length)
-    for (const [index, item] of items.entries()) addEqualFields(value[index] ?? null, item, `${pointer}/${index}`, sources);
+    for (const [index, item] of items.entries()) recordUnchangedFieldSources(value[index] ?? null, item, `${pointer}/${index}`, sources);
 }

@@ -3,40 +3,40 @@ import { isWithin } from "../../files/findFiles.ts";
 import { joinWithin } from "../../files/repository.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import { type LocatedValue, locateValue } from "../locatedValues.ts";
-import { type Refusal, Refused, type Rendering, type Source } from "../model.ts";
-import { refuseAt } from "../refusals.ts";
+import { type FieldSource, RenderError, type Rendering, type RenderProblem } from "../model.ts";
+import { throwRenderErrorAt } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
 
-export interface RemoteEntries {
-  /** Returns the path of a remote address's file or folder in the download cache. Throws `Refused`. */
+export interface RemoteResourceResolver {
+  /** Returns the path of a remote address's file or folder in the download cache. Throws `RenderError`. */
   resolve(address: string, entry: LocatedValue): Promise<string>;
   /** Returns the fetched checkout or file that contains a path; undefined for the user's own files. */
   findFetchedRoot(file: string): string | undefined;
   /** Moves all locations in fetched files to the entries that name them. */
-  relocate(rendering: Rendering): Rendering;
+  relocateFetchedSources(rendering: Rendering): Rendering;
 }
 
-export function createRemoteEntries({ sources, signal }: RenderContext): RemoteEntries {
+export function createRemoteResourceResolver({ sources, signal }: RenderContext): RemoteResourceResolver {
   const entriesByFetchedPath = new Map<string, LocatedValue>();
   const notes = new Set<string>();
   return {
     async resolve(address, entry) {
-      const { source, folder } = parseRemoteEntry(address);
+      const { source, folder } = parseRemoteResourceUrl(address);
       const resolvedSource = await sources?.resolve(source, signal);
       if (resolvedSource === undefined) {
         const { file, value } = locateValue(entry);
-        throw new Refused("remote", `${address} is elsewhere, and nothing is fetched. Copy it into the repository`, file, value);
+        throw new RenderError("remote", `${address} is elsewhere, and nothing is fetched. Copy it into the repository`, file, value);
       }
-      if (resolvedSource.state === "missing") refuseAt(entry, resolvedSource.reason, resolvedSource.nextStep, "remote");
+      if (resolvedSource.state === "missing") throwRenderErrorAt(entry, resolvedSource.reason, resolvedSource.nextStep, "remote");
       if (resolvedSource.note !== undefined) notes.add(resolvedSource.note);
       if (!entriesByFetchedPath.has(resolvedSource.path)) entriesByFetchedPath.set(resolvedSource.path, entry);
       return joinWithin(resolvedSource.path, folder);
     },
     findFetchedRoot: (file) => [...entriesByFetchedPath.keys()].find((root) => isWithin(file, root)),
-    relocate(rendering) {
+    relocateFetchedSources(rendering) {
       // Relocate later entries first: one may be inside an earlier checkout.
       const relocatedRendering = [...entriesByFetchedPath].reduceRight(
-        (partlyRelocated, [root, entry]) => relocateToEntry(partlyRelocated, root, entry, true),
+        (partlyRelocated, [root, entry]) => relocateSourcesToEntry(partlyRelocated, root, entry, true),
         rendering,
       );
       return notes.size === 0 ? relocatedRendering : { ...relocatedRendering, notes: [...(relocatedRendering.notes ?? []), ...notes] };
@@ -48,10 +48,10 @@ export function createRemoteEntries({ sources, signal }: RenderContext): RemoteE
  * Moves locations below a fetched path to the line that names it, so that no finding or fix points into the cache. `isBase`: a
  * kustomization names the path, and can therefore patch its objects.
  */
-export function relocateToEntry(rendering: Rendering, root: string, entry: LocatedValue, isBase = false): Rendering {
+export function relocateSourcesToEntry(rendering: Rendering, root: string, entry: LocatedValue, isBase = false): Rendering {
   const location = locateValue(entry);
   const fetchedFiles = new Set([...rendering.files.keys()].filter((file) => isWithin(file, root)));
-  const moveSource = (source: Source): Source =>
+  const moveSource = (source: FieldSource): FieldSource =>
     fetchedFiles.has(source.file)
       ? {
           ...location,
@@ -59,10 +59,10 @@ export function relocateToEntry(rendering: Rendering, root: string, entry: Locat
           around: undefined,
           isDeclaration: true,
           writtenBy: source.writtenBy ?? source,
-          ...(isBase && { inRemoteBase: source.inRemoteBase ?? source }),
+          ...(isBase && { remoteBaseSource: source.remoteBaseSource ?? source }),
         }
       : source;
-  const moveRefusal = (refusal: Refusal): Refusal =>
+  const moveRefusal = (refusal: RenderProblem): RenderProblem =>
     isWithin(refusal.file, root) ? { ...refusal, file: location.file, range: location.value } : refusal;
   const { objects, refusal, leftOut } = rendering;
   return {
@@ -81,7 +81,7 @@ export function relocateToEntry(rendering: Rendering, root: string, entry: Locat
  * Parses a remote address into its source and subfolder. kustomize tries an address as a file and then as a repository, whereas this
  * decides by its syntax. Counterpart in Go: `NewRepoSpecFromURL`.
  */
-export function parseRemoteEntry(address: string): { readonly source: RemoteSource; readonly folder: string } {
+export function parseRemoteResourceUrl(address: string): { readonly source: RemoteSource; readonly folder: string } {
   const [base = "", query] = address.replace(/^git::/i, "").split("?", 2);
   const parameters = new URLSearchParams(query);
   const ref = parameters.get("ref") || parameters.get("version");

@@ -1,9 +1,9 @@
 /** Runs the user's `kubectl kustomize` or `kustomize` on a sanitized copy. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { findTool, type ToolName, toolVariables } from "../../files/findTool.ts";
-import { describeLastError, describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
-import type { SanitizedCopy } from "./copies.ts";
+import { findTool, type ToolName, toolPathEnvVariables } from "../../files/findTool.ts";
+import { describeLastStderrLine, describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
+import type { SanitizedKustomizeTree } from "./copies.ts";
 import { findRootCause } from "./errorText.ts";
 
 /** The objects as kustomize prints them, or why there are none. `shortProblem` is set if `problem` quotes the tool's error. */
@@ -11,13 +11,13 @@ export type KustomizeOutput =
   | { readonly objects: readonly Value[] }
   | { readonly problem: string; readonly shortProblem?: string; readonly isToolUnavailable: boolean };
 
-export interface Kustomize {
-  build(copy: SanitizedCopy): Promise<KustomizeOutput>;
+export interface KustomizeRunner {
+  build(copy: SanitizedKustomizeTree): Promise<KustomizeOutput>;
 }
 
-export function createKustomize(options: IsolationOptions): Kustomize {
+export function createKustomizeRunner(options: IsolationOptions): KustomizeRunner {
   const { env = process.env, maxMs } = options;
-  const toolNames: readonly ToolName[] = env[toolVariables.kustomize] ? ["kustomize"] : ["kubectl", "kustomize"];
+  const toolNames: readonly ToolName[] = env[toolPathEnvVariables.kustomize] ? ["kustomize"] : ["kubectl", "kustomize"];
   return {
     async build(copy) {
       const buildOutput = await withPrivateFolder(copy.files, (folder) => runFirstWorkingTool(folder, copy.folder));
@@ -26,7 +26,7 @@ export function createKustomize(options: IsolationOptions): Kustomize {
   };
 
   async function runFirstWorkingTool(folder: string, layerFolder: string): Promise<KustomizeOutput> {
-    const advice = `install one, or name it in ${toolVariables.kubectl} or the setting fieldOwnership.tools.kubectl`;
+    const advice = `install one, or name it in ${toolPathEnvVariables.kubectl} or the setting fieldOwnership.tools.kubectl`;
     let lastFailure: KustomizeOutput = { problem: `neither kubectl nor kustomize was found in PATH: ${advice}`, isToolUnavailable: true };
     for (const name of toolNames) {
       const tool = await findTool(name, options);
@@ -34,21 +34,21 @@ export function createKustomize(options: IsolationOptions): Kustomize {
         if (tool.isConfigured) return { problem: tool.problem, isToolUnavailable: true };
         continue;
       }
-      const { output, stderr, exitCode, failure } = await runIsolated(
+      const { output, stderr, exitCode, failureCode } = await runIsolated(
         tool,
         [name === "kubectl" ? "kustomize" : "build", layerFolder],
         folder,
         options,
       );
-      if (exitCode === 0 && failure === undefined) return { objects: readDocumentsAsKubectl(output.toString("utf8")).documents };
+      if (exitCode === 0 && failureCode === undefined) return { objects: readDocumentsAsKubectl(output.toString("utf8")).documents };
       const rootCause = findRootCause(stderr);
       lastFailure = {
-        problem: `${name} ${describeProgramFailure(failure, maxMs) ?? describeLastError(rootCause)}`,
-        ...(failure === undefined && rootCause.trim() !== "" && { shortProblem: `${name} fails` }),
-        isToolUnavailable: failure !== undefined,
+        problem: `${name} ${describeProgramFailure(failureCode, maxMs) ?? describeLastStderrLine(rootCause)}`,
+        ...(failureCode === undefined && rootCause.trim() !== "" && { shortProblem: `${name} fails` }),
+        isToolUnavailable: failureCode !== undefined,
       };
       // Do not try the next program after an error in the kustomization itself, since kubectl and kustomize would report the same.
-      if (failure === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr)) return lastFailure;
+      if (failureCode === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr)) return lastFailure;
     }
     return lastFailure;
   }

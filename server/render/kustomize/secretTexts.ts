@@ -3,11 +3,11 @@
 import { isList, listAt, listScalars, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
-import { isLayer, type Layer } from "./layerModel.ts";
+import { isLayer, type KustomizeLayer } from "./layerModel.ts";
 
 const patchFieldNames = ["patches", "patchesStrategicMerge", "patchesJson6902"];
 
-export function listSecretTexts(layers: readonly Layer[]): readonly string[] {
+export function listSecretTexts(layers: readonly KustomizeLayer[]): readonly string[] {
   return layers.flatMap(({ fields, resources, inputs }) => {
     const secrets = listDocuments(resources).filter(hasSecretKind);
     const inlinePatches = patchFieldNames
@@ -19,15 +19,15 @@ export function listSecretTexts(layers: readonly Layer[]): readonly string[] {
       ["files", "envs", "env"].flatMap((key) => listScalarTexts(valueAt(generator, key))),
     );
     return [
-      ...[...secrets, ...patches].flatMap(listDataTexts),
-      ...generators.flatMap((generator) => listScalarTexts(valueAt(generator, "literals")).map(dropKey)),
-      ...generatorFiles.flatMap((name) => inputs.get(dropKey(name))?.text ?? []),
+      ...[...secrets, ...patches].flatMap(listPossibleSecretData),
+      ...generators.flatMap((generator) => listScalarTexts(valueAt(generator, "literals")).map(stripKeyPrefix)),
+      ...generatorFiles.flatMap((name) => inputs.get(stripKeyPrefix(name))?.text ?? []),
     ];
   });
 }
 
 /** The names by which kustomize's errors refer to objects. */
-export function listPublicNames(layers: readonly Layer[]): readonly string[] {
+export function listNonSecretObjectNames(layers: readonly KustomizeLayer[]): readonly string[] {
   const objects = layers.flatMap(({ resources, inputs }) => listDocuments([...resources, ...inputs.values()]));
   return objects.flatMap((object) =>
     [stringAt(object, "kind"), stringAt(object, "metadata", "name"), stringAt(object, "metadata", "namespace")].flatMap(
@@ -37,7 +37,7 @@ export function listPublicNames(layers: readonly Layer[]): readonly string[] {
 }
 
 /** The documents of the files among these entries. */
-function listDocuments(entries: Layer["resources"]): readonly Value[] {
+function listDocuments(entries: KustomizeLayer["resources"]): readonly Value[] {
   return entries.flatMap((entry) => (isLayer(entry) ? [] : entry.documents.map(({ value }) => value)));
 }
 
@@ -45,13 +45,13 @@ function listDocuments(entries: Layer["resources"]): readonly Value[] {
  * Lists the `data` and `stringData` values of an object or merge patch, or the values of a JSON patch. The kind is ignored, since a patch
  * need not state it.
  */
-function listDataTexts(document: Value): readonly string[] {
+function listPossibleSecretData(document: Value): readonly string[] {
   if (isList(document)) return document.flatMap((operation) => listScalarTexts(valueAt(operation, "value")));
   return ["data", "stringData"].flatMap((key) => listScalarTexts(valueAt(document, key)));
 }
 
 /** Returns the value of a `key=value` entry, or the whole entry if it has no key. */
-function dropKey(entry: string): string {
+function stripKeyPrefix(entry: string): string {
   return entry.slice(entry.indexOf("=") + 1);
 }
 

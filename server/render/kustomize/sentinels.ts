@@ -6,8 +6,8 @@
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { getFields, type LocatedValue, listItems, locateSuffix, locateValue, type ValueLocation } from "../locatedValues.ts";
-import { Refused } from "../model.ts";
+import { getFields, type LocatedValue, listItems, locateStringSuffix, locateValue, type ValueLocation } from "../locatedValues.ts";
+import { RenderError } from "../model.ts";
 import type { ReferencedFile } from "./layerModel.ts";
 
 /** The source location that a sentinel stands for. */
@@ -22,30 +22,30 @@ export interface SentinelSource extends ValueLocation {
 
 export interface SentinelOptions {
   /** Whether maps get a sentinel key. */
-  readonly keys: boolean;
+  readonly addsSentinelKeys: boolean;
   /** Fields to preserve because the kustomization matches on them. */
-  readonly kept: ReadonlySet<string>;
+  readonly preservedFields: ReadonlySet<string>;
   /** The delimiters at which replacements split values. */
   readonly delimiters: readonly string[];
 }
 
 export interface Sentinels {
   /** Serializes objects or patches with sentinels. */
-  markDocuments(yamlDocuments: readonly LocatedValue[], documentRole: "objects" | "patches"): string;
+  printWithSentinels(yamlDocuments: readonly LocatedValue[], documentRole: "objects" | "patches"): string;
   /** Creates a sentinel for a value in a kustomization. */
-  markValue(locatedValue: LocatedValue): Value;
+  createValueSentinel(locatedValue: LocatedValue): Value;
   /** Creates a sentinel key for a collection. */
-  createKey(collection: LocatedValue): string;
+  createSentinelKey(collection: LocatedValue): string;
   /** Creates a sentinel for the value in a generator's `key=value` literal. */
-  markLiteral(literalEntry: LocatedValue): string;
+  createLiteralSentinel(literalEntry: LocatedValue): string;
   /** Creates a sentinel for a file's whole content. */
-  markFileContent(file: ReferencedFile): string;
+  createFileContentSentinel(file: ReferencedFile): string;
   /** Rewrites an env file with a sentinel for each value. */
-  markEnvFile(file: ReferencedFile): string;
+  printEnvFileWithSentinels(file: ReferencedFile): string;
   /** Finds the sentinels in a value, in order. */
-  findInValue(value: Value): readonly SentinelSource[];
+  findSentinelsInValue(value: Value): readonly SentinelSource[];
   /** Returns the source of a key if it is a sentinel. */
-  findByKey(name: string): SentinelSource | undefined;
+  findSourceOfSentinelKey(name: string): SentinelSource | undefined;
 }
 
 const [sentinelPrefix, sentinelSuffix] = ["ownsource", "z"];
@@ -80,11 +80,11 @@ interface ValuePosition {
   readonly isMerged: boolean;
 }
 
-export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Sentinels {
+export function createSentinels({ addsSentinelKeys, preservedFields, delimiters }: SentinelOptions): Sentinels {
   const sources: SentinelSource[] = [];
 
   function registerSource(source: SentinelSource): number {
-    if (sources.length >= maxSentinels) throw new Refused("tooLarge", "this kustomization is too large", source.file);
+    if (sources.length >= maxSentinels) throw new RenderError("tooLarge", "this kustomization is too large", source.file);
     return sources.push(source) - 1;
   }
   function registerLocatedValue(locatedValue: LocatedValue, isMerged = false): number {
@@ -93,13 +93,14 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
   const formatSentinel = (id: number): string => `${sentinelPrefix}${id}${sentinelSuffix}`;
 
   function mustPreserve(value: Value, { name, parentKey, isInListItem }: ValuePosition): boolean {
-    if (value === null || name.startsWith("$") || typeIdentityKeys.has(name) || kept.has(name) || kept.has(parentKey)) return true;
+    if (value === null || name.startsWith("$") || typeIdentityKeys.has(name) || preservedFields.has(name) || preservedFields.has(parentKey))
+      return true;
     if (parentKey === "metadata" && metadataNameKeys.has(name)) return true;
     if (parentKey === "annotations" && /(?:kustomize\.config\.k8s|config\.kubernetes)\.io\//.test(name)) return true;
     return isInListItem && mergeKeys.has(name);
   }
 
-  function markScalar(locatedValue: LocatedValue, name = "", isMerged = false): Value {
+  function replaceScalarWithSentinel(locatedValue: LocatedValue, name = "", isMerged = false): Value {
     const { value } = locatedValue;
     const id = registerLocatedValue(locatedValue, isMerged);
     if (typeof value === "number" || typeof value === "bigint") return firstSentinelNumber + id;
@@ -110,21 +111,21 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
     return delimiter === undefined ? formatSentinel(id) : value.split(delimiter).fill(formatSentinel(id)).join(delimiter);
   }
 
-  function markTree(locatedValue: LocatedValue, position: ValuePosition): Value {
+  function addSentinelsToTree(locatedValue: LocatedValue, position: ValuePosition): Value {
     const { value } = locatedValue;
     const { name, isMerged } = position;
     if (isList(value))
-      return listItems(locatedValue).map((item) => markTree(item, { name: "", parentKey: name, isInListItem: true, isMerged }));
-    if (!isMap(value)) return mustPreserve(value, position) ? value : markScalar(locatedValue, name, isMerged);
+      return listItems(locatedValue).map((item) => addSentinelsToTree(item, { name: "", parentKey: name, isInListItem: true, isMerged }));
+    if (!isMap(value)) return mustPreserve(value, position) ? value : replaceScalarWithSentinel(locatedValue, name, isMerged);
     const map = new Map<string, Value>();
     const childPosition = { parentKey: name, isInListItem: name === "", isMerged };
-    for (const [key, field] of getFields(locatedValue)) map.set(key, markTree(field, { name: key, ...childPosition }));
-    if (keys && !value.has("$patch")) map.set(formatSentinel(registerLocatedValue(locatedValue)), "");
+    for (const [key, field] of getFields(locatedValue)) map.set(key, addSentinelsToTree(field, { name: key, ...childPosition }));
+    if (addsSentinelKeys && !value.has("$patch")) map.set(formatSentinel(registerLocatedValue(locatedValue)), "");
     return map;
   }
 
   /** Adds sentinels to a JSON patch operation. Drops `test` operations, which would fail against sentinels. */
-  function markPatchOperation(operation: LocatedValue): readonly Value[] {
+  function addSentinelsToJsonPatchOp(operation: LocatedValue): readonly Value[] {
     const fields = getFields(operation);
     const value = fields.get("value");
     if (fields.get("op")?.value === "test") return [];
@@ -133,36 +134,36 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
     const [parent = "", name = ""] = pathSegments.slice(-2).map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
     const isItem = /^(?:\d+|-)$/.test(name);
     const position = { name: isItem ? "" : name, parentKey: parent, isInListItem: /^\d+$/.test(parent), isMerged: false };
-    return [new Map([...operation.value, ["value", markTree(value, position)]])];
+    return [new Map([...operation.value, ["value", addSentinelsToTree(value, position)]])];
   }
 
   return {
-    markDocuments: (documents, documentRole) =>
+    printWithSentinels: (documents, documentRole) =>
       documents
         .map((document) => {
           const isMerged = documentRole === "patches";
           return isList(document.value)
-            ? listItems(document).flatMap(markPatchOperation)
-            : markTree(document, { name: "", parentKey: "", isInListItem: false, isMerged });
+            ? listItems(document).flatMap(addSentinelsToJsonPatchOp)
+            : addSentinelsToTree(document, { name: "", parentKey: "", isInListItem: false, isMerged });
         })
         .map((value) => `${printJson(value)}\n`)
         .join("---\n"),
-    markValue: (locatedValue) => markScalar(locatedValue),
-    createKey: (collection) => formatSentinel(registerLocatedValue(collection)),
-    markLiteral(literalEntry) {
+    createValueSentinel: (locatedValue) => replaceScalarWithSentinel(locatedValue),
+    createSentinelKey: (collection) => formatSentinel(registerLocatedValue(collection)),
+    createLiteralSentinel(literalEntry) {
       const text = String(literalEntry.value);
       const start = text.indexOf("=") + 1;
       const value = text.slice(start);
-      const location = locateSuffix(literalEntry, start);
+      const location = locateStringSuffix(literalEntry, start);
       // kustomize strips quotes around a literal's value.
       if (location === undefined || /^(["']).*\1$/s.test(value)) return formatSentinel(registerLocatedValue(literalEntry));
       return formatSentinel(
         registerSource({ ...location, key: { start: location.value.start - start, end: location.value.start - 1 }, originalValue: value }),
       );
     },
-    markFileContent: ({ file, text }) =>
+    createFileContentSentinel: ({ file, text }) =>
       formatSentinel(registerSource({ file, value: { start: 0, end: text.length }, key: undefined, originalValue: text })),
-    markEnvFile({ file, text }) {
+    printEnvFileWithSentinels({ file, text }) {
       let nextLineStart = 0;
       const lines = text.split("\n").map((line) => {
         const [start, equalsIndex] = [nextLineStart, line.indexOf("=")];
@@ -176,13 +177,13 @@ export function createSentinels({ keys, kept, delimiters }: SentinelOptions): Se
       });
       return lines.join("\n");
     },
-    findInValue(value) {
+    findSentinelsInValue(value) {
       if (typeof value === "number")
         return value >= firstSentinelNumber ? [sources[value - firstSentinelNumber]].filter((source) => source !== undefined) : [];
       if (typeof value !== "string") return [];
       return [...value.matchAll(sentinelPattern)].flatMap(([, id]) => sources[Number(id)] ?? []);
     },
-    findByKey(name) {
+    findSourceOfSentinelKey(name) {
       const id = name.startsWith(sentinelPrefix) ? sentinelKeyPattern.exec(name)?.[1] : undefined;
       return id === undefined ? undefined : sources[Number(id)];
     },

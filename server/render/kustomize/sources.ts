@@ -6,8 +6,8 @@ import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fi
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
 import {
-  assembleList,
-  assembleMap,
+  assembleLocatedList,
+  assembleLocatedMap,
   getFields,
   type LocatedValue,
   listItems,
@@ -16,7 +16,7 @@ import {
   locateWholeFile,
   type TextLocation,
 } from "../locatedValues.ts";
-import { appendToPointer, type RenderedObject, type Rendering, type Source } from "../model.ts";
+import { appendToPointer, type FieldSource, type RenderedObject, type Rendering } from "../model.ts";
 import type { SentinelSource, Sentinels } from "./sentinels.ts";
 
 /** A kustomization's `namespace` field. It cannot be replaced by a sentinel, since objects are matched by namespace. */
@@ -26,37 +26,38 @@ export interface NamespaceSetting {
   appliesTo(file: string): boolean;
 }
 
-export function attachSources(
+export function attachFieldSources(
   plainObjects: readonly Value[],
-  tracedObjects: readonly Value[],
+  sentinelBuildObjects: readonly Value[],
   sentinels: Sentinels,
   /** The `namespace` settings of all layers, outermost first. */
   namespaces: readonly NamespaceSetting[],
 ): readonly RenderedObject[] {
-  const tracedById = new Map(tracedObjects.map((object) => [identifyAcrossBuilds(object, false), object]));
-  const tracedByUnhashedId = new Map(tracedObjects.map((object) => [identifyAcrossBuilds(object, true), object]));
+  const tracedById = new Map(sentinelBuildObjects.map((object) => [getBuildIndependentObjectId(object, false), object]));
+  const tracedByUnhashedId = new Map(sentinelBuildObjects.map((object) => [getBuildIndependentObjectId(object, true), object]));
   return plainObjects.map((value) => {
-    const tracedObject = tracedById.get(identifyAcrossBuilds(value, false)) ?? tracedByUnhashedId.get(identifyAcrossBuilds(value, true));
-    return { value, sources: tracedObject === undefined ? new Map() : collectSources(value, tracedObject, sentinels, namespaces) };
+    const tracedObject =
+      tracedById.get(getBuildIndependentObjectId(value, false)) ?? tracedByUnhashedId.get(getBuildIndependentObjectId(value, true));
+    return { value, sources: tracedObject === undefined ? new Map() : collectFieldSources(value, tracedObject, sentinels, namespaces) };
   });
 }
 
 /** Identifies an object across both builds. A generated name ends in a content hash, which differs in the sentinel build. */
-function identifyAcrossBuilds(object: Value, withoutHash: boolean): string {
+function getBuildIndependentObjectId(object: Value, withoutHash: boolean): string {
   const name = stringAt(object, "metadata", "name") ?? "";
   const parts = [stringAt(object, "apiVersion"), stringAt(object, "kind"), stringAt(object, "metadata", "namespace")];
   return [...parts, withoutHash ? name.replace(/-[a-z0-9]{10}$/, "") : name].join(" ");
 }
 
-function collectSources(
+function collectFieldSources(
   object: Value,
   tracedObject: Value,
   sentinels: Sentinels,
   namespaces: readonly NamespaceSetting[],
-): ReadonlyMap<string, Source> {
-  const sources = new Map<string, Source>();
+): ReadonlyMap<string, FieldSource> {
+  const sources = new Map<string, FieldSource>();
   const listSentinelKeys = (value: Value | undefined): readonly SentinelSource[] =>
-    isMap(value) ? [...value.keys()].flatMap((name) => sentinels.findByKey(name) ?? []) : [];
+    isMap(value) ? [...value.keys()].flatMap((name) => sentinels.findSourceOfSentinelKey(name) ?? []) : [];
   // An object from a ConfigMap or Secret generator has sentinels only in its `data`.
   const generatorSources = listSentinelKeys(valueAt(tracedObject, "data"));
   const isSecret = stringAt(object, "kind") === "Secret";
@@ -71,7 +72,7 @@ function collectSources(
     pointer: string,
     name: string,
     parentSources: readonly SentinelSource[],
-  ): Source | undefined {
+  ): FieldSource | undefined {
     const source =
       isMap(value) || isList(value)
         ? findCollectionSource(value, tracedValue, pointer, name, parentSources)
@@ -86,9 +87,9 @@ function collectSources(
     pointer: string,
     name: string,
     parentSources: readonly SentinelSource[],
-  ): Source | undefined {
+  ): FieldSource | undefined {
     const ownSources = listSentinelKeys(tracedValue);
-    let firstChildSource: Source | undefined;
+    let firstChildSource: FieldSource | undefined;
     if (isMap(value)) {
       const mapSources = ownSources.length > 0 ? ownSources : pointer === "" || pointer === "/metadata" ? generatorSources : [];
       for (const [key, child] of value) {
@@ -130,9 +131,11 @@ function collectSources(
     pointer: string,
     name: string,
     parentSources: readonly SentinelSource[],
-  ): Source | undefined {
+  ): FieldSource | undefined {
     const isEncoded = isSecret && pointer.startsWith("/data/") && typeof tracedValue === "string";
-    const foundSentinels = sentinels.findInValue(isEncoded ? Buffer.from(tracedValue, "base64").toString("utf8") : (tracedValue ?? null));
+    const foundSentinels = sentinels.findSentinelsInValue(
+      isEncoded ? Buffer.from(tracedValue, "base64").toString("utf8") : (tracedValue ?? null),
+    );
     const [sentinel] = foundSentinels;
     if ((name === "namespace" && sentinel?.originalValue !== value) || (isNamespace && pointer === "/metadata/name")) {
       const namespaceSetting = namespaces.find(
@@ -172,12 +175,12 @@ export function toLocatedValue({ value, sources }: RenderedObject, files: Render
         ? { ...parent, value: fieldValue, text: locateGeneratedText(parent) }
         : locateAtSource(fieldValue, source, location, files.get(source.file) ?? "");
     if (isMap(fieldValue))
-      return assembleMap(
+      return assembleLocatedMap(
         new Map([...fieldValue].map(([name, field]) => [name, buildLocatedValue(field, appendToPointer(pointer, name), locatedField)])),
         locatedField,
       );
     return isList(fieldValue)
-      ? assembleList(
+      ? assembleLocatedList(
           [...fieldValue.entries()].map(([index, item]) => buildLocatedValue(item, `${pointer}/${index}`, locatedField)),
           locatedField,
         )
@@ -191,7 +194,12 @@ export function toLocatedValue({ value, sources }: RenderedObject, files: Render
   });
 }
 
-function locateAtSource(value: Value, { value: range, key, isText, around }: Source, text: TextLocation, content: string): LocatedValue {
+function locateAtSource(
+  value: Value,
+  { value: range, key, isText, around }: FieldSource,
+  text: TextLocation,
+  content: string,
+): LocatedValue {
   const style = scalarStyleByIndicator.get(content[range.start] ?? "") ?? "plain";
   const locatedValue: LocatedValue = { value, node: createScalarNode(range, style, value), key: key && createScalarNode(key), text };
   if (!isText && around?.before === "" && around.after === "") return locatedValue;
@@ -213,25 +221,25 @@ function createScalarNode({ start, end }: Range, style: ScalarStyle = "plain", v
 const noAffixes = { before: "", after: "" };
 
 /** Returns a sentinel's source location, regardless of how the value was transformed. */
-function locateSentinel({ file, value, key, locatedValue, isMerged }: SentinelSource): Source {
+function locateSentinel({ file, value, key, locatedValue, isMerged }: SentinelSource): FieldSource {
   const isText = locatedValue === undefined || locatedValue.text.isText === true;
   const around = locatedValue?.text.isSingleRange === true ? undefined : noAffixes;
   return { file, value, key, isText, around, ...(isMerged && { isMerged }) };
 }
 
-function findValueSource(sentinel: SentinelSource, renderedValue: Value): Source {
+function findValueSource(sentinel: SentinelSource, renderedValue: Value): FieldSource {
   const source = locateSentinel(sentinel);
   return { ...source, around: source.around && findAffixes(sentinel.originalValue, renderedValue) };
 }
 
 /** Returns the source of a rendered value, given the located value that produced it. */
-export function toValueSource(locatedValue: LocatedValue, renderedValue: Value): Source {
+export function toValueSource(locatedValue: LocatedValue, renderedValue: Value): FieldSource {
   return findValueSource({ ...locateValue(locatedValue), originalValue: locatedValue.value, locatedValue }, renderedValue);
 }
 
 /** Returns the source of each field of an object that is applied exactly as written. */
-export function locateFields(object: LocatedValue): ReadonlyMap<string, Source> {
-  const sources = new Map<string, Source>();
+export function mapFieldSourcesAsWritten(object: LocatedValue): ReadonlyMap<string, FieldSource> {
+  const sources = new Map<string, FieldSource>();
   const visit = (locatedValue: LocatedValue, pointer: string): void => {
     sources.set(pointer, toValueSource(locatedValue, locatedValue.value));
     for (const [name, field] of getFields(locatedValue)) visit(field, appendToPointer(pointer, name));
@@ -242,7 +250,7 @@ export function locateFields(object: LocatedValue): ReadonlyMap<string, Source> 
 }
 
 /** Returns the prefix and suffix that rendering added to the source value. */
-function findAffixes(sourceValue: Value, renderedValue: Value): Source["around"] {
+function findAffixes(sourceValue: Value, renderedValue: Value): FieldSource["around"] {
   if (sourceValue === renderedValue) return noAffixes;
   if (typeof sourceValue !== "string" || typeof renderedValue !== "string" || sourceValue === "") return undefined;
   const start = renderedValue.indexOf(sourceValue);

@@ -1,16 +1,16 @@
 /** Advises on a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose data. */
 import { isMap, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { ImmutableChange } from "../../../shared/ownership/immutable.ts";
-import { getCurrentObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { ImmutableFieldChange } from "../../../shared/ownership/immutable.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { formatKubectlPipeline } from "./tool.ts";
 
-export function adviseOnImmutable(snapshot: Snapshot, change: ImmutableChange): string {
+export function adviseOnImmutableChange(snapshot: Snapshot, change: ImmutableFieldChange): string {
   const { apiVersion, kind } = snapshot.object;
   const deletionRisk = findBundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisksByKind.get(kind);
   if (deletionRisk !== undefined)
     return `Keep the live value, or create a new ${kind} under another name: deleting this one ${deletionRisk}`;
-  if (workloadKinds.includes(kind)) return adviseOnWorkload(snapshot, change);
+  if (workloadKinds.includes(kind)) return adviseOnWorkloadRecreation(snapshot, change);
   const recreationGoal = recreationGoalsByKind.get(kind) ?? "recreate the object";
   return snapshot.policy?.advice?.recreate ?? `To ${recreationGoal}, ${describeDeleteAndReapply(snapshot, [])}`;
 }
@@ -32,9 +32,9 @@ const recreationGoalsByKind: ReadonlyMap<string, string> = new Map([
 
 const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
 
-function adviseOnWorkload(snapshot: Snapshot, change: ImmutableChange): string {
+function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldChange): string {
   const label = findNewSelectorLabel(snapshot, change);
-  if (label !== undefined && isCommonLabel(snapshot, label))
+  if (label !== undefined && mayComeFromCommonLabels(snapshot, label))
     return `If commonLabels adds ${label}, use labels without includeSelectors instead. commonLabels also changes the selectors of Services, which then match no pod`;
   const recreateAdvice = snapshot.policy?.advice?.recreate;
   return [
@@ -53,8 +53,8 @@ function describeDeleteAndReapply(snapshot: Snapshot, flags: readonly string[]):
 }
 
 /** The first label that this change adds to the selector or gives another value. */
-export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath }: ImmutableChange): string | undefined {
-  const [manifestLabels, liveLabels] = [object.value, getCurrentObject(live)].map((value) =>
+export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath }: ImmutableFieldChange): string | undefined {
+  const [manifestLabels, liveLabels] = [object.value, getUpToDateLiveObject(live)].map((value) =>
     valueAt(value, "spec", "selector", "matchLabels"),
   );
   if (immutablePath !== ".spec.selector" || !isMap(manifestLabels)) return undefined;
@@ -62,8 +62,8 @@ export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath
 }
 
 /** Whether the new selector label may come from kustomize's `commonLabels`, which adds a label to both the object and its selector. */
-function isCommonLabel({ object, live, rendered, applier }: Snapshot, label: string): boolean {
+function mayComeFromCommonLabels({ object, live, rendered, applier }: Snapshot, label: string): boolean {
   if (rendered === undefined || (applier.decided && applier.manager.startsWith("helm"))) return false;
-  const isNewInSelector = valueAt(getCurrentObject(live), "spec", "selector", "matchLabels", label) === undefined;
+  const isNewInSelector = valueAt(getUpToDateLiveObject(live), "spec", "selector", "matchLabels", label) === undefined;
   return isNewInSelector && valueAt(object.value, "metadata", "labels", label) !== undefined;
 }

@@ -14,14 +14,14 @@ export function describeLastAppliedEdit(snapshot: Snapshot, path: FieldPath): st
   const fieldNames = path.flatMap((element) => (element.kind === "field" ? [element.name] : []));
   // A merge patch can't address a list item.
   if (fieldNames.length < path.length)
-    return `${instruction} ${formatKubectlPipeline(snapshot, (resource) => [["apply", "edit-last-applied", resource]]) ?? editCommand}`;
+    return `${instruction} ${formatKubectlPipeline(snapshot, (resource) => [["apply", "edit-last-applied", resource]]) ?? editLastAppliedCommand}`;
   const patch = fieldNames.reduceRight<Value>((value, name) => new Map([[name, value]]), null);
   const pipeline = formatKubectlPipeline(snapshot, (resource) => [
     ["apply", "view-last-applied", resource],
     ["patch", "--local", "-f-", "--type=merge", "-p", printJson(patch), "-ojson"],
     ["apply", "set-last-applied", "-f-"],
   ]);
-  return `${instruction} ${editCommand}${pipeline === undefined ? "" : `, or run ${pipeline}`}`;
+  return `${instruction} ${editLastAppliedCommand}${pipeline === undefined ? "" : `, or run ${pipeline}`}`;
 }
 
-const editCommand = "kubectl apply edit-last-applied";
+const editLastAppliedCommand = "kubectl apply edit-last-applied";

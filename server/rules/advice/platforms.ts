@@ -4,7 +4,7 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { getForceOption } from "./tool.ts";
 
-interface PlatformOptOut {
+interface PlatformRewriteOptOut {
   readonly platform: string;
   readonly managers: readonly string[];
   readonly kindPattern: RegExp;
@@ -15,7 +15,7 @@ interface PlatformOptOut {
 
 const apiServerManagers = ["kube-apiserver", "k3s"];
 
-const platformOptOuts: readonly PlatformOptOut[] = [
+const platformOptOuts: readonly PlatformRewriteOptOut[] = [
   {
     platform: "AKS",
     managers: ["admissionsenforcer"],
@@ -49,7 +49,7 @@ const addOnAdviceByManager: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Advises how to stop a platform from rewriting the object; undefined if no owner is such a platform, or the manifest already opts out. */
-export function adviseOptOut(snapshot: Snapshot, owners: readonly Pick<ManagerIdentity, "manager">[]): string | undefined {
+export function advisePlatformOptOut(snapshot: Snapshot, owners: readonly Pick<ManagerIdentity, "manager">[]): string | undefined {
   const { object, applier } = snapshot;
   const managerNames = owners.map(({ manager }) => manager);
   const optOut = platformOptOuts.find(

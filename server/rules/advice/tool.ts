@@ -1,12 +1,12 @@
 /** Builds the flags and kubectl commands that appear in advice text. A deployer's own options are in `ApplyPolicy.advice`. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { composeCommandLine, composeKubectl, formatResourceArgument } from "../../../shared/ownership/kubectlCommands.ts";
-import { getForceMethod } from "../../../shared/ownership/managers.ts";
+import { composeCommandLine, composeKubectlCommand, formatResourceArgument } from "../../../shared/ownership/kubectlCommands.ts";
+import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 
 /** The flag or option that overrides conflicts, on one line; undefined where none is known. */
 export function getForceOption({ applier }: Snapshot): string | undefined {
-  const forceMethod = applier.decided ? getForceMethod(applier.manager) : undefined;
+  const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
   return forceMethod?.tool === "kubectl" ? "--force-conflicts" : forceMethod?.text.replace(/\s+/g, " ");
 }
 
@@ -26,7 +26,7 @@ export function formatKubectlPipeline(
   const target = { source: live.source, namespace: kind.namespaced ? stringAt(live.live.object, "metadata", "namespace") : undefined };
   const resource = formatResourceArgument(live);
   const commands = buildArgs(resource).map((args) =>
-    (args.includes("--local") ? composeCommandLine(["kubectl", ...args]) : composeKubectl(target, args))?.trimEnd(),
+    (args.includes("--local") ? composeCommandLine(["kubectl", ...args]) : composeKubectlCommand(target, args))?.trimEnd(),
   );
   const commandLine = commands.join(" | ");
   // Messages are shown with their whitespace collapsed, and a backtick would end the quotation early.

@@ -5,51 +5,63 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, type Value } from "../../../shared/fieldpath/value.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
-import { printFlow } from "../../../shared/manifest/printYaml.ts";
-import { getValue } from "../../../shared/manifest/setValue.ts";
-import { writeValues } from "../../../shared/manifest/writeValues.ts";
+import { printFlowStyleYaml } from "../../../shared/manifest/printYaml.ts";
+import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import { buildValueWriteEdits } from "../../../shared/manifest/writeValues.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { shiftRange } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
-import { findDeclarationInFile, listRenderedIndexes, toFieldPath } from "../sourceLocations.ts";
-import { removeFromSource } from "./removals.ts";
-import { matchesLiveInAllUses, type RenderedFix, stripPrefixAndSuffix, type ValueChange } from "./renderedFix.ts";
+import { findObjectOrPatchInFile, jsonPointerToFieldPath, listRenderedObjectIndexes } from "../sourceLocations.ts";
+import { removeFieldsFromSourceFile } from "./removals.ts";
+import { doAllUsesMatchLiveValue, type RenderedObjectFix, stripPrefixAndSuffix, type ValueChange } from "./renderedFix.ts";
 
 /** Returns the edits that apply the fix in this source file; undefined if editing this file alone is not enough. */
-export function editInPlace(fix: RenderedFix, file: OpenFile): readonly TextEdit[] | undefined {
+export function computeSourceFileEdits(fix: RenderedObjectFix, file: OpenFile): readonly TextEdit[] | undefined {
   const { build, object, snapshot, changes } = fix;
-  if (changes.length === 0 || changes.some(({ pointer }) => object.sources.get(pointer)?.isDeclaration)) return undefined;
-  if (changes.some(({ isStructural }) => isStructural)) return addValues(fix, file);
+  if (changes.length === 0 || changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.isDeclaration)) return undefined;
+  if (changes.some(({ isAdditionOrCollection }) => isAdditionOrCollection)) return addValuesToSource(fix, file);
   const { type } = snapshot.kind;
-  const removedPaths = changes.flatMap(({ pointer, value }) => (value === undefined ? [toFieldPath(object.value, pointer, type)] : []));
-  const { edits, refused } = removeFromSource(build, file, object, removedPaths, type);
-  const replacementEdits = changes.map((change) => (change.value === undefined ? [] : replaceScalar(fix, file, change, change.value)));
+  const removedPaths = changes.flatMap(({ jsonPointer, value }) =>
+    value === undefined ? [jsonPointerToFieldPath(object.value, jsonPointer, type)] : [],
+  );
+  const { edits, refused } = removeFieldsFromSourceFile(build, file, object, removedPaths, type);
+  const replacementEdits = changes.map((change) =>
+    change.value === undefined ? [] : replaceScalarInSource(fix, file, change, change.value),
+  );
   return refused.length > 0 ? undefined : concatIfAllDefined([edits, ...replacementEdits]);
 }
 
-function replaceScalar(fix: RenderedFix, file: OpenFile, { pointer, keys }: ValueChange, value: Value): readonly TextEdit[] | undefined {
-  const source = fix.object.sources.get(pointer);
+function replaceScalarInSource(
+  fix: RenderedObjectFix,
+  file: OpenFile,
+  { jsonPointer, keys }: ValueChange,
+  value: Value,
+): readonly TextEdit[] | undefined {
+  const source = fix.object.sources.get(jsonPointer);
   const sourceValue = source && stripPrefixAndSuffix(value, source.around);
   if (source === undefined || source.file !== file.path || sourceValue === undefined) return undefined;
   // A change of quoting alone can't be made in the values, because the template decides whether the value is quoted.
-  if (source.writtenBy !== undefined && String(value) === String(getValue(fix.object.value, keys))) return undefined;
+  if (source.writtenBy !== undefined && String(value) === String(valueAtKeyPath(fix.object.value, keys))) return undefined;
   const { start, end } = source.value;
-  if (!matchesLiveInAllUses(fix, sourceValue, (otherSource) => otherSource.file === source.file && otherSource.value.start === start))
+  if (!doAllUsesMatchLiveValue(fix, sourceValue, (otherSource) => otherSource.file === source.file && otherSource.value.start === start))
     return undefined;
   const isQuoted = typeof sourceValue === "string" && file.text[start] === '"';
-  const newText = isQuoted ? JSON.stringify(sourceValue) : source.isText ? String(sourceValue) : printFlow(sourceValue);
+  const newText = isQuoted ? JSON.stringify(sourceValue) : source.isText ? String(sourceValue) : printFlowStyleYaml(sourceValue);
   return file.text.slice(start, end).includes("\n") ? undefined : [{ range: source.value, newText }];
 }
 
 /** Adds values to the object's manifest or patch in this file, provided that no other file contributes to the same field. */
-function addValues({ build, object, snapshot, fixedValue, changes }: RenderedFix, file: OpenFile): readonly TextEdit[] | undefined {
+function addValuesToSource(
+  { build, object, snapshot, fixedObject, changes }: RenderedObjectFix,
+  file: OpenFile,
+): readonly TextEdit[] | undefined {
   const { type } = snapshot.kind;
-  const { written, part } = findDeclarationInFile(file, object) ?? {};
+  const { written, part } = findObjectOrPatchInFile(file, object) ?? {};
   // Don't edit a patch that targets several objects.
-  if (written === undefined || part === undefined || listRenderedIndexes(build, file, part).length !== 1) return undefined;
+  if (written === undefined || part === undefined || listRenderedObjectIndexes(build, file, part).length !== 1) return undefined;
   const fieldWrites = concatIfAllDefined(
-    changes.map(({ pointer, value }) => {
-      const path = toFieldPath(fixedValue, pointer, type);
+    changes.map(({ jsonPointer, value }) => {
+      const path = jsonPointerToFieldPath(fixedObject, jsonPointer, type);
       const [valueInFile = null, renderedValue = null] = [written.value, object.value].map((root) => valueAtPath(root, path, type));
       // A patch can't remove a list item by omitting it, because the item is merged back in from the base.
       const losesItems =
@@ -58,7 +70,8 @@ function addValues({ build, object, snapshot, fixedValue, changes }: RenderedFix
     }),
   );
   return (
-    fieldWrites && writeValues(written, fieldWrites, type)?.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText }))
+    fieldWrites &&
+    buildValueWriteEdits(written, fieldWrites, type)?.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText }))
   );
 }
 

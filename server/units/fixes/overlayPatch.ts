@@ -5,18 +5,24 @@ import { comparePathElements } from "../../../shared/fieldpath/pathElement.ts";
 import { fromPlainJson, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
-import { getValue, type KeyPath, parseYamlDocumentAt, setValue, withValue } from "../../../shared/manifest/setValue.ts";
+import {
+  type KeyPath,
+  parseYamlDocumentAt,
+  setValueInYamlText,
+  valueAtKeyPath,
+  withValueAtKeyPath,
+} from "../../../shared/manifest/setValue.ts";
 import { listValueChildren, typeAtPath } from "../../../shared/typed/atPath.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
 import { fitFieldIntoTitle } from "../../fixes/titles.ts";
-import type { RenderedObject, Source } from "../../render/model.ts";
-import { toFieldPath } from "../sourceLocations.ts";
-import { type OverrideEdit, type RenderedFix, toPointer, type ValueChange } from "./renderedFix.ts";
+import type { FieldSource, RenderedObject } from "../../render/model.ts";
+import { jsonPointerToFieldPath } from "../sourceLocations.ts";
+import { type OverlayOrValuesEdit, type RenderedObjectFix, toJsonPointer, type ValueChange } from "./renderedFix.ts";
 
 type TextsByPath = ReadonlyMap<string, string>;
 
 /** Where a YAML value is written: a file, a document in it, and the keys within that. */
-interface PatchLocation {
+interface LocatedYamlValue {
   readonly file: string;
   readonly offset: number;
   readonly keys: KeyPath;
@@ -24,17 +30,18 @@ interface PatchLocation {
 }
 
 /** Writes the fix as a patch in the overlay. `texts` holds the unit's files, including the overrides made before this one. */
-export function patchOverlay(fix: RenderedFix, texts: TextsByPath): OverrideEdit | undefined {
-  const { build, object, snapshot, fixedValue, changes } = fix;
+export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: TextsByPath): OverlayOrValuesEdit | undefined {
+  const { build, object, snapshot, fixedObject, changes } = fix;
   const [firstChange] = changes;
   const kustomizationFile = kustomizationNames.map((name) => path.join(path.dirname(build.path), name)).find((name) => texts.has(name));
-  const overlay = kustomizationFile === undefined ? undefined : readDocuments(kustomizationFile, texts).find(({ value }) => isMap(value));
+  const overlay =
+    kustomizationFile === undefined ? undefined : readYamlDocuments(kustomizationFile, texts).find(({ value }) => isMap(value));
   const patchHeader = buildPatchHeader(fix);
   if (firstChange === undefined || overlay === undefined || patchHeader === undefined) return undefined;
-  if (!changes.every((change) => isPatchable(fix, overlay, change))) return undefined;
-  const patchedFile = extendPatch(fix, overlay, patchHeader, texts) ?? addPatch(fix, overlay, patchHeader, texts);
+  if (!changes.every((change) => canOverlayPatchSetField(fix, overlay, change))) return undefined;
+  const patchedFile = extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts);
   const isRemoval = changes.every(({ value }) => value === undefined);
-  const changedPath = toFieldPath(isRemoval ? object.value : fixedValue, firstChange.pointer, snapshot.kind.type).filter(
+  const changedPath = jsonPointerToFieldPath(isRemoval ? object.value : fixedObject, firstChange.jsonPointer, snapshot.kind.type).filter(
     ({ kind }) => kind !== "index",
   );
   const unitName = build.name === "." ? path.basename(path.dirname(overlay.file)) : build.name;
@@ -47,7 +54,7 @@ export function patchOverlay(fix: RenderedFix, texts: TextsByPath): OverrideEdit
   );
 }
 
-function readDocuments(file: string, texts: TextsByPath): readonly PatchLocation[] {
+function readYamlDocuments(file: string, texts: TextsByPath): readonly LocatedYamlValue[] {
   return splitDocuments(texts.get(file) ?? "").map(({ start, text }) => ({
     file,
     offset: start,
@@ -60,10 +67,10 @@ function readDocuments(file: string, texts: TextsByPath): readonly PatchLocation
  * Builds the apiVersion, kind and metadata of a patch for the object, using the name in its source file. Returns undefined unless these
  * select only this object.
  */
-function buildPatchHeader({ build: { rendering }, object, snapshot }: RenderedFix): Value | undefined {
+function buildPatchHeader({ build: { rendering }, object, snapshot }: RenderedObjectFix): Value | undefined {
   const { apiVersion, kind } = snapshot.object;
   const readSourceMetadata = ({ sources }: RenderedObject): Value | undefined => {
-    const origin = getOriginalSource(sources.get(""));
+    const origin = unwrapRemoteBaseSource(sources.get(""));
     const sourceManifest = origin && parseYamlDocumentAt(rendering.files.get(origin.file) ?? "", origin.value.start)?.value;
     return stringAt(sourceManifest, "kind") === kind ? valueAt(sourceManifest, "metadata") : undefined;
   };
@@ -81,22 +88,26 @@ function buildPatchHeader({ build: { rendering }, object, snapshot }: RenderedFi
  * Whether a patch determines the field's final value. That holds only for values that the overlay takes from its bases, since the overlay's
  * own transformers and the deployer's run after the patch.
  */
-function isPatchable({ build, object }: RenderedFix, overlay: PatchLocation, { keys, pointer }: ValueChange): boolean {
+function canOverlayPatchSetField(
+  { build, object }: RenderedObjectFix,
+  overlay: LocatedYamlValue,
+  { keys, jsonPointer }: ValueChange,
+): boolean {
   const isOverlayOrDeployerFile = (file: string): boolean =>
     file.startsWith(path.dirname(overlay.file) + path.sep) || file === build.deployer?.file;
-  if (isOverlayOrDeployerFile(getOriginalSource(object.sources.get(""))?.file ?? "")) return false;
+  if (isOverlayOrDeployerFile(unwrapRemoteBaseSource(object.sources.get(""))?.file ?? "")) return false;
   if (["patchesJson6902", "replacements", "transformers"].some((key) => valueAt(overlay.value, key) !== undefined)) return false;
   return [...object.sources].every(([sourcePointer, source]) => {
-    if (sourcePointer !== pointer && !sourcePointer.startsWith(`${pointer}/`)) return true;
-    const { file, around, writtenBy } = source.inRemoteBase ?? source;
-    const isUntransformed = around === undefined ? isCollection(getValue(object.value, keys)) : around.before + around.after === "";
+    if (sourcePointer !== jsonPointer && !sourcePointer.startsWith(`${jsonPointer}/`)) return true;
+    const { file, around, writtenBy } = source.remoteBaseSource ?? source;
+    const isUntransformed = around === undefined ? isCollection(valueAtKeyPath(object.value, keys)) : around.before + around.after === "";
     const isPatchValueFinal = isUntransformed || (keys.at(-1) === "image" && valueAt(overlay.value, "images") === undefined);
     return isPatchValueFinal && !isOverlayOrDeployerFile(file) && writtenBy === undefined;
   });
 }
 
-function getOriginalSource(source: Source | undefined): Source | undefined {
-  return source?.inRemoteBase ?? source;
+function unwrapRemoteBaseSource(source: FieldSource | undefined): FieldSource | undefined {
+  return source?.remoteBaseSource ?? source;
 }
 
 function isCollection(value: Value | undefined): boolean {
@@ -104,26 +115,26 @@ function isCollection(value: Value | undefined): boolean {
 }
 
 /** Adds the changes to the overlay's existing strategic merge patch for the object, if there is one. */
-function extendPatch(
-  fix: RenderedFix,
-  overlay: PatchLocation,
+function extendExistingPatch(
+  fix: RenderedObjectFix,
+  overlay: LocatedYamlValue,
   patchHeader: Value,
   texts: TextsByPath,
-): Omit<OverrideEdit, "title"> | undefined {
-  const isForObject = ({ value }: PatchLocation): boolean =>
+): Omit<OverlayOrValuesEdit, "title"> | undefined {
+  const isForObject = ({ value }: LocatedYamlValue): boolean =>
     [["kind"], ["metadata", "name"]].every((keys) => stringAt(value, ...keys) === stringAt(patchHeader, ...keys));
   const patch = listMergePatches(overlay, texts).findLast(isForObject);
   if (patch === undefined) return undefined;
   let text = texts.get(patch.file);
   for (const change of fix.changes) {
     const keys = findKeysInPatch(fix, patch.value, change);
-    text = text && keys && setValue(text, patch.offset, [...patch.keys, ...keys], change.value ?? null);
+    text = text && keys && setValueInYamlText(text, patch.offset, [...patch.keys, ...keys], change.value ?? null);
   }
   return text === undefined ? undefined : { file: patch.file, text };
 }
 
 /** Lists the overlay's own patches that have no `target`. A patch with a `target` may select several objects. */
-function listMergePatches(overlay: PatchLocation, texts: TextsByPath): readonly PatchLocation[] {
+function listMergePatches(overlay: LocatedYamlValue, texts: TextsByPath): readonly LocatedYamlValue[] {
   const folder = path.dirname(overlay.file);
   const patchListKeys = ["patchesStrategicMerge", "patches"];
   const isRemote = (entry: Value): boolean => /^https?:/.test(stringAt(entry, "path") ?? String(entry));
@@ -138,7 +149,7 @@ function listMergePatches(overlay: PatchLocation, texts: TextsByPath): readonly 
           { ...overlay, keys: [listKey, index, "patch"], value: parseYamlDocumentAt(inlinePatch, inlinePatch.length)?.value ?? null },
         ];
       const file = path.join(folder, stringAt(entry, "path") ?? String(entry));
-      return file.startsWith(folder + path.sep) ? readDocuments(file, texts) : [];
+      return file.startsWith(folder + path.sep) ? readYamlDocuments(file, texts) : [];
     }),
   );
 }
@@ -147,14 +158,14 @@ function listMergePatches(overlay: PatchLocation, texts: TextsByPath): readonly 
  * Finds the keys at which a change belongs in a strategic merge patch. Returns undefined if the patch would need a new list item, which
  * kustomize moves to the front of the list, or a whole list, which kustomize may merge.
  */
-function findKeysInPatch({ object, snapshot }: RenderedFix, patch: Value, change: ValueChange): KeyPath | undefined {
+function findKeysInPatch({ object, snapshot }: RenderedObjectFix, patch: Value, change: ValueChange): KeyPath | undefined {
   if (isCollection(change.value)) return undefined;
   const { type } = snapshot.kind;
-  const changedPath = toFieldPath(object.value, change.pointer, type);
+  const changedPath = jsonPointerToFieldPath(object.value, change.jsonPointer, type);
   const keys: (string | number)[] = [];
   for (const [depth, key] of change.keys.entries()) {
     const pathElement = changedPath[depth];
-    const items = listValueChildren(getValue(patch, keys), typeAtPath(type, changedPath.slice(0, depth)));
+    const items = listValueChildren(valueAtKeyPath(patch, keys), typeAtPath(type, changedPath.slice(0, depth)));
     keys.push(
       typeof key === "string"
         ? key
@@ -164,22 +175,22 @@ function findKeysInPatch({ object, snapshot }: RenderedFix, patch: Value, change
   return keys.includes(-1) ? undefined : keys;
 }
 
-function addPatch(
-  fix: RenderedFix,
-  overlay: PatchLocation,
+function addPatchToKustomization(
+  fix: RenderedObjectFix,
+  overlay: LocatedYamlValue,
   patchHeader: Value,
   texts: TextsByPath,
-): Omit<OverrideEdit, "title"> | undefined {
+): Omit<OverlayOrValuesEdit, "title"> | undefined {
   const { changes, snapshot } = fix;
   const printPatch = (value: Value): string => printYaml(value, { indent: 2, indentSeq: true }).trimEnd();
   const patchEntry = changes.every((change) => findKeysInPatch(fix, patchHeader, change) !== undefined)
-    ? { patch: printPatch(changes.reduce((patch, { keys, value }) => withValue(patch, keys, value ?? null), patchHeader)) }
+    ? { patch: printPatch(changes.reduce((patch, { keys, value }) => withValueAtKeyPath(patch, keys, value ?? null), patchHeader)) }
     : {
         target: { kind: snapshot.object.kind, name: stringAt(patchHeader, "metadata", "name") },
         patch: printPatch(changes.flatMap((change) => toJsonPatchOperations(fix, change))),
       };
   const patches = valueAt(overlay.value, "patches");
-  const text = setValue(
+  const text = setValueInYamlText(
     texts.get(overlay.file) ?? "",
     overlay.offset,
     ["patches", isList(patches) ? patches.length : 0],
@@ -192,16 +203,20 @@ function addPatch(
  * Converts a change to JSON patch operations. These address list items by index, so `test` operations fail the build if the base later has
  * a different item there.
  */
-function toJsonPatchOperations({ object }: RenderedFix, { keys, value }: ValueChange): readonly Value[] {
+function toJsonPatchOperations({ object }: RenderedObjectFix, { keys, value }: ValueChange): readonly Value[] {
   const createOperation = (op: string, targetKeys: KeyPath, operand: Value | undefined): Value =>
-    new Map<string, Value>([["op", op], ["path", toPointer(targetKeys)], ...(operand === undefined ? [] : [["value", operand] as const])]);
+    new Map<string, Value>([
+      ["op", op],
+      ["path", toJsonPointer(targetKeys)],
+      ...(operand === undefined ? [] : [["value", operand] as const]),
+    ]);
   const testOperations = keys.flatMap((key, depth) => {
     const itemKeys = keys.slice(0, depth + 1);
-    const identifierKeys = isMap(getValue(object.value, itemKeys)) ? [...itemKeys, "name"] : itemKeys;
-    const itemIdentifier = typeof key === "number" ? getValue(object.value, identifierKeys) : undefined;
+    const identifierKeys = isMap(valueAtKeyPath(object.value, itemKeys)) ? [...itemKeys, "name"] : itemKeys;
+    const itemIdentifier = typeof key === "number" ? valueAtKeyPath(object.value, identifierKeys) : undefined;
     return itemIdentifier === undefined ? [] : [createOperation("test", identifierKeys, itemIdentifier)];
   });
-  const oldValue = getValue(object.value, keys);
+  const oldValue = valueAtKeyPath(object.value, keys);
   // Append the new items instead of replacing the list, so that the existing items still come from the base.
   if (isList(oldValue) && isList(value) && equalValues(oldValue, value.slice(0, oldValue.length)))
     return [...testOperations, ...value.slice(oldValue.length).map((item) => createOperation("add", [...keys, "-"], item))];

@@ -6,25 +6,25 @@ import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { shiftRange } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
-import { findFieldSource, type RenderedObject, type Source } from "../../render/model.ts";
-import type { Build } from "../builds.ts";
-import { findDeclarationInFile } from "../sourceLocations.ts";
+import { type FieldSource, findFieldSource, type RenderedObject } from "../../render/model.ts";
+import type { UnitBuild } from "../builds.ts";
+import { findObjectOrPatchInFile } from "../sourceLocations.ts";
 
 /**
  * Returns the edits that remove fields of a rendered object. In the object's own file, the lines are deleted. In a patch, the value is set
  * to null, since deleting the line would restore the base's value.
  */
-export function removeFromSource(
-  build: Build,
+export function removeFieldsFromSourceFile(
+  build: UnitBuild,
   file: OpenFile,
   object: RenderedObject,
   paths: readonly FieldPath[],
   type: SchemaType,
 ): FieldRemovalResult {
   if (paths.length === 0) return { edits: [], refused: [] };
-  const { written, part } = findDeclarationInFile(file, object) ?? {};
+  const { written, part } = findObjectOrPatchInFile(file, object) ?? {};
   if (written !== undefined && part !== undefined && object.sources.get("")?.file === file.path) {
-    const multiSourcePaths = new Set(paths.filter((path) => !isOnlyWrittenIn(file, object, path, type)));
+    const multiSourcePaths = new Set(paths.filter((path) => !isFieldSetOnlyInFile(file, object, path, type)));
     const singleSourcePaths = paths.filter((path) => !multiSourcePaths.has(path));
     const { edits, refused } = dropFields(written, singleSourcePaths, type);
     return {
@@ -32,7 +32,7 @@ export function removeFromSource(
       refused: [...refused, ...[...multiSourcePaths].map((path) => ({ path, reason: "another file sets a part of it" }))],
     };
   }
-  const isForOneObject = ({ value: { start } }: Source): boolean =>
+  const isForOneObject = ({ value: { start } }: FieldSource): boolean =>
     build.rendering.objects.every(
       (otherObject) =>
         otherObject === object ||
@@ -40,7 +40,10 @@ export function removeFromSource(
     );
   const nullEditsPerPath = paths.map((path) => {
     const source = findFieldSource(object, path, type);
-    return { path, edits: source?.isMerged && source.file === file.path && isForOneObject(source) ? createNullEdit(source) : undefined };
+    return {
+      path,
+      edits: source?.isMerged && source.file === file.path && isForOneObject(source) ? createSetToNullEdit(source) : undefined,
+    };
   });
   return {
     edits: nullEditsPerPath.flatMap(({ edits = [] }) => edits),
@@ -54,13 +57,13 @@ export function removeFromSource(
  * Sets a value in a strategic merge patch to null, which removes the field whichever file sets it. Returns undefined for a patch inside a
  * quoted string, whose positions are unknown.
  */
-function createNullEdit({ key, value, around }: Source): readonly TextEdit[] | undefined {
+function createSetToNullEdit({ key, value, around }: FieldSource): readonly TextEdit[] | undefined {
   return around && key && [{ range: { start: key.end, end: value.end }, newText: ": null" }];
 }
 
-function isOnlyWrittenIn(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): boolean {
+function isFieldSetOnlyInFile(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): boolean {
   const source = findFieldSource(object, path, type);
   if (source !== undefined && (source.writtenBy ?? source).file !== file.path) return false;
   const children = listValueChildren(valueAtPath(object.value, path, type), typeAtPath(type, path));
-  return children.every(({ element }) => isOnlyWrittenIn(file, object, [...path, element], type));
+  return children.every(({ element }) => isFieldSetOnlyInFile(file, object, [...path, element], type));
 }

@@ -10,34 +10,34 @@ import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { Analysis } from "../../analysis/analysis.ts";
+import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { shiftRange } from "../../analysis/locations.ts";
-import { appendToPointer, type RenderedObject, type Source } from "../../render/model.ts";
-import type { Build } from "../builds.ts";
-import { toFieldPath } from "../sourceLocations.ts";
+import { appendToPointer, type FieldSource, type RenderedObject } from "../../render/model.ts";
+import type { UnitBuild } from "../builds.ts";
+import { jsonPointerToFieldPath } from "../sourceLocations.ts";
 
-export interface RenderedFix {
-  readonly analysis: Analysis;
-  readonly build: Build;
+export interface RenderedObjectFix {
+  readonly analysis: FileAnalyzer;
+  readonly build: UnitBuild;
   readonly object: RenderedObject;
   readonly snapshot: Snapshot;
   /** The object after the fix. */
-  readonly fixedValue: Value;
+  readonly fixedObject: Value;
   readonly changes: readonly ValueChange[];
 }
 
 export interface ValueChange {
   readonly keys: KeyPath;
   /** The location in `keys`, as a JSON pointer. */
-  readonly pointer: string;
+  readonly jsonPointer: string;
   /** Undefined if the field is removed. */
   readonly value: Value | undefined;
   /** True if the field is added or a list or map is replaced, so that there is no scalar to edit. */
-  readonly isStructural: boolean;
+  readonly isAdditionOrCollection: boolean;
 }
 
 /** A fix that is written to an overlay's patch or to chart values, instead of to the file that sets the field. */
-export interface OverrideEdit {
+export interface OverlayOrValuesEdit {
   readonly title: string;
   readonly file: string;
   /** The whole new text of the file. */
@@ -47,12 +47,12 @@ export interface OverrideEdit {
 }
 
 /** Converts text edits of one document in the rendered output into changes of its object's values. */
-export function readRenderedFix(
-  analysis: Analysis,
-  build: Build,
+export function toRenderedObjectFix(
+  analysis: FileAnalyzer,
+  build: UnitBuild,
   documentIndex: number,
   edits: readonly TextEdit[],
-): RenderedFix | undefined {
+): RenderedObjectFix | undefined {
   const [yamlDocument, object] = [build.file.parts[documentIndex], build.rendering.objects[documentIndex]];
   const snapshot = yamlDocument && analysis.getSnapshots(build.file, yamlDocument)[0];
   if (yamlDocument === undefined || object === undefined || snapshot === undefined) return undefined;
@@ -60,21 +60,25 @@ export function readRenderedFix(
   const fixedValue = parseDocument(applyEdits(yamlDocument.text, documentEdits)).objects[0]?.value;
   return fixedValue === undefined
     ? undefined
-    : { analysis, build, object, snapshot, fixedValue, changes: listChanges(object.value, fixedValue, []) };
+    : { analysis, build, object, snapshot, fixedObject: fixedValue, changes: listValueChanges(object.value, fixedValue, []) };
 }
 
-export function toPointer(keys: KeyPath): string {
+export function toJsonPointer(keys: KeyPath): string {
   return keys.map(String).reduce((pointer, key) => appendToPointer(pointer, key), "");
 }
 
-function listChanges(before: Value | undefined, after: Value | undefined, keys: KeyPath): readonly ValueChange[] {
-  const createChange = (isStructural: boolean): readonly ValueChange[] => [{ keys, pointer: toPointer(keys), value: after, isStructural }];
+function listValueChanges(before: Value | undefined, after: Value | undefined, keys: KeyPath): readonly ValueChange[] {
+  const createChange = (isStructural: boolean): readonly ValueChange[] => [
+    { keys, jsonPointer: toJsonPointer(keys), value: after, isAdditionOrCollection: isStructural },
+  ];
   if (before === undefined || after === undefined) return createChange(before === undefined);
   if (equalValues(before, after)) return [];
   if (isMap(before) && isMap(after))
-    return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) => listChanges(before.get(key), after.get(key), [...keys, key]));
+    return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
+      listValueChanges(before.get(key), after.get(key), [...keys, key]),
+    );
   if (isList(before) && isList(after) && before.length === after.length)
-    return before.flatMap((value, index) => listChanges(value, after[index], [...keys, index]));
+    return before.flatMap((value, index) => listValueChanges(value, after[index], [...keys, index]));
   return createChange([before, after].some((value) => isMap(value) || isList(value)));
 }
 
@@ -82,7 +86,7 @@ function listChanges(before: Value | undefined, after: Value | undefined, keys: 
  * Strips the prefix and suffix that rendering adds, giving the source value that renders as `value`. For an image, that may be only the
  * tag.
  */
-export function stripPrefixAndSuffix(value: Value, around: Source["around"]): Value | undefined {
+export function stripPrefixAndSuffix(value: Value, around: FieldSource["around"]): Value | undefined {
   if (around === undefined) return undefined;
   const { before, after } = around;
   if (before === "" && after === "") return value;
@@ -94,10 +98,10 @@ export function stripPrefixAndSuffix(value: Value, around: Source["around"]): Va
  * Whether every field that is rendered from the same source would get its live value. One label or image tag can set many fields, but the
  * fix was simulated for only one. `isSameSource` selects those fields, among scalars or among lists and maps, depending on `sourceValue`.
  */
-export function matchesLiveInAllUses(
-  { analysis, build }: RenderedFix,
+export function doAllUsesMatchLiveValue(
+  { analysis, build }: RenderedObjectFix,
   sourceValue: Value,
-  isSameSource: (source: Source, object: RenderedObject) => boolean,
+  isSameSource: (source: FieldSource, object: RenderedObject) => boolean,
 ): boolean {
   const isCollection = (value: Value): boolean => isMap(value) || isList(value);
   const dependentFields = build.rendering.objects.flatMap((object, index) =>
@@ -114,7 +118,7 @@ export function matchesLiveInAllUses(
     const { live, kind } = (document && analysis.getSnapshots(build.file, document)[0]) ?? {};
     const around = source.around ?? source.chartValue?.around;
     if (around === undefined || kind === undefined || live?.state !== "live") return false;
-    const liveValue = valueAtPath(live.live.object, toFieldPath(object.value, at, kind.type), kind.type);
+    const liveValue = valueAtPath(live.live.object, jsonPointerToFieldPath(object.value, at, kind.type), kind.type);
     const hasPrefixOrSuffix = around.before + around.after !== "";
     return (
       liveValue !== undefined &&

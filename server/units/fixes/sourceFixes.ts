@@ -5,26 +5,26 @@
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
-import type { Analysis } from "../../analysis/analysis.ts";
+import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix } from "../../analysis/fileFixes.ts";
 import { rangesTouch } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { fitFieldIntoTitle, maxTitleLength } from "../../fixes/titles.ts";
 import type { LocatedFinding, LocatedFix } from "../../model/session.ts";
-import type { Build } from "../builds.ts";
+import type { UnitBuild } from "../builds.ts";
 import { pairFindingsWithSources } from "../sourceLocations.ts";
-import { editInPlace } from "./inPlace.ts";
-import { patchOverlay } from "./overlayPatch.ts";
-import { type OverrideEdit, type RenderedFix, readRenderedFix } from "./renderedFix.ts";
-import { overrideValues } from "./valuesOverride.ts";
+import { computeSourceFileEdits } from "./inPlace.ts";
+import { writeFixAsOverlayPatch } from "./overlayPatch.ts";
+import { type OverlayOrValuesEdit, type RenderedObjectFix, toRenderedObjectFix } from "./renderedFix.ts";
+import { writeFixAsChartValues } from "./valuesOverride.ts";
 
 /** Limited because all findings that come from the chart alone are shown on the chart's version line. */
 const maxFindingsPerRange = 20;
 
 /** Lists the fixes for the findings in a range of a source file. `listFixesInRange` returns the fixes for a range of the rendered text. */
-export function listSourceFixes(
-  analysis: Analysis,
-  build: Build,
+export function listFixesForSourceFile(
+  analysis: FileAnalyzer,
+  build: UnitBuild,
   file: OpenFile,
   range: Range,
   listFixesInRange: (range: Range) => readonly LocatedFix[],
@@ -51,36 +51,43 @@ export function listSourceFixes(
 }
 
 /** The names of the other units that are made from this file. */
-export function listOtherUnitsUsing(build: Build, file: OpenFile): readonly string[] {
-  return build.findOtherUnits(file.path ?? "");
+export function listOtherUnitsUsing(build: UnitBuild, file: OpenFile): readonly string[] {
+  return build.listOtherUnitNamesUsing(file.path ?? "");
 }
 
 function translateFixToSource(
-  analysis: Analysis,
-  build: Build,
+  analysis: FileAnalyzer,
+  build: UnitBuild,
   file: OpenFile,
   finding: LocatedFinding,
   fix: LocatedFix,
 ): readonly LocatedFix[] {
-  const renderedFix = readRenderedFix(analysis, build, finding.document, fix.edits);
+  const renderedFix = toRenderedObjectFix(analysis, build, finding.document, fix.edits);
   if (renderedFix === undefined) return [];
   const otherUnitNames = listOtherUnitsUsing(build, file);
-  const inPlaceFix = buildInPlaceFix(renderedFix, file, finding, fix);
-  const isChartDefault = renderedFix.changes.some(({ pointer }) => renderedFix.object.sources.get(pointer)?.chartValue?.isDefault);
+  const inPlaceFix = buildSourceFileFix(renderedFix, file, finding, fix);
+  const isChartDefault = renderedFix.changes.some(
+    ({ jsonPointer }) => renderedFix.object.sources.get(jsonPointer)?.chartValue?.isChartDefault,
+  );
   const needsOverride = inPlaceFix === undefined || otherUnitNames.length > 0 || isChartDefault;
-  const override = needsOverride && isClusterSpecific(fix) ? buildOverrideFix(renderedFix, build.rendering.files) : undefined;
+  const override = needsOverride && isClusterSpecificFix(fix) ? buildOverlayOrValuesEdit(renderedFix, build.rendering.files) : undefined;
   const overrideFixes =
-    override === undefined || (inPlaceFix && override.file === file.path) ? [] : [overrideToLocatedFix(build, file, fix, override)];
+    override === undefined || (inPlaceFix && override.file === file.path) ? [] : [overlayOrValuesEditToFix(build, file, fix, override)];
   if (inPlaceFix === undefined) return overrideFixes;
   const isPreferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
   return [...overrideFixes, { ...inPlaceFix, title: addOtherUnitsToTitle(inPlaceFix, otherUnitNames), preferred: isPreferred }];
 }
 
-function buildInPlaceFix(renderedFix: RenderedFix, file: OpenFile, { path }: LocatedFinding, fix: LocatedFix): LocatedFix | undefined {
-  const edits = editInPlace(renderedFix, file);
+function buildSourceFileFix(
+  renderedFix: RenderedObjectFix,
+  file: OpenFile,
+  { path }: LocatedFinding,
+  fix: LocatedFix,
+): LocatedFix | undefined {
+  const edits = computeSourceFileEdits(renderedFix, file);
   if (edits === undefined) return undefined;
   const writesNull = renderedFix.changes.some(
-    ({ pointer, value }) => value === undefined && renderedFix.object.sources.get(pointer)?.isMerged,
+    ({ jsonPointer, value }) => value === undefined && renderedFix.object.sources.get(jsonPointer)?.isMerged,
   );
   if (!writesNull) return { ...fix, edits };
   // Only offer a null in a patch for a field that another manager sets on every cluster.
@@ -99,7 +106,7 @@ function buildInPlaceFix(renderedFix: RenderedFix, file: OpenFile, { path }: Loc
  * Whether a fix is right only for the current cluster. A typo fix, in contrast, is right for every overlay and belongs in the file that
  * sets the field.
  */
-export function isClusterSpecific({ id, preferred }: LocatedFix): boolean {
+export function isClusterSpecificFix({ id, preferred }: LocatedFix): boolean {
   return ["use-live-value", "keep-hand-edit", "keep-field"].includes(id) || (id === "drop-field" && preferred);
 }
 
@@ -107,17 +114,22 @@ export function isClusterSpecific({ id, preferred }: LocatedFix): boolean {
  * Builds the fix as a chart values override or an overlay patch, but never copies a Secret's values. `texts` holds the unit's files,
  * including the overrides made before this one.
  */
-export function buildOverrideFix(fix: RenderedFix, texts: ReadonlyMap<string, string>): OverrideEdit | undefined {
-  if (fix.snapshot.object.hidesValues) return undefined;
+export function buildOverlayOrValuesEdit(fix: RenderedObjectFix, texts: ReadonlyMap<string, string>): OverlayOrValuesEdit | undefined {
+  if (fix.snapshot.object.hasMaskedValues) return undefined;
   const isFromChart = fix.build.release !== undefined || fix.object.chartEntry !== undefined;
-  return isFromChart ? overrideValues(fix, texts) : patchOverlay(fix, texts);
+  return isFromChart ? writeFixAsChartValues(fix, texts) : writeFixAsOverlayPatch(fix, texts);
 }
 
-function overrideToLocatedFix({ rendering, findUri }: Build, file: OpenFile, fix: LocatedFix, override: OverrideEdit): LocatedFix {
+function overlayOrValuesEditToFix(
+  { rendering, findOpenFileUri }: UnitBuild,
+  file: OpenFile,
+  fix: LocatedFix,
+  override: OverlayOrValuesEdit,
+): LocatedFix {
   const { file: path, text, otherAffectedUnits = [] } = override;
   const title = addOtherUnitsToTitle(override, otherAffectedUnits);
   const oldText = rendering.files.get(path) ?? "";
-  const otherFile = path === file.path ? undefined : { path, uri: findUri(path), text: oldText };
+  const otherFile = path === file.path ? undefined : { path, uri: findOpenFileUri(path), text: oldText };
   return {
     ...fix,
     title,
@@ -142,7 +154,12 @@ function addOtherUnitsToTitle(
 }
 
 /** Lists the safe fixes that can be made by editing this file, one per object. Empty if other units use the file too. */
-export function listSafeSourceFixes(analysis: Analysis, build: Build, file: OpenFile, isExplicit: boolean): readonly LocatedFix[] {
+export function listSafeFixesForSourceFile(
+  analysis: FileAnalyzer,
+  build: UnitBuild,
+  file: OpenFile,
+  isExplicitRequest: boolean,
+): readonly LocatedFix[] {
   if (listOtherUnitsUsing(build, file).length > 0) return [];
   const mappedFindings = pairFindingsWithSources(analysis, build, file);
   const seenEdits = new Set<string>();
@@ -153,10 +170,10 @@ export function listSafeSourceFixes(analysis: Analysis, build: Build, file: Open
       build.file,
       document,
       documentFindings.map(({ renderedFinding }) => renderedFinding),
-      isExplicit,
+      isExplicitRequest,
     );
-    const renderedFix = fix && readRenderedFix(analysis, build, document, fix.edits);
-    const edits = (renderedFix && editInPlace(renderedFix, file))?.filter((edit) => !seenEdits.has(JSON.stringify(edit)));
+    const renderedFix = fix && toRenderedObjectFix(analysis, build, document, fix.edits);
+    const edits = (renderedFix && computeSourceFileEdits(renderedFix, file))?.filter((edit) => !seenEdits.has(JSON.stringify(edit)));
     if (fix === undefined || edits === undefined) return [];
     for (const edit of edits) seenEdits.add(JSON.stringify(edit));
     const findings = documentFindings.flatMap(({ renderedFinding, sourceFinding }) =>

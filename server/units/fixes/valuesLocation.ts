@@ -3,27 +3,30 @@ import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, listAt, stringAt, stringsAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
-import { getValue, type KeyPath, parseYamlDocumentAt } from "../../../shared/manifest/setValue.ts";
+import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { toControllerObject } from "../../deployers/deployer.ts";
 import { findDeployer } from "../../deployers/registry.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import { locateValue } from "../../render/locatedValues.ts";
 import type { RenderedObject } from "../../render/model.ts";
-import type { Build } from "../builds.ts";
+import type { UnitBuild } from "../builds.ts";
 
 /** Where a release's values are written: a file, a document in it, and the keys within that. */
-export interface ValuesLocation {
+export interface ChartValuesLocation {
   readonly file: string;
   readonly offset: number;
   readonly keys: KeyPath;
 }
 
-/** Like `findReleaseValues`, for the entry of a kustomization's `helmCharts` that renders an object. */
-export function findChartEntryValues({ rendering: { files } }: Build, { chartEntry }: RenderedObject): ValuesLocation | undefined {
+/** Like `locateReleaseValues`, for the entry of a kustomization's `helmCharts` that renders an object. */
+export function locateHelmChartsEntryValues(
+  { rendering: { files } }: UnitBuild,
+  { chartEntry }: RenderedObject,
+): ChartValuesLocation | undefined {
   if (chartEntry === undefined || chartEntry.isFetched) return undefined;
   const { file, value: entry } = chartEntry;
-  const locateFile = (name: string): ValuesLocation | undefined => locateValues(path.resolve(path.dirname(file), name), files);
+  const locateFile = (name: string): ChartValuesLocation | undefined => locateValuesSource(path.resolve(path.dirname(file), name), files);
   const lastAdditionalFile = stringsAt(entry, "additionalValuesFiles").at(-1);
   if (lastAdditionalFile !== undefined) return locateFile(lastAdditionalFile);
   const valuesFileLocation = locateFile(stringAt(entry, "valuesFile") ?? "");
@@ -44,22 +47,22 @@ export function findChartEntryValues({ rendering: { files } }: Build, { chartEnt
 }
 
 /** Locates the user's values with the highest precedence, or where to add values if the release has none yet. */
-export function findReleaseValues(build: Build, release: Release): ValuesLocation | undefined {
+export function locateReleaseValues(build: UnitBuild, release: Release): ChartValuesLocation | undefined {
   const { files } = build.rendering;
-  const locate = (values: ValuesSource): ValuesLocation | undefined => locateValues(values, files);
+  const locate = (values: ValuesSource): ChartValuesLocation | undefined => locateValuesSource(values, files);
   const userValuesLocation = release.values.map(locate).findLast((location) => location !== undefined);
   if (userValuesLocation !== undefined || release.deployer !== undefined) return userValuesLocation ?? locateValuesInDeployer(build);
   return release.remote === undefined ? locate(path.join(release.chart, "values.yaml")) : undefined;
 }
 
-function locateValues(values: ValuesSource, files: ReadonlyMap<string, string>): ValuesLocation | undefined {
+function locateValuesSource(values: ValuesSource, files: ReadonlyMap<string, string>): ChartValuesLocation | undefined {
   if (typeof values === "string") return files.has(values) ? { file: values, offset: files.get(values)?.length ?? 0, keys: [] } : undefined;
   if (!("part" in values)) return undefined;
   const { file, value: range } = locateValue(values.part);
   const section = parseYamlDocumentAt(files.get(file) ?? "", range.start);
   if (section?.root === undefined) return undefined;
-  const keys = findKeysAtOffset(section.root, range.start - section.start);
-  const sourceValue = getValue(section.value, keys);
+  const keys = findKeyPathAtOffset(section.root, range.start - section.start);
+  const sourceValue = valueAtKeyPath(section.value, keys);
   const valuesMap = typeof sourceValue === "string" ? parseYamlDocumentAt(sourceValue, sourceValue.length)?.value : sourceValue;
   // Parameters and patches also become inline values, but their source text is not a values map and can't be edited as one.
   const hasValuesShape = isMap(valuesMap) && [...valuesMap.keys()].every((key) => valueAt(values.part.value, key) !== undefined);
@@ -67,16 +70,16 @@ function locateValues(values: ValuesSource, files: ReadonlyMap<string, string>):
 }
 
 /** Returns the key path to the map that starts at an offset, or to the scalar that contains the offset. */
-function findKeysAtOffset(node: YamlNode, offset: number): KeyPath {
+function findKeyPathAtOffset(node: YamlNode, offset: number): KeyPath {
   if (!("entries" in node) || node.start >= offset) return [];
   const index = node.entries.findLastIndex(({ value }) => value.start <= offset && offset <= value.end);
   const entry = node.entries[index];
-  return entry === undefined ? [] : [node.kind === "map" ? (entry.name ?? "") : index, ...findKeysAtOffset(entry.value, offset)];
+  return entry === undefined ? [] : [node.kind === "map" ? (entry.name ?? "") : index, ...findKeyPathAtOffset(entry.value, offset)];
 }
 
-function locateValuesInDeployer({ unit: { declaredAt }, rendering }: Build): ValuesLocation | undefined {
+function locateValuesInDeployer({ unit: { declaredAt }, rendering }: UnitBuild): ChartValuesLocation | undefined {
   const section = parseYamlDocumentAt(rendering.files.get(declaredAt.file) ?? "", declaredAt.range.start);
   // An ApplicationSet has no deployer, and so no place for values: its template is shared with other Applications.
-  const keys = section && findDeployer({ controller: toControllerObject(section.value) })?.findValuesKeys?.(section.value);
+  const keys = section && findDeployer({ controller: toControllerObject(section.value) })?.findHelmValuesKeyPath?.(section.value);
   return section && keys && { file: declaredAt.file, offset: section.start, keys };
 }

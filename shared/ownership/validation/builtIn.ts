@@ -8,36 +8,36 @@ import { parseJson } from "../../fieldpath/json.ts";
 import { field } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isMap, type ValueMap } from "../../fieldpath/value.ts";
-import { isBase64 } from "../../schema/base64Fields.ts";
+import { isBase64SchemaField } from "../../schema/base64Fields.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import data from "../../schema/required.json" with { type: "json" };
 import { isInvalidBase64 } from "../secrets.ts";
-import { unionFieldsByStruct, validateExclusions } from "./exclusions.ts";
-import { validateFormats } from "./formats.ts";
+import { unionFieldsByStruct, validateMutuallyExclusiveFields } from "./exclusions.ts";
+import { validateFieldFormats } from "./formats.ts";
 import { validateDataKeys, validateMetadataKeys } from "./keys.ts";
 import {
   createMissingFieldError,
-  getStructName,
+  type FieldUnderValidation,
+  getUnversionedGoStructName,
   type InvalidField,
   requireAnyOf,
   requireFields,
   requireUniqueNames,
-  type ValidationNode,
-  type Validator,
+  type StructValidator,
 } from "./model.ts";
 import {
+  createApiServicePriorityValidator,
+  createSelectorValuesValidator,
+  requireIngressBackendOrRules,
+  requireUniqueLimitRangeTypes,
   validateBackendPort,
-  validateBindingSubjects,
-  validateClaimSize,
+  validateClusterRoleBindingSubjects,
   validateCrdSchemaType,
   validateIngressBackend,
-  validateIngressBackends,
   validateLabels,
-  validateLimitTypes,
   validatePodSecurityLabels,
-  validatePriority,
-  validateRuleResources,
-  validateSelectorValues,
+  validatePvcResize,
+  validateRbacRuleResources,
   validateServicePorts,
   validateServiceType,
   validateStorageRequest,
@@ -46,24 +46,24 @@ import {
 import { refuseNegativeQuantities } from "./quantities.ts";
 import { validateDaemonSetStrategy, validateDeploymentStrategy } from "./rollingUpdates.ts";
 import {
-  validateCompletions,
+  createRestartPolicyValidator,
+  createVolumeMountsValidator,
   validateContainerNames,
+  validateCronSchedule,
   validateHostPorts,
+  validateHpaReplicaRange,
+  validateHpaResourceTarget,
+  validateJobCompletions,
   validateMetricTargetType,
-  validateReplicaRange,
-  validateRequests,
-  validateRestartPolicy,
-  validateSchedule,
-  validateSelector,
-  validateUtilization,
-  validateVolumeMounts,
+  validateRequestsWithinLimits,
+  validateSelectorMatchesTemplate,
 } from "./workloads.ts";
 
 /**
  * Keyed by type and field. `required`: the server's error for a new object without the field, or "" if it reports further errors.
  * `allowed`: the valid values, as the server lists them.
  */
-export interface RequiredTable {
+export interface RecordedValidationRules {
   readonly version: string;
   readonly required: TextByTypeAndField;
   readonly allowed: TextByTypeAndField;
@@ -71,29 +71,29 @@ export interface RequiredTable {
 
 type TextByTypeAndField = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-const validationTable: RequiredTable = data;
+const recordedValidationRules: RecordedValidationRules = data;
 
-function getEntriesForType(types: TextByTypeAndField, { type: { named = "" } }: SchemaType): Readonly<Record<string, string>> {
+function getRuleTextsByField(types: TextByTypeAndField, { type: { named = "" } }: SchemaType): Readonly<Record<string, string>> {
   return Object.hasOwn(types, named) ? (types[named] ?? {}) : {};
 }
 
 /** The required fields of a built-in struct, each with the server's error for omitting it. */
 export function listRequiredFields(type: SchemaType): Iterable<readonly [field: string, serverError: string]> {
-  return Object.entries(getEntriesForType(validationTable.required, type));
+  return Object.entries(getRuleTextsByField(recordedValidationRules.required, type));
 }
 
 /** Validates a built-in struct, except for required fields. */
-export function* validateStruct(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateBuiltInStruct(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   yield* validateEnums(node, value);
   yield* validateBase64(node, value);
-  yield* validateFormats(node, value);
-  yield* validateExclusions(node, value);
-  for (const validator of validatorsByStruct.get(getStructName(node.type)) ?? []) yield* validator(node, value);
+  yield* validateFieldFormats(node, value);
+  yield* validateMutuallyExclusiveFields(node, value);
+  for (const validator of validatorsByStruct.get(getUnversionedGoStructName(node.type)) ?? []) yield* validator(node, value);
 }
 
 /** Reports unsupported enum values in a built-in kind. */
-function* validateEnums(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
-  for (const [key, allowedValuesText] of Object.entries(getEntriesForType(validationTable.allowed, node.type))) {
+function* validateEnums(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  for (const [key, allowedValuesText] of Object.entries(getRuleTextsByField(recordedValidationRules.allowed, node.type))) {
     const text = value.get(key);
     if (typeof text !== "string" || text === "" || allowedValuesText.split(", ").includes(quoteAsGo(text))) continue;
     if (isMap(node.live) && node.live.get(key) === text) continue;
@@ -104,10 +104,10 @@ function* validateEnums(node: ValidationNode, value: ValueMap): Iterable<Invalid
 }
 
 /** Reports byte fields that are not valid base64. */
-function* validateBase64(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+function* validateBase64(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const problem = { kind: "noBase64" } as const;
   for (const [key, bytes] of value) {
-    if (!isBase64(node.type.type.named, key)) continue;
+    if (!isBase64SchemaField(node.type.type.named, key)) continue;
     if (typeof bytes === "string" && isInvalidBase64(bytes)) yield { ...createMissingFieldError(node, key, ""), problem };
     for (const [name, text] of isMap(bytes) ? bytes : []) {
       const fieldError = createMissingFieldError(node, key, "");
@@ -117,8 +117,8 @@ function* validateBase64(node: ValidationNode, value: ValueMap): Iterable<Invali
 }
 
 /** Validators by unversioned type name. */
-const validatorsByStruct: ReadonlyMap<string, readonly Validator[]> = new Map<string, readonly Validator[]>([
-  ...Object.entries(unionFieldsByStruct).map(([type, fields]): [string, readonly Validator[]] => [
+const validatorsByStruct: ReadonlyMap<string, readonly StructValidator[]> = new Map<string, readonly StructValidator[]>([
+  ...Object.entries(unionFieldsByStruct).map(([type, fields]): [string, readonly StructValidator[]] => [
     type,
     [requireAnyOf(fields, type.endsWith("Source") ? "" : "Required value: must specify a handler type")],
   ]),
@@ -137,53 +137,56 @@ const validatorsByStruct: ReadonlyMap<string, readonly Validator[]> = new Map<st
       requireUniqueNames("ports"),
       refuseNegativeQuantities("resources", "limits"),
       refuseNegativeQuantities("resources", "requests"),
-      validateRequests,
+      validateRequestsWithinLimits,
     ],
   ],
   ["api.core.ResourceQuotaSpec", [refuseNegativeQuantities("hard")]],
-  ["api.core.Pod", [validateVolumeMounts("spec")]],
+  ["api.core.Pod", [createVolumeMountsValidator("spec")]],
   ["api.core.PodSpec", [validateContainerNames, validateHostPorts]],
   ...["apps.Deployment", "apps.ReplicaSet", "apps.StatefulSet", "apps.DaemonSet", "core.ReplicationController"].map(
-    (kind): [string, readonly Validator[]] => [
+    (kind): [string, readonly StructValidator[]] => [
       `api.${kind}Spec`,
-      [validateSelector, validateRestartPolicy(["Always"]), validateVolumeMounts("template", "spec")],
+      [validateSelectorMatchesTemplate, createRestartPolicyValidator(["Always"]), createVolumeMountsValidator("template", "spec")],
     ],
   ),
   ["api.apps.DeploymentStrategy", [validateDeploymentStrategy]],
   ["api.apps.DaemonSetUpdateStrategy", [validateDaemonSetStrategy]],
-  ["api.batch.JobSpec", [validateRestartPolicy(["OnFailure", "Never"]), validateVolumeMounts("template", "spec"), validateCompletions]],
-  ["api.batch.CronJobSpec", [validateSchedule]],
-  ["api.autoscaling.HorizontalPodAutoscalerSpec", [validateReplicaRange]],
+  [
+    "api.batch.JobSpec",
+    [createRestartPolicyValidator(["OnFailure", "Never"]), createVolumeMountsValidator("template", "spec"), validateJobCompletions],
+  ],
+  ["api.batch.CronJobSpec", [validateCronSchedule]],
+  ["api.autoscaling.HorizontalPodAutoscalerSpec", [validateHpaReplicaRange]],
   ["api.autoscaling.MetricTarget", [validateMetricTargetType]],
-  ["api.autoscaling.ResourceMetricSource", [validateUtilization]],
-  ["api.autoscaling.ContainerResourceMetricSource", [validateUtilization]],
-  ["api.rbac.PolicyRule", [validateRuleResources]],
-  ["api.rbac.ClusterRoleBinding", [validateBindingSubjects]],
+  ["api.autoscaling.ResourceMetricSource", [validateHpaResourceTarget]],
+  ["api.autoscaling.ContainerResourceMetricSource", [validateHpaResourceTarget]],
+  ["api.rbac.PolicyRule", [validateRbacRuleResources]],
+  ["api.rbac.ClusterRoleBinding", [validateClusterRoleBindingSubjects]],
   [
     "api.networking.NetworkPolicyPeer",
     [requireAnyOf(["podSelector", "namespaceSelector", "ipBlock"], "Required value: must specify a peer")],
   ],
   ["api.core.PersistentVolumeClaimSpec", [validateStorageRequest]],
-  ["api.core.PersistentVolumeClaim", [validateClaimSize]],
-  ["api.core.LimitRangeSpec", [validateLimitTypes]],
-  ["api.networking.IngressSpec", [validateIngressBackends]],
+  ["api.core.PersistentVolumeClaim", [validatePvcResize]],
+  ["api.core.LimitRangeSpec", [requireUniqueLimitRangeTypes]],
+  ["api.networking.IngressSpec", [requireIngressBackendOrRules]],
   ["api.networking.IngressBackend", [validateIngressBackend]],
   ["api.networking.IngressServiceBackend", [validateBackendPort]],
-  ["api.core.NodeSelectorRequirement", [validateSelectorValues(["Gt", "Lt"])]],
-  ["apimachinery.pkg.apis.meta.LabelSelectorRequirement", [validateSelectorValues([])]],
+  ["api.core.NodeSelectorRequirement", [createSelectorValuesValidator(["Gt", "Lt"])]],
+  ["apimachinery.pkg.apis.meta.LabelSelectorRequirement", [createSelectorValuesValidator([])]],
   ["api.admissionregistration.ServiceReference", [validateWebhookService]],
   ["kube-aggregator.pkg.apis.apiregistration.ServiceReference", [requireFields("namespace", "name")]],
   ["apiextensions-apiserver.pkg.apis.apiextensions.JSONSchemaProps", [validateCrdSchemaType]],
   [
     "kube-aggregator.pkg.apis.apiregistration.APIServiceSpec",
-    [validatePriority("groupPriorityMinimum", 20_000), validatePriority("versionPriority", 1000)],
+    [createApiServicePriorityValidator("groupPriorityMinimum", 20_000), createApiServicePriorityValidator("versionPriority", 1000)],
   ],
   ["apimachinery.pkg.apis.meta.ObjectMeta", [validateMetadata]],
   ["api.core.Namespace", [validatePodSecurityLabels]],
 ]);
 
 /** Validates the labels and annotation keys in the ObjectMeta of an object or template. */
-export function* validateMetadata(node: ValidationNode, metadata: ValueMap): Iterable<InvalidField> {
+export function* validateMetadata(node: FieldUnderValidation, metadata: ValueMap): Iterable<InvalidField> {
   yield* validateLabels(node, metadata);
   yield* validateMetadataKeys(node, metadata);
 }

@@ -2,7 +2,7 @@
 
 import { field } from "../../fieldpath/pathElement.ts";
 import type { ValueMap } from "../../fieldpath/value.ts";
-import { createMissingFieldError, getStructName, type InvalidField, isUnset, type ValidationNode } from "./model.ts";
+import { createMissingFieldError, type FieldUnderValidation, getUnversionedGoStructName, type InvalidField, isUnset } from "./model.ts";
 
 /** The alternative fields of union structs, by unversioned type name. */
 export const unionFieldsByStruct: Readonly<Record<string, readonly string[]>> = {
@@ -12,12 +12,12 @@ export const unionFieldsByStruct: Readonly<Record<string, readonly string[]>> = 
 };
 
 /** Either at most one of several fields may be set, or one field's value forbids another field. */
-export type ExclusionRule =
+export type MutualExclusionRule =
   | { readonly oneOf: readonly string[] }
   | { readonly field: string; readonly is: string; readonly excludes: string };
 
 /** Exclusion rules by unversioned type name. */
-export const exclusionRules: ReadonlyMap<string, ExclusionRule> = new Map<string, ExclusionRule>(
+export const exclusionRulesByStruct: ReadonlyMap<string, MutualExclusionRule> = new Map<string, MutualExclusionRule>(
   Object.entries({
     "api.apps.DeploymentStrategy": { field: "type", is: "Recreate", excludes: "rollingUpdate" },
     "api.apps.StatefulSetUpdateStrategy": { field: "type", is: "OnDelete", excludes: "rollingUpdate" },
@@ -41,8 +41,8 @@ export const exclusionRules: ReadonlyMap<string, ExclusionRule> = new Map<string
   }),
 );
 
-export function* validateExclusions(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
-  const rule = exclusionRules.get(getStructName(node.type));
+export function* validateMutuallyExclusiveFields(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  const rule = exclusionRulesByStruct.get(getUnversionedGoStructName(node.type));
   if (rule === undefined || ("field" in rule && value.get(rule.field) !== rule.is)) return;
   const [excludingField, excludedField] = ("oneOf" in rule ? rule.oneOf : [rule.field, rule.excludes]).filter(
     (key) => !isUnset(value.get(key)),

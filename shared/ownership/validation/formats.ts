@@ -6,12 +6,18 @@ import { fieldPath } from "../../fieldpath/pathElement.ts";
 import { type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import type { ManifestObject } from "../../manifest/model.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
-import { createMissingFieldError, type FieldProblem, getStructName, type InvalidField, type ValidationNode } from "./model.ts";
+import {
+  createMissingFieldError,
+  type FieldProblem,
+  type FieldUnderValidation,
+  getUnversionedGoStructName,
+  type InvalidField,
+} from "./model.ts";
 
 /** Checks the format of a value. Returns undefined if the value is valid, unset, or of a type that the schema rejects anyway. */
 type FormatCheck = (value: Value) => FieldProblem | undefined;
 
-function defineNameFormat(maxLength: number, charactersDescription: string, isValid: (name: string) => boolean): FormatCheck {
+function createNameFormatCheck(maxLength: number, charactersDescription: string, isValid: (name: string) => boolean): FormatCheck {
   return (value) =>
     typeof value !== "string" || value === "" || (value.length <= maxLength && isValid(value))
       ? undefined
@@ -22,20 +28,20 @@ function isDnsLabel(name: string): boolean {
   return /^[a-z0-9-]+$/.test(name) && !name.startsWith("-") && !name.endsWith("-");
 }
 
-export function isSubdomain(name: string): boolean {
+export function isDnsSubdomain(name: string): boolean {
   return name.split(".").every(isDnsLabel);
 }
 
-function defineTextFormat(noun: string, format: string, isValid: (text: string) => boolean): FormatCheck {
+function createTextFormatCheck(noun: string, format: string, isValid: (text: string) => boolean): FormatCheck {
   return (value) =>
     typeof value !== "string" || value === "" || isValid(value) ? undefined : { kind: "invalidName", value, noun, format };
 }
 
-function defineSubdomainFormat(maxLength: number): FormatCheck {
-  return defineNameFormat(maxLength, 'lower-case letters and digits, with "-" or "." between them', isSubdomain);
+function createDnsSubdomainCheck(maxLength: number): FormatCheck {
+  return createNameFormatCheck(maxLength, 'lower-case letters and digits, with "-" or "." between them', isDnsSubdomain);
 }
 
-function defineRangeFormat(min: number, max: number): FormatCheck {
+function createNumberRangeCheck(min: number, max: number): FormatCheck {
   return (value) => {
     // Zero means unset, which the check for required fields handles.
     if (typeof value !== "number" || value === 0 || (min <= value && value <= max)) return undefined;
@@ -43,75 +49,75 @@ function defineRangeFormat(min: number, max: number): FormatCheck {
   };
 }
 
-const checkDnsLabel = defineNameFormat(63, 'lower-case letters and digits, with "-" between them', isDnsLabel);
-const checkSubdomain = defineSubdomainFormat(253);
-const checkPortName = defineNameFormat(
+const checkDnsLabel = createNameFormatCheck(63, 'lower-case letters and digits, with "-" between them', isDnsLabel);
+const checkSubdomain = createDnsSubdomainCheck(253);
+const checkPortName = createNameFormatCheck(
   15,
   'lower-case letters and digits, not only digits, with single "-" between them',
   (name) => isDnsLabel(name) && /[a-z]/.test(name) && !name.includes("--"),
 );
-const checkPortNumber = defineRangeFormat(1, 65_535);
-const checkPort: FormatCheck = (value) => checkPortNumber(value) ?? checkPortName(value);
-const checkCount = defineRangeFormat(0, Number.POSITIVE_INFINITY);
-const checkPercentage = defineTextFormat("percentage", 'a number without quotes, or a percentage like "25%"', (text) =>
+const checkPortNumber = createNumberRangeCheck(1, 65_535);
+const checkPortNumberOrName: FormatCheck = (value) => checkPortNumber(value) ?? checkPortName(value);
+const checkNonNegativeNumber = createNumberRangeCheck(0, Number.POSITIVE_INFINITY);
+const checkPercentage = createTextFormatCheck("percentage", 'a number without quotes, or a percentage like "25%"', (text) =>
   /^\d+%$/.test(text),
 );
-const checkCountOrPercentage: FormatCheck = (value) => checkCount(value) ?? checkPercentage(value);
-const checkHost = defineTextFormat("host", "a lower-case DNS name, without a scheme or a port", (text) =>
-  isSubdomain(text.replace(/^\*\./, "")),
+const checkCountOrPercentage: FormatCheck = (value) => checkNonNegativeNumber(value) ?? checkPercentage(value);
+const checkHost = createTextFormatCheck("host", "a lower-case DNS name, without a scheme or a port", (text) =>
+  isDnsSubdomain(text.replace(/^\*\./, "")),
 );
-const checkUrlPath = defineTextFormat("path", 'a path that starts with "/"', (text) => text.startsWith("/"));
+const checkUrlPath = createTextFormatCheck("path", 'a path that starts with "/"', (text) => text.startsWith("/"));
 
-const formatsByStruct: ReadonlyMap<string, Readonly<Record<string, FormatCheck>>> = new Map(
+const formatChecksByStruct: ReadonlyMap<string, Readonly<Record<string, FormatCheck>>> = new Map(
   Object.entries({
     "api.core.Container": { name: checkDnsLabel },
     "api.core.PodSpec": { serviceAccountName: checkSubdomain },
     "api.core.Volume": { name: checkDnsLabel },
     "api.core.ContainerPort": { name: checkPortName, containerPort: checkPortNumber, hostPort: checkPortNumber },
-    "api.core.ServicePort": { name: checkDnsLabel, port: checkPortNumber, targetPort: checkPort, nodePort: checkPortNumber },
-    "api.core.HTTPGetAction": { port: checkPort },
-    "api.core.TCPSocketAction": { port: checkPort },
+    "api.core.ServicePort": { name: checkDnsLabel, port: checkPortNumber, targetPort: checkPortNumberOrName, nodePort: checkPortNumber },
+    "api.core.HTTPGetAction": { port: checkPortNumberOrName },
+    "api.core.TCPSocketAction": { port: checkPortNumberOrName },
     "api.core.GRPCAction": { port: checkPortNumber },
     "api.core.Probe": {
-      initialDelaySeconds: checkCount,
-      timeoutSeconds: checkCount,
-      periodSeconds: checkCount,
-      successThreshold: checkCount,
-      failureThreshold: checkCount,
+      initialDelaySeconds: checkNonNegativeNumber,
+      timeoutSeconds: checkNonNegativeNumber,
+      periodSeconds: checkNonNegativeNumber,
+      successThreshold: checkNonNegativeNumber,
+      failureThreshold: checkNonNegativeNumber,
     },
-    "api.networking.NetworkPolicyPort": { port: checkPort, endPort: checkPortNumber },
+    "api.networking.NetworkPolicyPort": { port: checkPortNumberOrName, endPort: checkPortNumber },
     "api.networking.ServiceBackendPort": { name: checkPortName, number: checkPortNumber },
     "api.networking.IngressRule": { host: checkHost },
     "api.networking.HTTPIngressPath": { path: checkUrlPath },
     "api.apps.DeploymentSpec": {
-      replicas: checkCount,
-      minReadySeconds: checkCount,
-      revisionHistoryLimit: checkCount,
-      progressDeadlineSeconds: checkCount,
+      replicas: checkNonNegativeNumber,
+      minReadySeconds: checkNonNegativeNumber,
+      revisionHistoryLimit: checkNonNegativeNumber,
+      progressDeadlineSeconds: checkNonNegativeNumber,
     },
     "api.apps.RollingUpdateDeployment": { maxSurge: checkCountOrPercentage, maxUnavailable: checkCountOrPercentage },
-    "api.apps.StatefulSetSpec": { replicas: checkCount, minReadySeconds: checkCount },
-    "api.apps.ReplicaSetSpec": { replicas: checkCount, minReadySeconds: checkCount },
-    "api.apps.DaemonSetSpec": { minReadySeconds: checkCount, revisionHistoryLimit: checkCount },
+    "api.apps.StatefulSetSpec": { replicas: checkNonNegativeNumber, minReadySeconds: checkNonNegativeNumber },
+    "api.apps.ReplicaSetSpec": { replicas: checkNonNegativeNumber, minReadySeconds: checkNonNegativeNumber },
+    "api.apps.DaemonSetSpec": { minReadySeconds: checkNonNegativeNumber, revisionHistoryLimit: checkNonNegativeNumber },
     "api.batch.JobSpec": {
-      parallelism: checkCount,
-      completions: checkCount,
-      backoffLimit: checkCount,
-      activeDeadlineSeconds: checkCount,
-      ttlSecondsAfterFinished: checkCount,
+      parallelism: checkNonNegativeNumber,
+      completions: checkNonNegativeNumber,
+      backoffLimit: checkNonNegativeNumber,
+      activeDeadlineSeconds: checkNonNegativeNumber,
+      ttlSecondsAfterFinished: checkNonNegativeNumber,
     },
     "api.batch.CronJobSpec": {
-      startingDeadlineSeconds: checkCount,
-      successfulJobsHistoryLimit: checkCount,
-      failedJobsHistoryLimit: checkCount,
+      startingDeadlineSeconds: checkNonNegativeNumber,
+      successfulJobsHistoryLimit: checkNonNegativeNumber,
+      failedJobsHistoryLimit: checkNonNegativeNumber,
     },
     "api.policy.PodDisruptionBudgetSpec": { minAvailable: checkCountOrPercentage, maxUnavailable: checkCountOrPercentage },
-    "api.autoscaling.HorizontalPodAutoscalerSpec": { minReplicas: checkCount },
+    "api.autoscaling.HorizontalPodAutoscalerSpec": { minReplicas: checkNonNegativeNumber },
   }),
 );
 
-export function* validateFormats(node: ValidationNode, struct: ValueMap): Iterable<InvalidField> {
-  for (const [key, checkFormat] of Object.entries(formatsByStruct.get(getStructName(node.type)) ?? {})) {
+export function* validateFieldFormats(node: FieldUnderValidation, struct: ValueMap): Iterable<InvalidField> {
+  for (const [key, checkFormat] of Object.entries(formatChecksByStruct.get(getUnversionedGoStructName(node.type)) ?? {})) {
     const value = struct.get(key);
     const problem = value === undefined || value === valueAt(node.live, key) ? undefined : checkFormat(value);
     if (problem !== undefined) yield { ...createMissingFieldError(node, key, ""), problem };
@@ -139,7 +145,7 @@ const nameFormatsByKind: ReadonlyMap<string, FormatCheck> = new Map([
     "ServiceAccount",
     "StorageClass",
   ].map((kind) => [kind, checkSubdomain] as const),
-  ["CronJob", defineSubdomainFormat(52)],
+  ["CronJob", createDnsSubdomainCheck(52)],
 ]);
 
 /** Validates the name of an object that does not exist yet. */

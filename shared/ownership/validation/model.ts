@@ -5,8 +5,8 @@ import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import type { ConstraintViolation } from "../../schema/bounds.ts";
 import type { SchemaType } from "../../schema/model.ts";
-import { fieldType } from "../../schema/resolve.ts";
-import { listValueChildren, valueBelow } from "../../typed/atPath.ts";
+import { getFieldType } from "../../schema/resolve.ts";
+import { getChildValue, listValueChildren } from "../../typed/atPath.ts";
 
 export interface InvalidField {
   readonly path: FieldPath;
@@ -36,7 +36,7 @@ export type FieldProblem =
   | { readonly kind: "selectsOthers"; readonly label: string; readonly value: Value };
 
 /** A value visited during validation, with its path, type and live counterpart. */
-export interface ValidationNode {
+export interface FieldUnderValidation {
   readonly path: FieldPath;
   readonly name: string;
   readonly type: SchemaType;
@@ -44,7 +44,12 @@ export interface ValidationNode {
   readonly live: Value | undefined;
 }
 
-export function createChildNode({ path, name, live }: ValidationNode, key: string, value: Value, type: SchemaType): ValidationNode {
+export function createChildField(
+  { path, name, live }: FieldUnderValidation,
+  key: string,
+  value: Value,
+  type: SchemaType,
+): FieldUnderValidation {
   return {
     path: [...path, field(key)],
     name: name === "" ? key : `${name}.${key}`,
@@ -54,14 +59,14 @@ export function createChildNode({ path, name, live }: ValidationNode, key: strin
   };
 }
 
-export function createMissingFieldError({ path, name }: ValidationNode, key: string, serverError: string): InvalidField {
+export function createMissingFieldError({ path, name }: FieldUnderValidation, key: string, serverError: string): InvalidField {
   return { path: [...path, field(key)], name: name === "" ? key : `${name}.${key}`, problem: { kind: "missing" }, serverError };
 }
 
 /** The nodes of a list's items, each paired with its live item. */
-export function listItemNodes({ path, name, type, live }: ValidationNode, items: ValueList): readonly ValidationNode[] {
+export function listItemsToValidate({ path, name, type, live }: FieldUnderValidation, items: ValueList): readonly FieldUnderValidation[] {
   return listValueChildren(items, type).flatMap(({ element, value, type: below }, index) => {
-    const liveItem = live === undefined ? undefined : valueBelow(live, element, type);
+    const liveItem = live === undefined ? undefined : getChildValue(live, element, type);
     return below === undefined ? [] : [{ path: [...path, element], name: `${name}[${index}]`, type: below, value, live: liveItem }];
   });
 }
@@ -70,24 +75,24 @@ export function isUnset(value: Value | undefined): boolean {
   return value === undefined || value === null || value === "";
 }
 
-export type Validator = (node: ValidationNode, value: ValueMap) => Iterable<InvalidField>;
+export type StructValidator = (node: FieldUnderValidation, value: ValueMap) => Iterable<InvalidField>;
 
-export function findChildNode(node: ValidationNode | undefined, key: string): ValidationNode | undefined {
+export function findChildField(node: FieldUnderValidation | undefined, key: string): FieldUnderValidation | undefined {
   const value = node && valueAt(node.value, key);
-  const type = node && fieldType(node.type, key);
-  return node === undefined || value === undefined || type === undefined ? undefined : createChildNode(node, key, value, type);
+  const type = node && getFieldType(node.type, key);
+  return node === undefined || value === undefined || type === undefined ? undefined : createChildField(node, key, value, type);
 }
 
-export function listItemsAt(node: ValidationNode, value: ValueMap, key: string): readonly ValidationNode[] {
-  const [items, type] = [value.get(key), fieldType(node.type, key)];
-  return isList(items) && type !== undefined ? listItemNodes(createChildNode(node, key, items, type), items) : [];
+export function listItemsOfListField(node: FieldUnderValidation, value: ValueMap, key: string): readonly FieldUnderValidation[] {
+  const [items, type] = [value.get(key), getFieldType(node.type, key)];
+  return isList(items) && type !== undefined ? listItemsToValidate(createChildField(node, key, items, type), items) : [];
 }
 
 /** Rejects duplicate names in a list whose merge key is not the name. */
-export function requireUniqueNames(key: string): Validator {
+export function requireUniqueNames(key: string): StructValidator {
   return function* (node, value) {
-    const itemsByName = new Map<Value, ValidationNode>();
-    for (const item of listItemsAt(node, value, key)) {
+    const itemsByName = new Map<Value, FieldUnderValidation>();
+    for (const item of listItemsOfListField(node, value, key)) {
       const name = valueAt(item.value, "name");
       if (name === undefined || isUnset(name)) continue;
       const earlierItem = itemsByName.get(name);
@@ -99,19 +104,19 @@ export function requireUniqueNames(key: string): Validator {
 }
 
 /** Requires at least one of these fields. */
-export function requireAnyOf(fields: readonly string[], serverError: string): Validator {
+export function requireAnyOf(fields: readonly string[], serverError: string): StructValidator {
   return function* ({ path, name }, value) {
     if (fields.every((key) => isUnset(value.get(key)))) yield { path, name, problem: { kind: "noneOf", fields }, serverError };
   };
 }
 
-export function requireFields(...keys: readonly string[]): Validator {
+export function requireFields(...keys: readonly string[]): StructValidator {
   return function* (node, value) {
     for (const key of keys) if (isUnset(value.get(key))) yield createMissingFieldError(node, key, "Required value");
   };
 }
 
 /** The name of a Go struct without its version: "api.core.Container". */
-export function getStructName({ type }: SchemaType): string {
+export function getUnversionedGoStructName({ type }: SchemaType): string {
   return type.named?.replace(/^io\.k8s\./, "").replace(/\.v\d\w*\./, ".") ?? "";
 }

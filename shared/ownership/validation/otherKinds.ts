@@ -5,18 +5,18 @@ import { field } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import {
-  createChildNode,
+  createChildField,
   createMissingFieldError,
+  type FieldUnderValidation,
   type InvalidField,
   isUnset,
-  listItemsAt,
+  listItemsOfListField,
   requireUniqueNames,
-  type ValidationNode,
-  type Validator,
+  type StructValidator,
 } from "./model.ts";
 
-export function* validateServicePorts(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
-  const ports = listItemsAt(node, value, "ports");
+export function* validateServicePorts(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  const ports = listItemsOfListField(node, value, "ports");
   if (ports.length === 0 && value.get("type") !== "ExternalName" && value.get("clusterIP") !== "None")
     yield createMissingFieldError(node, "ports", "Required value");
   for (const port of ports) {
@@ -31,22 +31,22 @@ export function* validateServicePorts(node: ValidationNode, value: ValueMap): It
 }
 
 /** Only NodePort and LoadBalancer Services have node ports, and neither can be headless. */
-export function* validateServiceType(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateServiceType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
-  const createServiceTypeError = (parentNode: ValidationNode, key: string, rejectedValue: Value): InvalidField => ({
+  const createServiceTypeError = (parentNode: FieldUnderValidation, key: string, rejectedValue: Value): InvalidField => ({
     ...createMissingFieldError(parentNode, key, ""),
     problem: { kind: "notAllowed", value: rejectedValue, keyword: "serviceType", bound: type ?? null, serverError: "" },
   });
   if ((type === "NodePort" || type === "LoadBalancer") && value.get("clusterIP") === "None")
     yield createServiceTypeError(node, "clusterIP", "None");
-  for (const port of type === "ClusterIP" ? listItemsAt(node, value, "ports") : []) {
+  for (const port of type === "ClusterIP" ? listItemsOfListField(node, value, "ports") : []) {
     const nodePort = valueAt(port.value, "nodePort");
     if (typeof nodePort === "number" && nodePort !== 0) yield createServiceTypeError(port, "nodePort", nodePort);
   }
 }
 
 /** An RBAC rule needs resources or non-resource URLs. */
-export function* validateRuleResources(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateRbacRuleResources(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const isEmpty = (key: string): boolean => (value.get(key) as ValueList | undefined)?.length === 0 || isUnset(value.get(key));
   if (!isEmpty("nonResourceURLs")) return;
   if (isEmpty("apiGroups"))
@@ -59,7 +59,7 @@ export function* validateRuleResources(node: ValidationNode, value: ValueMap): I
  * Creates a validator for a selector requirement's operator and values. `extraOperators` are allowed besides the standard ones; their
  * number of values is not checked.
  */
-export function validateSelectorValues(extraOperators: readonly string[]): Validator {
+export function createSelectorValuesValidator(extraOperators: readonly string[]): StructValidator {
   const operators = ["In", "NotIn", "Exists", "DoesNotExist", ...extraOperators];
   return function* (node, value) {
     const [operator, values] = [value.get("operator"), value.get("values") ?? []];
@@ -97,7 +97,7 @@ export function validateSelectorValues(extraOperators: readonly string[]): Valid
 }
 
 /** A PersistentVolumeClaim must request storage. For an existing claim the server reports further errors. */
-export function* validateStorageRequest(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateStorageRequest(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const resources = value.get("resources");
   if (!isMap(resources) || !isUnset(valueAt(resources, "requests", "storage"))) return;
   const path = [...node.path, ...["resources", "requests", "storage"].map(field)];
@@ -105,7 +105,7 @@ export function* validateStorageRequest(node: ValidationNode, value: ValueMap): 
 }
 
 /** A claim's storage request cannot shrink, even if its capacity is larger, and cannot change before the claim is bound. */
-export function* validateClaimSize(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validatePvcResize(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const storageRequestKeys = ["spec", "resources", "requests", "storage"];
   const [requestedSize, liveRequestedSize, capacity, phase] = [
     valueAt(value, ...storageRequestKeys),
@@ -132,24 +132,24 @@ export function* validateClaimSize(node: ValidationNode, value: ValueMap): Itera
 }
 
 /** An Ingress needs a default backend or rules. */
-export function* validateIngressBackends(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
-  if (!isUnset(value.get("defaultBackend")) || listItemsAt(node, value, "rules").length > 0) return;
+export function* requireIngressBackendOrRules(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  if (!isUnset(value.get("defaultBackend")) || listItemsOfListField(node, value, "rules").length > 0) return;
   yield createMissingFieldError(node, isUnset(valueAt(node.live ?? null, "defaultBackend")) ? "rules" : "defaultBackend", "");
 }
 
-export function* validateIngressBackend(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateIngressBackend(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   if (isUnset(value.get("service")) && isUnset(value.get("resource"))) yield createMissingFieldError(node, "service", "");
 }
 
 /** An Ingress backend's service needs a port name or number. The server reports the error at the enclosing backend. */
-export function* validateBackendPort(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateBackendPort(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   if (["name", "number"].every((key) => isUnset(valueAt(value, "port", key)))) yield createMissingFieldError(node, "port", "");
 }
 
 /** Each limit type may occur only once. */
-export function* validateLimitTypes(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* requireUniqueLimitRangeTypes(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const seenTypes = new Set<Value | undefined>();
-  for (const limit of listItemsAt(node, value, "limits")) {
+  for (const limit of listItemsOfListField(node, value, "limits")) {
     const type = valueAt(limit.value, "type");
     if (typeof type === "string" && seenTypes.has(type)) {
       const serverError = `Duplicate value: ${quoteAsGo(type)}`;
@@ -163,8 +163,8 @@ export function* validateLimitTypes(node: ValidationNode, value: ValueMap): Iter
 }
 
 /** Service accounts in a cluster-scoped binding need a namespace. */
-export function* validateBindingSubjects(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
-  for (const subject of listItemsAt(node, value, "subjects")) {
+export function* validateClusterRoleBindingSubjects(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  for (const subject of listItemsOfListField(node, value, "subjects")) {
     const isServiceAccount = valueAt(subject.value, "kind") === "ServiceAccount";
     if (isServiceAccount && isUnset(valueAt(subject.value, "namespace")))
       yield createMissingFieldError(subject, "namespace", "Required value");
@@ -172,47 +172,47 @@ export function* validateBindingSubjects(node: ValidationNode, value: ValueMap):
 }
 
 /** Validates the field types in a CRD. The server reports them at a different path than the file's. */
-export function* validateCrdSchemaType(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateCrdSchemaType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type") ?? "";
   const [parentElement] = node.path.slice(-2);
   const isPropertySchema = parentElement?.kind === "field" && parentElement.name === "properties";
-  if (typeof type === "string" && type !== "" && !schemaTypes.includes(type))
+  if (typeof type === "string" && type !== "" && !openApiTypeNames.includes(type))
     yield {
       ...createMissingFieldError(node, "type", ""),
-      problem: { kind: "notAllowed", value: type, keyword: "enum", bound: schemaTypes, serverError: "" },
+      problem: { kind: "notAllowed", value: type, keyword: "enum", bound: openApiTypeNames, serverError: "" },
     };
-  else if (type === "" && isPropertySchema && !mayOmitType(node, value)) yield createMissingFieldError(node, "type", "");
+  else if (type === "" && isPropertySchema && !mayCrdSchemaOmitType(node, value)) yield createMissingFieldError(node, "type", "");
   // The schema of the CRD kind does not declare these children as schemas, so descend explicitly.
   for (const key of ["items", "additionalProperties"]) yield* validateNestedSchemas(node, key, value.get(key));
 }
 
-function mayOmitType({ path }: ValidationNode, value: ValueMap): boolean {
+function mayCrdSchemaOmitType({ path }: FieldUnderValidation, value: ValueMap): boolean {
   return (
     ["int-or-string", "preserve-unknown-fields"].some((name) => value.get(`x-kubernetes-${name}`) === true) ||
     path.some((step) => step.kind === "field" && /^(?:allOf|anyOf|oneOf|not)$/.test(step.name))
   );
 }
 
-function* validateNestedSchemas(node: ValidationNode, key: string, value: Value | undefined): Iterable<InvalidField> {
+function* validateNestedSchemas(node: FieldUnderValidation, key: string, value: Value | undefined): Iterable<InvalidField> {
   if (!isMap(value)) return;
-  const schemaNode = createChildNode(node, key, value, node.type);
+  const schemaNode = createChildField(node, key, value, node.type);
   if (schemaNode.live === value) return;
   yield* validateCrdSchemaType(schemaNode, value);
   const fields = value.get("properties");
   if (!isMap(fields)) return;
-  const propertiesNode = createChildNode(schemaNode, "properties", fields, node.type);
+  const propertiesNode = createChildField(schemaNode, "properties", fields, node.type);
   for (const [name, field] of fields) yield* validateNestedSchemas(propertiesNode, name, field);
 }
 
-const schemaTypes = ["array", "boolean", "integer", "number", "object", "string"];
+const openApiTypeNames = ["array", "boolean", "integer", "number", "object", "string"];
 
 /** A webhook's service needs a name and a namespace. If one is missing, the server's error names the other field. */
-export function* validateWebhookService(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateWebhookService(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   if (isUnset(value.get("name"))) yield { ...createMissingFieldError(node, "name", "Required value"), name: `${node.name}.namespace` };
   if (isUnset(value.get("namespace"))) yield { ...createMissingFieldError(node, "namespace", "Required value"), name: `${node.name}.name` };
 }
 
-export function validatePriority(key: string, max: number): Validator {
+export function createApiServicePriorityValidator(key: string, max: number): StructValidator {
   return function* (node, value) {
     const priority = value.get(key) ?? 0;
     const serverError = `Invalid value: ${priority}: must be positive and less than ${max}`;
@@ -227,21 +227,22 @@ export function validatePriority(key: string, max: number): Validator {
 }
 
 /** Validates a namespace's Pod Security labels. */
-export function* validatePodSecurityLabels(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validatePodSecurityLabels(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   for (const mode of ["enforce", "audit", "warn"]) {
     const label = `pod-security.kubernetes.io/${mode}`;
     const level = valueAt(value, "metadata", "labels", label);
-    if (typeof level !== "string" || securityLevels.includes(level) || valueAt(node.live, "metadata", "labels", label) === level) continue;
-    const serverError = `Invalid value: ${quoteAsGo(level)}: must be one of ${securityLevels.join(", ")}`;
-    const problem = { kind: "notAllowed", value: level, keyword: "enum", bound: securityLevels, serverError } as const;
+    if (typeof level !== "string" || podSecurityLevels.includes(level) || valueAt(node.live, "metadata", "labels", label) === level)
+      continue;
+    const serverError = `Invalid value: ${quoteAsGo(level)}: must be one of ${podSecurityLevels.join(", ")}`;
+    const problem = { kind: "notAllowed", value: level, keyword: "enum", bound: podSecurityLevels, serverError } as const;
     yield { path: ["metadata", "labels", label].map(field), name: `metadata.labels[${label}]`, problem, serverError };
   }
 }
 
-const securityLevels = ["privileged", "baseline", "restricted"];
+const podSecurityLevels = ["privileged", "baseline", "restricted"];
 
 /** Validates the labels of an object or pod template. */
-export function* validateLabels(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateLabels(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const [labels, liveLabels] = [value.get("labels"), valueAt(node.live ?? null, "labels") ?? null];
   for (const [label, labelValue] of isMap(labels) ? labels : []) {
     if (typeof labelValue !== "string" || labelValue === valueAt(liveLabels, label)) continue;

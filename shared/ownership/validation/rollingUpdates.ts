@@ -2,25 +2,25 @@
 
 import { printJson } from "../../fieldpath/json.ts";
 import { type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
-import { createMissingFieldError, findChildNode, type InvalidField, type ValidationNode } from "./model.ts";
+import { createMissingFieldError, type FieldUnderValidation, findChildField, type InvalidField } from "./model.ts";
 
 /** A Deployment needs at least one of the two to be above zero. */
-export function* validateDeploymentStrategy(node: ValidationNode, strategy: ValueMap): Iterable<InvalidField> {
+export function* validateDeploymentStrategy(node: FieldUnderValidation, strategy: ValueMap): Iterable<InvalidField> {
   const update = findRollingUpdate(node, strategy);
   if (update === undefined || !isZero(update.maxSurge) || !isZero(update.maxUnavailable)) return;
   const serverError = `Invalid value: ${printJson(update.maxUnavailable)}: may not be 0 when \`maxSurge\` is 0`;
-  yield createError(update, "maxUnavailable", "bothZero", serverError);
+  yield createRollingUpdateError(update, "maxUnavailable", "bothZero", serverError);
 }
 
 /** A DaemonSet needs exactly one of the two to be above zero. */
-export function* validateDaemonSetStrategy(node: ValidationNode, strategy: ValueMap): Iterable<InvalidField> {
+export function* validateDaemonSetStrategy(node: FieldUnderValidation, strategy: ValueMap): Iterable<InvalidField> {
   const update = findRollingUpdate(node, strategy);
   if (update === undefined) return;
   const { maxSurge, maxUnavailable } = update;
   if (isZero(maxSurge) && isZero(maxUnavailable))
-    yield createError(update, "maxUnavailable", "bothZero", "Required value: cannot be 0 when maxSurge is 0");
+    yield createRollingUpdateError(update, "maxUnavailable", "bothZero", "Required value: cannot be 0 when maxSurge is 0");
   if (isPositive(maxSurge) && isPositive(maxUnavailable))
-    yield createError(
+    yield createRollingUpdateError(
       update,
       "maxSurge",
       "neitherZero",
@@ -29,34 +29,39 @@ export function* validateDaemonSetStrategy(node: ValidationNode, strategy: Value
 }
 
 interface RollingUpdate {
-  readonly node: ValidationNode;
+  readonly node: FieldUnderValidation;
   readonly maxSurge: Value;
   readonly maxUnavailable: Value;
 }
 
 /** The strategy's `rollingUpdate`; undefined if its type is another, since the server then does not look at the values. */
-function findRollingUpdate(strategyNode: ValidationNode, strategy: ValueMap): RollingUpdate | undefined {
-  const node = findChildNode(strategyNode, "rollingUpdate");
+function findRollingUpdate(strategyNode: FieldUnderValidation, strategy: ValueMap): RollingUpdate | undefined {
+  const node = findChildField(strategyNode, "rollingUpdate");
   if (node === undefined || strategy.get("type") !== "RollingUpdate") return undefined;
   return { node, maxSurge: valueAt(node.value, "maxSurge") ?? null, maxUnavailable: valueAt(node.value, "maxUnavailable") ?? null };
 }
 
-function createError(update: RollingUpdate, key: "maxSurge" | "maxUnavailable", keyword: string, serverError: string): InvalidField {
+function createRollingUpdateError(
+  update: RollingUpdate,
+  key: "maxSurge" | "maxUnavailable",
+  keyword: string,
+  serverError: string,
+): InvalidField {
   const bound = key === "maxSurge" ? update.maxUnavailable : update.maxSurge;
   const problem = { kind: "notAllowed", value: update[key], keyword, bound, serverError } as const;
   return { ...createMissingFieldError(update.node, key, serverError), problem };
 }
 
 function isZero(amount: Value): boolean {
-  return toNumber(amount) === 0;
+  return parseCountOrPercentage(amount) === 0;
 }
 
 function isPositive(amount: Value): boolean {
-  return toNumber(amount) > 0;
+  return parseCountOrPercentage(amount) > 0;
 }
 
 /** The number in a count or a percentage; NaN for anything else, such as a placeholder. */
-function toNumber(amount: Value): number {
+function parseCountOrPercentage(amount: Value): number {
   if (typeof amount === "number") return amount;
   return typeof amount === "string" && /^\d+%$/.test(amount) ? Number.parseInt(amount, 10) : Number.NaN;
 }

@@ -1,39 +1,39 @@
 /** Validation of pods and of the kinds that create or scale them. */
 
 import { compareQuantities } from "../../apply/quantity.ts";
-import { compareNames } from "../../fieldpath/compare.ts";
+import { compareUtf8Strings } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import { field } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type ValueMap, valueAt } from "../../fieldpath/value.ts";
-import { fieldType } from "../../schema/resolve.ts";
+import { getFieldType } from "../../schema/resolve.ts";
 import {
-  createChildNode,
+  createChildField,
   createMissingFieldError,
-  findChildNode,
+  type FieldUnderValidation,
+  findChildField,
   type InvalidField,
   isUnset,
-  listItemsAt,
-  type ValidationNode,
-  type Validator,
+  listItemsOfListField,
+  type StructValidator,
 } from "./model.ts";
 
 /** A volume mount must refer to a pod volume or a StatefulSet claim template. */
-export function validateVolumeMounts(...keysToPodSpec: readonly string[]): Validator {
-  return (node, value) => validatePodMounts(keysToPodSpec.reduce<ValidationNode | undefined>(findChildNode, node), value);
+export function createVolumeMountsValidator(...keysToPodSpec: readonly string[]): StructValidator {
+  return (node, value) => validatePodMounts(keysToPodSpec.reduce<FieldUnderValidation | undefined>(findChildField, node), value);
 }
 
-function* validatePodMounts(podSpec: ValidationNode | undefined, workload: ValueMap): Iterable<InvalidField> {
+function* validatePodMounts(podSpec: FieldUnderValidation | undefined, workload: ValueMap): Iterable<InvalidField> {
   if (podSpec === undefined || !isMap(podSpec.value)) return;
   const claimTemplates = workload.get("volumeClaimTemplates");
   const volumeNames = new Set([
-    ...listItemsAt(podSpec, podSpec.value, "volumes").map((volume) => valueAt(volume.value, "name")),
+    ...listItemsOfListField(podSpec, podSpec.value, "volumes").map((volume) => valueAt(volume.value, "name")),
     ...(isList(claimTemplates) ? claimTemplates.map((claim) => valueAt(claim, "metadata", "name")) : []),
   ]);
   for (const key of ["initContainers", "containers"]) {
-    for (const container of listItemsAt(podSpec, podSpec.value, key)) {
+    for (const container of listItemsOfListField(podSpec, podSpec.value, key)) {
       if (!isMap(container.value)) continue;
-      for (const mount of listItemsAt(container, container.value, "volumeMounts")) {
+      for (const mount of listItemsOfListField(container, container.value, "volumeMounts")) {
         const name = valueAt(mount.value, "name");
         if (name === undefined || volumeNames.has(name)) continue;
         yield {
@@ -46,12 +46,12 @@ function* validatePodMounts(podSpec: ValidationNode | undefined, workload: Value
 }
 
 /** A workload's selector must match the labels of its pod template. */
-export function* validateSelector(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateSelectorMatchesTemplate(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const selectorLabels = valueAt(value, "selector", "matchLabels") ?? valueAt(value, "selector");
   const templateLabels = valueAt(value, "template", "metadata", "labels") ?? null;
   for (const [label, selectorValue] of isMap(selectorLabels) ? selectorLabels : []) {
     if (typeof selectorValue !== "string" || valueAt(templateLabels, label) === selectorValue) continue;
-    const sortedLabels = isMap(templateLabels) ? new Map([...templateLabels].sort(([a], [b]) => compareNames(a, b))) : templateLabels;
+    const sortedLabels = isMap(templateLabels) ? new Map([...templateLabels].sort(([a], [b]) => compareUtf8Strings(a, b))) : templateLabels;
     const serverError = `Invalid value: ${printJson(sortedLabels)}: \`selector\` does not match template \`labels\``;
     const path = [...node.path, ...["template", "metadata", "labels", label].map(field)];
     yield {
@@ -65,7 +65,7 @@ export function* validateSelector(node: ValidationNode, value: ValueMap): Iterab
 }
 
 /** A container's resource requests must not exceed its limits. */
-export function* validateRequests(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateRequestsWithinLimits(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const [requests, limits] = [valueAt(value, "resources", "requests"), valueAt(value, "resources", "limits") ?? null];
   for (const [resource, quantity] of isMap(requests) ? requests : []) {
     const limit = valueAt(limits, resource);
@@ -77,9 +77,9 @@ export function* validateRequests(node: ValidationNode, value: ValueMap): Iterab
   }
 }
 
-export function* validateContainerNames(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
-  const containers = listItemsAt(node, value, "containers");
-  for (const initContainer of listItemsAt(node, value, "initContainers")) {
+export function* validateContainerNames(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  const containers = listItemsOfListField(node, value, "containers");
+  for (const initContainer of listItemsOfListField(node, value, "initContainers")) {
     const name = valueAt(initContainer.value, "name");
     const sameNamedContainer = containers.find((container) => valueAt(container.value, "name") === name);
     if (name === undefined || sameNamedContainer === undefined) continue;
@@ -89,10 +89,10 @@ export function* validateContainerNames(node: ValidationNode, value: ValueMap): 
 }
 
 /** Host ports must be unique within a pod. */
-export function* validateHostPorts(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateHostPorts(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const seenPortKeys = new Set<string>();
-  for (const container of listItemsAt(node, value, "containers")) {
-    for (const port of isMap(container.value) ? listItemsAt(container, container.value, "ports") : []) {
+  for (const container of listItemsOfListField(node, value, "containers")) {
+    for (const port of isMap(container.value) ? listItemsOfListField(container, container.value, "ports") : []) {
       const hostPort = valueAt(port.value, "hostPort");
       if (hostPort === undefined || isUnset(hostPort) || hostPort === 0) continue;
       const portKey = [valueAt(port.value, "protocol") ?? "TCP", valueAt(port.value, "hostIP") ?? "", hostPort].join("/");
@@ -105,7 +105,7 @@ export function* validateHostPorts(node: ValidationNode, value: ValueMap): Itera
 }
 
 /** The allowed restart policies depend on the workload kind. */
-export function validateRestartPolicy(allowedPolicies: readonly string[]): Validator {
+export function createRestartPolicyValidator(allowedPolicies: readonly string[]): StructValidator {
   return function* (node, value) {
     const policy = valueAt(value, "template", "spec", "restartPolicy") ?? "Always";
     if (!isMap(valueAt(value, "template", "spec")) || allowedPolicies.includes(String(policy))) return;
@@ -121,7 +121,7 @@ export function validateRestartPolicy(allowedPolicies: readonly string[]): Valid
   };
 }
 
-export function* validateReplicaRange(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateHpaReplicaRange(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const [min, max] = [value.get("minReplicas"), value.get("maxReplicas")];
   if (typeof min !== "number" || typeof max !== "number" || max === 0 || min <= max) return;
   const serverError = `Invalid value: ${max}: must be greater than or equal to \`minReplicas\``;
@@ -131,7 +131,7 @@ export function* validateReplicaRange(node: ValidationNode, value: ValueMap): It
   };
 }
 
-export function* validateMetricTargetType(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateMetricTargetType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
   if (typeof type !== "string" || type === "" || metricTargetTypes.includes(type)) return;
   const serverError = `Invalid value: ${quoteAsGo(type)}: must be either Utilization, Value, or AverageValue`;
@@ -143,15 +143,15 @@ export function* validateMetricTargetType(node: ValidationNode, value: ValueMap)
 
 const metricTargetTypes = ["Utilization", "Value", "AverageValue"];
 
-export function* validateUtilization(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
-  const [target, type] = [value.get("target"), fieldType(node.type, "target")];
+export function* validateHpaResourceTarget(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  const [target, type] = [value.get("target"), getFieldType(node.type, "target")];
   if (!isMap(target) || type === undefined || target.has("averageValue") || target.has("averageUtilization")) return;
   const serverError = "Required value: must set either a target raw value or a target utilization";
-  yield createMissingFieldError(createChildNode(node, "target", target, type), "averageUtilization", serverError);
+  yield createMissingFieldError(createChildField(node, "target", target, type), "averageUtilization", serverError);
 }
 
 /** A Job's completions are immutable unless it is an Indexed Job. */
-export function* validateCompletions(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateJobCompletions(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const [newCompletions = null, liveCompletions] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
   if (
     isMap(newCompletions) ||
@@ -169,7 +169,7 @@ export function* validateCompletions(node: ValidationNode, value: ValueMap): Ite
 }
 
 /** Validates a cron schedule, with less detail than the server's error. Counterpart in Go: robfig/cron's ParseStandard. */
-export function* validateSchedule(node: ValidationNode, value: ValueMap): Iterable<InvalidField> {
+export function* validateCronSchedule(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const schedule = value.get("schedule");
   if (typeof schedule !== "string" || schedule === "" || /^\s*@|TZ=/.test(schedule) || schedule.length > 200) return;
   const cronFields = schedule.trim().split(/\s+/);

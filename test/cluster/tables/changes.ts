@@ -1,7 +1,7 @@
 /** Makes changed copies of an object, with one change each: another value of a field, a field removed, or a field added. */
 import { isSameQuantity } from "../../../shared/apply/quantity.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { elementType, fieldType, resolve } from "../../../shared/schema/resolve.ts";
+import { getFieldType, getListItemType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import type { ClusterObject } from "../connect.ts";
 
 export interface Change {
@@ -29,12 +29,12 @@ export function changesOf(object: ClusterObject, root: SchemaType, below: readon
     const reached = at.length >= (below?.length ?? 0) && at.length > 0;
     if (Array.isArray(value)) {
       if (reached) for (const other of others(pool, field, value)) note(path, "change", at, other);
-      const element = type && elementType(type);
+      const element = type && getListItemType(type);
       if (reached && value.length > 1) note(`${path}[]`, "drop", at, value.slice(0, -1));
       if (reached) for (const more of moreItems(pool, element?.type.named ?? "", value)) note(`${path}[]`, "add", at, [...value, more]);
       for (const [i, item] of value.entries()) visit(item, element, [...at, `${i}`], `${path}[]`, element?.type.named ?? "");
     } else if (typeof value === "object" && value !== null) {
-      const fields = type === undefined ? undefined : resolve(type)?.map?.fields;
+      const fields = type === undefined ? undefined : resolveSchemaType(type)?.map?.fields;
       if (fields === undefined || fields.size === 0) {
         if (reached) for (const other of [...others(pool, field, value), { ...value, more: "x" }]) note(path, "change", at, other);
         return;
@@ -46,7 +46,7 @@ export function changesOf(object: ClusterObject, root: SchemaType, below: readon
         const child = (value as Record<string, unknown>)[name];
         if (child !== undefined) {
           if (next.length >= (below?.length ?? 0)) note(`${path}.${name}`, "drop", next, undefined);
-          visit(child, type && fieldType(type, name), next, `${path}.${name}`, key);
+          visit(child, type && getFieldType(type, name), next, `${path}.${name}`, key);
         } else if (below === undefined || next.length >= below.length) {
           for (const other of others(pool, key, undefined)) note(`${path}.${name}`, "add", next, other);
         }

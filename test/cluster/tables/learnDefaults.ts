@@ -5,10 +5,10 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
-import { classifySibling, type DefaultRule, type DefaultsTable } from "../../../shared/ownership/defaults.ts";
-import { getGoFields } from "../../../shared/schema/goFields.ts";
+import { classifySiblingField, type DefaultRule, type RecordedServerDefaults } from "../../../shared/ownership/defaults.ts";
+import { getGoSerializationRules } from "../../../shared/schema/goFields.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { elementType, fieldType, resolve } from "../../../shared/schema/resolve.ts";
+import { getFieldType, getListItemType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 
 /** A field that was left out, the fields beside it, and the value that the server filled in, if any. */
 export interface Observation {
@@ -26,22 +26,22 @@ export function observe(kind: string, root: SchemaType, sent: Value, got: Value,
   const seen: Observation[] = [];
   const walk = (type: SchemaType, name: string, [a, b, c]: readonly [Value | undefined, Value | undefined, Value | undefined]): void => {
     if (isList(a) && isList(b) && isList(c) && a.length === b.length && a.length === c.length) {
-      const element = elementType(type);
+      const element = getListItemType(type);
       for (const [i, item] of a.entries()) if (element !== undefined) walk(element, element.type.named ?? "", [item, b[i], c[i]]);
     }
     if (!isMap(a) || !isMap(b) || !isMap(c)) return;
-    const declared = resolve(type)?.map?.fields ?? new Map();
+    const declared = resolveSchemaType(type)?.map?.fields ?? new Map();
     for (const field of new Set([...declared.keys(), ...b.keys()])) {
       if (name.endsWith(".ObjectMeta") && field !== "labels") continue;
       if (type === root && field === "status") continue;
-      const below = fieldType(type, field);
+      const below = getFieldType(type, field);
       if (a.has(field)) {
         if (below !== undefined) walk(below, below.type.named ?? `${name}.${field}`, [a.get(field), b.get(field), c.get(field)]);
       } else if (name !== "") {
         const outcome = b.get(field);
         const other = c.get(field);
         // An empty value that the Go type always writes is no default.
-        const zero = same(outcome, getGoFields(type.type).zeroValuesByField.get(field));
+        const zero = same(outcome, getGoSerializationRules(type.type).zeroValuesByField.get(field));
         seen.push({
           kind,
           type: name,
@@ -84,7 +84,7 @@ const beyondRules: ReadonlySet<string> = new Set([
 const unstable: Value = "\u0000unstable";
 
 /** The table of defaults that explains the observations. */
-export function learn(version: string, observations: readonly Observation[]): DefaultsTable {
+export function learn(version: string, observations: readonly Observation[]): RecordedServerDefaults {
   const types = new Map<string, Map<string, DefaultRule>>();
   const kinds = new Map<string, Map<string, Map<string, DefaultRule>>>();
   for (const [type, ofType] of grouped(observations, ({ type }) => type)) {
@@ -138,7 +138,7 @@ function ruleFor(seen: readonly Observation[], depth = 2): DefaultRule {
   const copied = siblings.find((sibling) => seen.every(({ siblings, outcome }) => same(outcome, siblings.get(sibling))));
   if (copied !== undefined) return { as: copied };
   for (let more = 0; more < depth; more++) {
-    for (const feature of [presence, classifySibling]) {
+    for (const feature of [presence, classifySiblingField]) {
       for (const sibling of siblings) {
         const cases = grouped(seen, ({ siblings }) => feature(sibling, siblings.get(sibling)));
         const rules = new Map([...cases].map(([key, some]) => [key, ruleFor(some, more)]));
@@ -150,7 +150,7 @@ function ruleFor(seen: readonly Observation[], depth = 2): DefaultRule {
 }
 
 function presence(name: string, value: Value | undefined): string {
-  return classifySibling(name, value) === "absent" ? "absent" : "present";
+  return classifySiblingField(name, value) === "absent" ? "absent" : "present";
 }
 
 function plainJson(value: Value): unknown {

@@ -3,14 +3,14 @@
  * server's answer with one field removed, as when an apply no longer sets it.
  */
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import type { DefaultsTable } from "../../../shared/ownership/defaults.ts";
+import type { RecordedServerDefaults } from "../../../shared/ownership/defaults.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ClusterClient, ClusterObject } from "../connect.ts";
 import { learn, type Observation, observe } from "./learnDefaults.ts";
 import { tries } from "./tries.ts";
 
 /** The table of this server's defaults. */
-export async function probeDefaults(cluster: ClusterClient): Promise<DefaultsTable> {
+export async function probeDefaults(cluster: ClusterClient): Promise<RecordedServerDefaults> {
   const { gitVersion } = (await cluster.must({ path: "/version" })) as { readonly gitVersion: string };
   const observations: Observation[] = [];
   for (const { object, type, below } of tries) {

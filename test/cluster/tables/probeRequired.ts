@@ -5,14 +5,14 @@
 
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import type { RequiredTable } from "../../../shared/ownership/validation/builtIn.ts";
+import type { RecordedValidationRules } from "../../../shared/ownership/validation/builtIn.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { elementType, fieldType } from "../../../shared/schema/resolve.ts";
+import { getFieldType, getListItemType } from "../../../shared/schema/resolve.ts";
 import type { ClusterClient, ClusterObject, ClusterReply } from "../connect.ts";
 import { tries } from "./tries.ts";
 
 /** The table of this server's required fields and allowed values. */
-export async function probeRequired(cluster: ClusterClient): Promise<RequiredTable> {
+export async function probeRequired(cluster: ClusterClient): Promise<RecordedValidationRules> {
   const { gitVersion } = (await cluster.must({ path: "/version" })) as { readonly gitVersion: string };
   /** By type and field: the server's message if the field is missing, "" if the message varies or has more in it. */
   const refused = new Map<string, string>();
@@ -72,7 +72,7 @@ interface Struct {
 /** All structs in a value, with their fields by type and name. */
 function* structsIn(value: Value, type: SchemaType | undefined, at: readonly Step[]): Generator<Struct> {
   if (type === undefined || (at.length === 1 && !isOwn(at[0]))) return;
-  if (isList(value)) for (const [i, item] of value.entries()) yield* structsIn(item, elementType(type), [...at, i]);
+  if (isList(value)) for (const [i, item] of value.entries()) yield* structsIn(item, getListItemType(type), [...at, i]);
   if (!isMap(value)) return;
   const { named } = type.type;
   if (named !== undefined) {
@@ -84,7 +84,7 @@ function* structsIn(value: Value, type: SchemaType | undefined, at: readonly Ste
       absent: fields.filter((name) => !value.has(name)).map((name) => `${named} ${name}`),
     };
   }
-  for (const [key, child] of value) yield* structsIn(child, fieldType(type, key), [...at, key]);
+  for (const [key, child] of value) yield* structsIn(child, getFieldType(type, key), [...at, key]);
 }
 
 /** Whether the field is specific to the kind. Fields that every object has are never omitted. */

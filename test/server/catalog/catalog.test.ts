@@ -2,7 +2,7 @@
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { RemoteSource, SourceResolver } from "../../../server/sources/model.ts";
+import type { RemoteSource, RemoteSourceResolver } from "../../../server/sources/model.ts";
 import { fromPlainJson, stringAt } from "../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, namesOf, openCatalog } from "../../support/catalog.ts";
 import { cli } from "../../support/cli.ts";
@@ -131,7 +131,7 @@ test.each([
   [helmfile, registry],
 ])("a remote source is requested from the resolver: %#", async (text, expected) => {
   const asked: RemoteSource[] = [];
-  const sources: SourceResolver = {
+  const sources: RemoteSourceResolver = {
     async resolve(source) {
       asked.push(source);
       return { state: "missing", reason: "not fetched", nextStep: "Fetch it" };
@@ -173,11 +173,11 @@ test("other units of the same name are told apart by their clusters", async () =
   const clusters = ["prod", "test", "dev"].map((name) => [`clusters/${name}/apps.yaml`, flux("apps", "path: app")]);
   const it = await openCatalog({ ...Object.fromEntries(clusters), "app/map.yaml": configMap("a") });
   const rendered = await it.render("clusters/prod/apps.yaml");
-  expect(rendered.findOtherUnits(path.join(it.root, "app/map.yaml"))).toEqual(["apps (clusters/dev)", "apps (clusters/test)"]);
+  expect(rendered.listOtherUnitNamesUsing(path.join(it.root, "app/map.yaml"))).toEqual(["apps (clusters/dev)", "apps (clusters/test)"]);
 });
 
 test.skipIf(process.platform === "win32")("an object that depends on an unfetched base has that base's next step", async () => {
-  const sources: SourceResolver = { resolve: async () => ({ state: "missing", reason: "not fetched", nextStep: "Fetch it" }) };
+  const sources: RemoteSourceResolver = { resolve: async () => ({ state: "missing", reason: "not fetched", nextStep: "Fetch it" }) };
   const tree = {
     "app/kustomization.yaml": "resources: [a.yaml, https://git.example.org/vendor/base]\npatches: [{path: b.yaml}]",
     "app/a.yaml": configMap("a"),

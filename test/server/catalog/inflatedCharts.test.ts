@@ -21,7 +21,7 @@ test.each([
     "app/charts/shop/templates/map.yaml": configMap("a", '{flags: "{{ .Capabilities.KubeVersion }} example.org"}'),
   };
   const it = await openCatalog(tree, { env: { PATH: `${pathWithHelm(echoFlags)}:${pathWithKubectl()}` } });
-  it.catalog.useChartTargets({
+  it.catalog.setChartClusterLookup({
     findCapabilities: async () => ({ kubeVersion: "v1.31.0", apiVersions: ["example.org/v1"] }),
     findNamespace: async () => undefined,
     hasRelease: async () => undefined,

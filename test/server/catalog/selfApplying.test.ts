@@ -1,7 +1,7 @@
 /** Folders and charts whose only deployer is one of their own objects. */
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { SourceResolver } from "../../../server/sources/model.ts";
+import type { RemoteSourceResolver } from "../../../server/sources/model.ts";
 import { fromPlainJson, stringAt } from "../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, openCatalog } from "../../support/catalog.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -66,7 +66,7 @@ test("the default values of a chart that does not deploy itself decide nothing",
 });
 
 test("a chart that may deploy itself through argocd-apps asks for that dependency", async () => {
-  const sources: SourceResolver = { resolve: async () => ({ state: "missing", reason: "not fetched", nextStep: "Fetch it" }) };
+  const sources: RemoteSourceResolver = { resolve: async () => ({ state: "missing", reason: "not fetched", nextStep: "Fetch it" }) };
   const dependency = "dependencies:\n- name: argocd-apps\n  version: 2.0.0\n  repository: https://charts.example.org\n";
   const tree = { "argocd/Chart.yaml": `apiVersion: v2\nname: argocd\nversion: 1.0.0\n${dependency}` };
   const it = await openCatalog(tree, { sources, env: { PATH: pathWithHelm() } });
@@ -86,7 +86,7 @@ test("below an Application that only the cluster has, the repository's Applicati
 
 test("a release of argocd-apps gives the repository's charts their releases", async () => {
   const cached = path.join(folderWith(chart("shop", applicationSet("apps/*"))).root, "shop");
-  const sources: SourceResolver = { resolve: async () => ({ state: "cached", path: cached, resolved: "2.0.0", fetchedAt: 0 }) };
+  const sources: RemoteSourceResolver = { resolve: async () => ({ state: "cached", path: cached, resolved: "2.0.0", fetchedAt: 0 }) };
   const root = deployerObject(
     "Application",
     "root",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { openService } from "../../../server/service/factory.ts";
+import { openOwnershipService } from "../../../server/service/factory.ts";
 import { defaultSettings } from "../../../shared/settings.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -9,7 +9,7 @@ test("deployers are found although the first input was not on disk", async ({ on
   });
   const text = "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: a}\n";
   const path = write("apps/a.yaml", text);
-  const service = openService({ disk: { roots: [root], liveGlobs: [] }, settings: defaultSettings, trusted: true, now: () => 0 });
+  const service = openOwnershipService({ disk: { roots: [root], liveGlobs: [] }, settings: defaultSettings, trusted: true, now: () => 0 });
   onTestFinished(() => service.dispose());
   await service.findUnits([{ name: "<stdin>", path: undefined, text }]);
   expect((await service.findUnits([{ name: path, path, text }])).map(({ name }) => name)).toContain("shop");

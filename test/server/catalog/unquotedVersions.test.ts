@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { restoreStringScalars } from "../../../server/deployers/helmfile/writtenText.ts";
-import { parseObjects } from "../../../server/deployers/locatedFields.ts";
+import { parseLocatedObjects } from "../../../server/deployers/locatedFields.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { deployerObject } from "../../support/catalog.ts";
 import { findRequestedSource } from "../../support/requestedSources.ts";
@@ -13,7 +13,7 @@ test("a helmfile's version keeps its text", async () => {
 test("a release is read as helmfile build prints it", () => {
   const text = `{name: 1.10, namespace: 010, wait: true, values: [{a: yes, b: &b 1.20, n: true}],
  set: [{name: a, value: *b}, {name: b, values: [on, 0x10]}, {name: c, value: ~}]}`;
-  expect(parseObjects("helmfile.yaml", text).map((entry) => JSON.parse(printJson(restoreStringScalars(entry).value)))).toEqual([
+  expect(parseLocatedObjects("helmfile.yaml", text).map((entry) => JSON.parse(printJson(restoreStringScalars(entry).value)))).toEqual([
     {
       ...{ name: "1.10", namespace: "010", wait: true, values: [{ a: "yes", b: 1.2, n: true }] },
       set: [

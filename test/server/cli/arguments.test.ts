@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { commands } from "../../../server/cli/commands/index.ts";
-import { type Invocation, parseCommandLine } from "../../../server/cli/program.ts";
+import { type ParsedCommandLine, parseCommandLine } from "../../../server/cli/program.ts";
 
-const parse = (args: readonly string[]): Invocation => parseCommandLine(args, commands);
+const parse = (args: readonly string[]): ParsedCommandLine => parseCommandLine(args, commands);
 const names = commands.map(({ name }) => name).join(", ");
 
 const defaults = {
@@ -11,7 +11,7 @@ const defaults = {
   live: undefined,
   crds: [],
   context: undefined,
-  useFileContext: false,
+  allowsProjectConfigContext: false,
   namespace: undefined,
   kubeconfig: undefined,
   fieldManager: undefined,
@@ -69,7 +69,7 @@ describe("parseCommandLine", () => {
   });
 
   test("migrate takes the flags of check, plus --undo", () => {
-    const options = { ...defaults, fieldManager: "ci", undo: "undo.sh" };
+    const options = { ...defaults, fieldManager: "ci", undoScriptPath: "undo.sh" };
     expect(parse("migrate -f a.yaml --field-manager=ci --undo undo.sh".split(" "))).toEqual({
       kind: "run",
       command: expect.objectContaining({ name: "migrate" }),

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonUnit } from "../../../server/cli/jsonReport.ts";
-import { findAliases } from "../../../server/files/symbolicLinks.ts";
+import { findSymlinkAliases } from "../../../server/files/symbolicLinks.ts";
 import { cli } from "../../support/cli.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 import { type Repository, repositoryIn, repositoryWith } from "../../support/repository.ts";
@@ -82,8 +82,8 @@ describe.skipIf(process.platform === "win32")("links", () => {
 
   test("links that lead in circles end", () => {
     const toTop = (name: string) => ({ file: `/top/${name}`, target: "/top" });
-    expect(findAliases(["/top/a"], [toTop("loop")])).toEqual(new Map([["/top/loop/a", "/top/a"]]));
-    expect(findAliases(["/top/a"], [..."bcdefghijklm"].map(toTop))).toBeUndefined();
+    expect(findSymlinkAliases(["/top/a"], [toTop("loop")])).toEqual(new Map([["/top/loop/a", "/top/a"]]));
+    expect(findSymlinkAliases(["/top/a"], [..."bcdefghijklm"].map(toTop))).toBeUndefined();
   });
 });
 

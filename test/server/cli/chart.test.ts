@@ -1,6 +1,6 @@
 /** `check --helm` with a stand-in for Helm; the real one is in test/cluster. */
 import { afterEach, expect, test, vi } from "vitest";
-import { run } from "../../../server/cli/run.ts";
+import { runCommandLine } from "../../../server/cli/run.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
@@ -42,10 +42,10 @@ async function check(flags: string, what = "--helm shop", files = {}): Promise<{
   const { root } = folderWith({ ...chart, ...files });
   const out: string[] = [];
   const print = (text: string): void => void out.push(text);
-  const code = await run(["check", ...what.split(" "), ...flags.split(" ")], {
+  const code = await runCommandLine(["check", ...what.split(" "), ...flags.split(" ")], {
     cwd: root,
     variables: { PATH: pathWithHelm() },
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: print,
     stderr: print,
     stdin: async () => Buffer.from(""),

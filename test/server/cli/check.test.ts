@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import type { ClusterAnswer } from "../../../server/cluster/ports.ts";
+import type { ObjectReadResult } from "../../../server/cluster/ports.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -79,7 +79,7 @@ describe("the examples", () => {
 describe("exit codes", () => {
   const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings, namespace: shop}\ndata: {a: b}\n";
 
-  test.each<[string, ClusterAnswer, number, RegExp]>([
+  test.each<[string, ObjectReadResult, number, RegExp]>([
     ["absent", { state: "absent", source }, 0, /^$/],
     [
       "unreachable",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { run } from "../../../server/cli/run.ts";
+import { runCommandLine } from "../../../server/cli/run.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const definition = (listType: string): string => `apiVersion: apiextensions.k8s.io/v1
@@ -35,10 +35,10 @@ async function check(tree: Readonly<Record<string, string>>, flags: string) {
   const { root } = folderWith({ "g.yaml": manifest, "live.yaml": live, ...tree });
   const out: string[] = [];
   const err: string[] = [];
-  const code = await run(`check -f g.yaml --live live.yaml --field-manager ci ${flags}`.trim().split(" "), {
+  const code = await runCommandLine(`check -f g.yaml --live live.yaml --field-manager ci ${flags}`.trim().split(" "), {
     cwd: root,
     variables: {},
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: (text) => void out.push(text),
     stderr: (text) => void err.push(text),
     stdin: async () => Buffer.from(""),

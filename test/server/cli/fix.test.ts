@@ -140,7 +140,7 @@ test("a rewrite that overlaps an earlier one is postponed, unless it changes not
     return { file: "a.yaml", text: "0123456789", edits, fields: [], resolved: [] };
   };
   const plans = [removeAt(0), removeAt(0), removeAt(0, 4), removeAt(8)].map((rewrite) => ({ rewrites: [rewrite] }));
-  expect(mergeRewrites(plans)).toEqual({ rewrites: [removeAt(0, 8)], postponed: [removeAt(0, 4)] });
+  expect(mergeRewrites(plans)).toEqual({ rewrites: [removeAt(0, 8)], overlappingRewrites: [removeAt(0, 4)] });
 });
 
 test("an edit that two units share resolves the findings of both", () => {

@@ -3,7 +3,7 @@ import { truncateSync } from "node:fs";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
 import type { JsonUnit } from "../../../server/cli/jsonReport.ts";
-import { blockingCalls, threadPoolCalls } from "../../../server/files/fileCalls.ts";
+import { asyncFileSyscalls, syncFileSyscalls } from "../../../server/files/fileCalls.ts";
 import { createErrorWithCode } from "../../../server/files/regularFile.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -52,7 +52,7 @@ test("a file that is too large to read is a gap, unless it holds the saved live 
 test("an unreadable file is a gap", async ({ onTestFinished }) => {
   const { root } = folderWith({ ...apps, "flux/locked.yaml": flux });
   // File modes do not stop root, and Windows ignores them.
-  for (const calls of [blockingCalls, threadPoolCalls]) {
+  for (const calls of [syncFileSyscalls, asyncFileSyscalls]) {
     const { open } = calls;
     const spy = vi.spyOn(calls, "open").mockImplementation((file, flags) => {
       if (String(file).endsWith("locked.yaml")) throw createErrorWithCode("EACCES");

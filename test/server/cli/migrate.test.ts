@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { ClusterAnswer } from "../../../server/cluster/ports.ts";
+import type { ObjectReadResult } from "../../../server/cluster/ports.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -11,7 +11,7 @@ import { readOwnerComments } from "../../support/ownerComments.ts";
 const annotation = `  annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"apiVersion":"v1","kind":"ConfigMap"}'} # @kubectl-client-side-apply=Update\n`;
 
 /** A live ConfigMap that kubectl applied client-side; comments say who set which data. */
-function live(name: string, data: string, annotations = annotation): ClusterAnswer {
+function live(name: string, data: string, annotations = annotation): ObjectReadResult {
   const type = findBundledKind("v1", "ConfigMap")?.type;
   if (type === undefined) throw new Error("no schema");
   const head = `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  namespace: shop\n  resourceVersion: "7"\n`;
@@ -83,7 +83,7 @@ test("a chart is migrated as one unit, by Helm or helm template; commands repeat
     "chart/templates/a.yaml": manifest("{{ .Release.Name }}").replace('"1"', '"{{ .Values.a }}"'),
     "prod.yaml": '{"a": 1}\n',
   });
-  const moved = async (flags: string, answer: ClusterAnswer) => {
+  const moved = async (flags: string, answer: ObjectReadResult) => {
     const world = { cwd: root, cluster: { store: answer }, variables: { PATH: pathWithHelm() } };
     const { stdout, stderr } = await cli(`migrate --helm chart --release store -n shop -o json${flags}`, world);
     expect(stderr).toBe("");

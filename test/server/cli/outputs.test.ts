@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../../../server/cli/run.ts";
+import { runCommandLine } from "../../../server/cli/run.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {x: "1"}\n';
@@ -12,10 +12,10 @@ const main = path.resolve(import.meta.dirname, "../../../server/cli/main.ts");
 
 async function check(cwd: string, ...args: readonly string[]) {
   const out = { stdout: "", stderr: "" };
-  const code = await run(args, {
+  const code = await runCommandLine(args, {
     cwd,
     variables: {},
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: (text) => {
       out.stdout += text;
     },

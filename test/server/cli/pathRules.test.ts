@@ -2,7 +2,7 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../../../server/cli/run.ts";
+import { runCommandLine } from "../../../server/cli/run.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -20,10 +20,10 @@ async function check(folder: string, flags: string, files: Readonly<Record<strin
   mkdirSync(path.join(root, "repo/.git"));
   const played = createFakeCluster();
   const out: { stdout: string[]; stderr: string[] } = { stdout: [], stderr: [] };
-  const code = await run(["check", ...flags.split(" ")], {
+  const code = await runCommandLine(["check", ...flags.split(" ")], {
     cwd: path.join(root, folder),
     variables: {},
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: (text) => void out.stdout.push(text),
     stderr: (text) => void out.stderr.push(text),
     stdin: async () => Buffer.from(manifest),

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { buildJsonReport } from "../../../server/cli/jsonReport.ts";
 import type { PlanRun } from "../../../server/cli/model.ts";
-import { listNotes } from "../../../server/cli/notes.ts";
+import { listStderrNotes } from "../../../server/cli/notes.ts";
 import { printTextReport } from "../../../server/cli/textReport.ts";
 import { createFilesUnit } from "../../../server/deployers/applyUnit.ts";
 import type { PlannedFinding, PlannedObject } from "../../../server/model/plan.ts";
 import { assemblePlan } from "../../../server/plan/fragment.ts";
-import type { Applier, LiveAnswer } from "../../../shared/ownership/snapshot.ts";
+import type { Applier, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 
 const text = "# 😀\nspec: {replicas: 2}\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";
 const object = { apiVersion: "apps/v1", kind: "Deployment", namespace: "shop", name: "web" };
@@ -27,7 +27,7 @@ const undecided: Applier = {
   ],
   evidence: "two managers",
 };
-const live: LiveAnswer = {
+const live: LiveLookupResult = {
   state: "live",
   live: { object: new Map(), managedFields: [], problems: [] },
   source: { from: "file", file: "live.yaml" },
@@ -61,7 +61,7 @@ function open(reason: string): PlannedObject {
   return { ...report(undecided, live), verdict: "undecided", action: "notChecked", notChecked: { reason }, notJudged: [reason] };
 }
 
-function report(applier: Applier, answer: LiveAnswer, name = "web"): PlannedObject {
+function report(applier: Applier, answer: LiveLookupResult, name = "web"): PlannedObject {
   return {
     object: { ...object, name },
     range: { start: 0, end: 9 },
@@ -276,6 +276,6 @@ describe("notes", () => {
       ["error: a.yaml: line 2: a tab"],
     ],
   ])("list %s", (_, parts, lines) => {
-    expect(listNotes(checked(parts), "live")).toEqual(lines);
+    expect(listStderrNotes(checked(parts), "live")).toEqual(lines);
   });
 });

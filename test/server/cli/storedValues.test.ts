@@ -1,6 +1,6 @@
 /** `check --helm` where the upgrade reuses the values of the last release. */
 import { expect, test } from "vitest";
-import { run } from "../../../server/cli/run.ts";
+import { runCommandLine } from "../../../server/cli/run.ts";
 import type { Cluster, ReleaseQuery } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
@@ -82,10 +82,10 @@ async function check(
   };
   const out: string[] = [];
   const print = (text: string): void => void out.push(text);
-  const code = await run([...line.split(" "), "--helm", "shop", "--release", "shop"], {
+  const code = await runCommandLine([...line.split(" "), "--helm", "shop", "--release", "shop"], {
     cwd: root,
     variables: { PATH: pathWithHelm(helm) },
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: print,
     stderr: print,
     stdin: async () => Buffer.from(""),

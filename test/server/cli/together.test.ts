@@ -2,7 +2,7 @@
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import { run } from "../../../server/cli/run.ts";
+import { runCommandLine } from "../../../server/cli/run.ts";
 import type { Cluster } from "../../../server/cluster/ports.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -19,10 +19,10 @@ async function check(
 ): Promise<{ readonly code: number; readonly stdout: string }> {
   const { root } = folderWith(tree);
   const out: string[] = [];
-  const code = await run(`check ${flags}`.split(" "), {
+  const code = await runCommandLine(`check ${flags}`.split(" "), {
     cwd: root,
     variables: {},
-    terminal: false,
+    isStdoutTerminal: false,
     stdout: (text) => void out.push(text),
     stderr: () => undefined,
     stdin: async () => Buffer.from(stdin),

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import { printSavedCluster } from "../../../server/cli/saved/format.ts";
-import { createRecorder } from "../../../server/cli/saved/record.ts";
+import { createClusterResponseRecorder } from "../../../server/cli/saved/record.ts";
 import type { Cluster, ObjectList } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -78,7 +78,7 @@ test.each([
   [[application], { deleted: ["web"], gaps: [] }],
   [[], { deleted: [], gaps: [expect.stringContaining("run save again")] }],
 ])("a saved file with one list for all namespaces and no failures opens: %#", async (applications, expected) => {
-  const { saved, wrap } = createRecorder(undefined);
+  const { saved, wrap } = createClusterResponseRecorder(undefined);
   await cli(`check ${inputs}`, {
     cwd: folderWith({ "set.yaml": JSON.stringify(createSet()) }).root,
     client: wrap(createClient({ objects: [application] })),

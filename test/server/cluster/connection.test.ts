@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { afterEach, expect, test, vi } from "vitest";
-import type { Connection } from "../../../server/cluster/connection.ts";
+import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
 import type { RequestLimits } from "../../../server/cluster/model.ts";
 import { type Answer, type ApiServer, dataFile, failure, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
@@ -26,7 +26,7 @@ async function start(
     readonly cluster?: object;
     readonly user?: object;
   } = {},
-): Promise<{ server: ApiServer; connection: Connection }> {
+): Promise<{ server: ApiServer; connection: ApiServerConnection }> {
   const server = await startApiServer(options);
   const connection = connectTo(server.kubeconfig(options.cluster, options.user), { limits: { ...quick, ...options.limits } });
   if ("problem" in connection) throw new Error(connection.problem);
@@ -146,7 +146,7 @@ test("at most four requests run at a time; streams and aborted requests take no 
   const { server, connection } = await start();
   server.answer("/watch", { open: () => undefined });
   const stop = new AbortController();
-  const streams = [1, 2].map(() => connection.stream("/watch", () => undefined, stop.signal));
+  const streams = [1, 2].map(() => connection.streamWatch("/watch", () => undefined, stop.signal));
   await eventually(() => expect(server.requests).toHaveLength(2));
   const paths = Array.from({ length: 20 }, (_, index) => `/${index}`);
   for (const path of paths) server.answer(path, { body: {}, delayMs: 5 });
@@ -163,10 +163,10 @@ test("at most four requests run at a time; streams and aborted requests take no 
 test("a stream yields whole lines and reports how it ended", async () => {
   const { server, connection } = await start();
   const lines: string[] = [];
-  const stream = (open: NonNullable<Answer["open"]>): ReturnType<Connection["stream"]> => {
+  const stream = (open: NonNullable<Answer["open"]>): ReturnType<ApiServerConnection["streamWatch"]> => {
     server.answer("/watch", { open });
     lines.length = 0;
-    return connection.stream("/watch", (line) => lines.push(line), never);
+    return connection.streamWatch("/watch", (line) => lines.push(line), never);
   };
   const bytes = Buffer.from('{"a":"é"}\n{"b":2}\n\n{"c"');
   const ended = await stream((response) => {
@@ -185,14 +185,14 @@ test("a stream yields whole lines and reports how it ended", async () => {
     message: expect.stringMatching(/a line of the answer is longer/),
   });
   server.answer("/watch", failure(410, "too old resource version"));
-  expect(await connection.stream("/watch", () => undefined, never)).toMatchObject({ state: "unreachable", status: 410 });
+  expect(await connection.streamWatch("/watch", () => undefined, never)).toMatchObject({ state: "unreachable", status: 410 });
   expect(await connection.get("/none", never)).toMatchObject({ state: "notFound" });
 });
 
 test("an idle stream times out", async () => {
   const { server, connection } = await start({ limits: { watchIdleMs: 50 } });
   server.answer("/watch", { open: (response) => void response.write("1\n") });
-  expect(await connection.stream("/watch", () => undefined, never)).toMatchObject({
+  expect(await connection.streamWatch("/watch", () => undefined, never)).toMatchObject({
     state: "slow",
     message: expect.stringMatching(/said nothing for 0\.05 s/),
   });
@@ -252,7 +252,7 @@ test("only reads, dry runs and access reviews can be sent", async () => {
   }
   for (const path of ["/x/../y", "/x/%2e%2E/y", "/x/..", "/x\\..\\y", "/./x", "x"]) {
     await expect(connection.get(path, never)).rejects.toThrow(/leads elsewhere/);
-    await expect(connection.stream(path, () => undefined, never)).rejects.toThrow(/leads elsewhere/);
+    await expect(connection.streamWatch(path, () => undefined, never)).rejects.toThrow(/leads elsewhere/);
   }
   expect(server.requests).toHaveLength(2);
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { createDiscovery } from "../../../server/cluster/discovery.ts";
+import { createDiscoveryClient } from "../../../server/cluster/discovery.ts";
 import { fakeConnection } from "../../support/connection.ts";
 
 const never = new AbortController().signal;
@@ -33,13 +33,13 @@ afterEach(() => void vi.useRealTimers());
 test("aggregated discovery finds all kinds without per-group requests", async () => {
   const groups = aggregated(group("apps", { v1: ["deployments Deployment scale status"] }), group("x.dev", { v1: ["!gadgets Gadget"] }));
   const connection = fakeConnection({ "/apis": groups, "/api": aggregated(group("", { v1: ["pods Pod"] })) });
-  const discovery = createDiscovery(connection);
-  expect(await discovery.find("apps/v1", "Deployment", never)).toEqual({
+  const discovery = createDiscoveryClient(connection);
+  expect(await discovery.findResource("apps/v1", "Deployment", never)).toEqual({
     state: "found",
     resource: { resource: "deployments", namespaced: true, verbs, subresources: ["scale", "status"], served: ["apps/v1"] },
   });
-  expect(await discovery.find("x.dev/v1", "Gadget", never)).toMatchObject({ resource: { namespaced: false, subresources: [] } });
-  expect(await discovery.find("v1", "Pod", never)).toMatchObject({ resource: { resource: "pods" } });
+  expect(await discovery.findResource("x.dev/v1", "Gadget", never)).toMatchObject({ resource: { namespaced: false, subresources: [] } });
+  expect(await discovery.findResource("v1", "Pod", never)).toMatchObject({ resource: { resource: "pods" } });
   expect(connection.requests).toEqual(["/apis", "/api"]);
 });
 
@@ -54,9 +54,9 @@ test.each<[string, object | undefined]>([
     { name: "views", kind: "Gadget", namespaced: true, verbs },
   );
   const connection = fakeConnection({ "/apis/x.dev/v1": list, ...(apis && { "/apis": apis }) });
-  const discovery = createDiscovery(connection);
+  const discovery = createDiscoveryClient(connection);
   for (let times = 0; times < 2; times++) {
-    expect(await discovery.find("x.dev/v1", "Gadget", never)).toEqual({
+    expect(await discovery.findResource("x.dev/v1", "Gadget", never)).toEqual({
       state: "found",
       resource: { resource: "gadgets", namespaced: true, verbs, subresources: ["scale"] },
     });
@@ -74,13 +74,13 @@ test.each([
   ["__proto__/v1", "constructor", `"__proto__/v1" is no GROUP/VERSION`],
 ])("%s %s is missing, and the message names the served versions", async (apiVersion, kind, message) => {
   const apis = aggregated(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
-  const discovery = createDiscovery(fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }));
-  expect(await discovery.find(apiVersion, kind, never)).toEqual({ state: "notFound", name: undefined, message });
+  const discovery = createDiscoveryClient(fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }));
+  expect(await discovery.findResource(apiVersion, kind, never)).toEqual({ state: "notFound", name: undefined, message });
 });
 
 test("an unavailable APIService is unreachable, not a missing kind", async () => {
-  const discovery = createDiscovery(fakeConnection({ "/apis": aggregated(group("metrics.k8s.io", { v1beta1: "stale" })) }));
-  expect(await discovery.find("metrics.k8s.io/v1beta1", "PodMetrics", never)).toEqual({
+  const discovery = createDiscoveryClient(fakeConnection({ "/apis": aggregated(group("metrics.k8s.io", { v1beta1: "stale" })) }));
+  expect(await discovery.findResource("metrics.k8s.io/v1beta1", "PodMetrics", never)).toEqual({
     state: "unreachable",
     message: "the server behind metrics.k8s.io/v1beta1 does not answer the API server",
   });
@@ -88,14 +88,14 @@ test("an unavailable APIService is unreachable, not a missing kind", async () =>
 
 test.each(["signedOut", "unreachable", "slow"])("a server that is %s gets no fallback requests", async (state) => {
   const connection = fakeConnection({ "/apis": { state, message: "no" } });
-  expect(await createDiscovery(connection).find("x.dev/v1", "Gadget", never)).toMatchObject({ state, message: "no" });
+  expect(await createDiscoveryClient(connection).findResource("x.dev/v1", "Gadget", never)).toMatchObject({ state, message: "no" });
   expect(connection.requests).toEqual(["/apis"]);
 });
 
 test("a missing kind triggers rediscovery, rate-limited", async () => {
   const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
-  const discovery = createDiscovery(connection);
-  const find = async (kind: string): Promise<string | undefined> => (await discovery.find("x.dev/v1", kind, never))?.state;
+  const discovery = createDiscoveryClient(connection);
+  const find = async (kind: string): Promise<string | undefined> => (await discovery.findResource("x.dev/v1", kind, never))?.state;
   expect(await find("Widget")).toBe("notFound");
   connection.answer("/apis", aggregated(group("x.dev", { v1: ["gadgets Gadget", "widgets Widget"] })));
   vi.advanceTimersByTime(4_000);
@@ -109,9 +109,9 @@ test("a missing kind triggers rediscovery, rate-limited", async () => {
 
 test("concurrent lookups of missing kinds share one rediscovery", async () => {
   const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
-  const discovery = createDiscovery(connection);
+  const discovery = createDiscoveryClient(connection);
   const findAll = (): Promise<unknown> =>
-    Promise.all(Array.from({ length: 20 }, (_, index) => discovery.find("x.dev/v1", `Widget${index}`, never)));
+    Promise.all(Array.from({ length: 20 }, (_, index) => discovery.findResource("x.dev/v1", `Widget${index}`, never)));
   await findAll();
   vi.advanceTimersByTime(6_000);
   await findAll();
@@ -120,14 +120,14 @@ test("concurrent lookups of missing kinds share one rediscovery", async () => {
 
 test("discovery is cached until forget()", async () => {
   const connection = fakeConnection({ "/apis": aggregated(group("x.dev", { v1: ["gadgets Gadget"] })) });
-  const discovery = createDiscovery(connection);
-  await discovery.find("x.dev/v1", "Gadget", never);
+  const discovery = createDiscoveryClient(connection);
+  await discovery.findResource("x.dev/v1", "Gadget", never);
   vi.advanceTimersByTime(60_000);
-  await discovery.find("x.dev/v1", "Gadget", never);
+  await discovery.findResource("x.dev/v1", "Gadget", never);
   expect(connection.requests).toHaveLength(1);
   connection.answer("/apis", aggregated(group("x.dev", { v1: ["!gadgets Gadget"] })));
   discovery.invalidate();
-  expect(await discovery.find("x.dev/v1", "Gadget", never)).toMatchObject({ resource: { namespaced: false } });
+  expect(await discovery.findResource("x.dev/v1", "Gadget", never)).toMatchObject({ resource: { namespaced: false } });
 });
 
 test.each([
@@ -139,7 +139,7 @@ test.each([
   ["pod", "v1 Pod"],
 ])("resolves the kubectl resource name %s", async (name, kind) => {
   const apis = aggregated(group("x.dev", { v1: ["gadgets Gadget"], v1beta1: ["gadgets Gadget"] }));
-  const discovery = createDiscovery(fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }));
-  const found = await discovery.findByName(name, never);
+  const discovery = createDiscoveryClient(fakeConnection({ "/apis": apis, "/api": aggregated(group("", { v1: ["pods Pod"] })) }));
+  const found = await discovery.findKindByName(name, never);
   expect(found && `${found.apiVersion} ${found.kind}`).toBe(kind);
 });

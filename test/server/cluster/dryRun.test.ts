@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Connection } from "../../../server/cluster/connection.ts";
+import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
 import { createDryRunClient } from "../../../server/cluster/dryRun.ts";
 import type { ApiAnswer, ApiRequest } from "../../../server/cluster/model.ts";
 import type { OpenApiClient } from "../../../server/cluster/openapi.ts";
@@ -20,7 +20,10 @@ const allowed: ApiAnswer = { state: "ok", body: body({ status: { allowed: true }
 const forbidden: ApiAnswer = { state: "ok", body: body({ status: { allowed: false } }) };
 
 /** Access reviews get these responses in order, and the last repeats; the PATCH gets `patched`. */
-function played(reviews: readonly ApiAnswer[], patched: ApiAnswer): { readonly asks: ApiRequest[]; readonly connection: Connection } {
+function played(
+  reviews: readonly ApiAnswer[],
+  patched: ApiAnswer,
+): { readonly asks: ApiRequest[]; readonly connection: ApiServerConnection } {
   const asks: ApiRequest[] = [];
   const left = [...reviews];
   const send = async (ask: ApiRequest): Promise<ApiAnswer> => {
@@ -29,7 +32,13 @@ function played(reviews: readonly ApiAnswer[], patched: ApiAnswer): { readonly a
   };
   return {
     asks,
-    connection: { send, get: (path) => send({ path }), stream: (path) => send({ path }), retry: () => undefined, close: () => undefined },
+    connection: {
+      send,
+      get: (path) => send({ path }),
+      streamWatch: (path) => send({ path }),
+      resetBackoff: () => undefined,
+      close: () => undefined,
+    },
   };
 }
 

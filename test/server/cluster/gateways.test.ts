@@ -1,7 +1,7 @@
 /** Servers behind gateways that throttle, redirect, add a path prefix or present their own certificate. */
 import { expect, onTestFinished, test } from "vitest";
-import type { Connection } from "../../../server/cluster/connection.ts";
-import { createBatchLimits, type RequestLimits } from "../../../server/cluster/model.ts";
+import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
+import { createCliRequestLimits, type RequestLimits } from "../../../server/cluster/model.ts";
 import { createOpenApiClient } from "../../../server/cluster/openapi.ts";
 import { type Answer, type ApiServer, dataFile, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
@@ -19,7 +19,7 @@ async function start(options?: Parameters<typeof startApiServer>[0]): Promise<Ap
   return server;
 }
 
-function connect(kubeconfig: string, limits: RequestLimits = createBatchLimits()): Connection {
+function connect(kubeconfig: string, limits: RequestLimits = createCliRequestLimits()): ApiServerConnection {
   const connection = connectTo(kubeconfig, { limits });
   if ("problem" in connection) throw new Error(connection.problem);
   onTestFinished(connection.value.close);
@@ -80,8 +80,8 @@ test.each(["", "/k8s/c-1"])("schemas are found behind a path prefix if the index
   server.answer("/k8s/c-1/openapi/v3", { body: { paths: { "apis/x.dev/v1": { serverRelativeURL: prefix + document } } } });
   server.answer(`/k8s/c-1${document}`, { body: { components: { schemas: { Gadget } } } });
   const connection = connect(server.kubeconfig({ server: `${server.url}/k8s/c-1` }));
-  const openApi = createOpenApiClient(connection, { files: undefined, identity: "", onChange: () => undefined });
-  expect(await openApi.getType("x.dev/v1", "Gadget", never)).toMatchObject({ type: { named: "Gadget" } });
+  const openApi = createOpenApiClient(connection, { files: undefined, identity: "", onIndexChange: () => undefined });
+  expect(await openApi.getSchemaType("x.dev/v1", "Gadget", never)).toMatchObject({ type: { named: "Gadget" } });
 });
 
 test("the request timeout limits the server, but not the sign-in", async () => {
@@ -89,6 +89,6 @@ test("the request timeout limits the server, but not the sign-in", async () => {
   server.answer("/x", { ...ok, delayMs: 600_000 });
   const command = folderWith().write("plugin", `${plugin({ token: "p" })}sleep 0.3\n`, 0o755);
   const kubeconfig = server.kubeconfig({ "certificate-authority": dataFile("server.crt.pem") }, exec({ command }));
-  const answer = await connect(kubeconfig, createBatchLimits(100)).get("/x", never);
+  const answer = await connect(kubeconfig, createCliRequestLimits(100)).get("/x", never);
   expect(answer).toMatchObject({ state: "slow", message: expect.stringContaining("did not answer within 0.1 s") });
 });

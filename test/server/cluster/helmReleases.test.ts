@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { parseApiResponse } from "../../../server/cluster/answers.ts";
 import { listHelmReleases, readStoredRelease } from "../../../server/cluster/helmReleases.ts";
 import type { ApiAnswer } from "../../../server/cluster/model.ts";
-import type { ReleaseAnswer } from "../../../server/cluster/ports.ts";
+import type { StoredReleaseResult } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 
 const base64 = (content: string | Buffer): string => Buffer.from(content).toString("base64");
@@ -17,7 +17,7 @@ const serverError = (message: string): ApiAnswer =>
 async function read(
   answers: readonly ApiAnswer[],
   release = { name: "web", namespace: "shop" },
-): Promise<ReleaseAnswer & { asked: string[] }> {
+): Promise<StoredReleaseResult & { asked: string[] }> {
   const asked: string[] = [];
   const get = async (path: string): Promise<ApiAnswer> => {
     asked.push(decodeURIComponent(path));

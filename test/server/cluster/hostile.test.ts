@@ -4,9 +4,9 @@ import { afterEach, expect, test } from "vitest";
 import { createCluster } from "../../../server/cluster/cluster.ts";
 import { createCachedFileReader } from "../../../server/cluster/fileContents.ts";
 import type { RequestLimits } from "../../../server/cluster/model.ts";
-import type { Cluster, ClusterAnswer, ClusterTarget, ObjectKey } from "../../../server/cluster/ports.ts";
+import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../../server/cluster/ports.ts";
 import type { SchemaDiskCache } from "../../../server/cluster/schemaFiles.ts";
-import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
+import { getFieldType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { type Answer, type ApiServer, kubeconfigOf, startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
 import { patientLimits } from "../../support/patientLimits.ts";
@@ -90,8 +90,8 @@ test("a proxy that imitates a server's address cannot poison its schema cache", 
     if (proxy !== undefined) toClose.push(() => proxy.close());
     const kubeconfig = server.kubeconfig(imitates && { server: imitates.url, "proxy-url": `http://${proxy?.host}` });
     const kind = await cluster.kind({ kubeconfig, context: undefined, namespace: undefined }, "x.dev/v1", "Gadget", never);
-    const field = kind?.type && fieldType(kind.type, "tags");
-    return { server, type: field && resolve(field)?.list?.relationship };
+    const field = kind?.type && getFieldType(kind.type, "tags");
+    return { server, type: field && resolveSchemaType(field)?.list?.relationship };
   };
   const { server, type } = await tags("set");
   expect(type).toBe("associative");
@@ -149,7 +149,7 @@ test("a flooding watch is dropped", async () => {
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", resourceVersion: "1" } };
   const path = `${collection}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true`;
   server.answer(path, { open: (response) => response.write(`${JSON.stringify({ type: "MODIFIED", object })}\n`.repeat(10_000)) });
-  const told: ClusterAnswer[] = [];
+  const told: ObjectReadResult[] = [];
   const lost = new Promise<void>((resolve) => {
     const stop = cluster.watch(target, web, {
       onAnswer: (answer) => void told.push(answer),

@@ -1,7 +1,7 @@
 /** The requests made for many objects, their order and their results. */
 import { expect, test } from "vitest";
 import { createLiveObjectReader } from "../../../server/cluster/liveObjects.ts";
-import type { ClusterAnswer } from "../../../server/cluster/ports.ts";
+import type { ObjectReadResult } from "../../../server/cluster/ports.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type Collection, startCollection } from "../../support/collection.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -10,7 +10,7 @@ const never = new AbortController().signal;
 const nth = (index: number): string => `cm-${String(index).padStart(4, "0")}`;
 const every = (step: number, count: number): readonly string[] => Array.from({ length: count }, (_, index) => nth(index * step));
 
-async function ask(collection: Collection, names: readonly string[]): Promise<readonly ClusterAnswer[]> {
+async function ask(collection: Collection, names: readonly string[]): Promise<readonly ObjectReadResult[]> {
   const objects = createLiveObjectReader(collection.connection);
   return Promise.all(names.map((name) => objects.get(collection.place(name), never)));
 }
@@ -53,7 +53,7 @@ test("a listed object equals the one from a GET", async () => {
   const collection = startCollection(10);
   const listed = await ask(collection, every(1, 10));
   const [got] = await ask(collection, [nth(0)]);
-  const object = (answer: ClusterAnswer | undefined): unknown => answer?.state === "live" && Object.fromEntries(answer.object as never);
+  const object = (answer: ObjectReadResult | undefined): unknown => answer?.state === "live" && Object.fromEntries(answer.object as never);
   expect(object(listed[0])).toEqual(object(got));
 });
 
@@ -72,7 +72,8 @@ test("a forbidden list falls back to GETs and is not retried", async () => {
   const collection = startCollection(20);
   collection.fail({ list: { state: "denied", message: "no list for you", status: 403 } });
   const objects = createLiveObjectReader(collection.connection);
-  const all = (): Promise<readonly ClusterAnswer[]> => Promise.all(every(1, 20).map((name) => objects.get(collection.place(name), never)));
+  const all = (): Promise<readonly ObjectReadResult[]> =>
+    Promise.all(every(1, 20).map((name) => objects.get(collection.place(name), never)));
   expect((await all()).every(({ state }) => state === "live")).toBe(true);
   await all();
   expect(kinds(collection.requests)).toEqual({ lists: 1, gets: 40 });

@@ -4,7 +4,7 @@ import type { SchemaDiskCache } from "../../../server/cluster/schemaFiles.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
+import { getFieldType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { openApiDocument } from "../../conformance/data.ts";
 import { fakeConnection } from "../../support/connection.ts";
 
@@ -36,16 +36,17 @@ function start(answers: Readonly<Record<string, object>>, files?: SchemaDiskCach
   const connection = fakeConnection(answers);
   const changes = vi.fn();
   const log = vi.fn();
-  const openApi = createOpenApiClient(connection, { files, identity, onChange: changes, log });
+  const openApi = createOpenApiClient(connection, { files, identity, onIndexChange: changes, log });
   return { connection, changes, log, openApi };
 }
 
 const listType = (type: SchemaType | undefined | "unknown"): string | undefined => {
   if (type === undefined || type === "unknown") return type;
-  const tags = fieldType(type, "tags");
-  return tags && resolve(tags)?.list?.relationship;
+  const tags = getFieldType(type, "tags");
+  return tags && resolveSchemaType(tags)?.list?.relationship;
 };
-const gadget = async (openApi: OpenApiClient): Promise<string | undefined> => listType(await openApi.getType("x.dev/v1", "Gadget", never));
+const gadget = async (openApi: OpenApiClient): Promise<string | undefined> =>
+  listType(await openApi.getSchemaType("x.dev/v1", "Gadget", never));
 
 /** Files in memory. */
 function memory(): SchemaDiskCache & { readonly kept: Map<string, string> } {
@@ -62,9 +63,9 @@ test("a schema costs the index and one document, which its whole group-version s
     [address("x.dev/v1")]: document({ Gadget: "set", Widget: "atomic" }),
   });
   expect(await gadget(openApi)).toBe("associative");
-  expect(listType(await openApi.getType("x.dev/v1", "Widget", never))).toBe("atomic");
-  expect(await openApi.getType("x.dev/v1", "Missing", never)).toBeUndefined();
-  expect(await openApi.getType("z.dev/v1", "Gadget", never)).toBeUndefined();
+  expect(listType(await openApi.getSchemaType("x.dev/v1", "Widget", never))).toBe("atomic");
+  expect(await openApi.getSchemaType("x.dev/v1", "Missing", never)).toBeUndefined();
+  expect(await openApi.getSchemaType("z.dev/v1", "Gadget", never)).toBeUndefined();
   expect(connection.requests).toEqual(["/openapi/v3", address("x.dev/v1")]);
 });
 
@@ -87,7 +88,7 @@ test("a changed CRD is noticed within 30 s, and unchanged kinds keep their type"
     [address("x.dev/v1")]: document({ Gadget: "set", Widget: "set" }),
   });
   expect(await gadget(openApi)).toBe("associative");
-  const widget = await openApi.getType("x.dev/v1", "Widget", never);
+  const widget = await openApi.getSchemaType("x.dev/v1", "Widget", never);
   connection.answer("/openapi/v3", index({ "x.dev/v1": address("x.dev/v1", "2") }));
   connection.answer(address("x.dev/v1", "2"), document({ Gadget: "atomic", Widget: "set" }));
   expect(await gadget(openApi)).toBe("associative");
@@ -95,7 +96,7 @@ test("a changed CRD is noticed within 30 s, and unchanged kinds keep their type"
 
   vi.advanceTimersByTime(30_000);
   expect(await gadget(openApi)).toBe("atomic");
-  expect(await openApi.getType("x.dev/v1", "Widget", never)).toBe(widget);
+  expect(await openApi.getSchemaType("x.dev/v1", "Widget", never)).toBe(widget);
   expect(changes).toHaveBeenCalledTimes(1);
   expect(connection.requests.filter((path) => path === "/openapi/v3")).toHaveLength(2);
 });
@@ -132,11 +133,11 @@ test("an unreachable server keeps cached schemas, and the others are unknown", a
     [address("y.dev/v1")]: { state: "slow", message: "slow" },
   });
   expect(await gadget(openApi)).toBe("associative");
-  expect(await openApi.getType("y.dev/v1", "Gadget", never)).toBe("unknown");
+  expect(await openApi.getSchemaType("y.dev/v1", "Gadget", never)).toBe("unknown");
   connection.answer("/openapi/v3", { state: "unreachable", message: "gone" });
   openApi.refresh();
   expect(await gadget(openApi)).toBe("associative");
-  expect(await openApi.getType("y.dev/v1", "Gadget", never)).toBe("unknown");
+  expect(await openApi.getSchemaType("y.dev/v1", "Gadget", never)).toBe("unknown");
 });
 
 test.each([
@@ -147,7 +148,7 @@ test.each([
   { paths: { "apis/x.dev/v1": { serverRelativeURL: "https://elsewhere/" } } },
 ])("an unavailable or malformed index gives no schema: %o", async (answer) => {
   const { openApi } = start({ "/openapi/v3": answer });
-  expect(await openApi.getType("x.dev/v1", "Gadget", never)).toBeUndefined();
+  expect(await openApi.getSchemaType("x.dev/v1", "Gadget", never)).toBeUndefined();
 });
 
 test("a document without a hash in its URL is not cached on disk, and expires after a minute", async () => {
@@ -168,17 +169,16 @@ test("an invalid schema is ignored and logged", async () => {
   });
   expect(await gadget(openApi)).toBeUndefined();
   expect(log.mock.calls).toEqual([["warn", expect.stringMatching(/^The server's schema of a kind cannot be used: .*Gadget.*: ./)]]);
-  expect(listType(await openApi.getType("x.dev/v1", "Widget", never))).toBe("associative");
+  expect(listType(await openApi.getSchemaType("x.dev/v1", "Widget", never))).toBe("associative");
 });
 
 test("the bundled types are reused only if the server's schema is identical", async () => {
   const apps = printJson(openApiDocument("1.37", "apps__v1"));
   const asked = async (text: string): Promise<SchemaType | undefined | "unknown"> =>
-    start({ "/openapi/v3": index({ "apps/v1": address("apps/v1") }), [address("apps/v1")]: JSON.parse(text) as object }).openApi.getType(
-      "apps/v1",
-      "Deployment",
-      never,
-    );
+    start({
+      "/openapi/v3": index({ "apps/v1": address("apps/v1") }),
+      [address("apps/v1")]: JSON.parse(text) as object,
+    }).openApi.getSchemaType("apps/v1", "Deployment", never);
   const bundled = findBundledKind("apps/v1", "Deployment")?.type;
   expect(await asked(apps)).toBe(bundled);
   const other = await asked(apps.replaceAll('"minReadySeconds"', '"leastReadySeconds"'));

@@ -1,10 +1,10 @@
 import { expect, test, vi } from "vitest";
-import type { Connection } from "../../../server/cluster/connection.ts";
+import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
 import type { ReleaseObjects } from "../../../server/cluster/ports.ts";
 import { createReleaseExistenceReader } from "../../../server/cluster/releaseExistence.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 
-type Answer = Awaited<ReturnType<Connection["send"]>>;
+type Answer = Awaited<ReturnType<ApiServerConnection["send"]>>;
 
 const list = (items: string): Answer => ({ state: "ok", body: parseJson(`{"items": [${items}]}`).value ?? null }) as Answer;
 const failure = (state: string): Answer => ({ state, message: "no" }) as Answer;
@@ -21,14 +21,14 @@ test.each<[string, Answer, ReleaseObjects, boolean | undefined]>([
   ["forbidden Secrets and no objects", failure("denied"), noObjects, undefined],
   ["an unreachable cluster", failure("unreachable"), noObjects, undefined],
 ])("%s", async (_, answer, objects, exists) => {
-  const send = vi.fn<Connection["send"]>(async () => answer);
+  const send = vi.fn<ApiServerConnection["send"]>(async () => answer);
   const reader = createReleaseExistenceReader({ send }, { find: async () => objects });
   expect(await reader.exists({ name: "shop", namespace: "prod" }, signal)).toBe(exists);
   expect(send.mock.calls.map(([{ accept }]) => accept)).toEqual(["application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"]);
 });
 
 test("a namespace that would change the request's path is not sent", async () => {
-  const send = vi.fn<Connection["send"]>();
+  const send = vi.fn<ApiServerConnection["send"]>();
   const reader = createReleaseExistenceReader({ send }, { find: async () => noObjects });
   expect(await reader.exists({ name: "shop", namespace: "../prod" }, signal)).toBeUndefined();
   expect(send).not.toHaveBeenCalled();

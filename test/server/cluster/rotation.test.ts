@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import type { Connection } from "../../../server/cluster/connection.ts";
+import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
 import { defaultLimits, type RequestLimits } from "../../../server/cluster/model.ts";
 import { type Answer, type ApiServer, dataFile, failure, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
@@ -23,7 +23,7 @@ async function start(
   user: object,
   files: Readonly<Record<string, string>>,
   limits: Partial<RequestLimits> = {},
-): Promise<{ server: ApiServer; connection: Connection; folder: string; runs: () => number }> {
+): Promise<{ server: ApiServer; connection: ApiServerConnection; folder: string; runs: () => number }> {
   const server = await startApiServer({ tls: true });
   server.answer("/x", fine);
   const kubeconfig = writeCase({ name: "", user, files }, server);
@@ -164,11 +164,11 @@ test("retry() clears the backoff", async () => {
   await connection.get("/x", never);
   writeFileSync(path.join(folder, "plugin"), counting(plugin({ token: "p" })));
   expect(await connection.get("/x", never)).toMatchObject({ state: "signedOut" });
-  connection.retry();
+  connection.resetBackoff();
   server.answer("/x", { status: 429, body: "" }, fine);
   expect(await connection.get("/x", never)).toMatchObject({ status: 429 });
   expect(await connection.get("/x", never)).toMatchObject({ status: 429 });
-  connection.retry();
+  connection.resetBackoff();
   expect(await connection.get("/x", never)).toMatchObject({ state: "ok" });
   expect([server.requests.length, runs()]).toEqual([2, 2]);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { ApplyRequest, DeployerConfig } from "../../../server/deployers/deployer.ts";
-import { resolveApplier, resolvePolicy } from "../../../server/deployers/policy.ts";
+import { adjustApplierForDeployer, resolveApplyPolicy } from "../../../server/deployers/policy.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { describeHook } from "../../../shared/ownership/deployers.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { type Applier, decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { applier, configOf, objectOf } from "../../support/snapshots.ts";
 
@@ -18,10 +18,10 @@ function request(manifest: Value, live: Value | undefined, config?: DeployerConf
   return { ...config, manifest, live: live === undefined ? undefined : decodeLiveObject(live) };
 }
 const asAnnotated = (as: Applier, manifest: Value, live?: Value, method = "inferred", config?: DeployerConfig): Applier =>
-  resolveApplier(as, request(manifest, live, config), method === "configured");
-const recreation = (as: Applier, ...parts: Parameters<typeof request>) => resolvePolicy(as, request(...parts))?.recreation;
+  adjustApplierForDeployer(as, request(manifest, live, config), method === "configured");
+const recreation = (as: Applier, ...parts: Parameters<typeof request>) => resolveApplyPolicy(as, request(...parts))?.recreation;
 const takesOverKubectl = (as: Applier, manifest: Value, live: Value): boolean =>
-  resolvePolicy(as, request(manifest, live))?.adoption !== undefined;
+  resolveApplyPolicy(as, request(manifest, live))?.managerAdoption !== undefined;
 
 const flux = applier("kustomize-controller", { force: true }) as Decided;
 const argo = applier("argocd-controller", { force: true }) as Decided;
@@ -112,7 +112,7 @@ test.each<[string, string, string | undefined]>([
   ["Helm's", "helm.sh/hook: pre-install", "a hook (helm.sh/hook), which runs once and is gone"],
   ["Argo CD's", "argocd.argoproj.io/hook: Sync", "a hook (argocd.argoproj.io/hook), which runs once and is gone"],
   ["none", "helm.sh/hook-weight: 1", undefined],
-])("hooks: %s", (_, manifest, expected) => expect(describeHook(object(manifest))).toBe(expected));
+])("hooks: %s", (_, manifest, expected) => expect(describeHelmOrArgoHook(object(manifest))).toBe(expected));
 
 test("Flux takes over kubectl's fields, except with ssa: Merge", () => {
   expect(takesOverKubectl(flux, object(""), object(""))).toBe(true);

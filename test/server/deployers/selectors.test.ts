@@ -25,12 +25,12 @@ test.each([
   const manifest = objectOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {tier: web}}");
   const rule = parseJson(JSON.stringify({ paths: ["/data"], target: { labelSelector } })).value ?? null;
   const selected = selectIgnoredFields([rule], { manifest, live: undefined });
-  expect([selected.selectors.length, selected.isComplete]).toEqual([length, isComplete]);
+  expect([selected.selectors.length, selected.areAllRulesEvaluated]).toEqual([length, isComplete]);
 });
 
 test.each([
-  ["tier=web", { isWholeObject: true }],
-  ["tier>1", { isWholeObject: false, isComplete: false }],
+  ["tier=web", { ignoresWholeObject: true }],
+  ["tier>1", { ignoresWholeObject: false, areAllRulesEvaluated: false }],
 ])("a rule for whole objects with the selector %s", (labelSelector, expected) => {
   const manifest = objectOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {tier: web}}");
   const rule = parseJson(JSON.stringify({ paths: [""], target: { labelSelector } })).value ?? null;

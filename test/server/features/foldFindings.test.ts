@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { foldFindings } from "../../../server/features/foldFindings.ts";
+import { limitInformationFindings } from "../../../server/features/foldFindings.ts";
 import type { Severity } from "../../../shared/ownership/finding.ts";
 
 const finding = (text: string, at: number) => {
@@ -7,7 +7,7 @@ const finding = (text: string, at: number) => {
   return { message, severity: severity as Severity, range: { start: at, end: at + 1 } };
 };
 const shown = (texts: readonly string[]): string[] =>
-  foldFindings(texts.map(finding)).map(({ message, severity }) => `${message}:${severity}`);
+  limitInformationFindings(texts.map(finding)).map(({ message, severity }) => `${message}:${severity}`);
 
 test.each([
   {

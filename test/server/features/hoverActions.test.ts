@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type HoverAction, selectHoverActions } from "../../../server/features/hover.ts";
-import type { LiveAnswer } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
 
@@ -17,10 +17,10 @@ if (base === undefined || base.live.state !== "live") throw new Error("no snapsh
 const { source } = base.live;
 const message = "m";
 const connect = { context: "prod", server: "https://10.0.0.1", executes: undefined, identity: "i" };
-const stale: LiveAnswer = { ...base.live, stale: { state: "unreachable", message } };
-const saved: LiveAnswer = { ...base.live, source: { from: "file", file: "live.yaml" } };
+const stale: LiveLookupResult = { ...base.live, stale: { state: "unreachable", message } };
+const saved: LiveLookupResult = { ...base.live, source: { from: "file", file: "live.yaml" } };
 
-test.each<[string, LiveAnswer, readonly HoverAction[], readonly HoverAction[]]>([
+test.each<[string, LiveLookupResult, readonly HoverAction[], readonly HoverAction[]]>([
   ["live", base.live, ["allFields", "verify", "refresh"], ["allFields"]],
   ["absent", { state: "absent", source }, ["verify", "refresh"], []],
   ["stale", stale, ["allFields", "refresh"], ["allFields", "refresh"]],

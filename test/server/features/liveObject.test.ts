@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { printLiveDocument } from "../../../server/features/liveObject.ts";
-import { processDigest } from "../../../server/files/processDigest.ts";
+import { printLiveObjectWithOwners } from "../../../server/features/liveObject.ts";
+import { hashWithProcessKey } from "../../../server/files/processDigest.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -11,8 +11,8 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
-import { nameManager } from "../../../shared/ownership/managers.ts";
-import { describeMergeStrategy, findOwners } from "../../../shared/ownership/owners.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { describeMergeStrategy, findFieldOwners } from "../../../shared/ownership/owners.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { decodeLiveObject, type LiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
@@ -28,9 +28,9 @@ const saved = readdirSync(folder)
   .flatMap((file) => documentsOf(readFileSync(file, "utf8")).flatMap(({ objects }) => objects.map((object) => ({ file, object }))));
 
 function documentOf(object: ManifestObject, asked: FieldPath = []) {
-  const live = decodeLiveObject(maskSecret(object.value, processDigest));
+  const live = decodeLiveObject(maskSecret(object.value, hashWithProcessKey));
   const answer = { state: "live", live, source: { from: "file", file: "live.yaml" }, readAt: 0 } as const;
-  const shown = printLiveDocument({ object, kind: kindOf(object.apiVersion, object.kind), names, live: answer }, asked);
+  const shown = printLiveObjectWithOwners({ object, kind: kindOf(object.apiVersion, object.kind), names, live: answer }, asked);
   if (shown === undefined) throw new Error(`${object.kind} ${object.name} is too large`);
   return { live, ...shown };
 }
@@ -59,10 +59,12 @@ function ownersOf(live: LiveObject, at: FieldPath, { kind }: ManifestObject, typ
   const [first, ...rest] = at;
   const asData =
     kind === "Secret" && first?.kind === "field" && first.name === "data"
-      ? findOwners(live, [field("stringData"), ...rest], type)
+      ? findFieldOwners(live, [field("stringData"), ...rest], type)
       : undefined;
-  const owners = [...findOwners(live, at, type).owners, ...(asData?.owners ?? [])];
-  return owners.length === 0 ? undefined : formatList([...new Set(owners.map(({ entry }) => nameManager(entry, names)))], owners.length);
+  const owners = [...findFieldOwners(live, at, type).owners, ...(asData?.owners ?? [])];
+  return owners.length === 0
+    ? undefined
+    : formatList([...new Set(owners.map(({ entry }) => getManagerDisplayName(entry, names)))], owners.length);
 }
 
 test("each value is annotated with its owners", () => {
@@ -118,5 +120,5 @@ test("a huge object is not shown", () => {
     names,
     live,
   };
-  expect(printLiveDocument(known, [])).toBeUndefined();
+  expect(printLiveObjectWithOwners(known, [])).toBeUndefined();
 });

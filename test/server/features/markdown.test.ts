@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { buildHover } from "../../../server/features/hover.ts";
 import { escapeMarkdown, formatBold, formatCode } from "../../../server/features/markdown.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import type { LiveAnswer } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { applier, documentsOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
 test.each([
@@ -92,7 +92,7 @@ test("hovers of an object whose every name is hostile hold no link", () => {
       const own = document?.objects[0];
       if (document === undefined || own === undefined) throw new Error("no object");
       const source = { from: "cluster", context, namespace: context, namespaceAssumed: true } as const;
-      const live = { ...savedLive(parseJson(JSON.stringify(theirs)).value), source } as LiveAnswer;
+      const live = { ...savedLive(parseJson(JSON.stringify(theirs)).value), source } as LiveLookupResult;
       for (const answer of [live, { state: "denied", source, message } as const, { state: "off", message } as const]) {
         const seen = snapshot(document, own, answer, applier(manager));
         const hovers = ["kind", "name", "labels", "here", "data"].map(

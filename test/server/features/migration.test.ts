@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { buildMigrationDocuments } from "../../../server/features/migration.ts";
+import { buildMigrationDiff } from "../../../server/features/migration.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 /** A line diff of both documents, with + and - prefixes. */
 function diffOf(source: string): string {
   const [snapshot] = readFixture(source).snapshots;
-  const documents = snapshot && buildMigrationDocuments(snapshot);
+  const documents = snapshot && buildMigrationDiff(snapshot);
   if (documents === undefined || "problem" in documents) return documents?.problem ?? "no object";
   const [before, after] = [documents.before.split("\n"), documents.after.split("\n")];
   const added = after.filter((line) => !before.includes(line));

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { describeObjectStatus } from "../../../server/features/objectStatus.ts";
-import type { Applier, LiveAnswer } from "../../../shared/ownership/snapshot.ts";
+import type { Applier, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
 
@@ -29,7 +29,7 @@ const mayBeAnother: Applier = { ...asks, ask: false, evidence: "the live object 
 const exempt: Applier = { ...asks, ask: false, isExempt: true, evidence: "Flux ignores it (ssa: Ignore)" };
 const clientSide = { ...applier("kubectl-client-side-apply"), with: "client-side", force: null } as Applier;
 
-test.each<[string, LiveAnswer | undefined, Applier, object]>([
+test.each<[string, LiveLookupResult | undefined, Applier, object]>([
   ["a conflict", undefined, applier("ci"), { state: "fails", sentence: "Apply will fail (1 apply conflict)", count: 1, place: "prod" }],
   [
     "a forced takeover",

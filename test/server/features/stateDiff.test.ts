@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
-import { printStates, type StatePair } from "../../../server/features/stateDiff.ts";
-import { processDigest } from "../../../server/files/processDigest.ts";
+import { type ObjectBeforeAndAfter, printBeforeAndAfter } from "../../../server/features/stateDiff.ts";
+import { hashWithProcessKey } from "../../../server/files/processDigest.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { equalPaths, field, fieldPath, keyElement } from "../../../shared/fieldpath/pathElement.ts";
+import { createKeyedItemElement, equalPaths, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { kindOf } from "../../support/snapshots.ts";
 
-function print(kind: string, before: object | undefined, after: object | undefined, more: Partial<StatePair> = {}) {
-  const toState = (fields: object | undefined): StatePair["before"] =>
-    fields && { object: maskSecret(parseJson(JSON.stringify({ ...fields, kind, apiVersion: "v1" })).value ?? null, processDigest) };
-  const printed = printStates({ before: toState(before), after: toState(after), type: kindOf("v1", kind).type, ...more });
+function print(kind: string, before: object | undefined, after: object | undefined, more: Partial<ObjectBeforeAndAfter> = {}) {
+  const toState = (fields: object | undefined): ObjectBeforeAndAfter["before"] =>
+    fields && { object: maskSecret(parseJson(JSON.stringify({ ...fields, kind, apiVersion: "v1" })).value ?? null, hashWithProcessKey) };
+  const printed = printBeforeAndAfter({ before: toState(before), after: toState(after), type: kindOf("v1", kind).type, ...more });
   if (printed === undefined) throw new Error("too large");
   return printed;
 }
@@ -38,7 +38,7 @@ test("a changed Secret value of the same length is marked, and stringData is com
 });
 
 test("a creation has no left side, and unknown values are marked", () => {
-  const isUnknown: StatePair["isUnknown"] = (path) => equalPaths(path, fieldPath("data", "a"));
+  const isUnknown: ObjectBeforeAndAfter["isUnknown"] = (path) => equalPaths(path, fieldPath("data", "a"));
   const { before, after } = print("ConfigMap", undefined, { data: { a: "random", b: "x\u202e" } }, { isUnknown });
   expect(before.text).toBe("");
   expect(after.text).toContain("  a: (known after apply)\n  b: x\ufffd\n");
@@ -53,8 +53,8 @@ test("a path has the line of its field, or of the nearest ancestor", () => {
       ],
     },
   });
-  const item = [...fieldPath("spec", "containers"), keyElement([{ name: "name", value: "b" }])];
-  const lineOf = (name: string): string | undefined => after.text.split("\n")[after.lineOf([...item, field(name)])]?.trim();
+  const item = [...fieldPath("spec", "containers"), createKeyedItemElement([{ name: "name", value: "b" }])];
+  const lineOf = (name: string): string | undefined => after.text.split("\n")[after.findLineOfField([...item, field(name)])]?.trim();
   expect([lineOf("image"), lineOf("missing")]).toEqual(["image: b:1", "- name: b"]);
 });
 

@@ -9,7 +9,7 @@ async function listReleases(entries: string, file: string): Promise<readonly str
   const configs = createProjectConfigs(() => undefined);
   await configs.refresh([root], [root], undefined);
   const relative = (one: string): string => path.relative(root, one).replaceAll("\\", "/");
-  return configs.listReleasesOf(path.join(root, file), [root]).map(({ name, rules, chart, remote, values }) => {
+  return configs.listReleasesUsingFile(path.join(root, file), [root]).map(({ name, rules, chart, remote, values }) => {
     const source = remote === undefined ? relative(chart) : `${remote.repository}|${remote.chart}|${remote.version}`;
     return [name, rules.namespace ?? "-", source, ...values.map(relative)].join(" ");
   });

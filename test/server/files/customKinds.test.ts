@@ -1,10 +1,10 @@
 import { rmSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { createCustomKinds, parseCrds } from "../../../server/files/customKinds.ts";
-import { createFiles, type FilesOptions } from "../../../server/files/files.ts";
+import { createWorkspaceCrdIndex, parseCrds } from "../../../server/files/customKinds.ts";
+import { createWorkspaceFiles, type WorkspaceFilesOptions } from "../../../server/files/files.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
-import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
+import { getFieldType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { folderWith } from "../../support/folder.ts";
 
 /** A CRD whose `spec.tags` has this list type, at v1 and, without a schema, v1beta1. */
@@ -33,30 +33,30 @@ spec:
 `;
 
 const listTypeOf = (kind: CustomKind | undefined): string | undefined => {
-  const spec = kind && fieldType(kind.type, "spec");
-  const tags = spec && fieldType(spec, "tags");
-  return tags && resolve(tags)?.list?.relationship;
+  const spec = kind && getFieldType(kind.type, "spec");
+  const tags = spec && getFieldType(spec, "tags");
+  return tags && resolveSchemaType(tags)?.list?.relationship;
 };
 
 async function searched(tree: Readonly<Record<string, string>>) {
   const { root, write } = folderWith(tree);
-  const kinds = createCustomKinds(() => undefined);
+  const kinds = createWorkspaceCrdIndex(() => undefined);
   await kinds.refresh([root]);
-  const listType = async (kind: string): Promise<string | undefined> => listTypeOf(await kinds.find("shop.example.org/v1", kind));
+  const listType = async (kind: string): Promise<string | undefined> => listTypeOf(await kinds.findCustomKind("shop.example.org/v1", kind));
   return { root, write, kinds, listType };
 }
 
 test("a CRD gives scope, resource, subresources and the schema of each version", async () => {
   const { kinds, listType } = await searched({ "config/crd/gadgets.yaml": definition("Gadget", "set", "Cluster") });
-  expect(await kinds.find("shop.example.org/v1", "Gadget")).toMatchObject({
+  expect(await kinds.findCustomKind("shop.example.org/v1", "Gadget")).toMatchObject({
     namespaced: false,
     resource: "gadgets",
     subresources: ["status"],
   });
   expect(await listType("Gadget")).toBe("associative");
-  expect(await kinds.find("shop.example.org/v1beta1", "Gadget")).toMatchObject({ resource: "gadgets", subresources: [] });
-  expect(await kinds.find("shop.example.org/v2", "Gadget")).toBeUndefined();
-  expect(await kinds.find("other.example.org/v1", "Gadget")).toBeUndefined();
+  expect(await kinds.findCustomKind("shop.example.org/v1beta1", "Gadget")).toMatchObject({ resource: "gadgets", subresources: [] });
+  expect(await kinds.findCustomKind("shop.example.org/v2", "Gadget")).toBeUndefined();
+  expect(await kinds.findCustomKind("other.example.org/v1", "Gadget")).toBeUndefined();
 });
 
 test("CRDs are found in multi-document files, Lists, JSON and next to broken or templated documents", async () => {
@@ -78,7 +78,7 @@ test("CRDs are found in multi-document files, Lists, JSON and next to broken or 
     "associative",
     "associative",
   ]);
-  expect(await kinds.find("shop.example.org/v1", "Json")).toMatchObject({ resource: "js" });
+  expect(await kinds.findCustomKind("shop.example.org/v1", "Json")).toMatchObject({ resource: "js" });
   expect(await Promise.all(["Broken", "Templated", "Old", "Foreign"].map(listType))).toEqual([undefined, undefined, undefined, undefined]);
 });
 
@@ -92,9 +92,9 @@ describe("several CRDs for one kind", () => {
     definition("Gadget", "set").replace("tags:", `${name}: {type: string}\n                tags:`);
   const fields = async (tree: Readonly<Record<string, string>>): Promise<readonly string[]> => {
     const { kinds } = await searched(tree);
-    const type = (await kinds.find("shop.example.org/v1", "Gadget"))?.type;
-    const spec = type && fieldType(type, "spec");
-    const has = (name: string): boolean => spec !== undefined && fieldType(spec, name) !== undefined;
+    const type = (await kinds.findCustomKind("shop.example.org/v1", "Gadget"))?.type;
+    const spec = type && getFieldType(type, "spec");
+    const has = (name: string): boolean => spec !== undefined && getFieldType(spec, name) !== undefined;
     return has("whatever") ? ["any"] : ["old", "size", "colour"].filter(has);
   };
 
@@ -132,7 +132,7 @@ test("only added, changed and removed CRDs count as a change", async () => {
 test("a file deleted after indexing gives no CRD", async () => {
   const { root, kinds } = await searched({ "crd.yaml": definition("Gadget", "set") });
   rmSync(path.join(root, "crd.yaml"));
-  expect(await kinds.find("shop.example.org/v1", "Gadget")).toBeUndefined();
+  expect(await kinds.findCustomKind("shop.example.org/v1", "Gadget")).toBeUndefined();
 });
 
 test("only files reported as changed are reread, and the first by path still wins", async () => {
@@ -155,11 +155,11 @@ test("a file over 8 MiB is skipped", async () => {
 
 test("explicit CRDs disable the workspace search", async () => {
   const { root } = folderWith({ "crd.yaml": definition("Gadget", "atomic") });
-  const found = async (more: Partial<FilesOptions>): Promise<string | undefined> => {
-    const files = createFiles({ roots: [root], liveGlobs: [], ...more });
+  const found = async (more: Partial<WorkspaceFilesOptions>): Promise<string | undefined> => {
+    const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], ...more });
     await files.refreshCustomKinds();
     const [apiVersion, kind] = ["shop.example.org/v1", "Gadget"];
-    return listTypeOf(files.findGivenKind(apiVersion, kind) ?? (await files.findCustomKind(apiVersion, kind)));
+    return listTypeOf(files.findKindInExplicitCrds(apiVersion, kind) ?? (await files.findCustomKind(apiVersion, kind)));
   };
   expect(await found({})).toBe("atomic");
   expect(await found({ definitions: [] })).toBeUndefined();

@@ -1,14 +1,14 @@
 import { rmSync, symlinkSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { createFiles } from "../../../server/files/files.ts";
-import type { SavedQuery } from "../../../server/files/savedObjects.ts";
+import { createWorkspaceFiles } from "../../../server/files/files.ts";
+import type { SavedLiveObjectQuery } from "../../../server/files/savedObjects.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const object = (kind: string, name: string, namespace?: string, apiVersion = "v1"): string =>
   `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata:\n  name: ${name}\n${namespace ? `  namespace: ${namespace}\n` : ""}  uid: u-${name}\n`;
-const query = (name: string, more: Partial<SavedQuery> = {}): SavedQuery => ({
+const query = (name: string, more: Partial<SavedLiveObjectQuery> = {}): SavedLiveObjectQuery => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   namespace: undefined,
@@ -18,9 +18,9 @@ const query = (name: string, more: Partial<SavedQuery> = {}): SavedQuery => ({
 
 async function filesOf(tree: Readonly<Record<string, string>>, globs: readonly string[] = ["live/**"]) {
   const { root, write } = folderWith(tree);
-  const files = createFiles({ roots: [root], liveGlobs: globs });
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: globs });
   await files.refresh();
-  return { root, write, files, foundIn: (asked: SavedQuery) => files.findSaved(asked)?.file };
+  return { root, write, files, foundIn: (asked: SavedLiveObjectQuery) => files.findSavedLiveObject(asked)?.file };
 }
 
 test("saved objects are found by identity, in YAML, JSON, Lists and files of several documents", async () => {
@@ -45,7 +45,7 @@ test("saved objects are found by identity, in YAML, JSON, Lists and files of sev
   expect(foundIn(query("one", { namespace: "other" }))).toBeUndefined();
   expect(foundIn(query("one", { kind: "Deployment" }))).toBeUndefined();
   expect(foundIn(query("one", { apiVersion: "example.dev/v1" }))).toBeUndefined();
-  const found = files.findSaved(query("two"));
+  const found = files.findSavedLiveObject(query("two"));
   expect(stringAt(found?.value(), "metadata", "uid")).toBe("u-two");
 });
 
@@ -78,13 +78,13 @@ test("any version of the group matches, preferring the same version, then the ne
 
 test("refresh rereads changed files, and reports only real changes", async () => {
   const { root, write, files, foundIn } = await filesOf({ "live/a.yaml": object("ConfigMap", "a") });
-  const before = files.findSaved(query("a"))?.version;
+  const before = files.findSavedLiveObject(query("a"))?.version;
   expect(await files.refresh()).toBe(false);
   write("live/b.yaml", object("ConfigMap", "b"));
   write("live/a.yaml", `${object("ConfigMap", "a")}data: {}\n`);
   expect(await files.refresh()).toBe(true);
   expect(foundIn(query("b"))).toBe(path.join("live", "b.yaml"));
-  expect(files.findSaved(query("a"))?.version).not.toBe(before);
+  expect(files.findSavedLiveObject(query("a"))?.version).not.toBe(before);
   rmSync(path.join(root, "live/b.yaml"));
   expect(await files.refresh()).toBe(true);
   expect(foundIn(query("b"))).toBeUndefined();
@@ -93,9 +93,9 @@ test("refresh rereads changed files, and reports only real changes", async () =>
 test("globs may be absolute, name one file, or match nothing", async () => {
   const { root } = folderWith({ "one.yaml": object("ConfigMap", "one") });
   const globs = [path.join(root, "one.yaml"), "missing/*.yaml", "nowhere.yaml"];
-  const files = createFiles({ roots: [path.join(root, "none")], liveGlobs: globs });
+  const files = createWorkspaceFiles({ roots: [path.join(root, "none")], liveGlobs: globs });
   await files.refresh();
-  expect(files.findSaved(query("one"))?.file).toBe(path.join(root, "one.yaml"));
+  expect(files.findSavedLiveObject(query("one"))?.file).toBe(path.join(root, "one.yaml"));
 });
 
 test("globs and symlinks cannot leave an untrusted workspace, and network paths are never read", async () => {
@@ -108,15 +108,15 @@ test("globs and symlinks cannot leave an untrusted workspace, and network paths 
   const globs = [`${outside}/*.yaml`, `${up}/secret.yaml`, `real/../${up}/*.yaml`, "link.yaml", "linked/*.yaml", "linked/secret.yaml"];
 
   const names = async (glob: string, trusted: boolean): Promise<readonly string[]> => {
-    const files = createFiles({ roots: [root], liveGlobs: [glob], trusted });
+    const files = createWorkspaceFiles({ roots: [root], liveGlobs: [glob], trusted });
     await files.refresh();
-    return ["inside", "outside"].filter((name) => files.findSaved(query(name)) !== undefined);
+    return ["inside", "outside"].filter((name) => files.findSavedLiveObject(query(name)) !== undefined);
   };
   for (const glob of globs) expect([glob, await names(glob, true), await names(glob, false)]).toEqual([glob, ["outside"], []]);
   expect(await names("own/*.yaml", false)).toEqual(["inside"]);
   expect(await names(`/${outside}/secret.yaml`, true)).toEqual([]);
 
-  const refused = createFiles({
+  const refused = createWorkspaceFiles({
     roots: [root],
     liveGlobs: ["//host/share/*.yaml", "../*.yaml", "{a,b}".repeat(9), "live/**"],
     trusted: false,
@@ -133,7 +133,7 @@ test("a kustomization symlinked from outside an untrusted workspace is ignored",
   const { root } = folderWith({ "a.yaml": "" });
   symlinkSync(path.join(outside, "k.yaml"), path.join(root, "kustomization.yaml"));
   const roles = [true, false].map(async (trusted) => {
-    const files = createFiles({ roots: [root], liveGlobs: [], trusted });
+    const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], trusted });
     await files.refresh([path.join(root, "a.yaml")]);
     return files.getRole(path.join(root, "a.yaml")).kind;
   });
@@ -165,7 +165,7 @@ test("classifies which files are applied verbatim", async () => {
   const role = async (name: string): Promise<string> => {
     await files.refresh([path.join(root, name)]);
     const found = files.getRole(path.join(root, name));
-    return found.kind === "overlayInput" ? found.of : found.kind;
+    return found.kind === "overlayInput" ? found.consumedBy : found.kind;
   };
   const names = [
     "base/kustomization.yaml",
@@ -228,7 +228,7 @@ describe("a kustomization that only lists resources", () => {
     await files.refresh([path.join(root, name)]);
     const role = files.getRole(path.join(root, name));
     if (role.kind === "manifest") return role.listedBy && path.relative(root, role.listedBy);
-    return role.kind === "overlayInput" ? `changed by ${role.of}` : role.kind;
+    return role.kind === "overlayInput" ? `changed by ${role.consumedBy}` : role.kind;
   };
 
   test("leaves its files unchanged, even when another kustomization includes it", async () => {
@@ -265,7 +265,7 @@ describe("a kustomization that only lists resources", () => {
 test("an unreadable file is reported once", async () => {
   const { root } = folderWith({ "kustomization.yaml": "#".repeat(1024 * 1024 + 1), "live/a.yaml": object("ConfigMap", "a") });
   const told: string[] = [];
-  const files = createFiles({ roots: [root], liveGlobs: ["gone/**"], onUnread: (file, code) => told.push(`${file} ${code}`) });
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: ["gone/**"], onUnread: (file, code) => told.push(`${file} ${code}`) });
   for (const _ of [1, 2]) await files.refresh([path.join(root, "a.yaml")]);
   expect(told).toEqual([`${path.join(root, "kustomization.yaml")} EFBIG`]);
 });

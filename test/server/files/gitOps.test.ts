@@ -2,8 +2,8 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { discoveries } from "../../../server/deployers/registry.ts";
-import { createFiles } from "../../../server/files/files.ts";
+import { unitDiscoveries } from "../../../server/deployers/registry.ts";
+import { createWorkspaceFiles } from "../../../server/files/files.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const flux = (name: string, folder: string): string => `---
@@ -27,10 +27,10 @@ async function applying(
 ): Promise<readonly string[]> {
   const { root: top } = folderWith(tree);
   for (const folder of git) mkdirSync(path.join(top, folder, ".git"), { recursive: true });
-  const files = createFiles({ roots: [path.join(top, root)], liveGlobs: [], deployers: discoveries });
+  const files = createWorkspaceFiles({ roots: [path.join(top, root)], liveGlobs: [], deployers: unitDiscoveries });
   const name = path.join(top, file);
   await files.refresh([name]);
-  await files.refreshGitOps();
+  await files.refreshRepositoryIndex();
   return files.listAppliedFolders(name).map(({ folder, deployer }) => {
     const shown = path.relative(top, folder).replaceAll("\\", "/");
     return deployer === undefined ? shown : `${deployer.name} (${shown})`;

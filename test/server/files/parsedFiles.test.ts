@@ -1,15 +1,20 @@
 import { expect, test } from "vitest";
-import { createParsedFiles } from "../../../server/files/parsedFiles.ts";
+import { createParsedFileCache } from "../../../server/files/parsedFiles.ts";
 import { limitExceededCode } from "../../../server/files/regularFile.ts";
 import { folderWith } from "../../support/folder.ts";
 
 test("a new file beyond the limit on files is reported by a partial scan too", async () => {
   const { root, write } = folderWith({ "a.yaml": "a" });
   const unread: [string, string][] = [];
-  const files = createParsedFiles({ parse: (text) => text, maxBytes: 10, maxTotalBytes: 100, onUnread: (...args) => unread.push(args) });
+  const files = createParsedFileCache({
+    parse: (text) => text,
+    maxBytes: 10,
+    maxTotalBytes: 100,
+    onUnread: (...args) => unread.push(args),
+  });
   const scope = { globs: ["*.yaml"], roots: [root], within: undefined, max: 1 };
-  await files.search(scope, undefined);
+  await files.refreshByGlobs(scope, undefined);
   const added = write("b.yaml", "b");
-  await files.search(scope, [added]);
+  await files.refreshByGlobs(scope, [added]);
   expect(unread).toEqual([[added, limitExceededCode]]);
 });

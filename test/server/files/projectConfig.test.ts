@@ -1,12 +1,12 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createFiles } from "../../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../../server/files/files.ts";
 import { folderWith } from "../../support/folder.ts";
 
 function filesOf(tree: Readonly<Record<string, string>>, repositoryRoots: readonly string[] = ["."]) {
   const folder = folderWith(tree);
-  const files = createFiles({
+  const files = createWorkspaceFiles({
     roots: [folder.root],
     liveGlobs: [],
     repositoryRoots: repositoryRoots.map((top) => path.join(folder.root, top)),

@@ -34,7 +34,7 @@ test.each(Object.entries(special))("%s in place of an expected file is ignored",
   for (const name of names) put(path.join(root, name));
   open("a.yaml", manifest);
   open("g.yaml", "apiVersion: shop.example.org/v1\nkind: Gadget\nmetadata: {name: g}\nspec: {}\n");
-  await session.settled("g.yaml");
+  await session.waitForLiveReads("g.yaml");
   // The text itself is validated, so the file counts as a manifest that is applied verbatim.
   expect((await session.getDiagnostics("a.yaml")).map(({ code }) => code)).toEqual(["wrong-type"]);
   session.dispose();
@@ -47,15 +47,15 @@ test("a file replaced by a folder is noticed", async () => {
   rmSync(path.join(root, "kustomization.yaml"));
   mkdirSync(path.join(root, "kustomization.yaml"));
   session.filesChanged();
-  await session.settled("a.yaml");
+  await session.waitForLiveReads("a.yaml");
   expect(await session.getSkipped("a.yaml")).toEqual([]);
   session.dispose();
 });
 
 test("a hanging disk blocks no query, and diagnostics follow when it responds", async () => {
   const { root } = folderWith();
-  const { createFiles } = await import("../../../server/files/files.ts");
-  const files = createFiles({ roots: [root], liveGlobs: [] });
+  const { createWorkspaceFiles } = await import("../../../server/files/files.ts");
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [] });
   let answer = (): void => undefined;
   const answered = new Promise<void>((resolve) => {
     answer = resolve;

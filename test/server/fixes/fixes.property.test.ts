@@ -55,7 +55,7 @@ async function findingsIn({ session, open }: SessionFixture, text: string): Prom
   open(uri, text);
   session.setVisible([uri]);
   await session.getDiagnostics(uri);
-  await session.settled(uri);
+  await session.waitForLiveReads(uri);
   return session.getDiagnostics(uri);
 }
 

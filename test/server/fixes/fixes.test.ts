@@ -64,5 +64,5 @@ function titlesOfExamples(): readonly string[] {
 
 test("every fix refers to existing rules", () => {
   const codes = rules.map(({ code }) => code);
-  for (const fix of fixes) expect(codes).toEqual(expect.arrayContaining([...fix.codes]));
+  for (const fix of fixes) expect(codes).toEqual(expect.arrayContaining([...fix.findingCodes]));
 });

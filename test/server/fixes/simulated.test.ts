@@ -18,7 +18,7 @@ async function askAt(word: string, opened: string, text = opened, settings = {})
   open("app.yaml", opened);
   session.change("app.yaml", text, 2);
   session.save("app.yaml");
-  await session.settled("app.yaml");
+  await session.waitForLiveReads("app.yaml");
   const start = text.indexOf(word);
   const fixes = await session.fixesAt("app.yaml", { start, end: start });
   return { fixes, ids: fixes.map(({ id }) => id), hover: (await session.hoverAt("app.yaml", start))?.markdown };

@@ -1,13 +1,13 @@
 /** "Remove Fields I Don't Own": which fields it lists, and which of them it ticks. */
 import { describe, expect, test } from "vitest";
 import { findUnownedFields } from "../../../server/fixes/unowned/unownedFields.ts";
-import { shortenPath } from "../../../shared/ownership/words.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 function listFields(source: string): readonly string[] {
   return readFixture(source)
     .snapshots.flatMap(findUnownedFields)
-    .map(({ state, path, cause, reason }) => `${state} ${shortenPath(path)}: ${reason || cause}`);
+    .map(({ state, path, cause, reason }) => `${state} ${formatShortFieldPath(path)}: ${reason || cause}`);
 }
 
 /** An export of the live object, which `edit` may change. */

@@ -1,15 +1,15 @@
 /** A Secret with planted values and a manager with a hostile name, through every request of the views. */
 import { expect, test } from "vitest";
 import { InlayHintRequest } from "vscode-languageserver";
-import { explainErrorRequest, namedObjectRequest } from "../../../shared/protocol/explain.ts";
+import { explainErrorRequest, liveObjectByNameRequest } from "../../../shared/protocol/explain.ts";
 import { lineOwnersRequest } from "../../../shared/protocol/owners.ts";
-import { previewRequest } from "../../../shared/protocol/preview.ts";
+import { previewApplyRequest } from "../../../shared/protocol/preview.ts";
 import {
+  applyUnitTreeRequest,
   checkWorkspaceRequest,
-  managerTreeRequest,
-  plannedLiveObjectRequest,
+  fieldManagerTreeRequest,
+  treeNodeLiveObjectRequest,
   unitProblemsRequest,
-  unitTreeRequest,
 } from "../../../shared/protocol/units.ts";
 import { startWorkspace } from "../../support/workspace.ts";
 
@@ -25,18 +25,18 @@ test("no view shows a Secret value, a control character or an injected line", as
   const { editor, open, request, uriOf } = await startWorkspace(files, { settings });
   await request(checkWorkspaceRequest, { uris: [uriOf("s.json")] });
   const closed = { tabs: [], previewed: [] };
-  const units = await request(unitTreeRequest, closed);
+  const units = await request(applyUnitTreeRequest, closed);
   const uri = await open("s.json");
   const target = units[0]?.children?.[0]?.target ?? { uri };
   const range = { start: { line: 0, character: 0 }, end: { line: 99, character: 0 } };
   const answers = [
     units,
     await request(unitProblemsRequest, closed),
-    await request(previewRequest, target),
-    await request(managerTreeRequest, target),
-    await request(plannedLiveObjectRequest, target),
-    await request(namedObjectRequest, { uri: "object:s", type: "secrets", name: "s", namespace: "shop" }),
-    await request(plannedLiveObjectRequest, { ...target, manager }),
+    await request(previewApplyRequest, target),
+    await request(fieldManagerTreeRequest, target),
+    await request(treeNodeLiveObjectRequest, target),
+    await request(liveObjectByNameRequest, { uri: "object:s", type: "secrets", name: "s", namespace: "shop" }),
+    await request(treeNodeLiveObjectRequest, { ...target, manager }),
     await request(explainErrorRequest, { text: `conflict with "${manager}": .data.a`, uris: [uri] }),
     await request(lineOwnersRequest, { uri, firstLine: 0, lastLine: 99 }),
     await editor.connection.sendRequest(InlayHintRequest.type, { textDocument: { uri }, range }),

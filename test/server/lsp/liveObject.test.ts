@@ -9,9 +9,9 @@ import {
   explainWriteRequest,
   type LiveObjectParams,
   type LiveObjectResponse,
-  type LiveObjectsParams,
+  type LiveObjectsStaleParams,
   liveObjectRequest,
-  liveObjectsNotification,
+  liveObjectsStaleNotification,
   migrationRequest,
 } from "../../../shared/messages.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -36,7 +36,9 @@ async function start() {
 
 test("the live object opens at the cursor's field, and follows changes", async () => {
   const { folder, editor, uri, ask } = await start();
-  const told = new Promise<LiveObjectsParams>((resolve) => void editor.connection.onNotification(liveObjectsNotification, resolve));
+  const told = new Promise<LiveObjectsStaleParams>(
+    (resolve) => void editor.connection.onNotification(liveObjectsStaleNotification, resolve),
+  );
   const first = await ask({ uri, position: { line: 6, character: 3 } });
   if ("problem" in first) throw new Error(first.problem);
   expect(first.title).toBe("Deployment web");

@@ -5,7 +5,7 @@ import {
   chooseResolutionRequest,
   type PreviewApplyParams,
   previewApplyCommand,
-  previewRequest,
+  previewApplyRequest,
 } from "../../../shared/protocol/preview.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 import { overlayFiles, plainFiles, startWorkspace, type TestWorkspace } from "../../support/workspace.ts";
@@ -17,7 +17,7 @@ const withDefaults = JSON.stringify(liveObject(), (key, value) =>
 
 async function preview({ editor, request }: TestWorkspace, params: PreviewApplyParams): Promise<ApplyPreview> {
   const answer = await editor.until(
-    () => request(previewRequest, params),
+    () => request(previewApplyRequest, params),
     (one) => "diffs" in one,
   );
   return answer as ApplyPreview;
@@ -105,7 +105,7 @@ test("a unit shows the objects that change, failures first, and counts the other
 
 test("without a live object there is a reason instead of an empty diff", async () => {
   const { open, request } = await startWorkspace({ "web.yaml": manifest });
-  expect(await request(previewRequest, { uri: await open("web.yaml") })).toEqual({ problem: expect.stringMatching(/^Not checked: /) });
+  expect(await request(previewApplyRequest, { uri: await open("web.yaml") })).toEqual({ problem: expect.stringMatching(/^Not checked: /) });
 });
 
 test("the first choice for one overlay's conflict edits that overlay, not the shared base", async () => {

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
 import { parse } from "yaml";
 import {
-  removeUnownedCommand,
+  removeUnownedFieldsCommand,
   type UnownedFieldsParams,
   type UnownedFieldsPreview,
   unownedFieldsRequest,
@@ -87,7 +87,7 @@ test("our client gets a quick fix and a source action that open the diff", async
   const action = (scope: object, kind: string) => ({
     title: "Remove fields I don't own…",
     kind,
-    command: expect.objectContaining({ command: removeUnownedCommand, arguments: [scope] }),
+    command: expect.objectContaining({ command: removeUnownedFieldsCommand, arguments: [scope] }),
   });
   expect(await actionsAt(editor, 8, "quickfix")).toContainEqual(action({ uri, position: { line: 8, character: 3 } }, "quickfix"));
   expect(await actionsAt(editor, 0, "source")).toContainEqual(action({ uri }, "source.removeUnowned.fieldOwnership"));

@@ -1,21 +1,21 @@
 import { expect, test } from "vitest";
 import { CancellationTokenSource, CodeLensRequest, DidChangeWatchedFilesNotification, FileChangeType } from "vscode-languageserver";
-import { menuRequest, type StatusMenu } from "../../../shared/messages.ts";
-import { previewRequest } from "../../../shared/protocol/preview.ts";
+import { type StatusMenu, statusMenuRequest } from "../../../shared/messages.ts";
+import { previewApplyRequest } from "../../../shared/protocol/preview.ts";
 import {
+  applyUnitTreeRequest,
   checkProgressNotification,
   checkWorkspaceRequest,
-  managerTreeRequest,
-  plannedLiveObjectRequest,
-  type TreeNode,
+  fieldManagerTreeRequest,
+  type OwnershipTreeNode,
+  treeNodeLiveObjectRequest,
   unitProblemsRequest,
-  unitTreeRequest,
 } from "../../../shared/protocol/units.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 import { overlayFiles, plainFiles, startWorkspace } from "../../support/workspace.ts";
 
 const withTabs = (...tabs: string[]) => ({ tabs, previewed: [] });
-const outline = (nodes: readonly TreeNode[] = []): string[] =>
+const outline = (nodes: readonly OwnershipTreeNode[] = []): string[] =>
   nodes.flatMap(({ label, description, children }) => [`${label}: ${description}`, ...outline(children).map((line) => `  ${line}`)]);
 const resolved = manifest.replace("  replicas: 3\n", "");
 const position = { line: 0, character: 0 };
@@ -24,16 +24,16 @@ test("the tree leads from a unit to its fields: to the source line, or to the li
   const { editor, open, request } = await startWorkspace({ ...plainFiles, "web.yaml": resolved });
   const uri = await open("web.yaml");
   const units = await editor.until(
-    () => request(unitTreeRequest, withTabs(uri)),
+    () => request(applyUnitTreeRequest, withTabs(uri)),
     ([unit]) => unit?.outcome === "unchanged",
   );
   expect(outline(units)).toEqual(["web.yaml: 1 unchanged", "  Deployment web: unchanged"]);
   const target = units[0]?.children?.[0]?.target ?? { uri };
-  const [own, autoscaler] = await request(managerTreeRequest, target);
+  const [own, autoscaler] = await request(fieldManagerTreeRequest, target);
   expect(own).toMatchObject({ label: '"team-cd"', isOwn: true });
   expect(own?.children?.at(-1)).toMatchObject({ label: "containers[web].image", source: { uri, range: { start: { line: 14 } } } });
   expect(outline(autoscaler?.children)).toEqual(["replicas: not in the file · 5"]);
-  const live = await request(plannedLiveObjectRequest, { ...target, path: autoscaler?.children?.[0]?.livePath ?? [] });
+  const live = await request(treeNodeLiveObjectRequest, { ...target, path: autoscaler?.children?.[0]?.livePath ?? [] });
   expect("text" in live && live.text.split("\n")[live.line]).toMatch(/replicas: 5 +# the autoscaler/);
 });
 
@@ -48,7 +48,7 @@ test.each(["namespace: shop", "# changes nothing"])("a closed file's finding cou
     (found) => found.length > 0,
   );
   expect(problems).toMatchObject([{ uri: uriOf("base/web.yaml"), code: "apply-conflict", range: { start: { line: 6 } } }]);
-  const menu = await editor.connection.sendRequest<StatusMenu>(menuRequest, { uri, position });
+  const menu = await editor.connection.sendRequest<StatusMenu>(statusMenuRequest, { uri, position });
   expect(menu.errors).toMatchObject([{ uri: uriOf("base/web.yaml"), message: expect.stringMatching(/^the autoscaler sets replicas/) }]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual(["Preview prod: 1 apply conflict"]);
@@ -60,7 +60,7 @@ test.each(["namespace: shop", "# changes nothing"])("a closed file's finding cou
     (found) => found.length === 1,
   );
   expect(await request(unitProblemsRequest, withTabs(uri, base))).toEqual([]);
-  expect(await request(unitTreeRequest, withTabs(uri, base))).toMatchObject([{ label: "prod", description: "1 will fail" }]);
+  expect(await request(applyUnitTreeRequest, withTabs(uri, base))).toMatchObject([{ label: "prod", description: "1 will fail" }]);
 });
 
 test("a base of several overlays shows the verdict of each", async () => {
@@ -81,7 +81,7 @@ test("a base of several overlays shows the verdict of each", async () => {
     "Apply of dev would change nothing",
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
-  expect(await request(previewRequest, lenses?.[1]?.command?.arguments?.[0])).toMatchObject({
+  expect(await request(previewApplyRequest, lenses?.[1]?.command?.arguments?.[0])).toMatchObject({
     diffs: [{ after: expect.stringContaining("namespace: dev") }],
   });
   expect(JSON.stringify(await editor.hover(uri, { line: 6, character: 3 }))).toContain("kube-controller-manager");
@@ -101,17 +101,20 @@ test("Check Workspace covers closed files, and its results follow edits and the 
   const listProblems = async (...tabs: string[]) => (await request(unitProblemsRequest, withTabs(...tabs))).map(({ uri }) => uri).sort();
   expect(await request(checkWorkspaceRequest, { uris: Object.keys(files).map(uriOf) })).toBe("2 will fail");
   expect(await listProblems()).toEqual([uriOf("base/web.yaml"), uriOf("plain/api.yaml")]);
-  const units = await request(unitTreeRequest, withTabs());
+  const units = await request(applyUnitTreeRequest, withTabs());
   expect(units.map(({ label }) => label)).toEqual(["plain/api.yaml", "prod"]);
   for (const { target = { uri: "" }, children } of units) {
-    expect(await request(previewRequest, target)).toMatchObject({ diffs: [{ problems: [{}] }] });
-    expect(await request(managerTreeRequest, children?.[0]?.target ?? target)).toHaveLength(2);
+    expect(await request(previewApplyRequest, target)).toMatchObject({ diffs: [{ problems: [{}] }] });
+    expect(await request(fieldManagerTreeRequest, children?.[0]?.target ?? target)).toHaveLength(2);
   }
 
   const uri = await open("plain/api.yaml");
   await editor.change(uri, api.replace("  replicas: 3\n", ""));
   expect(await listProblems(uri)).toEqual([uriOf("base/web.yaml")]);
-  expect((await request(unitTreeRequest, withTabs(uri))).map(({ description }) => description)).toEqual(["1 will fail", "1 unchanged"]);
+  expect((await request(applyUnitTreeRequest, withTabs(uri))).map(({ description }) => description)).toEqual([
+    "1 will fail",
+    "1 unchanged",
+  ]);
   await editor.close(uri);
 
   write("base/web.yaml", resolved);

@@ -1,7 +1,7 @@
 /** The units that a HelmRelease, an Application or a Flux Kustomization declares, in the editor and on the command line. */
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import { mergeResults } from "../../../server/views/unitResults.ts";
+import { mergeWorkspaceAndOpenFilePlans } from "../../../server/views/unitResults.ts";
 import { cli } from "../../support/cli.ts";
 import { liveCluster } from "../../support/cluster.ts";
 import { pathWithHelm } from "../../support/helm.ts";
@@ -58,7 +58,7 @@ async function openDeployer(text: string, live: string, changes: Tree = {}, save
   const { session, open, root } = startSession({ ...chart, "deploy.yaml": text, "live/all.yaml": controller + live, ...changes });
   onTestFinished(() => session.dispose());
   open("deploy.yaml", text);
-  await session.settled("deploy.yaml");
+  await session.waitForLiveReads("deploy.yaml");
   const plans = await session.getPlans("deploy.yaml");
   return { root, plans, gaps: plans.flatMap(({ gaps }) => gaps), status: await session.getStatus("deploy.yaml") };
 }
@@ -127,7 +127,7 @@ spec: {path: ./extra, postBuild: {substitute: {color: red}}}
   const { gaps, plans } = await openDeployer(text, "", { "extra/web.yaml": configMap("web", `\${color}`) });
   expect(gaps.map(({ reason }) => reason)).toEqual(["extra also applies 1 object from other files"]);
   const checked = plans.map((plan) => ({ ...plan, gaps: [] }));
-  const merged = mergeResults(
+  const merged = mergeWorkspaceAndOpenFilePlans(
     checked,
     plans.map((plan) => ({ plan })),
     () => true,
@@ -145,7 +145,7 @@ test("the menu offers to read a release that Helm applies server-side", async ()
   const { session, open } = startSession({}, { cluster });
   onTestFinished(() => session.dispose());
   open("web.yaml", `# field-manager: helm\n# apply-with: server-side\n${configMap("web").slice(4)}`);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect((await session.menuAt("web.yaml", 0))?.release).toEqual({ name: "shop", namespace: "shop", isKnown: false });
 });
 
@@ -166,7 +166,7 @@ test("each overlay of a HelmRelease has its own deletions", async () => {
   });
   onTestFinished(() => session.dispose());
   open("base/release.yaml", release);
-  await session.settled("base/release.yaml");
+  await session.waitForLiveReads("base/release.yaml");
   const plans = await session.getPlans("base/release.yaml");
   expect(namesOf(plans, "delete").sort()).toEqual(["blue", "green"]);
 });

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { buildJsonReport, type JsonReport } from "../../../server/cli/jsonReport.ts";
-import { createProgress } from "../../../server/cli/progress.ts";
+import { createProgressLine } from "../../../server/cli/progress.ts";
 import { openSession } from "../../../server/service/factory.ts";
 import { migrateFilesRequest } from "../../../shared/messages.ts";
 import { type Settings, settings } from "../../../shared/settings.ts";
@@ -58,7 +58,7 @@ async function planInEditor(root: string, file: string): Promise<Pick<JsonReport
   const session = openSession({ disk, settings: { ...defaults, "live.files": ["live/*"] }, trusted: true, now: Date.now, debounceMs: 0 });
   onTestFinished(() => session.dispose());
   session.open({ uri: file, path: path.join(root, file), text: tree[file] ?? "", version: 1 });
-  await session.settled(file);
+  await session.waitForLiveReads(file);
   const plans = await session.getPlans(file);
   const { units, findings } = buildJsonReport({ plans, getFileName: (one) => path.relative(root, one), fileCount: 1, isComplete: true });
   return { units, findings };
@@ -141,7 +141,7 @@ test.each([
   [false, []],
 ])("progress is shown and erased only on a terminal: %s", (stderrTerminal, expected) => {
   const printed: string[] = [];
-  const progress = createProgress({ stderr: (text) => printed.push(text), stderrTerminal, variables: {} });
+  const progress = createProgressLine({ stderr: (text) => printed.push(text), stderrTerminal, variables: {} });
   progress.show(1, 3);
   progress.clear();
   expect(printed).toEqual(expected);

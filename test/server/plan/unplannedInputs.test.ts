@@ -19,8 +19,8 @@ function crash(): never {
 }
 
 test.each([
-  ["rendered", () => vi.spyOn(layers, "createRenderer").mockReturnValue({ render: crash })],
-  ["planned", () => vi.spyOn(planning, "planBuild").mockImplementation(crash)],
+  ["rendered", () => vi.spyOn(layers, "createKustomizeRenderer").mockReturnValue({ render: crash })],
+  ["planned", () => vi.spyOn(planning, "planUnitRendering").mockImplementation(crash)],
 ])("an exception while a unit is %s is that unit's gap", async (_, breakUnit) => {
   breakUnit();
   const { stdout, stderr } = await check("-f prod -f other.yaml", { "other.yaml": configMap });

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { type ChartOptions, createChartRenderer } from "../../../server/render/helm/renderer.ts";
 import { findValueUsage } from "../../../server/render/helm/valueUsage.ts";
 import type { Rendering } from "../../../server/render/model.ts";
-import { readArchive, writeArchive } from "../../../server/sources/archive.ts";
+import { packTgzArchive, unpackTgzArchive } from "../../../server/sources/archive.ts";
 import { folderWith } from "../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../support/helm.ts";
 
@@ -68,7 +68,7 @@ const limits = { maxBytes: 10_000, maxFiles: 2 };
 
 test("an archive keeps long paths", async () => {
   const files = new Map([[`${"folder/".repeat(30)}ä.yaml`, Buffer.from("a: b")]]);
-  expect(await readArchive(writeArchive(files), limits)).toEqual({ files });
+  expect(await unpackTgzArchive(packTgzArchive(files), limits)).toEqual({ files });
 });
 
 test.each<[Record<string, string>, string]>([
@@ -78,7 +78,9 @@ test.each<[Record<string, string>, string]>([
   [{ a: "", b: "", c: "" }, "more than 2 files"],
   [{ a: "x".repeat(20_000) }, "unpacks to more than"],
 ])("archive %# is refused", async (files, problem) => {
-  expect(await readArchive(writeArchive(new Map(Object.entries(files))), limits)).toEqual({ problem: expect.stringContaining(problem) });
+  expect(await unpackTgzArchive(packTgzArchive(new Map(Object.entries(files))), limits)).toEqual({
+    problem: expect.stringContaining(problem),
+  });
 });
 
 test.each([
@@ -89,6 +91,6 @@ test.each([
   '{{ define "size" }}{{ .Values.nodes }}{{ end }}{{ range until (include "size" $ | int) }}{{ end }}',
 ])("a loop count gets no sentinel: %s", (text) => {
   const templates = [text, "port: {{ .Values.port }}"].map((one) => [one, { file: "", content: Buffer.from(one) }] as const);
-  const { countKeys } = findValueUsage(new Map(templates));
-  expect(["nodes", "port"].filter((name) => countKeys.has(name))).toEqual(["nodes"]);
+  const { loopCountKeys } = findValueUsage(new Map(templates));
+  expect(["nodes", "port"].filter((name) => loopCountKeys.has(name))).toEqual(["nodes"]);
 });

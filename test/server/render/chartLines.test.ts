@@ -1,12 +1,12 @@
 /** Which line of an umbrella chart or a kustomization a deleted object is traced to. */
 import { expect, test } from "vitest";
-import { findRenderingChart, type IncludedChart } from "../../../server/analysis/chartLines.ts";
+import { findChartOfLiveObject, type IncludedChart } from "../../../server/analysis/chartLines.ts";
 import { mapRangeThroughEdit } from "../../../server/render/typing.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 
 const chart = (name: string, releaseName?: string): IncludedChart => ({
   ...{ file: "kustomization.yaml", range: { start: 0, end: 0 } },
-  ...{ name, releaseName, isOnlySource: false },
+  ...{ name, releaseName, isOnlyObjectSource: false },
 });
 const charts = [chart("web"), chart("web-cache"), chart("db", "orders"), chart("db", "users")];
 
@@ -20,12 +20,12 @@ test.each([
   [{ "helm.sh/chart": "db-1.0.0" }, -1],
   [{}, -1],
 ])("the labels %j", (labels, index) => {
-  expect(findRenderingChart(charts, fromPlainJson({ metadata: { labels } }))).toBe(charts[index]);
+  expect(findChartOfLiveObject(charts, fromPlainJson({ metadata: { labels } }))).toBe(charts[index]);
 });
 
 test("the only source of objects needs no label", () => {
-  const only = { ...chart("web"), isOnlySource: true };
-  expect(findRenderingChart([only], fromPlainJson({}))).toBe(only);
+  const only = { ...chart("web"), isOnlyObjectSource: true };
+  expect(findChartOfLiveObject([only], fromPlainJson({}))).toBe(only);
 });
 
 test.each([

@@ -3,14 +3,20 @@ import { expect, test } from "vitest";
 import { fieldAt, parseEmbeddedYaml } from "../../../server/deployers/locatedFields.ts";
 import { toLocatedValue } from "../../../server/render/kustomize/sources.ts";
 import { locateValue } from "../../../server/render/locatedValues.ts";
-import type { Source } from "../../../server/render/model.ts";
+import type { FieldSource } from "../../../server/render/model.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 
 const variable = "$" + "{HOST}";
 
 /** The text at which `size` is located, and whether a fix may edit it. */
 function locateSize(written: string, built: string): readonly [string, boolean] | undefined {
-  const source: Source = { file: "values.yaml", value: { start: 0, end: written.length }, key: undefined, isText: true, around: undefined };
+  const source: FieldSource = {
+    file: "values.yaml",
+    value: { start: 0, end: written.length },
+    key: undefined,
+    isText: true,
+    around: undefined,
+  };
   const object = { value: fromPlainJson({ data: { values: built } }), sources: new Map([["/data/values", source]]) };
   const data = fieldAt(toLocatedValue(object, new Map([["values.yaml", written]])), "data", "values");
   const size = data && fieldAt(parseEmbeddedYaml(data)[0], "size");

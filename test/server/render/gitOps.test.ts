@@ -3,20 +3,20 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { createCatalog } from "../../../server/catalog/catalog.ts";
-import { createFiles } from "../../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../../server/files/files.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { folderWith } from "../../support/folder.ts";
 
 /** The rendering of a file: each object as JSON, and the fields that come from other files, with their source text. */
 async function applied(file: string, tree: Readonly<Record<string, string>>): Promise<readonly unknown[] | string | undefined> {
   const { root } = folderWith(tree);
-  const files = createFiles({ roots: [root], liveGlobs: [], trusted: false });
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], trusted: false });
   const name = path.join(root, file);
   const catalog = createCatalog(files);
-  await files.refreshGitOps();
+  await files.refreshRepositoryIndex();
   await files.refresh([name]);
   if (files.getRole(name).kind !== "overlayInput") return "as it stands";
-  const found = (await catalog.findUnits(new Map([[name, readFileSync(name, "utf8")]]))).get(name);
+  const found = (await catalog.findUnitsByFile(new Map([[name, readFileSync(name, "utf8")]]))).get(name);
   if (found === undefined || "problem" in found) return found?.problem;
   return found.rendering.objects.flatMap(({ value, sources }) => {
     const elsewhere = [...sources].filter(([, source]) => source.file !== name && source.around !== undefined);

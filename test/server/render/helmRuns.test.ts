@@ -2,10 +2,10 @@
 import path from "node:path";
 import { expect, test, vi } from "vitest";
 import { createLruCache } from "../../../server/common/lruCache.ts";
-import { listFiles, loadChart } from "../../../server/render/helm/chart.ts";
+import { listChartFilesInFolder, loadChart } from "../../../server/render/helm/chart.ts";
 import { createChartReader } from "../../../server/render/helm/chartFiles.ts";
 import { renderManifest } from "../../../server/render/helm/manifest.ts";
-import type { HelmResult, RunChanges } from "../../../server/render/helm/model.ts";
+import type { HelmResult, HelmRunChanges } from "../../../server/render/helm/model.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const configMap = (value: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  key: ${value}\n`;
@@ -16,8 +16,8 @@ async function startRendering(value: string) {
   const { root } = folderWith({ "Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", "templates/a.yaml": configMap(value) });
   const release = { chart: path.resolve(root), values: [], flags: [], name: "store", namespace: "shop" };
   const chart = await loadChart(release, { top: root, fetchedChartCache: createLruCache(1), reader: createChartReader() });
-  const runs: { changes: RunChanges; finish: (result: HelmResult) => void }[] = [];
-  const inputs = { release, chart, templates: listFiles(chart, "templates/"), layers: [], capabilities: {} };
+  const runs: { changes: HelmRunChanges; finish: (result: HelmResult) => void }[] = [];
+  const inputs = { release, chart, templates: listChartFilesInFolder(chart, "templates/"), layers: [], capabilities: {} };
   return { runs, manifest: renderManifest(inputs, (changes) => new Promise((finish) => runs.push({ changes, finish }))) };
 }
 

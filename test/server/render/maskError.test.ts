@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { maskError } from "../../../server/render/maskError.ts";
+import { maskSecretsInError } from "../../../server/render/maskError.ts";
 
 test.each([
   ["with punctuation", "p@s$w0!d-9x", "p@s$w0!d-9x"],
@@ -9,9 +9,9 @@ test.each([
   ["escaped as JSON", "p&s<w>9", "p\\u0026s\\u003cw\\u003e9"],
   ["in an env file", "A=b\nPW=p@s$w0!d\n", "p@s$w0!d"],
 ])("a secret %s is masked whole", (_, secret, quotedText) => {
-  expect(maskError(`bad value (${quotedText}) here`, [secret], [])).toBe("bad value (•••) here");
+  expect(maskSecretsInError(`bad value (${quotedText}) here`, [secret], [])).toBe("bad value (•••) here");
 });
 
 test("a secret that is also a name stays", () => {
-  expect(maskError("no Service my-db", ["my-db"], ["my-db"])).toBe("no Service my-db");
+  expect(maskSecretsInError("no Service my-db", ["my-db"], ["my-db"])).toBe("no Service my-db");
 });

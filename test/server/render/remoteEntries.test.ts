@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseRemoteEntry } from "../../../server/render/kustomize/remoteEntries.ts";
+import { parseRemoteResourceUrl } from "../../../server/render/kustomize/remoteEntries.ts";
 
 test.each([
   ["github.com/acme/shop/config/default?ref=v1", { kind: "git", url: "https://github.com/acme/shop", ref: "v1" }, "config/default"],
@@ -12,5 +12,5 @@ test.each([
   ["git::https://example.org/acme/team/_git/shop/base", { kind: "git", url: "https://example.org/acme/team/_git/shop" }, "base"],
   ["https://example.org/acme/shop/v1/install.yaml", { kind: "file", url: "https://example.org/acme/shop/v1/install.yaml" }, ""],
 ])("%s", (address, source, folder) => {
-  expect(parseRemoteEntry(address)).toEqual({ source, folder });
+  expect(parseRemoteResourceUrl(address)).toEqual({ source, folder });
 });

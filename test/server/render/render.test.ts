@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createRenderer, type RenderOptions } from "../../../server/render/kustomize/renderer.ts";
+import { createKustomizeRenderer, type KustomizeRenderOptions } from "../../../server/render/kustomize/renderer.ts";
 import type { RenderedObject, Rendering } from "../../../server/render/model.ts";
 import { findFieldSource } from "../../../server/render/model.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -27,11 +27,18 @@ spec:
 function rendered(
   files: Readonly<Record<string, string>>,
   folder = ".",
-  { open = {}, ...options }: Partial<Omit<RenderOptions, "open">> & { readonly open?: Readonly<Record<string, string>> } = {},
+  { open = {}, ...options }: Partial<Omit<KustomizeRenderOptions, "open">> & { readonly open?: Readonly<Record<string, string>> } = {},
 ): Promise<Rendering> {
   const { root } = folderWith(files);
   const texts = new Map(Object.entries(open).map(([name, text]) => [path.join(root, name), text]));
-  return createRenderer().render(path.join(root, folder), { top: root, roots: [root], trusted: false, env: {}, open: texts, ...options });
+  return createKustomizeRenderer().render(path.join(root, folder), {
+    top: root,
+    roots: [root],
+    trusted: false,
+    env: {},
+    open: texts,
+    ...options,
+  });
 }
 
 /** Each source as `pointer: file: source text`, with its surrounding text. */
@@ -149,7 +156,12 @@ test.each(Object.entries(refused))("%s is refused", async (_, [text, message, ma
   mkdirSync(top, { recursive: true });
   symlinkSync(path.join(root, "outside/secret.yaml"), path.join(top, "app/link.yaml"));
   symlinkSync(path.join(root, "outside"), path.join(top, "app/link"));
-  const { objects, refusal } = await createRenderer().render(path.join(top, "app"), { top, roots: [top], trusted: false, env: {} });
+  const { objects, refusal } = await createKustomizeRenderer().render(path.join(top, "app"), {
+    top,
+    roots: [top],
+    trusted: false,
+    env: {},
+  });
   expect(objects).toEqual([]);
   expect(`${refusal?.code}: ${refusal?.message}`).toBe(message);
   expect(text.slice(refusal?.range.start, refusal?.range.end)).toBe(marked);
@@ -189,7 +201,7 @@ test("each of many kustomizations is built once, and again only when it changes"
   const { root, write } = folderWith(Object.fromEntries(files));
   const log = path.join(folderWith().root, "log");
   const env = programIn(`echo run >> '${log}'; exec /bin/cat "$2"/object*.yaml`);
-  const renderer = createRenderer();
+  const renderer = createKustomizeRenderer();
   const builds = async (): Promise<number> => {
     for (const folder of folders) await renderer.render(path.join(root, folder), { top: root, roots: [root], trusted: true, env });
     return readFileSync(log, "utf8").split("\n").length - 1;

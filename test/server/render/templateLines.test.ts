@@ -55,7 +55,7 @@ c: |- #
 test.each(Object.entries(templates))("%s", (_, marked) => {
   const text = marked.replaceAll(/ #(?=\r?$|\{\{)/gm, (mark, at: number) => (marked[at + mark.length] === "{" ? " " : ""));
   expect(
-    editTemplate(text, createLineSentinels().insert({ file: "a.yaml", content: Buffer.from(text) }))
+    editTemplate(text, createLineSentinels().createSentinelEdits({ file: "a.yaml", content: Buffer.from(text) }))
       .replaceAll(/#ownline\d+;/g, "#")
       .replaceAll("  #{{", " #{{"),
   ).toBe(marked);
@@ -64,7 +64,9 @@ test.each(Object.entries(templates))("%s", (_, marked) => {
 test("a sentinel gives the locations of key and value", () => {
   const text = "  - name: {{ .Values.name }}\n";
   const lines = createLineSentinels();
-  const found = lines.find(editTemplate(text, lines.insert({ file: "/chart/templates/a.yaml", content: Buffer.from(text) })));
+  const found = lines.findLineBySentinel(
+    editTemplate(text, lines.createSentinelEdits({ file: "/chart/templates/a.yaml", content: Buffer.from(text) })),
+  );
   expect(found?.file).toBe("/chart/templates/a.yaml");
   expect(text.slice(found?.key.start, found?.key.end)).toBe("name");
   expect(text.slice(found?.value.start, found?.value.end)).toBe("{{ .Values.name }}");

@@ -4,18 +4,18 @@ import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { findTool, type ToolSearch } from "../../../server/files/findTool.ts";
+import { findTool, type ToolSearchOptions } from "../../../server/files/findTool.ts";
 import { runIsolated, withPrivateFolder } from "../../../server/render/runIsolated.ts";
 import { eventually } from "../../support/eventually.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const script = (body: string): string => `#!/bin/sh\n${body}\n`;
 
-async function runHelm(search: ToolSearch, files: Record<string, string> = {}, signal?: AbortSignal): Promise<string> {
+async function runHelm(search: ToolSearchOptions, files: Record<string, string> = {}, signal?: AbortSignal): Promise<string> {
   const tool = await findTool("helm", search);
   if ("problem" in tool) return tool.problem;
   const result = await withPrivateFolder(new Map(Object.entries(files)), (folder) => runIsolated(tool, ["template"], folder, { signal }));
-  return "unusable" in result ? result.unusable : (result.failure ?? result.output.toString().trim());
+  return "unusable" in result ? result.unusable : (result.failureCode ?? result.output.toString().trim());
 }
 
 test.each([

@@ -1,7 +1,7 @@
 /** After an edit, the incrementally updated rendering must equal a fresh one. */
 import { expect, test } from "vitest";
-import { createRenderer } from "../../../server/render/kustomize/renderer.ts";
-import { updateRendering } from "../../../server/render/typing.ts";
+import { createKustomizeRenderer } from "../../../server/render/kustomize/renderer.ts";
+import { applyEditToRendering } from "../../../server/render/typing.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const text = `apiVersion: example.org/v1
@@ -25,18 +25,21 @@ test.each([
   const { root, write } = folderWith({ "kustomization.yaml": "resources: [a.yaml]\nnamespace: shop\n" });
   const file = write("a.yaml", text);
   const options = { top: root, roots: [root], trusted: false, env: {} };
-  const last = await createRenderer().render(root, options);
+  const last = await createKustomizeRenderer().render(root, options);
   const next = text.replace(before, after);
   write("a.yaml", next);
   expect(next).not.toBe(text);
-  expect(updateRendering(last, file, next)).toEqual({ ...(await createRenderer().render(root, options)), hasPendingEdits: true });
+  expect(applyEditToRendering(last, file, next)).toEqual({
+    ...(await createKustomizeRenderer().render(root, options)),
+    hasPendingEdits: true,
+  });
 });
 
 test("a field on a deleted line has no location until the next render", async () => {
   const { root, write } = folderWith({ "kustomization.yaml": "resources: [a.yaml]\n" });
   const file = write("a.yaml", text);
-  const last = await createRenderer().render(root, { top: root, roots: [root], trusted: false, env: {} });
-  const [object] = updateRendering(last, file, text.replace("  size: 3 # metres\n", "")).objects;
+  const last = await createKustomizeRenderer().render(root, { top: root, roots: [root], trusted: false, env: {} });
+  const [object] = applyEditToRendering(last, file, text.replace("  size: 3 # metres\n", "")).objects;
   expect(object?.sources.get("/spec/size")?.file).toBe("");
   expect(object?.sources.get("/spec/title")?.file).toBe(file);
 });

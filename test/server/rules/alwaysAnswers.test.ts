@@ -1,14 +1,14 @@
 /** What is reported where the applier is uncertain, takes fields over, or is not the object's only author. */
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../server/rules/check.ts";
-import { getOutcome } from "../../../shared/ownership/outcome.ts";
+import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 function analyze(options: string, data: string, live: string) {
   const { snapshots } = readFixture(
     `//- manifest ${options}\nkind: ConfigMap\nmetadata: { name: web, namespace: shop }\ndata: ${data}\n//- live\n${live}\n`,
   );
-  return { findings: snapshots.flatMap(checkSnapshot), verdicts: snapshots.map((snapshot) => getOutcome(snapshot).verdict) };
+  return { findings: snapshots.flatMap(checkSnapshot), verdicts: snapshots.map((snapshot) => getFinalApplyOutcome(snapshot).verdict) };
 }
 
 test.each([

@@ -12,7 +12,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
-import type { LiveAnswer, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { type Fixture, readFixture, withFixtureDefaults } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
@@ -149,7 +149,7 @@ const situations: readonly Situation[] = [
 ];
 
 const cluster = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: false } as const satisfies Extract<
-  LiveAnswer,
+  LiveLookupResult,
   { state: "absent" }
 >["source"];
 

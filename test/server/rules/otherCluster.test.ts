@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { buildHover } from "../../../server/features/hover.ts";
 import { rules } from "../../../server/rules/rules.ts";
-import type { LiveAnswer, LiveSource, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult, LiveSource, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../data/rules");
@@ -16,7 +16,7 @@ type ClusterSource = Extract<LiveSource, { readonly from: "cluster" }>;
 function readFrom(snapshot: Snapshot, source: ClusterSource): Snapshot {
   const { live, object, kind } = snapshot;
   const placed: ClusterSource = kind.namespaced ? source : { ...source, namespace: undefined, namespaceAssumed: false };
-  const read = ("source" in live ? { ...live, source: placed } : live) as LiveAnswer;
+  const read = ("source" in live ? { ...live, source: placed } : live) as LiveLookupResult;
   return { ...snapshot, live: read, object: source.namespaceAssumed ? { ...object, namespace: undefined } : object };
 }
 

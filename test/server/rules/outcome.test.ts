@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../server/rules/check.ts";
-import { getOutcome } from "../../../shared/ownership/outcome.ts";
+import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";
@@ -21,7 +21,7 @@ test.each(readdirSync(folder).flatMap((file) => appliers.map((as) => [file, as] 
   for (const given of readFixture(readFileSync(path.join(folder, file), "utf8")).snapshots) {
     const snapshot = as === undefined ? given : { ...given, applier: as };
     const found = checkSnapshot(snapshot);
-    const fails = ["conflict", "refused"].includes(getOutcome(snapshot).verdict);
+    const fails = ["conflict", "refused"].includes(getFinalApplyOutcome(snapshot).verdict);
     if (found.some(({ severity }) => severity === "error")) expect(fails).toBe(true);
     // A finding based only on another version's schema is a warning, and one that only kubectl rejects is a note.
     if (fails) expect(found.filter(({ severity }) => severity !== "hint")).not.toEqual([]);

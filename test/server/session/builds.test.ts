@@ -56,7 +56,7 @@ const prod = "overlays/prod/kustomization.yaml";
 
 /** "base/deployment.yaml: replicas: Apply …" */
 async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
-  await session.settled(name);
+  await session.waitForLiveReads(name);
   return (await session.getDiagnostics(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
 }
 
@@ -79,7 +79,7 @@ test("a skipped rendered object is reported at its source", async () => {
   const text = `${deployment}---\n# field-manager: helm\n${hook}`;
   const it = startSession({ ...repository, [base]: text }, { settings });
   it.open(base, text);
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   const skipped = (await it.session.getSkipped(base)).map(({ range, reason }) => [text.slice(range.start, range.end).trim(), reason]);
   expect(skipped).toEqual([[hook.trim(), "a hook (helm.sh/hook), which runs once and is gone"]]);
 });
@@ -88,7 +88,7 @@ test("settled() waits for the live objects of rendered objects too", async () =>
   const { cluster, asked } = createFakeCluster();
   const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster });
   it.open(base, deployment);
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   expect(asked).toContain("test: web");
   expect(await it.session.getObjects(base)).toMatchObject([{ live: { state: "absent" }, verdict: "creates" }]);
 });
@@ -97,7 +97,7 @@ test("a save rereads the live objects of rendered objects", async () => {
   const { cluster, asked } = createFakeCluster();
   const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster, keepsFresh: true });
   it.open(base, deployment);
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   const before = asked.filter((one) => one === "test: web").length;
   it.session.save(base);
   await eventually(() => expect(asked.filter((one) => one === "test: web").length).toBeGreaterThan(before));
@@ -113,7 +113,7 @@ test("in a large build, objects from open files are read first", async () => {
     { settings, cluster },
   );
   it.open("base/web-59.yaml", files["base/web-59.yaml"] ?? "");
-  await it.session.settled("base/web-59.yaml");
+  await it.session.waitForLiveReads("base/web-59.yaml");
   expect(asked.filter((one) => one.includes("web"))).toHaveLength(50);
   expect(asked).toContain("test: web-59");
   expect((await it.session.getLenses("base/web-59.yaml")).map(({ opens }) => opens)).toContain("preview");
@@ -123,7 +123,7 @@ test("hovers describe the rendered object, and fixes edit its sources", async ()
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   const hover = await it.session.hoverAt(base, deployment.indexOf("replicas"));
   expect(hover?.markdown).toContain("kube-controller-manager");
   expect(hover?.fixes).toContainEqual({ title: "Use the live value 5", link: "Change to 5" });
@@ -150,7 +150,7 @@ test("a rendered object has a verdict lens and fix all", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   const lenses = await it.session.getLenses(base);
   expect(lenses.map(({ title }) => title)).toEqual(["Apply of overlays/prod will fail (2 apply conflicts)"]);
   expect(lenses[0]?.range.start).toBe(0);
@@ -170,7 +170,7 @@ test("a source shared by several objects gets a fix only if it suits all of them
   const fixed = async (tag: string): Promise<readonly string[]> => {
     const it = startSession({ ...files, "live/other.yaml": liveOther(tag) }, { settings });
     it.open(prod, text);
-    await it.session.settled(prod);
+    await it.session.waitForLiveReads(prod);
     const start = text.indexOf("newTag");
     return [...new Set((await it.session.fixesAt(prod, { start, end: start })).map(({ edits }) => applied(text, edits)))];
   };
@@ -181,7 +181,7 @@ test("a source shared by several objects gets a fix only if it suits all of them
 test("explain-write uses the rendered object", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   const write = { how: "merge", subresource: "", manager: "kubectl-edit", force: false, text: "spec: {replicas: 4}" } as const;
   expect(await it.session.explainWriteAt(base, 0, write)).toMatchObject({ snapshot: { object: { namespace: "shop" } } });
 });
@@ -189,7 +189,7 @@ test("explain-write uses the rendered object", async () => {
 test("locations follow edits, and the rebuild is debounced", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   const commented = `# ours\n${deployment}`;
   it.session.change(base, commented, 2);
   expect((await it.session.getDiagnostics(base)).map(({ range }) => commented.slice(range.start, range.end))).toEqual(["replicas"]);
@@ -204,7 +204,7 @@ test("locations follow edits, and the rebuild is debounced", async () => {
 test("an edited value updates the finding without waiting for a rebuild", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   const four = deployment.replace("replicas: 3", "replicas: 4");
   it.session.change(base, four, 2);
   const [finding] = await it.session.getDiagnostics(base);
@@ -340,7 +340,7 @@ spec:
   it.open("flux/settings.yaml", settingsFile);
   const message =
     "replicas: Apply of apps will fail: the autoscaler sets replicas (live 5, file 3). Stop rendering the field: 5 stays. Set in settings.yaml, line 6";
-  await it.session.settled("apps/web.yaml");
+  await it.session.waitForLiveReads("apps/web.yaml");
   expect(await told(it, "apps/web.yaml", text)).toContain(message);
   expect(await told(it, "flux/settings.yaml", settingsFile)).toEqual([]);
   const next = `# Shop\n${text}`;
@@ -353,7 +353,7 @@ test("a finding names another overlay as soon as that uses the file", async () =
   it.open(base, deployment);
   expect(await told(it, base, deployment)).not.toContainEqual(expect.stringContaining("also serves"));
   it.session.filesChanged([it.write("overlays/test/kustomization.yaml", overlay("1.6.0", "test"))]);
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   expect(await told(it, base, deployment)).toContainEqual(expect.stringContaining("This file also serves overlays/test"));
   it.session.dispose();
 });
@@ -380,10 +380,10 @@ test("the last valid build is not sent as a dry run", async () => {
   const it = startSession({ ...repository, "live/shop.yaml": "" }, { settings, cluster: createFakeCluster().cluster });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   expect(await it.session.verifyPlanAt(base, 0)).not.toHaveProperty("problem");
   it.session.change(prod, `${overlay("1.5.0", "shop")}namePre\n`, 2);
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   expect(await it.session.verifyPlanAt(base, 0)).toEqual({ problem: "The text does not parse" });
   it.session.dispose();
 });
@@ -392,7 +392,7 @@ test("closing a file discards its unsaved edits", async () => {
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.4.1", "shop"));
-  await it.session.settled(base);
+  await it.session.waitForLiveReads(base);
   expect((await it.session.getStatus(base))?.text).toContain("1 apply conflict");
   it.session.close(prod);
   await eventually(async () => expect((await it.session.getStatus(base))?.text).toContain("2 apply conflicts"));
@@ -431,7 +431,7 @@ test.each([
 test("the fix restores a removed field in the base", async () => {
   const it = startSession(lacking("kubectl", "data"));
   it.open("base/one.yaml", settingsMap);
-  await it.session.settled("base/one.yaml");
+  await it.session.waitForLiveReads("base/one.yaml");
   const fixes = await it.session.fixesAt("base/one.yaml", { start: 0, end: settingsMap.length });
   expect(fixes.map(({ edits }) => applied(settingsMap, edits))).toEqual([`${settingsMap}  d: x\n`]);
   it.session.dispose();

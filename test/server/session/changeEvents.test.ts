@@ -68,12 +68,12 @@ test("a file is refreshed when its folder's vote decides its field manager", asy
 test("a changed severity applies at once, without rereading live objects", async () => {
   const { session, open, reads } = startCounting();
   open("web.yaml", manifest);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   const before = reads();
   const rules = { severities: { "apply-conflict": "hint" } };
   session.configure(readSettings({ live: { files: ["live/**"] }, cluster: { connect: "auto" }, rules }));
   expect(await session.getDiagnostics("web.yaml")).toMatchObject([{ code: "apply-conflict", severity: "hint" }]);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(reads()).toBe(before);
   session.dispose();
 });
@@ -81,7 +81,7 @@ test("a changed severity applies at once, without rereading live objects", async
 test("a hover shows the live object's current age, and a watched object stays fresh", async () => {
   const { session, open, clock, watched } = startCounting();
   open("web.yaml", manifest);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   const hover = async () => {
     await session.getDiagnostics("web.yaml");
     return (await session.hoverAt("web.yaml", manifest.indexOf("kind")))?.markdown;
@@ -100,7 +100,7 @@ test("a hover shows the live object's current age, and a watched object stays fr
 test("a finding that shows an age is refreshed as time passes", async () => {
   const { session, open, clock } = startCounting({ deletionTimestamp: "2026-01-01T22:00:00Z", finalizers: ["example.com/backup"] });
   open("web.yaml", manifest);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   const messages = async () => (await session.getDiagnostics("web.yaml")).map(({ message }) => message).join("\n");
   expect(await messages()).toContain("2 hours ago");
   clock.now += 3 * hour;

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import type { ClusterAnswer, ClusterKind } from "../../../server/cluster/ports.ts";
+import type { ClusterKind, ObjectReadResult } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { schemaFromOpenApi, toKindKey } from "../../../shared/schema/fromOpenApi.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
@@ -21,7 +21,7 @@ function gadget(listType: string): ClusterKind {
   return { resource: "gadgets", namespaced: true, verbs: ["get", "patch"], subresources: [], type };
 }
 
-const live: ClusterAnswer = {
+const live: ObjectReadResult = {
   state: "live",
   object: parseJson(
     JSON.stringify({
@@ -50,7 +50,7 @@ test("a CRD change is noticed within a minute while idle", async () => {
   const { session, open } = startSession({}, { cluster, keepsFresh: true, settings: { apply: { manager: "ci", with: "server-side" } } });
   const codes = async () => (await session.getDiagnostics("g.yaml")).map(({ code }) => code);
   open("g.yaml", "apiVersion: x.dev/v1\nkind: Gadget\nmetadata: {name: g, namespace: shop}\nspec: {tags: [b]}\n");
-  await session.settled("g.yaml");
+  await session.waitForLiveReads("g.yaml");
   expect(await codes()).toEqual(["apply-conflict"]);
 
   described = gadget("set");

@@ -36,7 +36,7 @@ async function start(names: readonly string[], changes: Readonly<Record<string, 
   const fixture = startSession({ ...files, ...changes });
   onTestFinished(() => fixture.session.dispose());
   for (const name of names) fixture.open(name, files[name] ?? "");
-  for (const name of names) await fixture.session.settled(name);
+  for (const name of names) await fixture.session.waitForLiveReads(name);
   return fixture;
 }
 
@@ -59,7 +59,7 @@ test("findings move when a release gets other values", async () => {
   const fixture = await start([prod, dev], { ".field-ownership.yaml": `paths:\n${entry("prod")}` });
   fixture.write(".field-ownership.yaml", `paths:\n${entry("prod", "dev")}`);
   fixture.session.filesChanged();
-  await fixture.session.settled(dev);
+  await fixture.session.waitForLiveReads(dev);
   expect([await countErrors(fixture, prod), await countErrors(fixture, dev)]).toEqual([0, 1]);
 });
 

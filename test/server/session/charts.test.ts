@@ -51,7 +51,7 @@ const [environment, web] = ["environments/prod.yaml", "shop/templates/web.yaml"]
 const settings = { apply: { manager: "helm", with: "server-side" } };
 
 async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
-  await session.settled(name);
+  await session.waitForLiveReads(name);
   return (await session.getDiagnostics(name)).map(({ range, message }) => `${text.slice(range.start, range.end)}: ${message}`);
 }
 
@@ -252,7 +252,7 @@ test(".argocd-source.yaml in the chart's folder overrides the Application", asyn
   };
   const it = startSession({ ...repository, ".field-ownership.yaml": "paths: []\n", ...more }, { settings });
   it.open(web, template);
-  await it.session.settled(web);
+  await it.session.waitForLiveReads(web);
   expect((await it.session.getStatus(web))?.text).toContain("1 apply conflict");
 });
 
@@ -300,7 +300,7 @@ test("a late answer about a chart's CRD refreshes the file", async () => {
 test("the status of a first install counts the chart's CRDs, as the lens does", async () => {
   const { session, open } = startSession(prepareChartWithCrd(), { settings, cluster: createFakeCluster().cluster });
   open(environment, prod);
-  await session.settled(environment);
+  await session.waitForLiveReads(environment);
   expect(await session.getLenses(environment)).toMatchObject([{ title: "Install of store: 2 to create" }]);
   expect((await session.getStatus(environment))?.text).toBe("store: 2 new objects · test");
 });
@@ -316,6 +316,6 @@ test("the hover of a HelmRelease's value does not advise removing its line", asy
   };
   const { session, open } = startSession(files, { settings });
   open("apps/store.yaml", text);
-  await session.settled("apps/store.yaml");
+  await session.waitForLiveReads("apps/store.yaml");
   expect((await session.hoverAt("apps/store.yaml", text.indexOf("ready")))?.markdown).toBe("`kubectl-edit` (Update)");
 });

@@ -3,22 +3,27 @@ import { expect, test } from "vitest";
 import type { GitOpsObject } from "../../../server/files/gitOps.ts";
 import { chooseOverlayByCluster } from "../../../server/units/chooseOverlay.ts";
 import { fromPlainJson, type Value } from "../../../shared/fieldpath/value.ts";
-import { decodeLiveObject, type LiveAnswer } from "../../../shared/ownership/snapshot.ts";
+import { decodeLiveObject, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 
 const source = { from: "file", file: "live.yaml" } as const;
-const live = (metadata: object): LiveAnswer => ({ state: "live", live: decodeLiveObject(fromPlainJson({ metadata })), source, readAt: 0 });
-const absent: LiveAnswer = { state: "absent", source };
-const pending: LiveAnswer = { state: "pending" };
+const live = (metadata: object): LiveLookupResult => ({
+  state: "live",
+  live: decodeLiveObject(fromPlainJson({ metadata })),
+  source,
+  readAt: 0,
+});
+const absent: LiveLookupResult = { state: "absent", source };
+const pending: LiveLookupResult = { state: "pending" };
 const by = (tool: "flux" | "argo", name: string): GitOpsObject => ({
   ...{ tool, name, namespace: "ops", settings: null, file: "", folder: "", sameName: new Set<Value>() },
   value: fromPlainJson({ kind: tool === "flux" ? "Kustomization" : "Application" }),
 });
-const flux = (name: string, namespace = "ops"): LiveAnswer =>
+const flux = (name: string, namespace = "ops"): LiveLookupResult =>
   live({ labels: { "kustomize.toolkit.fluxcd.io/name": name, "kustomize.toolkit.fluxcd.io/namespace": namespace } });
 const [a, b] = [by("flux", "a"), by("flux", "b")];
 const [web, api] = [by("argo", "web"), by("argo", "api")];
 
-test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveAnswer])[], number | undefined]>([
+test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveLookupResult])[], number | undefined]>([
   [
     "the one that Flux's labels name",
     [

@@ -25,8 +25,8 @@ test("before consent neither object nor schema is requested, and the status offe
   const { session, asked, answer, describeAs } = started;
   describeAs({ reach: { ...description.reach, runs: { program: "aws", args: [], env: [] } } });
   session.open({ uri: "custom.yaml", path: undefined, text: "apiVersion: example.dev/v1\nkind: Thing\nmetadata: {name: t}\n", version: 1 });
-  await session.settled("web.yaml");
-  await session.settled("custom.yaml");
+  await session.waitForLiveReads("web.yaml");
+  await session.waitForLiveReads("custom.yaml");
   expect(await answer()).toEqual({
     state: "off",
     message: 'not connected to context prod: run "Field Ownership: Connect to Cluster"',
@@ -46,7 +46,7 @@ test("before consent neither object nor schema is requested, and the status offe
 test("a file with several objects shows one not-connected status", async () => {
   const { session } = start("ask");
   session.change("web.yaml", `${manifest}---\n${manifest.replace("name: web", "name: api")}`, 2);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(await session.getStatus("web.yaml")).toMatchObject({ text: "not connected · prod", tooltip: "Read-only: never applies anything" });
   session.dispose();
 });
@@ -54,16 +54,16 @@ test("a file with several objects shows one not-connected status", async () => {
 test("connecting starts requests at once, and disconnecting stops them", async () => {
   const started = start("ask");
   const { session, asked, answer } = started;
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   session.connect([await identityOf(started)]);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(asked).toContain("prod: web");
   expect(await answer()).toMatchObject({ state: "absent" });
   expect(await session.getTarget("web.yaml")).toMatchObject({ connected: true });
   session.connect([]);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   session.save("web.yaml");
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(await answer()).toMatchObject({ state: "off", connect: { context: "prod" } });
   expect(asked.filter((one) => one === "prod: web")).toHaveLength(1);
   session.dispose();
@@ -74,7 +74,7 @@ test("a changed connection identity needs new consent", async () => {
   const { session, asked, describeAs } = started;
   session.connect([await identityOf(started)]);
   describeAs({ identity: "another digest" });
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(asked).toEqual([]);
   expect(await session.getTarget("web.yaml")).toMatchObject({ connected: false });
   session.dispose();
@@ -82,10 +82,10 @@ test("a changed connection identity needs new consent", async () => {
 
 test("connect: auto needs no consent, and off does not even read the kubeconfig", async () => {
   const auto = start("auto");
-  await auto.session.settled("web.yaml");
+  await auto.session.waitForLiveReads("web.yaml");
   expect(auto.asked).toContain("prod: web");
   const off = start("off");
-  await off.session.settled("web.yaml");
+  await off.session.waitForLiveReads("web.yaml");
   expect(await off.session.getTarget("web.yaml")).toEqual({ problem: "fieldOwnership.cluster.connect is off" });
   expect(await off.session.verifyPlanAt("web.yaml", 0)).toHaveProperty("problem");
   expect([off.asked, off.described()]).toEqual([[], 0]);
@@ -95,19 +95,19 @@ test("connect: auto needs no consent, and off does not even read the kubeconfig"
 
 test("an editor without the connect command is pointed to the setting", async () => {
   const { session, answer } = start("ask", { connected: undefined });
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(await answer()).toMatchObject({ message: 'not connected to context prod: set fieldOwnership.cluster.connect to "auto"' });
   session.dispose();
 });
 
 test("an untrusted workspace does not read the kubeconfig, even with connect: auto", async () => {
   const { session, asked, described, answer } = start("auto", { trusted: false });
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(await session.getTarget("web.yaml")).toEqual({ problem: expect.stringMatching(/isn't trusted/) });
   expect(await answer()).toMatchObject({ state: "untrusted" });
   expect([asked, described()]).toEqual([[], 0]);
-  session.trust();
-  await session.settled("web.yaml");
+  session.markWorkspaceTrusted();
+  await session.waitForLiveReads("web.yaml");
   expect(asked).toContain("prod: web");
   session.dispose();
 });
@@ -129,12 +129,12 @@ test.each<[string, string, object, string, boolean]>([
     { cluster: played.cluster, settings, folders: { repo: settings }, connected: [identity] },
   );
   open("repo/web.yaml", manifest);
-  await session.settled("repo/web.yaml");
+  await session.waitForLiveReads("repo/web.yaml");
   expect(played.asked.includes("prod: web")).toBe(isAsked);
   const target = (await session.getTarget("repo/web.yaml")) as TargetCluster;
   expect(target).toMatchObject({ context: "prod", connected: isAsked });
   session.connect([target.identity]);
-  await session.settled("repo/web.yaml");
+  await session.waitForLiveReads("repo/web.yaml");
   expect(played.asked).toContain("prod: web");
   own.session.dispose();
   session.dispose();
@@ -149,7 +149,7 @@ test.each([
   const { session, open, root } = startSession({}, { cluster: played.cluster, settings: auto, folders: { repo: auto }, connected: [] });
   played.describeAs({ reach: { ...description.reach, ...change(path.join(root, "repo", "file")) } });
   open("repo/web.yaml", manifest);
-  await session.settled("repo/web.yaml");
+  await session.waitForLiveReads("repo/web.yaml");
   expect(played.asked).toEqual([]);
   expect(await session.getTarget("repo/web.yaml")).toMatchObject({ connected: false });
   session.dispose();

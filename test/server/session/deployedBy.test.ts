@@ -32,7 +32,7 @@ spec: {replicas: 5, minReadySeconds: 5}
 async function look(tree: Readonly<Record<string, string>>) {
   const started = startSession(tree);
   started.open("apps/web.yaml", manifest);
-  for (let round = 0; round < 2; round++) await started.session.settled("apps/web.yaml");
+  for (let round = 0; round < 2; round++) await started.session.waitForLiveReads("apps/web.yaml");
   const [object] = await started.session.getObjects("apps/web.yaml");
   const found = (await started.session.getDiagnostics("apps/web.yaml")).map(({ code }) => code);
   return { ...started, applier: object?.applier, found };
@@ -109,7 +109,7 @@ test("edits to a Kustomization take effect at once", async () => {
   });
   expect(found).toEqual(["takes-over"]);
   session.filesChanged([write("clusters/apps.yaml", kustomization("ignore: [{paths: [/spec/replicas]}]"))]);
-  for (let round = 0; round < 2; round++) await session.settled("apps/web.yaml");
+  for (let round = 0; round < 2; round++) await session.waitForLiveReads("apps/web.yaml");
   expect(await session.getDiagnostics("apps/web.yaml")).toEqual([]);
   session.dispose();
 });

@@ -24,7 +24,7 @@ data: {host: "web.\${DOMAIN}/\${HOME}"}
 `;
   const { session, open } = startSession({ ...tree, "live/web.yaml": live });
   open("apps/web/web.yaml", text);
-  for (let round = 0; round < 2; round++) await session.settled("apps/web/web.yaml");
+  for (let round = 0; round < 2; round++) await session.waitForLiveReads("apps/web/web.yaml");
   const found = await session.getDiagnostics("apps/web/web.yaml");
   session.dispose();
   return found.map(({ code }) => code);

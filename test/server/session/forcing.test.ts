@@ -19,7 +19,7 @@ async function commandFor(saved: Readonly<Record<string, string>>, opened = text
   try {
     open("web.yaml", opened);
     session.setVisible(["web.yaml"]);
-    await session.settled("web.yaml");
+    await session.waitForLiveReads("web.yaml");
     const fixes = await session.fixesAt("web.yaml", { start: 0, end: opened.length });
     return fixes
       .find(({ id }) => id === "force")

@@ -1,6 +1,6 @@
 /** How the live objects of visible files stay fresh, and how stale ones are shown. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Cluster, ClusterAnswer, WatchListener } from "../../../server/cluster/ports.ts";
+import type { Cluster, ObjectReadResult, WatchListener } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -13,19 +13,19 @@ afterEach(() => void vi.useRealTimers());
 const named = (name: string): string => manifest.replace("name: web\n  namespace", `name: ${name}\n  namespace`);
 const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
 const minute = 60_000;
-const unreachable: ClusterAnswer = { state: "unreachable", source, message: "10.0.0.1 cannot be reached" };
-const denied: ClusterAnswer = { state: "denied", source, message: "may not get" };
-const signedOut: ClusterAnswer = { state: "signedOut", source, message: "the token expired" };
+const unreachable: ObjectReadResult = { state: "unreachable", source, message: "10.0.0.1 cannot be reached" };
+const denied: ObjectReadResult = { state: "denied", source, message: "may not get" };
+const signedOut: ObjectReadResult = { state: "signedOut", source, message: "the token expired" };
 
 /** The replica count identifies an object's state; the state set later is the newer. */
-function start(answers: Readonly<Record<string, number | ClusterAnswer>>) {
+function start(answers: Readonly<Record<string, number | ObjectReadResult>>) {
   const clock = { now: Date.parse("2026-01-02T00:00:00Z") };
   const told = new Map(Object.entries(answers));
   const asked: string[] = [];
   const watched = new Map<string, WatchListener>();
   const versions = new Map<number, number>();
   const played = createFakeCluster();
-  const answerOf = (name: string, answer: number | ClusterAnswer | undefined): ClusterAnswer => {
+  const answerOf = (name: string, answer: number | ObjectReadResult | undefined): ObjectReadResult => {
     if (answer === undefined) return { state: "absent", source };
     if (typeof answer !== "number") return answer;
     const version = versions.get(answer) ?? versions.size + 1000;
@@ -57,7 +57,7 @@ function start(answers: Readonly<Record<string, number | ClusterAnswer>>) {
     asked,
     watched,
     codes,
-    tell: (name: string, answer: number | ClusterAnswer | undefined) =>
+    tell: (name: string, answer: number | ObjectReadResult | undefined) =>
       answer === undefined ? void told.delete(name) : void told.set(name, answer),
     event: (name: string, answer: number | undefined) => watched.get(name)?.onAnswer(answerOf(name, answer)),
     holdReads(until: Promise<void>) {
@@ -66,7 +66,7 @@ function start(answers: Readonly<Record<string, number | ClusterAnswer>>) {
     /** After the file was read and what is scheduled has run. */
     async settled() {
       await vi.advanceTimersByTimeAsync(60);
-      await session.settled("web.yaml");
+      await session.waitForLiveReads("web.yaml");
       // The resulting change event follows a moment later.
       await vi.advanceTimersByTimeAsync(60);
       return asked.splice(0);
@@ -272,7 +272,7 @@ test("a kind without the patch verb is reported as not tracking owners", async (
   };
   const { session, open } = startSession({}, { cluster });
   open("p.yaml", "apiVersion: metrics.k8s.io/v1beta1\nkind: PodMetrics\nmetadata: {name: p, namespace: shop}\n");
-  await session.settled("p.yaml");
+  await session.waitForLiveReads("p.yaml");
   expect(await session.getObjects("p.yaml")).toMatchObject([
     {
       live: {

@@ -53,8 +53,8 @@ test("a text edit keeps values that depend on no text fresh", () => {
 });
 
 test("readers of a table key see it added, changed and deleted", () => {
-  const { table, derived } = createGraph();
-  const kinds = table<string>();
+  const { createInputTable, derived } = createGraph();
+  const kinds = createInputTable<string>();
   const found = derived(() => kinds.get("a") ?? "none");
   const seen = [found.get()];
   for (const change of [() => kinds.set("a", "x"), () => kinds.set("a", "y"), () => kinds.delete("a"), () => kinds.set("a", "z")]) {

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import type { ClusterKind, ClusterTarget } from "../../../server/cluster/ports.ts";
 import { createGraph } from "../../../server/common/graph.ts";
-import { createKinds, type KindsOptions } from "../../../server/live/kinds.ts";
+import { createKindSchemaResolver, type KindSchemaResolverOptions } from "../../../server/live/kinds.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
@@ -34,12 +34,12 @@ function gate(): { readonly open: Promise<void>; readonly answer: () => void } {
 /** The kinds of a cluster that, once `open` resolves, describes them from `describes`, keyed by "apiVersion Kind". */
 function start(
   describes: Map<string, ClusterKind> = new Map(),
-  custom: KindsOptions["custom"] = () => undefined,
+  custom: KindSchemaResolverOptions["findWorkspaceCrdKind"] = () => undefined,
   open: Promise<void> = Promise.resolve(),
 ) {
   const asked: string[] = [];
   const onChange = vi.fn();
-  const kinds = createKinds(createGraph(), { custom, onChange, log: () => undefined });
+  const kinds = createKindSchemaResolver(createGraph(), { findWorkspaceCrdKind: custom, onSchemaChange: onChange, log: () => undefined });
   const cluster = {
     ...createFakeCluster().cluster,
     kind: async (_target: ClusterTarget, apiVersion: string, kind: string) => {
@@ -80,14 +80,14 @@ test.each<[string, ClusterKind | undefined, CustomKind | undefined, object]>([
     apiVersion === "x.dev/v1" && kind === "Gadget" ? definition : undefined,
   );
   await learn("x.dev/v1", "Gadget");
-  expect(kinds.info(target, "x.dev/v1", "Gadget")).toMatchObject(info);
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget")).toMatchObject(info);
 });
 
 test("other versions of a kind come from the cluster or the workspace", async () => {
   const describes = new Map([["x.dev/v1 Gadget", server]]);
   const { kinds, learn } = start(describes, (apiVersion) => (apiVersion === "x.dev/v1beta1" ? manifest : undefined));
   await learn("x.dev/v1", "Gadget");
-  const { typeAt } = kinds.info(target, "x.dev/v1", "Gadget");
+  const { typeAt } = kinds.getKindInfo(target, "x.dev/v1", "Gadget");
   expect(typeAt("x.dev/v1")).toBe(server.type);
   expect(typeAt("x.dev/v1beta1")).toBe(manifest.type);
   expect(typeAt("x.dev/v1alpha1")).toBeUndefined();
@@ -98,24 +98,27 @@ test("a built-in kind does not wait for the server's schema, but uses it on arri
   const describes = new Map([["apps/v1 Deployment", gadget(typeOf("other version"))]]);
   const { open, answer } = gate();
   const { kinds, learn, onChange } = start(describes, undefined, open);
-  const before = kinds.info(target, "apps/v1", "Deployment");
+  const before = kinds.getKindInfo(target, "apps/v1", "Deployment");
   await learn("apps/v1", "Deployment");
-  expect(kinds.info(target, "apps/v1", "Deployment")).toMatchObject({ type: bundled?.type, schemaSource: "bundled" });
+  expect(kinds.getKindInfo(target, "apps/v1", "Deployment")).toMatchObject({ type: bundled?.type, schemaSource: "bundled" });
   expect(onChange).not.toHaveBeenCalled();
 
   answer();
-  await kinds.settled();
+  await kinds.whenRequestsFinish();
   expect(onChange).toHaveBeenCalledTimes(1);
-  expect(kinds.info(target, "apps/v1", "Deployment")).not.toBe(before);
-  expect(kinds.info(target, "apps/v1", "Deployment")).toMatchObject({ type: { type: { named: "other version" } }, schemaSource: "server" });
+  expect(kinds.getKindInfo(target, "apps/v1", "Deployment")).not.toBe(before);
+  expect(kinds.getKindInfo(target, "apps/v1", "Deployment")).toMatchObject({
+    type: { type: { named: "other version" } },
+    schemaSource: "server",
+  });
 });
 
 test("a server schema equal to the bundled one counts as the server's", async () => {
   const bundled = findBundledKind("apps/v1", "Deployment");
   const { kinds, learn } = start(new Map([["apps/v1 Deployment", gadget(bundled?.type)]]));
   await learn("apps/v1", "Deployment");
-  await kinds.settled();
-  expect(kinds.info(target, "apps/v1", "Deployment")).toMatchObject({ type: bundled?.type, schemaSource: "server" });
+  await kinds.whenRequestsFinish();
+  expect(kinds.getKindInfo(target, "apps/v1", "Deployment")).toMatchObject({ type: bundled?.type, schemaSource: "server" });
 });
 
 test("a custom kind briefly waits for its schema, unless it is already known", async () => {
@@ -131,10 +134,10 @@ test("a custom kind briefly waits for its schema, unless it is already known", a
   await vi.advanceTimersByTimeAsync(1_000);
   await learning;
   vi.useRealTimers();
-  expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("deduced");
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget").schemaSource).toBe("deduced");
   answer();
-  await kinds.settled();
-  expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("server");
+  await kinds.whenRequestsFinish();
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget").schemaSource).toBe("server");
 });
 
 test("many objects of a built-in kind share one schema request", async () => {
@@ -142,7 +145,7 @@ test("many objects of a built-in kind share one schema request", async () => {
   const { kinds, asked, learn } = start(undefined, undefined, open);
   for (let count = 0; count < 100; count++) await learn("apps/v1", "Deployment");
   answer();
-  await kinds.settled();
+  await kinds.whenRequestsFinish();
   expect(asked).toHaveLength(1);
 });
 
@@ -151,25 +154,25 @@ test("relearn() requests the kinds in use again, and reports only real changes",
   const { kinds, asked, learn, onChange } = start(describes);
   await learn("x.dev/v1", "Gadget");
   await learn("x.dev/v1", "Widget");
-  const before = kinds.info(target, "x.dev/v1", "Gadget");
+  const before = kinds.getKindInfo(target, "x.dev/v1", "Gadget");
   onChange.mockClear();
 
-  kinds.revalidate((_target, kind) => kind === "Gadget");
-  await kinds.settled();
+  kinds.refetchSchemasInUse((_target, kind) => kind === "Gadget");
+  await kinds.whenRequestsFinish();
   expect(asked).toEqual(["x.dev/v1 Gadget", "x.dev/v1 Widget", "x.dev/v1 Gadget"]);
   expect(onChange).not.toHaveBeenCalled();
 
   describes.set("x.dev/v1 Gadget", gadget(typeOf("changed")));
-  kinds.revalidate((_target, kind) => kind === "Gadget");
-  await kinds.settled();
+  kinds.refetchSchemasInUse((_target, kind) => kind === "Gadget");
+  await kinds.whenRequestsFinish();
   expect(onChange).toHaveBeenCalledTimes(1);
-  expect(kinds.info(target, "x.dev/v1", "Gadget")).not.toBe(before);
-  expect(kinds.info(target, "x.dev/v1", "Gadget").type.type.named).toBe("changed");
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget")).not.toBe(before);
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget").type.type.named).toBe("changed");
 
   describes.delete("x.dev/v1 Gadget");
-  kinds.revalidate(() => true);
-  await kinds.settled();
-  expect(kinds.info(target, "x.dev/v1", "Gadget").type.type.named).toBe("changed");
+  kinds.refetchSchemasInUse(() => true);
+  await kinds.whenRequestsFinish();
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget").type.type.named).toBe("changed");
 });
 
 test("forget() drops server schemas, including late responses", async () => {
@@ -181,30 +184,30 @@ test("forget() drops server schemas, including late responses", async () => {
   );
   await learn("x.dev/v1", "Gadget");
   await learn("apps/v1", "Deployment");
-  const before = kinds.info(target, "x.dev/v1", "Gadget");
+  const before = kinds.getKindInfo(target, "x.dev/v1", "Gadget");
   kinds.clear();
   await Promise.resolve();
-  expect(kinds.info(target, "x.dev/v1", "Gadget")).not.toBe(before);
-  expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("deduced");
-  expect(kinds.info(target, "apps/v1", "Deployment").schemaSource).toBe("bundled");
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget")).not.toBe(before);
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget").schemaSource).toBe("deduced");
+  expect(kinds.getKindInfo(target, "apps/v1", "Deployment").schemaSource).toBe("bundled");
 });
 
 test("half-typed kinds are evicted, and forget() also covers evicted kinds", async () => {
   const { kinds, asked, learn } = start(new Map([["x.dev/v1 Gadget", server]]));
   await learn("x.dev/v1", "Gadget");
-  expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("server");
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget").schemaSource).toBe("server");
   for (let typed = 0; typed < 600; typed++) {
     await learn("x.dev/v1", `Gadge${typed}`);
-    kinds.info(target, "x.dev/v1", `Gadge${typed}`);
+    kinds.getKindInfo(target, "x.dev/v1", `Gadge${typed}`);
   }
   asked.length = 0;
-  kinds.revalidate(() => true);
-  await kinds.settled();
+  kinds.refetchSchemasInUse(() => true);
+  await kinds.whenRequestsFinish();
   expect(asked).toHaveLength(500);
   expect(asked.at(-1)).toBe("x.dev/v1 Gadge599");
-  const before = kinds.info(target, "x.dev/v1", "Gadget");
-  expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("server");
+  const before = kinds.getKindInfo(target, "x.dev/v1", "Gadget");
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget").schemaSource).toBe("server");
   kinds.clear();
-  expect(kinds.info(target, "x.dev/v1", "Gadget")).not.toBe(before);
-  expect(kinds.info(target, "x.dev/v1", "Gadget").schemaSource).toBe("deduced");
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget")).not.toBe(before);
+  expect(kinds.getKindInfo(target, "x.dev/v1", "Gadget").schemaSource).toBe("deduced");
 });

@@ -5,8 +5,8 @@ import { type FileConfig, findDocumentAt, OpenFile } from "../../../server/docum
 const surroundings: FileConfig = {
   role: { kind: "manifest" },
   target: { kubeconfig: undefined, context: undefined, namespace: undefined },
-  applier: { manager: undefined, with: undefined, force: undefined, partial: undefined, evidence: "" },
-  ruleWarnings: [],
+  applier: { manager: undefined, with: undefined, force: undefined, partial: undefined, configSourceText: "" },
+  configWarnings: [],
   levels: {},
   names: { aliases: {}, us: [] },
   ignores: [],

@@ -42,7 +42,7 @@ const loose = ({ [home]: _, ...tree }: Tree): Tree => tree;
 const withSecret = (tree: Tree, text: string): Tree => ({ ...tree, [web]: `${files[web]}---\n${text}` });
 
 async function told({ session }: SessionFixture, name: string, text: string): Promise<readonly string[]> {
-  await session.settled(name);
+  await session.waitForLiveReads(name);
   const found = (await session.getDiagnostics(name)).filter(({ code }) => code === "removes-object");
   return found.map(({ range, severity }) => `${name} ${text.slice(range.start, range.end)}: ${severity}`);
 }
@@ -140,7 +140,7 @@ test.each([
 ])("the hover names the deployer that prunes the object, and how to keep it", async (tree, words) => {
   const it = startSession(tree);
   it.open(home, files[home]);
-  await it.session.settled(home);
+  await it.session.waitForLiveReads(home);
   expect((await it.session.hoverAt(home, 0))?.markdown).toMatch(words);
   it.session.dispose();
 });

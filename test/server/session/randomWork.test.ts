@@ -4,7 +4,7 @@
  */
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
-import type { Cluster, ClusterAnswer, WatchListener } from "../../../server/cluster/ports.ts";
+import type { Cluster, ObjectReadResult, WatchListener } from "../../../server/cluster/ports.ts";
 import { readSettings } from "../../../server/lsp/editorSettings.ts";
 import type { Session } from "../../../server/model/session.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -104,7 +104,7 @@ function startCluster() {
   const objects = new Map(
     names.map((object) => [object, { replicas: 5, manager: "team-cd", operation: "Apply", isThere: object !== "f", version: 1000 }]),
   );
-  function answerOf(object: string): ClusterAnswer {
+  function answerOf(object: string): ObjectReadResult {
     if (object === "apps") return { state: "live", object: liveDeployer, source, readAt: now };
     const known = objects.get(object as Name);
     if (known?.isThere !== true) return { state: "absent", source };
@@ -233,7 +233,7 @@ async function work(steps: readonly Step[]): Promise<void> {
   /** Waits until no read is pending and every change event is handled. */
   async function settled(): Promise<void> {
     do {
-      for (const uri of texts.keys()) await session.settled(uri);
+      for (const uri of texts.keys()) await session.waitForLiveReads(uri);
       await vi.advanceTimersByTimeAsync(50);
       const uris = [...outdated];
       outdated.clear();
@@ -257,7 +257,7 @@ async function work(steps: readonly Step[]): Promise<void> {
   await settled();
   const fresh = startSession(Object.fromEntries(written), { ...options, settings: settings() });
   for (const [uri, text] of texts) fresh.open(uri, text);
-  for (const uri of texts.keys()) await fresh.session.settled(uri);
+  for (const uri of texts.keys()) await fresh.session.waitForLiveReads(uri);
   for (const uri of texts.keys()) await fresh.session.getDiagnostics(uri);
   // The file from which an object was removed is remembered too. Its deletion shows in the status.
   for (const uri of texts.keys())

@@ -41,7 +41,7 @@ test("reading a release makes removals certain for all its open objects, until H
   const { session, open } = startSession({}, { cluster, settings: { apply: { with: "helm3" }, cluster: { connect: "auto" } } });
   const said = async (file: string): Promise<readonly string[]> => {
     session.refresh();
-    await session.settled(file);
+    await session.waitForLiveReads(file);
     return (await session.getDiagnostics(file)).map(({ message }) => message);
   };
   for (const name of ["one", "two"]) open(`${name}.yaml`, configMap(name, '{a: "1"}'));

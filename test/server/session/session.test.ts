@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Cluster, ClusterAnswer, ObjectKey } from "../../../server/cluster/ports.ts";
+import type { Cluster, ObjectKey, ObjectReadResult } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
@@ -12,13 +12,13 @@ const replicasAt = manifest.indexOf("replicas: 3");
 
 /** A cluster whose responses the test releases on demand. */
 function fakeCluster() {
-  const asked: { readonly key: ObjectKey; readonly signal: AbortSignal; readonly answer: (body: object | ClusterAnswer) => void }[] = [];
+  const asked: { readonly key: ObjectKey; readonly signal: AbortSignal; readonly answer: (body: object | ObjectReadResult) => void }[] = [];
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
   const cluster: Cluster = {
     ...createFakeCluster().cluster,
     get: (_target, key, signal) =>
       new Promise((resolve) => {
-        const answer = (body: object | ClusterAnswer): void =>
+        const answer = (body: object | ObjectReadResult): void =>
           resolve("state" in body ? body : { state: "live", object: parseJson(JSON.stringify(body)).value, source, readAt: 0 });
         asked.push({ key, signal, answer });
       }),
@@ -258,7 +258,7 @@ test("an object with managedFields at another version is read at that version to
   expect(asked.map(({ key }) => key.apiVersion)).toEqual(["autoscaling/v2", "autoscaling/v1"]);
   // The field means something else in the other version, so the verdict is undecided.
   asked[1]?.answer(autoscaler("autoscaling/v1", { maxReplicas: 7 }));
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
   expect(await session.getObjects("web.yaml")).toMatchObject([{ verdict: "undecided", live: { state: "live" } }]);
   session.dispose();
@@ -268,7 +268,7 @@ test("only settled() waits for the cluster", async () => {
   const { cluster, asked } = fakeCluster();
   const { session, open } = startSession({}, { cluster });
   open("web.yaml", manifest);
-  const settled = session.settled("web.yaml");
+  const settled = session.waitForLiveReads("web.yaml");
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
   expect((await session.getStatus("web.yaml"))?.text).toBe("reading the live object");
   await counted(asked, 1);
@@ -291,7 +291,7 @@ test("a built-in kind's schema is requested after the object, unless the file wa
   await runAndFlushTimers(() => asked[0]?.answer(liveObject()));
   expect(described).toEqual([]);
   asked[1]?.answer(liveObject());
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(described).toEqual(["Deployment"]);
   session.dispose();
 });
@@ -325,7 +325,7 @@ test("the applier is inferred again only when the live object's managers change"
     session.save("web.yaml");
     await counted(asked, before + 1);
     asked.at(-1)?.answer({ ...live, metadata: { ...live.metadata, resourceVersion, managedFields } });
-    await session.settled("web.yaml");
+    await session.waitForLiveReads("web.yaml");
     const [report] = await session.getObjects("web.yaml");
     return report?.applier.decided === true ? report.applier.manager : undefined;
   };
@@ -343,7 +343,7 @@ test("Secret values from a cluster are masked too", async () => {
   await counted(asked, 1);
   const data = { password: Buffer.from("live-word").toString("base64") };
   asked[0]?.answer({ apiVersion: "v1", kind: "Secret", metadata: { name: "s", namespace: "shop", uid: "u" }, data });
-  await session.settled("s.yaml");
+  await session.waitForLiveReads("s.yaml");
   const [report] = await session.getObjects("s.yaml");
   const live = report?.live.state === "live" ? report.live.live.object : expect.fail("no live object");
   expect(stringAt(live, "data", "password")).toMatch(/hidden:9:/);
@@ -366,7 +366,7 @@ test("an exception in the cluster module becomes a state", async () => {
   const { cluster } = fakeCluster();
   const { session, open } = startSession({}, { cluster: { ...cluster, get: () => Promise.reject(new Error("secret")) } });
   open("web.yaml", manifest);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(await session.getObjects("web.yaml")).toMatchObject([
     { live: { state: "off", message: expect.stringContaining("The cluster could not be asked: the log says why") } },
   ]);
@@ -391,7 +391,7 @@ test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])("a hoo
   const hook = manifest.replace("metadata:\n", `metadata:\n  annotations: {${annotation}}\n`);
   open("web.yaml", `# field-manager: argocd-controller\n${hook}`);
   session.setVisible(["web.yaml"]);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
   expect((await session.getSkipped("web.yaml")).map(({ reason }) => reason)).toEqual([
     `a hook (${annotation.split(":")[0]}), which runs once and is gone`,

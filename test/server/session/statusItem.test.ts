@@ -1,6 +1,6 @@
 /** The status item of a file: what it says of several objects, and what its menu offers. */
 import { expect, test } from "vitest";
-import type { Cluster, ClusterAnswer } from "../../../server/cluster/ports.ts";
+import type { Cluster, ObjectReadResult } from "../../../server/cluster/ports.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { type SessionOverrides, startSession } from "../../support/session.ts";
 import { objectOf } from "../../support/snapshots.ts";
@@ -24,7 +24,7 @@ function cluster(): Cluster {
   const { cluster: played } = createFakeCluster();
   return {
     ...played,
-    async get(target, key, signal): Promise<ClusterAnswer> {
+    async get(target, key, signal): Promise<ObjectReadResult> {
       const context = target.context ?? "test";
       const source = { from: "cluster", context, namespace: "shop", namespaceAssumed: false } as const;
       if (key.name.startsWith("lost")) return { state: "unreachable", source, message: "connection refused" };
@@ -41,7 +41,7 @@ async function opened(
   const fixture = startSession(tree, { cluster: cluster(), ...options });
   fixture.open("a.yaml", text);
   fixture.session.setVisible(["a.yaml"]);
-  await fixture.session.settled("a.yaml");
+  await fixture.session.waitForLiveReads("a.yaml");
   return fixture;
 }
 const asCi = "# field-manager: ci\n";
@@ -76,7 +76,7 @@ test("a new object takes its folder's most common applier, or else kubectl", asy
   expect(await tooltip()).toContain("Applied server-side as kubectl");
   open("b.yaml", configMap("there"));
   session.setVisible(["a.yaml", "b.yaml"]);
-  await session.settled("b.yaml");
+  await session.waitForLiveReads("b.yaml");
   await session.getDiagnostics("b.yaml");
   expect(await tooltip()).toContain("Applied server-side as ci");
   session.dispose();
@@ -120,16 +120,16 @@ test("a chosen context overrides settings, path rules and saved objects, until i
   const saved = live("there").replace('"1", b', '"3", b');
   const { session } = await opened(`${asCi}${configMap("there")}`, { tree: { ".field-ownership.yaml": rules, "live/there.yaml": saved } });
   const text = async () => {
-    await session.settled("a.yaml");
+    await session.waitForLiveReads("a.yaml");
     return (await session.getStatus("a.yaml"))?.text;
   };
   expect(await text()).toMatch(/^1 field would change · live.there\.yaml$/);
   const menu = await session.menuAt("a.yaml", 0);
   expect(menu?.comparedWith).toMatchObject({ insteadOf: "prod", isChosen: false });
-  session.chooseContexts({ prod: "staging" });
+  session.setContextOverrides({ prod: "staging" });
   expect(await text()).toBe("no change · staging");
   expect((await session.menuAt("a.yaml", 0))?.comparedWith).toMatchObject({ text: "staging / shop", insteadOf: "prod", isChosen: true });
-  session.chooseContexts({});
+  session.setContextOverrides({});
   expect(await text()).toMatch(/live.there\.yaml$/);
   session.dispose();
 });
@@ -165,7 +165,7 @@ test.each([
   async function changeFile(changedName: string, newText: string): Promise<void> {
     const file = write(changedName, newText);
     session.filesChanged(reportsFile ? [file] : undefined);
-    await session.settled("a.yaml");
+    await session.waitForLiveReads("a.yaml");
   }
   const waitForRefresh = (): Promise<unknown> => new Promise((resolve) => session.onRefresh(resolve));
   const incompleteStatus = {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createTargetChanges } from "../../../server/live/clusters.ts";
+import { createKubeconfigChangeDetector } from "../../../server/live/clusters.ts";
 import { description } from "../../support/cluster.ts";
 
 const current = { kubeconfig: undefined, context: undefined, namespace: undefined };
@@ -10,19 +10,19 @@ test.each<[string, readonly (typeof description)[], readonly boolean[]]>([
   ["a change is reported once it is stable", [other, other, other], [false, true, false]],
   ["a file that is being written", [other, description, description], [false, false, false]],
 ])("%s", (_, seen, expected) => {
-  const meanings = createTargetChanges();
-  meanings.record(current, description);
+  const meanings = createKubeconfigChangeDetector();
+  meanings.recordResolvedTarget(current, description);
   expect(seen.map((one) => meanings.hasChanged(current, one))).toEqual(expected);
 });
 
 test("an unused target reports no change, and noting it again does not hide one", () => {
-  const meanings = createTargetChanges();
+  const meanings = createKubeconfigChangeDetector();
   expect([meanings.hasChanged(current, description), meanings.hasChanged(current, other), meanings.hasChanged(current, other)]).toEqual([
     false,
     false,
     false,
   ]);
-  meanings.record(current, description);
-  meanings.record(current, other);
+  meanings.recordResolvedTarget(current, description);
+  meanings.recordResolvedTarget(current, other);
   expect(meanings.hasChanged(current, other)).toBe(true);
 });

@@ -20,7 +20,7 @@ function start(tree: Readonly<Record<string, string>>, more: SessionOverrides = 
     /** "context / namespace" of the file's object. */
     async placeOf(name: string, text = manifest): Promise<string> {
       started.open(name, text);
-      await started.session.settled(name);
+      await started.session.waitForLiveReads(name);
       const [report] = await started.session.getObjects(name);
       const { live } = report ?? expect.fail(`${name} holds no object that is compared`);
       if (!("source" in live) || live.source.from === "file") return live.state;
@@ -82,7 +82,7 @@ test("a changed project config switches context, and drops the old cluster's dat
   write(".field-ownership.yaml", rules.replace("context: prod", "context: production"));
   session.filesChanged();
   expect(await session.getObjects("prod/web.yaml")).toMatchObject([{ live: { state: "pending" } }]);
-  await session.settled("prod/web.yaml");
+  await session.waitForLiveReads("prod/web.yaml");
   expect(await session.getObjects("prod/web.yaml")).toMatchObject([{ live: { source: { context: "production" } } }]);
   session.dispose();
 });

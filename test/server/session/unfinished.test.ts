@@ -16,7 +16,7 @@ async function start(text = manifest) {
   const cluster: Cluster = { ...createFakeCluster().cluster, get: async () => ({ state: "live", object: body, source, readAt: now }) };
   const { session, open } = startSession({}, { cluster, keepsFresh: true, now: () => now });
   open("web.yaml", text);
-  await session.settled("web.yaml");
+  await session.waitForLiveReads("web.yaml");
   let [current, version] = [text, 1];
   const at = (word: string): number => current.indexOf(word);
   return {

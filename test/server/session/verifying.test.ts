@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Cluster, ClusterAnswer, DryRunAnswer, DryRunRequest } from "../../../server/cluster/ports.ts";
-import type { Session, VerifyReport } from "../../../server/model/session.ts";
+import type { Cluster, DryRunAnswer, DryRunRequest, ObjectReadResult } from "../../../server/cluster/ports.ts";
+import type { DryRunReport, Session } from "../../../server/model/session.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
@@ -33,7 +33,7 @@ function cluster(object: string | undefined, answer: DryRunAnswer): { readonly c
   const { cluster: played } = createFakeCluster();
   const sent: DryRunRequest[] = [];
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: true } as const;
-  const found: ClusterAnswer =
+  const found: ObjectReadResult =
     object === undefined ? { state: "absent", source } : { state: "live", object: objectOf(object), source, readAt: 0 };
   return {
     sent,
@@ -53,7 +53,7 @@ async function opened(text: string, port: Cluster, settings: object = {}) {
   const fixture = startSession({}, { cluster: port, settings: { cluster: { connect: "auto" }, ...settings } });
   fixture.open("a.yaml", text);
   fixture.session.setVisible(["a.yaml"]);
-  await fixture.session.settled("a.yaml");
+  await fixture.session.waitForLiveReads("a.yaml");
   return fixture.session;
 }
 
@@ -82,7 +82,7 @@ test("a dry run is described before it is sent, and its result stays in the lens
   expect(await lens()).toEqual(["Apply would change 1 field", "Confirmed by the cluster"]);
   expect((await session.hoverAt("a.yaml", manifest.indexOf("kind")))?.markdown).toContain("As expected, the cluster would accept it");
   session.change("a.yaml", manifest.replace('"2"', '"3"'), 2);
-  await session.settled("a.yaml");
+  await session.waitForLiveReads("a.yaml");
   expect(await lens()).toEqual(["Apply would change 1 field", "Try a dry run"]);
   session.dispose();
 });
@@ -94,7 +94,7 @@ test("the lens stays while the text does not parse", async () => {
   const head = manifest.indexOf("apiVersion");
   expect(await starts()).toEqual([head, head + manifest.length + 4]);
   session.change("a.yaml", `${manifest.replace('{a: "2"}', "{a:")}---\n${manifest.replace("settings", "others")}`, 2);
-  await session.settled("a.yaml");
+  await session.waitForLiveReads("a.yaml");
   expect(await starts()).toEqual([head, head + manifest.length - 1]);
   session.dispose();
 });
@@ -169,7 +169,7 @@ test("verify.onSave sends one dry run per change", async () => {
   session.save("a.yaml");
   await told;
   session.save("a.yaml");
-  await session.settled("a.yaml");
+  await session.waitForLiveReads("a.yaml");
   expect(sent.length).toBe(1);
   session.dispose();
 });
@@ -189,7 +189,7 @@ test("a denied dry run is reported as not checked", async () => {
 });
 
 /** Confirms the dry run. */
-async function verified(session: Session): Promise<VerifyReport> {
+async function verified(session: Session): Promise<DryRunReport> {
   const plan = await session.verifyPlanAt("a.yaml", 0);
   return session.verifyAt("a.yaml", 0, "problem" in plan ? { object: "", context: "", server: "", as: "" } : plan);
 }

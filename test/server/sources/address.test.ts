@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { commands } from "../../../server/cli/commands/index.ts";
 import { parseCommandLine } from "../../../server/cli/program.ts";
-import { parseAddress } from "../../../server/sources/address.ts";
-import { ConsentError, FetchError, parseToolError } from "../../../server/sources/fetchError.ts";
+import { parseSourceAddress } from "../../../server/sources/address.ts";
+import { FetchError, HostNotAllowedError, parseFetchToolError } from "../../../server/sources/fetchError.ts";
 import type { RemoteSource } from "../../../server/sources/model.ts";
 import { authorizeAddress } from "../../../server/sources/policy.ts";
 
@@ -20,7 +20,7 @@ test.each<RemoteSource>([
   chart("https://a.test", "web", "--devel"),
   { kind: "file", url: "http://a.test/x.yaml" },
 ])("%j is refused", (source) => {
-  expect(() => parseAddress(source)).toThrow(FetchError);
+  expect(() => parseSourceAddress(source)).toThrow(FetchError);
 });
 
 test.each<[RemoteSource, Record<string, string>, string]>([
@@ -35,18 +35,20 @@ test.each<[RemoteSource, Record<string, string>, string]>([
   [git("https://a.test/../x"), { "a.test": "m.test/a" }, "https://m.test/a/x"],
   [git("https://a.test.b.test/x"), { "https://a.test": "https://m.test" }, "https://a.test.b.test/x"],
 ])("%j with the mirrors %j is fetched from %s", (source, mirrors, expected) => {
-  expect(authorizeAddress({ allowedHosts: "all", mirrors }, parseAddress(source)).url.href).toBe(expected);
+  expect(authorizeAddress({ allowedHosts: "all", mirrors }, parseSourceAddress(source)).url.href).toBe(expected);
 });
 
 test.each(["https://a.test.b.test", "https://sub.a.test", "https://b.test:2", "ssh://a.test@c.test/x"])(
   "%s needs its own consent",
   (url) => {
-    expect(() => authorizeAddress({ allowedHosts: ["a.test", "b.test:1"], mirrors: {} }, parseAddress(git(url)))).toThrow(ConsentError);
+    expect(() => authorizeAddress({ allowedHosts: ["a.test", "b.test:1"], mirrors: {} }, parseSourceAddress(git(url)))).toThrow(
+      HostNotAllowedError,
+    );
   },
 );
 
 test("a tool's error shows no password and no signed query", () => {
-  expect(parseToolError("Error: failed to fetch https://u:PLANTED@a.test/x?sig=PLANTED : 500", "").message).toBe(
+  expect(parseFetchToolError("Error: failed to fetch https://u:PLANTED@a.test/x?sig=PLANTED : 500", "").message).toBe(
     "failed to fetch https://a.test/x : 500",
   );
 });
@@ -72,5 +74,5 @@ test.each(["--fetch=", "--fetch=,", "--fetch=https://a.test", "--mirror=a.test",
 
 test("a version with a digest means the digest", () => {
   const digest = `sha256:${"0".repeat(64)}`;
-  expect(parseAddress(chart("oci://a.test", "web", `1.2.3@${digest}`)).version).toBe(digest);
+  expect(parseSourceAddress(chart("oci://a.test", "web", `1.2.3@${digest}`)).version).toBe(digest);
 });

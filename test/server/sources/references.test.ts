@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { parseAddress } from "../../../server/sources/address.ts";
+import { parseSourceAddress } from "../../../server/sources/address.ts";
 import type { RemoteSource } from "../../../server/sources/model.ts";
 import { deployerObject } from "../../support/catalog.ts";
 import {
@@ -60,7 +60,7 @@ test("a user name is neither sent nor shown", async () => {
 
 test("an OCI tag that helm cannot pull is not called wrong", () => {
   const source: RemoteSource = { kind: "chart", repository: "oci://a.test", chart: "web", version: "latest" };
-  expect(() => parseAddress(source)).toThrow("helm pulls only tags that are versions, and not latest");
+  expect(() => parseSourceAddress(source)).toThrow("helm pulls only tags that are versions, and not latest");
 });
 
 const application = (revision: string): string =>

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, 
 import type { ServerResponse } from "node:http";
 import path from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import type { RemoteSource, SourceLookup } from "../../../server/sources/model.ts";
+import type { RemoteSource, SourceLookupResult } from "../../../server/sources/model.ts";
 import { getSourceCacheFolder } from "../../../server/sources/resolver.ts";
 import { startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -15,11 +15,11 @@ import {
   startHttpServer,
 } from "../../support/remoteSources.ts";
 
-function pathOf(lookup: SourceLookup): string {
+function pathOf(lookup: SourceLookupResult): string {
   if (lookup.state === "missing") throw new Error(lookup.reason);
   return lookup.path;
 }
-const read = (lookup: SourceLookup, file = ""): string => readFileSync(path.join(pathOf(lookup), file), "utf8");
+const read = (lookup: SourceLookupResult, file = ""): string => readFileSync(path.join(pathOf(lookup), file), "utf8");
 const missing = (reason: RegExp): object => ({ state: "missing", reason: expect.stringMatching(reason) });
 
 describe("Git", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isInRange, isRange, listHighestInRange } from "../../../server/sources/versionRanges.ts";
+import { isVersionInRange, isVersionRange, listHighestVersionsInRange } from "../../../server/sources/versionRanges.ts";
 
 test.each([
   ["1.10", "1.10.3", "1.1.0"],
@@ -14,13 +14,13 @@ test.each([
   ["1.x.x-0", "1.3.0-rc.1", "2.0.0-rc.1"],
   ["1.2.3", "v1.2.3", "latest"],
 ])("%s admits %s and not %s", (range, inside, outside) => {
-  expect([isInRange(inside, range), isInRange(outside, range)]).toEqual([true, false]);
+  expect([isVersionInRange(inside, range), isVersionInRange(outside, range)]).toEqual([true, false]);
 });
 
 test.each(["", "main", "latest", "--upload-pack=x", "- 1", "1 -", "1.2.3.4", "1 ||", "1 ".repeat(200)])("%j is not a range", (text) => {
-  expect(isRange(text)).toBe(false);
+  expect(isVersionRange(text)).toBe(false);
 });
 
 test("the highest version is listed in all its spellings", () => {
-  expect(listHighestInRange(["v1.9.0", "1.10.0", "2.0.0", "v1.10.0+a", "1.2.0", "next"], "1.x")).toEqual(["1.10.0", "v1.10.0+a"]);
+  expect(listHighestVersionsInRange(["v1.9.0", "1.10.0", "2.0.0", "v1.10.0+a", "1.2.0", "next"], "1.x")).toEqual(["1.10.0", "v1.10.0+a"]);
 });

@@ -1,9 +1,9 @@
 /** Laws of the whole apply chain: managedFields are decoded from a stored object, predicted, encoded and decoded again. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { serializeIdentity } from "../../../shared/apply/identity.ts";
+import { serializeManagerIdentity } from "../../../shared/apply/identity.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
-import type { ApplyOutcome, DecodedObject, ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import type { ApplyOutcome, ManagedFieldsEntry, ObjectWithManagedFields } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
@@ -26,7 +26,7 @@ const anyStep: fc.Arbitrary<Step> = fc.record({
   object: anyWidget,
 });
 
-type Live = DecodedObject | undefined;
+type Live = ObjectWithManagedFields | undefined;
 
 function applied(live: Live, step: Step, time: string): ApplyOutcome {
   return predictApply({
@@ -43,7 +43,7 @@ function applied(live: Live, step: Step, time: string): ApplyOutcome {
 }
 
 /** Serialised, as a server stores it. */
-function stored(object: Value, records: readonly ManagedFieldsEntry[]): DecodedObject {
+function stored(object: Value, records: readonly ManagedFieldsEntry[]): ObjectWithManagedFields {
   const metadata = valueAt(object, "metadata");
   const encoded = encodeManagedFields(records);
   const kept = new Map([...(isMap(metadata) ? metadata : []), ...(encoded === undefined ? [] : [["managedFields", encoded] as const])]);
@@ -64,7 +64,7 @@ function after(live: Live, step: Step, at: number): Live {
   return outcome.verdict === "accepted" ? stored(outcome.object, outcome.managedFields) : live;
 }
 
-const check = (law: (live: DecodedObject, step: Step) => void): void => {
+const check = (law: (live: ObjectWithManagedFields, step: Step) => void): void => {
   const states = fc.array(anyStep, { minLength: 1, maxLength: 5 }).map((steps) => steps.reduce<Live>(after, undefined));
   const last = anyStep.map((step) => ({ ...step, verb: "apply" as const }));
   fc.assert(
@@ -86,7 +86,7 @@ describe("laws of the whole chain", () => {
     check((live) => {
       const again = stored(live.object, live.managedFields);
       expect(live.problems).toEqual([]);
-      expect(again.managedFields.map(serializeIdentity)).toEqual(live.managedFields.map(serializeIdentity));
+      expect(again.managedFields.map(serializeManagerIdentity)).toEqual(live.managedFields.map(serializeManagerIdentity));
       expect(again.managedFields.every(({ fields }, at) => equalSets(fields, live.managedFields[at]?.fields ?? emptySet))).toBe(true);
     }));
 
@@ -130,8 +130,8 @@ describe("laws of the whole chain", () => {
       if (forced.verdict === "refused") return;
       if (forced.verdict !== "accepted") throw new Error(`force: ${forced.verdict}`);
       for (const { manager, path } of outcome.conflicts) {
-        const identity = serializeIdentity(manager);
-        const isOther = (entry: ManagedFieldsEntry): boolean => serializeIdentity(entry) === identity;
+        const identity = serializeManagerIdentity(manager);
+        const isOther = (entry: ManagedFieldsEntry): boolean => serializeManagerIdentity(entry) === identity;
         const isInvented = live.managedFields.length === 0 && manager.manager === "before-first-apply";
         expect(isInvented || has(owned(live.managedFields, isOther), path)).toBe(true);
         expect(has(owned(forced.managedFields, isOther), path)).toBe(false);

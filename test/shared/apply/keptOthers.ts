@@ -5,7 +5,7 @@ import { difference, type FieldSet, has, intersection, iteratePaths, leaves, uni
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { compare } from "../../../shared/typed/compare.ts";
-import { ensureNamed } from "../../../shared/typed/ensureNamed.ts";
+import { ensureNamedFieldsAreMembers } from "../../../shared/typed/ensureNamed.ts";
 import { computeFieldSet } from "../../../shared/typed/toFieldSet.ts";
 
 export interface Observed {
@@ -25,7 +25,10 @@ export interface Observed {
 export function takenFromOthers({ before, after, last, now, others }: Observed, type: SchemaType): readonly string[] {
   const { modified, added, removed } = compare(before, after, type);
   const changed = intersection(union(modified, added), others);
-  const dropped = difference(difference(ensureNamed(last, type), ensureNamed(now, type)), ensureNamed(others, type));
+  const dropped = difference(
+    difference(ensureNamedFieldsAreMembers(last, type), ensureNamedFieldsAreMembers(now, type)),
+    ensureNamedFieldsAreMembers(others, type),
+  );
   const gone = difference(intersection(intersection(removed, others), leaves(computeFieldSet(before, type))), last);
   const stolen = [...iteratePaths(gone)].filter((path) => !containersOf(path).some((container) => has(dropped, container)));
   return [...iteratePaths(changed), ...stolen].map(printPath);

@@ -90,7 +90,7 @@ describe("laws of apply", () => {
     check((state, step) => {
       const outcome = run(state, { ...step, verb: "apply" });
       if (outcome.kind !== "conflict") return;
-      for (const [key, set] of outcome.conflicts) {
+      for (const [key, set] of outcome.conflictsByManager) {
         expect(key).not.toBe(step.by);
         expect(isEmpty(difference(set, state.owners.get(key)?.set ?? emptySet))).toBe(true);
       }

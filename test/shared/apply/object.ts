@@ -1,6 +1,6 @@
 /** Short ways to write down objects and who owns them. */
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
-import type { ApplyOutcome, ApplyRequest, DecodedObject, ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import type { ApplyOutcome, ApplyRequest, ManagedFieldsEntry, ObjectWithManagedFields } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { getResetFields } from "../../../shared/apply/resetFields.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
@@ -26,7 +26,7 @@ export function owns(who: string, fieldsV1: string, apiVersion = "v1"): ManagedF
   };
 }
 
-export function live(plain: unknown, ...entries: readonly ManagedFieldsEntry[]): DecodedObject {
+export function live(plain: unknown, ...entries: readonly ManagedFieldsEntry[]): ObjectWithManagedFields {
   const object = value(plain);
   const metadata = valueAt(object, "metadata");
   const records = encodeManagedFields(entries);

@@ -150,9 +150,9 @@ describe("with the live object as served at both versions", () => {
     const held = live(app("v2", v2), owns("old@example.dev/v1", `{"f:spec":{"f:${owned}":{}}}`));
     const atVersions = new Map(v1 === undefined ? [] : [["example.dev/v1", value(app("v1", v1))]]);
     const type = typeAt("example.dev/v2");
-    expect(applying(app("v2", applied), { live: { ...held, atVersions }, typeAt, ...(type === undefined ? {} : { type }) })).toMatchObject(
-      expected,
-    );
+    expect(
+      applying(app("v2", applied), { live: { ...held, objectsByApiVersion: atVersions }, typeAt, ...(type === undefined ? {} : { type }) }),
+    ).toMatchObject(expected);
   });
 
   test("an undecidable entry does not hide a conflict with another manager", () => {
@@ -164,7 +164,7 @@ describe("with the live object as served at both versions", () => {
     const atVersions = new Map([["example.dev/v1", value(app("v1", { size: 1, image: "a" }))]]);
     const type = typeAt("example.dev/v2");
     const outcome = applying(app("v2", { size: 2, source: { image: "b" } }), {
-      live: { ...held, atVersions },
+      live: { ...held, objectsByApiVersion: atVersions },
       typeAt,
       ...(type === undefined ? {} : { type }),
     });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { capManagers } from "../../../shared/apply/capManagers.ts";
 import { formatConflictCause, formatConflictMessage, kubectlConflictAdvice } from "../../../shared/apply/conflictText.ts";
-import { findOwnersOfAll } from "../../../shared/apply/csaUpgrade.ts";
-import { extractApplied } from "../../../shared/apply/extractApplied.ts";
+import { findEntriesOwningAllPaths } from "../../../shared/apply/csaUpgrade.ts";
+import { extractAppliedConfiguration } from "../../../shared/apply/extractApplied.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
-import { createWriteFilter, getResetFields } from "../../../shared/apply/resetFields.ts";
+import { createWritableFieldFilter, getResetFields } from "../../../shared/apply/resetFields.ts";
 import { fromScaleManagedFields, toScaleManagedFields } from "../../../shared/apply/scaleManagedFields.ts";
 import { parseFieldsV1, printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -116,7 +116,7 @@ describe("reset fields", () => {
     const { set } = parseFieldsV1(
       '{"f:metadata":{},"f:spec":{"f:containers":{"k:{\\"name\\":\\"a\\"}":{".":{},"f:image":{},"f:resources":{"f:limits":{}}}}}}',
     );
-    expect(printFieldsV1(createWriteFilter("Pod", "resize", emptySet)(set))).toBe(
+    expect(printFieldsV1(createWritableFieldFilter("Pod", "resize", emptySet)(set))).toBe(
       '{"f:spec":{"f:containers":{"k:{\\"name\\":\\"a\\"}":{".":{},"f:resources":{"f:limits":{}}}}}}',
     );
   });
@@ -263,22 +263,22 @@ describe("extracting a manager's fields", () => {
   );
 
   test("includes the object's identity", () => {
-    const { value: applied } = extractApplied(live(object, record), "me", "", service);
+    const { value: applied } = extractAppliedConfiguration(live(object, record), "me", "", service);
     expect(printJson(applied ?? null)).toBe(
       '{"apiVersion":"v1","kind":"Service","metadata":{"labels":{"a":"b"},"name":"s"},"spec":{"ports":[{"port":80}]}}',
     );
   });
 
   test("an unknown manager gives nothing", () => {
-    expect(extractApplied(live(object, record), "you", "", service)).toEqual({ value: undefined, problems: [] });
+    expect(extractAppliedConfiguration(live(object, record), "you", "", service)).toEqual({ value: undefined, problems: [] });
   });
 
   test("a schema violation is reported", () => {
-    expect(extractApplied(live({ ...object, x: 1 }, record), "me", "", service).problems).toHaveLength(1);
+    expect(extractAppliedConfiguration(live({ ...object, x: 1 }, record), "me", "", service).problems).toHaveLength(1);
   });
 });
 
 test("finds the managers that own all given paths", () => {
   const entries = [owns("a=Update", '{"f:x":{},"f:y":{}}'), owns("b=Update", '{"f:x":{}}'), owns("c", '{"f:x":{},"f:y":{}}')];
-  expect(findOwnersOfAll(entries, "Update", [fieldPath("x"), fieldPath("y")]).map(({ manager }) => manager)).toEqual(["a"]);
+  expect(findEntriesOwningAllPaths(entries, "Update", [fieldPath("x"), fieldPath("y")]).map(({ manager }) => manager)).toEqual(["a"]);
 });

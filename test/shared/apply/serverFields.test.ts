@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withServerFields } from "../../../shared/apply/serverFields.ts";
+import { withServerSetFields } from "../../../shared/apply/serverFields.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 
 const address = { clusterIP: "10.0.0.1", clusterIPs: ["10.0.0.1"], ipFamilies: ["IPv4"], ipFamilyPolicy: "SingleStack" };
@@ -55,11 +55,11 @@ test.each<[string, string, object, object, object]>([
   ["is of an unaffected kind", "Pod", { type: "ClusterIP", ...address }, { type: "ClusterIP" }, { type: "ClusterIP" }],
 ])("an object that %s: %s", (_, kind, before, written, stored) => {
   const object = (spec: object) => fromPlainJson({ apiVersion: "v1", kind, spec });
-  expect(withServerFields(object(written), object(before))).toEqual(object(stored));
+  expect(withServerSetFields(object(written), object(before))).toEqual(object(stored));
 });
 
 test("a DaemonSet's template generation annotation is preserved", () => {
   const daemonSet = (annotations: object) => fromPlainJson({ apiVersion: "apps/v1", kind: "DaemonSet", metadata: { annotations } });
   const count = { "deprecated.daemonset.template.generation": "2" };
-  expect(withServerFields(daemonSet({ a: "b" }), daemonSet(count))).toEqual(daemonSet({ a: "b", ...count }));
+  expect(withServerSetFields(daemonSet({ a: "b" }), daemonSet(count))).toEqual(daemonSet({ a: "b", ...count }));
 });

@@ -1,6 +1,6 @@
 /** Random field sets over a small alphabet, so that two sets often overlap. */
 import fc from "fast-check";
-import { type FieldPath, field, keyElement, type PathElement } from "../../../shared/fieldpath/pathElement.ts";
+import { createKeyedItemElement, type FieldPath, field, type PathElement } from "../../../shared/fieldpath/pathElement.ts";
 import { createFieldSet, type FieldSet } from "../../../shared/fieldpath/set.ts";
 
 const name = fc.constantFrom("a", "b", "😀", "￮", "__proto__");
@@ -14,7 +14,7 @@ const element: fc.Arbitrary<PathElement> = fc.oneof(
 );
 
 function keyed(keys: readonly (readonly [string, string | number | boolean | null])[]): PathElement {
-  return keyElement(keys.map(([key, value]) => ({ name: key, value })));
+  return createKeyedItemElement(keys.map(([key, value]) => ({ name: key, value })));
 }
 
 export const anyPath: fc.Arbitrary<FieldPath> = fc.array(element, { minLength: 1, maxLength: 4 });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { parseFieldsV1, printFieldsV1, readFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
+import { parseFieldsV1, printFieldsV1, readFieldsV1FromValue } from "../../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { equalSets } from "../../../shared/fieldpath/set.ts";
 import { maxNestingDepth } from "../../../shared/fieldpath/value.ts";
@@ -30,7 +30,7 @@ describe("lenient reading", () => {
     ['{"f:a":{"f:x":{"f:y":{}}},"f:b":{"f:x":{"f:y":{},"f:z":{}}}}', '{"f:a":{"f:x":{"f:y":{}}},"f:b":{"f:x":{"f:y":{},"f:z":{}}}}'],
   ])("%s", (text, canonical) => {
     expect(printFieldsV1(parseFieldsV1(text).set)).toBe(canonical);
-    expect(printFieldsV1(readFieldsV1(parseJson(text).value).set)).toBe(canonical);
+    expect(printFieldsV1(readFieldsV1FromValue(parseJson(text).value).set)).toBe(canonical);
   });
 
   test("for a duplicate element the later subtree wins, and memberships add up", () => {
@@ -68,7 +68,7 @@ describe("malformed", () => {
     '{"i:0x1":{}}',
     '{"i:99999999999999999999":{}}',
   ])("%s", (text) => {
-    for (const answer of [parseFieldsV1(text), readFieldsV1(parseJson(text).value)]) {
+    for (const answer of [parseFieldsV1(text), readFieldsV1FromValue(parseJson(text).value)]) {
       expect(answer.problem).toMatch(/./);
       expect(printFieldsV1(answer.set)).toBe("{}");
     }

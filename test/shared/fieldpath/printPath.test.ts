@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { deserializePath, type FieldPath, field, keyElement, serializePath } from "../../../shared/fieldpath/pathElement.ts";
+import { createKeyedItemElement, deserializePath, type FieldPath, field, serializePath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath, quoteAsGo } from "../../../shared/fieldpath/printPath.ts";
 
 const item = (...keys: readonly (readonly [string, string | number | boolean | bigint | null])[]) =>
-  keyElement(keys.map(([name, value]) => ({ name, value })));
+  createKeyedItemElement(keys.map(([name, value]) => ({ name, value })));
 
 test.each<[FieldPath, string]>([
   [[], ""],

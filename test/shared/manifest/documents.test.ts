@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { parseDirectives } from "../../../shared/manifest/parseDocument.ts";
+import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
 
 const splits: readonly { readonly text: string; readonly parts: readonly string[] }[] = [
@@ -40,8 +40,8 @@ const directives: readonly { readonly text: string; readonly own: object }[] = [
 ];
 
 test.each(directives)("directives in $text", ({ text, own }) => {
-  expect(parseDirectives(text)).toEqual(own);
-  expect(parseDirectives(splitDocuments(text)[0]?.text ?? "")).toEqual(own);
+  expect(parseDirectiveComments(text)).toEqual(own);
+  expect(parseDirectiveComments(splitDocuments(text)[0]?.text ?? "")).toEqual(own);
 });
 
 test("an error in one document does not hide the others", () => {

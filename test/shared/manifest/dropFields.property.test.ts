@@ -5,7 +5,7 @@ import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../../shared/
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
-import { findFieldLocations, pathAt } from "../../../shared/manifest/locate.ts";
+import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/locate.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { randomStyle, randomTree, writeManifest } from "./randomManifest.ts";
@@ -123,7 +123,7 @@ test("a path's location maps back to the path", () => {
         const places = findFieldLocations(object, path, deducedType);
         expect(places).toHaveLength(1);
         for (const { key, entry } of places) {
-          const hit = pathAt(object, key?.start ?? entry.start, deducedType);
+          const hit = fieldPathAtOffset(object, key?.start ?? entry.start, deducedType);
           const isItem = key === undefined;
           // An item without a dash of its own starts where its first field does.
           expect(hit !== undefined && (isItem ? isAtOrBelow(hit.path, path) : equalPaths(hit.path, path)), printPath(path)).toBe(true);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkGlob, getGlobBase, parseGlob } from "../../../shared/manifest/glob.ts";
+import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../../shared/manifest/glob.ts";
 
 test.each<[string, readonly string[], readonly string[]]>([
   ["/w/live/*.yaml", ["/w/live/a.yaml"], ["/w/live/b/a.yaml", "/w/live/a.yml", "/w/live/ayaml"]],
@@ -32,7 +32,7 @@ test.each([
   ["/w/**", "/w/"],
   ["/w/a.yaml", "/w/a.yaml"],
 ])("every match of %s lies below %s", (glob, folder) => {
-  expect(getGlobBase(glob)).toBe(folder);
+  expect(getGlobBaseFolder(glob)).toBe(folder);
 });
 
 test.each<[string, string, string | undefined]>([
@@ -43,6 +43,6 @@ test.each<[string, string, string | undefined]>([
   ["100 kB of braces", "{a,b}".repeat(20_000), "is longer than 1000 characters"],
   ["100 kB of open braces", "{".repeat(100_000), "is longer than 1000 characters"],
 ])("%s: a refused glob matches nothing", (_, glob, problem) => {
-  expect(checkGlob(glob)).toBe(problem);
+  expect(findGlobLimitError(glob)).toBe(problem);
   expect(parseGlob(glob).test("a")).toBe(problem === undefined);
 });

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { addRule, readPathRules } from "../../../shared/manifest/pathRules.ts";
+import { computeEditsToAddPathRule, parsePathRules } from "../../../shared/manifest/pathRules.ts";
 
 const problemsOf = (text: string): string[] =>
-  readPathRules(text).problems.map(({ severity, message, range }) => `${severity} at ${text.slice(range.start, range.end)}: ${message}`);
+  parsePathRules(text).problems.map(({ severity, message, range }) => `${severity} at ${text.slice(range.start, range.end)}: ${message}`);
 
 test("rules, in text order", () => {
   const text = `# who applies what
@@ -16,7 +16,7 @@ paths:
   context: prod-eu
   namespace: shop
 `;
-  expect(readPathRules(text)).toEqual({
+  expect(parsePathRules(text)).toEqual({
     rules: [
       { path: "**", manager: "kustomize-controller", applyWith: "server-side", force: true, partial: false },
       { path: "clusters/prod/", context: "prod-eu", namespace: "shop" },
@@ -26,7 +26,7 @@ paths:
 });
 
 test.each(["", "# nothing yet\n", "---\n", "paths:\n", "paths: []\n", "{}", '{"paths": []}'])("no rules and no problems: %j", (text) =>
-  expect(readPathRules(text)).toEqual({ rules: [], problems: [] }),
+  expect(parsePathRules(text)).toEqual({ rules: [], problems: [] }),
 );
 
 test.each<[string, string, string[]]>([
@@ -51,7 +51,7 @@ test.each<[string, string, string[]]>([
 ])("%s is an error, and no rule applies", (_, text, [expected]) => {
   const [found] = problemsOf(text);
   expect(found?.startsWith(expected ?? "")).toBe(true);
-  expect(readPathRules(text).rules).toEqual([]);
+  expect(parsePathRules(text).rules).toEqual([]);
 });
 
 test("severities and ignores", () => {
@@ -62,7 +62,7 @@ test("severities and ignores", () => {
   - {code: apply-conflict, reason: being moved, field: .spec.replicas, until: "2027-03-31"}
   - {code: who-applies, reason: known}
 `;
-  expect(readPathRules(text)).toEqual({
+  expect(parsePathRules(text)).toEqual({
     problems: [],
     rules: [
       {
@@ -85,12 +85,12 @@ test.each<[string, string, string]>([
 ])("%s is ignored, and the other keys apply", (line, at, message) => {
   const text = `paths:\n- path: a\n  manager: m\n  ${line}\n`;
   expect(problemsOf(text)).toEqual([`warning at ${at}: ${message}`]);
-  expect(readPathRules(text).rules).toMatchObject([{ path: "a", manager: "m" }]);
+  expect(parsePathRules(text).rules).toMatchObject([{ path: "a", manager: "m" }]);
 });
 
 test("unknown keys are ignored with a warning, and the rest applies", () => {
   const text = "severities: {}\npaths:\n- path: a\n  context: x\n  ignore: [b]\n- path: c\n  context: y\n  context: z\n";
-  expect(readPathRules(text).rules).toEqual([
+  expect(parsePathRules(text).rules).toEqual([
     { path: "a", context: "x" },
     { path: "c", context: "z" },
   ]);
@@ -115,17 +115,17 @@ test.each([
     `a: &a [x,x,x,x,x,x,x,x,x]\nb: &b [*a,*a,*a,*a,*a,*a,*a,*a]\nc: &c [*b,*b,*b,*b,*b,*b,*b,*b]\nd: &d [*c,*c,*c,*c,*c,*c,*c,*c]\ne: &e [*d,*d,*d,*d,*d,*d,*d,*d]\npaths: [*e,*e,*e,*e,*e,*e,*e,*e]\n`,
   ],
   ["a template", "paths:\n- path: {{ .Values.path }}\n"],
-])("%s gives a problem, not a crash", (_, text) => expect(readPathRules(text).problems.length).toBeGreaterThan(0));
+])("%s gives a problem, not a crash", (_, text) => expect(parsePathRules(text).problems.length).toBeGreaterThan(0));
 
 test("a release has one values file or several", () => {
   const text = "paths:\n- {path: a, release: shop, values: prod.yaml}\n- {path: b, release: shop, values: [all.yaml, prod.yaml]}\n";
-  expect(readPathRules(text).rules).toEqual([
+  expect(parsePathRules(text).rules).toEqual([
     { path: "a", release: "shop", values: ["prod.yaml"] },
     { path: "b", release: "shop", values: ["all.yaml", "prod.yaml"] },
   ]);
   expect(problemsOf("paths:\n- {path: a, values: {b: c}}\n")).toEqual(["error at values: values must be a file, or a list of files"]);
   const chosen = { path: "a/**", release: "shop", values: "prod.yaml" };
-  const [edit] = addRule("", chosen) ?? [];
+  const [edit] = computeEditsToAddPathRule("", chosen) ?? [];
   expect(edit?.newText).toBe("paths:\n- path: a/**\n  release: shop\n  values: prod.yaml\n");
 });
 
@@ -141,7 +141,7 @@ test("aliases and us are read and validated", () => {
   aliases: [x]
   us: z
 `;
-  expect(readPathRules(text).rules).toEqual([
+  expect(parsePathRules(text).rules).toEqual([
     { path: "a", aliases: { "node-fetch": "the desktop client", "ci-*": "pipelines" }, us: ["old-cd", "deploy-*"] },
     { path: "b", aliases: {}, us: ["z"] },
     { path: "c" },
@@ -176,18 +176,18 @@ test.each<[string, string, string]>([
   ],
   ["the same path with other keys", "paths:\n- path: shop/**\n  force: on\n", `paths:\n- path: shop/**\n  force: on\n${written}`],
 ])("a manager rule is added to %s, and the rest is preserved", (_, text, expected) => {
-  const edits = addRule(text, rule) ?? [];
+  const edits = computeEditsToAddPathRule(text, rule) ?? [];
   const after = edits.reduceRight((old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end), text);
   expect(after).toBe(expected);
 });
 
 test.each(["paths: {a: b}\n", "paths:\n- path: [\n", "- a\n"])("no rule is added to an unreadable config: %j", (text) =>
-  expect(addRule(text, rule)).toBeUndefined(),
+  expect(computeEditsToAddPathRule(text, rule)).toBeUndefined(),
 );
 
 test("a namespace gets its own rule, which is replaced when it is chosen again", () => {
   const chosen = (text: string, namespace: string): string => {
-    const edits = addRule(text, { path: "shop/**", namespace }) ?? [];
+    const edits = computeEditsToAddPathRule(text, { path: "shop/**", namespace }) ?? [];
     return edits.reduceRight((old, { range, newText }) => old.slice(0, range.start) + newText + old.slice(range.end), text);
   };
   const first = chosen(`paths:\n${written}`, "shop");

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { mayResolveToLiveValue, touchesPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../../../shared/manifest/placeholders.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
 import { bundledType, objectIn } from "./support.ts";
 
@@ -13,7 +13,7 @@ const at = fieldPath("data", "a");
 describe("placeholders", () => {
   test.each([`\${ENV}`, `"\${ENV:=prod}"`, "<NAME>", "<your password>", "__C__", "'{{ .Values.tag }}'", 'web-{{ include "name" . }}'])(
     "%s",
-    (text) => expect(touchesPlaceholder(inData(text), at, configMap)).toBe(true),
+    (text) => expect(hasPlaceholderAtOrBelow(inData(text), at, configMap)).toBe(true),
   );
 });
 
@@ -29,7 +29,7 @@ describe("literal text", () => {
     "{{ $value }}",
     "'{{request.object.metadata.name}}'",
     "|\n    {{ .Values.a }}\n    b",
-  ])("%s", (text) => expect(touchesPlaceholder(inData(text.startsWith("{{") ? `'${text}'` : text), at, configMap)).toBe(false));
+  ])("%s", (text) => expect(hasPlaceholderAtOrBelow(inData(text.startsWith("{{") ? `'${text}'` : text), at, configMap)).toBe(false));
 });
 
 const web = (text: string) => objectIn(`apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n${text}\n`);
@@ -47,7 +47,7 @@ describe("the location of a placeholder", () => {
     { text: `  template: {spec: {containers: [{name: 'app-\${ENV}', image: x}]}}`, path: container(`app-\${ENV}`, "image"), touches: true },
     { text: `  template: {spec: {containers: [{name: app, image: 'app:\${TAG}'}]}}`, path: container("app", "image"), touches: true },
     { text: `  template: {spec: {containers: [{name: app, args: ['--ip=\${IP}']}]}}`, path: container("app", "args"), touches: false },
-  ])("$text: $path", ({ text, path, touches }) => expect(touchesPlaceholder(web(text), path, deployment)).toBe(touches));
+  ])("$text: $path", ({ text, path, touches }) => expect(hasPlaceholderAtOrBelow(web(text), path, deployment)).toBe(touches));
 });
 
 describe("the text around a Flux variable must match the live value", () => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { findFieldLocations, pathAt } from "../../../shared/manifest/locate.ts";
+import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { bundledType, objectIn } from "./support.ts";
 
 const deployment = bundledType("apps/v1", "Deployment");
@@ -53,8 +53,8 @@ test.each(offsets)("$text is $at", ({ text, at }) => {
   for (const ends of ["\n", "\r\n"]) {
     const marked = (head + text).replaceAll("\n", ends);
     const offset = marked.indexOf("$0");
-    const hit = pathAt(objectIn(marked.replace("$0", "")), offset, deployment);
-    expect(hit === undefined ? "" : `${printPath(hit.path)} ${hit.part}`).toBe(at);
+    const hit = fieldPathAtOffset(objectIn(marked.replace("$0", "")), offset, deployment);
+    expect(hit === undefined ? "" : `${printPath(hit.path)} ${hit.partAtOffset}`).toBe(at);
   }
 });
 
@@ -123,10 +123,10 @@ const places: readonly { readonly text: string; readonly path: FieldPath; readon
 
 test.each(places)("locations of a path: $found", ({ text, path, found }) => {
   const locations = findFieldLocations(objectIn(text), path, deployment);
-  const shown = locations.map(({ key, value, through, anchor, effective }) => {
+  const shown = locations.map(({ key, value, indirection, anchor, effective }) => {
     const own = `${key === undefined ? "" : text.slice(key.start, key.end)}|${text.slice(value.start, value.end)}`;
     const at = anchor === undefined ? "" : `@ ${text.slice(anchor.start, anchor.end).split("\n")[0]}`;
-    return [own, through, at, effective ? "" : "lost"].filter((part) => part !== undefined && part !== "").join(" ");
+    return [own, indirection, at, effective ? "" : "lost"].filter((part) => part !== undefined && part !== "").join(" ");
   });
   expect(shown).toEqual(found);
   expect(locations.map((location) => location.ordinal)).toEqual(found.map((_, index) => index));
@@ -135,7 +135,7 @@ test.each(places)("locations of a path: $found", ({ text, path, found }) => {
 test("the ordinal distinguishes the locations of one path", () => {
   const text = `${head}spec:\n  replicas: 1\n  replicas: 2\n`;
   const ordinals = [text.indexOf("replicas"), text.lastIndexOf("replicas")].map(
-    (offset) => pathAt(objectIn(text), offset, deployment)?.ordinal,
+    (offset) => fieldPathAtOffset(objectIn(text), offset, deployment)?.ordinal,
   );
   expect(ordinals).toEqual([0, 1]);
 });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { printFlow, printYaml, printYamlWithLibrary, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
+import { printFlowStyleYaml, printYaml, printYamlWithLibrary, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
 import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
 
@@ -56,7 +56,7 @@ const layout: fc.Arbitrary<YamlLayout> = fc.record(
 test("printed YAML parses back to the same value, in every layout", () => {
   const law = fc.property(value, layout, (written, how) => {
     const object = new Map([["x", written]]);
-    const inLine = printFlow(object);
+    const inLine = printFlowStyleYaml(object);
     for (const printed of [printYaml(object, how), inLine]) {
       const { root, error } = parseYaml(printed, 0);
       if (printed === inLine) expect(printed).not.toContain("\n");

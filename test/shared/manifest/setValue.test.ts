@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type KeyPath, setValue } from "../../../shared/manifest/setValue.ts";
+import { type KeyPath, setValueInYamlText } from "../../../shared/manifest/setValue.ts";
 
 test.each<[name: string, before: string, keys: KeyPath, after: string | undefined]>([
   ["a scalar, with its comment", "a: 1 # why\nb: 2\n", ["a"], "a: 5 # why\nb: 2\n"],
@@ -15,4 +15,4 @@ test.each<[name: string, before: string, keys: KeyPath, after: string | undefine
   ["only the document at the offset", "a: 1\n---\na: 1\n", ["a"], "a: 5\n---\na: 1\n"],
   ["not inside an anchor that is used elsewhere", "a: &x {b: 1}\nc: *x\n", ["a", "b"], undefined],
   ["not in a broken text", "a: [\n", ["a"], undefined],
-])("%s", (_, before, keys, after) => expect(setValue(before, 0, keys, 5)).toBe(after));
+])("%s", (_, before, keys, after) => expect(setValueInYamlText(before, 0, keys, 5)).toBe(after));

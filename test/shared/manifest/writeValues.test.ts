@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { writeValues } from "../../../shared/manifest/writeValues.ts";
+import { buildValueWriteEdits } from "../../../shared/manifest/writeValues.ts";
 import { bundledType, objectIn, withEdits } from "./support.ts";
 
 const value = new Map([["options", [new Map([["name", "ndots"]])]]]);
@@ -20,6 +20,6 @@ test.each([
   ["brackets", "spec: {containers: [{name: web}]}\n", "spec: {containers: [{name: web}], dnsConfig: {options: [{name: ndots}]}}\n"],
 ])("new values follow the surrounding layout: %s", (_, spec, written) => {
   const text = `apiVersion: v1\nkind: Pod\nmetadata: {name: web}\n${spec}`;
-  const edits = writeValues(objectIn(text), [{ path: fieldPath("spec", "dnsConfig"), value }], bundledType("v1", "Pod"));
+  const edits = buildValueWriteEdits(objectIn(text), [{ path: fieldPath("spec", "dnsConfig"), value }], bundledType("v1", "Pod"));
   expect(withEdits(text, edits ?? [])).toBe(written.startsWith("spec") ? text.replace(spec, written) : `${text}${written}`);
 });

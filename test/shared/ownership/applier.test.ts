@@ -1,10 +1,16 @@
 import { expect, test } from "vitest";
 import { type ConfiguredApplier, chooseApplier } from "../../../shared/ownership/applier.ts";
-import { createFolderVotes } from "../../../shared/ownership/folderVotes.ts";
+import { createFolderApplierTally } from "../../../shared/ownership/folderVotes.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
 import { applier } from "../../support/snapshots.ts";
 
-const auto: ConfiguredApplier = { manager: undefined, with: undefined, force: undefined, partial: undefined, evidence: "as configured" };
+const auto: ConfiguredApplier = {
+  manager: undefined,
+  with: undefined,
+  force: undefined,
+  partial: undefined,
+  configSourceText: "as configured",
+};
 const unknown: Applier = { decided: false, ask: true, candidates: [], evidence: "no manager holds enough of this file" };
 const flux = applier("kustomize-controller", {
   force: true,
@@ -73,14 +79,20 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
 ])("%s", (_, given, expected) => expect(chooseApplier(...given)).toMatchObject(expected));
 
 test.each([
-  [[flux, flux, unknown, flux], { manager: "kustomize-controller", with: "server-side", agreeing: 3, total: 3, isClear: true }],
-  [[flux, flux, flux, flux, helm], { manager: "kustomize-controller", with: "server-side", agreeing: 4, total: 5, isClear: true }],
-  [[flux, flux, helm], { manager: "kustomize-controller", with: "server-side", agreeing: 2, total: 3, isClear: false }],
-  [[flux, flux], { manager: "kustomize-controller", with: "server-side", agreeing: 2, total: 2, isClear: false }],
+  [
+    [flux, flux, unknown, flux],
+    { manager: "kustomize-controller", with: "server-side", agreeing: 3, totalObjectCount: 3, isClearMajority: true },
+  ],
+  [
+    [flux, flux, flux, flux, helm],
+    { manager: "kustomize-controller", with: "server-side", agreeing: 4, totalObjectCount: 5, isClearMajority: true },
+  ],
+  [[flux, flux, helm], { manager: "kustomize-controller", with: "server-side", agreeing: 2, totalObjectCount: 3, isClearMajority: false }],
+  [[flux, flux], { manager: "kustomize-controller", with: "server-side", agreeing: 2, totalObjectCount: 2, isClearMajority: false }],
   [[flux, helm], undefined],
   [[], undefined],
 ])("a folder's vote %#", (appliers, vote) => {
-  const votes = createFolderVotes();
+  const votes = createFolderApplierTally();
   for (const one of [flux, unknown, ...appliers]) votes.add(one);
   for (const one of [flux, unknown]) votes.remove(one);
   expect(votes.getMajority()).toEqual(vote);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { describeChange } from "../../../shared/ownership/changeText.ts";
+import { describeValueChange } from "../../../shared/ownership/changeText.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 
 const text: SchemaType = { schema: { types: new Map() }, type: { inlined: { scalar: "string" } } };
@@ -38,5 +38,5 @@ test.each([
 ])("%s → %s", (live, sent, type, words) => {
   const of = { object: { apiVersion: "example.dev/v1", kind: "Widget" }, kind: { type, schemaSource: "server" } } as const;
   const change = { path: [], live: live === undefined ? undefined : parseJson(live).value, sent: parseJson(sent).value };
-  expect(describeChange(of, change)).toBe(words);
+  expect(describeValueChange(of, change)).toBe(words);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type ChangeExtent, measureChange } from "../../../shared/ownership/changedFields.ts";
+import { type ChangeExtent, measureChangeExtent } from "../../../shared/ownership/changedFields.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 const sources = (token: string): string => `      volumes:
@@ -32,7 +32,7 @@ spec:
     spec:
 ${live}
 `).snapshots;
-  return snapshot && measureChange(snapshot);
+  return snapshot && measureChangeExtent(snapshot);
 }
 
 test.each<[string, ChangeExtent | undefined, Parameters<typeof extent>]>([

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { fromPlainJson, valueAt } from "../../../shared/fieldpath/value.ts";
-import { describeRemovals, findPossibleResets } from "../../../shared/ownership/droppedFields.ts";
+import { describeRemovals, findPossibleHelm3ReplicaResets } from "../../../shared/ownership/droppedFields.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -86,7 +86,7 @@ spec:
   minReadySeconds: 5   # @helm=Update
   replicas: ${replicas}          # @kube-controller-manager=Update/scale
 `);
-  expect(snapshots.flatMap((snapshot) => describeRemovals(snapshot, findPossibleResets(snapshot)))).toEqual(expected);
+  expect(snapshots.flatMap((snapshot) => describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot)))).toEqual(expected);
 });
 
 test.each([

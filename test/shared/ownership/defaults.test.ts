@@ -6,7 +6,7 @@ import { iteratePaths } from "../../../shared/fieldpath/set.ts";
 import { fromPlainJson, isMap } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { findDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
+import { findServerDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -140,7 +140,7 @@ function answer(text: string, name: string, type?: SchemaType): string {
   const last = path.at(-1);
   const parent = valueAtPath(object.value, path.slice(0, -1), kind.type);
   if (!isMap(parent) || last?.kind !== "field") throw new Error(`no field at ${name}`);
-  const found = findDefault({ object, kind }, path, new Map([...parent].filter(([key]) => key !== last.name)));
+  const found = findServerDefault({ object, kind }, path, new Map([...parent].filter(([key]) => key !== last.name)));
   return typeof found === "string" ? found : printJson(found.value);
 }
 

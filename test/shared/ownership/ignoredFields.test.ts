@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { listIgnoredPaths, restoreIgnoredValues } from "../../../shared/ownership/ignoredFields.ts";
+import { listIgnoredPaths, withIgnoredFieldsFromLive } from "../../../shared/ownership/ignoredFields.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 
@@ -110,7 +110,7 @@ test("another deployer's ignore rules do not apply", () => {
 test("the live value is sent in place of the file's", () => {
   const rule = `{group: apps, kind: Deployment, jsonPointers: [/spec/replicas, /spec/template/metadata/annotations], jqPathExpressions: ['${containers}[].resources', '${containers}[0].image']}`;
   const [snapshot] = readFixture(fixture("argocd-controller", application(rule))).snapshots;
-  const sent = snapshot === undefined ? "" : printJson(restoreIgnoredValues(snapshot));
+  const sent = snapshot === undefined ? "" : printJson(withIgnoredFieldsFromLive(snapshot));
   expect(sent).toContain('"replicas":5');
   expect(sent).toContain('"annotations":{"a/b":"live","more":"x"}');
   expect(sent).toContain(

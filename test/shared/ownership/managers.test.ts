@@ -3,10 +3,10 @@ import {
   findKnownManager,
   forcesConflicts,
   getApplyMethod,
-  getForceMethod,
+  getForceConflictsOption,
+  getManagerDisplayName,
   isManualClient,
-  mayApply,
-  nameManager,
+  mayApplyManifests,
 } from "../../../shared/ownership/managers.ts";
 
 const identity = (manager: string, operation: "Apply" | "Update" = "Update", subresource = "") => ({
@@ -21,7 +21,7 @@ describe("known manager names", () => {
     ["create", "edit", "patch", "replace", "set", "label", "annotate", "taint", "rollout", "run", "expose", "autoscale"].map(
       (verb) => `kubectl-${verb}`,
     ),
-  )("%s does not write its field again", (manager) => expect(findKnownManager(identity(manager))?.reverts).toBe("no"));
+  )("%s does not write its field again", (manager) => expect(findKnownManager(identity(manager))?.revertsChanges).toBe("no"));
 
   test.each(["team-cd", "kubectlish", "__proto__"])("%s is unknown", (manager) =>
     expect(findKnownManager(identity(manager))).toBeUndefined(),
@@ -29,7 +29,7 @@ describe("known manager names", () => {
 
   test.each(["node-fetch", "okhttp", "Go-http-client", "OpenAPI-Generator", "python-requests", "curl", "manager", "unknown"])(
     "%s is never taken for a controller, whatever it scaled",
-    (name) => expect(findKnownManager(identity(name, "Update", "scale"))?.reverts).toBe("maybe"),
+    (name) => expect(findKnownManager(identity(name, "Update", "scale"))?.revertsChanges).toBe("maybe"),
   );
 });
 
@@ -54,7 +54,7 @@ test.each([
   [identity("my-sidecar-injector"), '"my-sidecar-injector"'],
   [identity("ops", "Apply"), '"ops"'],
   [identity("ci-7"), "our pipeline"],
-])("the display name of %o", (owner, name) => expect(nameManager(owner, { aliases: { "ci-*": "our pipeline" } })).toBe(name));
+])("the display name of %o", (owner, name) => expect(getManagerDisplayName(owner, { aliases: { "ci-*": "our pipeline" } })).toBe(name));
 
 describe("the apply method and force of known deployers", () => {
   const no = { applies: false, way: undefined, forces: undefined, toldBy: undefined };
@@ -90,14 +90,14 @@ describe("the apply method and force of known deployers", () => {
     ["nightly-backup", no],
     ["before-first-apply", no],
   ])("%s", (manager, expected) => {
-    const applies = mayApply(manager);
+    const applies = mayApplyManifests(manager);
     const way = getApplyMethod(manager);
     expect({
       applies,
       byHand: isManualClient(manager),
       way: applies ? way : undefined,
       forces: applies ? forcesConflicts(manager, way) : undefined,
-      toldBy: applies ? getForceMethod(manager)?.tool : undefined,
+      toldBy: applies ? getForceConflictsOption(manager)?.tool : undefined,
     }).toEqual({ byHand: false, ...expected });
   });
 });

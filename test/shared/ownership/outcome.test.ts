@@ -4,7 +4,7 @@ import { printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 import { recursiveDifference } from "../../../shared/fieldpath/set.ts";
 import type { Value, ValueMap } from "../../../shared/fieldpath/value.ts";
-import { getOutcome } from "../../../shared/ownership/outcome.ts";
+import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { computeFieldSet } from "../../../shared/typed/toFieldSet.ts";
 import { applier, documentsOf, kindOf, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
@@ -24,7 +24,7 @@ function again(
   const [document] = documentsOf(edited);
   const [object] = document?.objects ?? [];
   if (document === undefined || object === undefined) throw new Error("no object");
-  const { verdict, serverMessage } = getOutcome(
+  const { verdict, serverMessage } = getFinalApplyOutcome(
     snapshot(document, object, savedLive(new Map(live).set("metadata", metadata)), applier("ci"), kind),
   );
   return serverMessage === undefined ? verdict : `${verdict}: ${serverMessage}`;
@@ -117,7 +117,9 @@ test.each([
   const metadata = `name: w, managedFields: [${entry("helm", "mode")}, ${entry("kubectl-edit", "size")}]`;
   const live = savedLive(objectOf(custom("spec: { size: 5, mode: Fast }").replace("name: w", metadata)));
   const verdicts = documentsOf(custom(`spec: { size: ${size}, mode: Safe }`)).flatMap((document) =>
-    document.objects.map((object) => getOutcome(snapshot(document, object, live, applier("helm", { with: "helm3" }), kind)).verdict),
+    document.objects.map(
+      (object) => getFinalApplyOutcome(snapshot(document, object, live, applier("helm", { with: "helm3" }), kind)).verdict,
+    ),
   );
   expect(verdicts).toEqual([expected]);
 });
@@ -316,5 +318,5 @@ test("a selector defaulted from the labels matches them", () => {
   const [object] = document?.objects ?? [];
   if (document === undefined || object === undefined) throw new Error("no object");
   const live = { state: "absent", source: { from: "file", file: "live.yaml" } } as const;
-  expect(getOutcome(snapshot(document, object, live, applier("ci"))).verdict).toBe("creates");
+  expect(getFinalApplyOutcome(snapshot(document, object, live, applier("ci"))).verdict).toBe("creates");
 });

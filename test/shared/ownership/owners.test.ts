@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type FieldPath, fieldPath, keyElement } from "../../../shared/fieldpath/pathElement.ts";
-import { findOwners } from "../../../shared/ownership/owners.ts";
+import { createKeyedItemElement, type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { findFieldOwners } from "../../../shared/ownership/owners.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 const [given] = readFixture(`
@@ -22,7 +22,10 @@ spec:
           imagePullPolicy: Always
 `).snapshots;
 
-const container: FieldPath = [...fieldPath("spec", "template", "spec", "containers"), keyElement([{ name: "name", value: "web" }])];
+const container: FieldPath = [
+  ...fieldPath("spec", "template", "spec", "containers"),
+  createKeyedItemElement([{ name: "name", value: "web" }]),
+];
 const pod = fieldPath("spec", "template", "spec");
 
 test.each<[string, FieldPath, string, string[], string[]]>([
@@ -42,10 +45,10 @@ test.each<[string, FieldPath, string, string[], string[]]>([
   ["an absent field", fieldPath("spec", "paused"), "none", [], []],
 ])("%s", (_, path, kind, owners, below) => {
   if (given?.live.state !== "live") throw new Error("no live object");
-  const found = findOwners(given.live.live, path, given.kind.type);
+  const found = findFieldOwners(given.live.live, path, given.kind.type);
   expect({
     kind: found.kind,
-    owners: found.owners.map(({ entry, isSameVersion }) => `${entry.manager}${isSameVersion ? "" : ", unsure"}`),
+    owners: found.owners.map(({ entry, hasObjectsApiVersion }) => `${entry.manager}${hasObjectsApiVersion ? "" : ", unsure"}`),
     below: found.descendantOwners.map(({ owner, fields }) => `${owner.entry.manager} ${fields}`),
   }).toEqual({ kind, owners, below });
 });

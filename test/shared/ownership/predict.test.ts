@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { predict } from "../../../shared/ownership/predict.ts";
-import type { LiveAnswer } from "../../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { applier, documentsOf, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
 const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndat: {}\n";
 const place = { from: "cluster", context: "test", namespaceAssumed: true } as const;
 
 // kubectl fills in the context's namespace before it sends, so the server's refusal names it.
-test.each<[string, string, LiveAnswer, string]>([
+test.each<[string, string, LiveLookupResult, string]>([
   [
     "the live object's",
     manifest,

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { maskSecret, readMaskedLength } from "../../../shared/ownership/secrets.ts";
+import { maskSecret, readMaskedByteLength } from "../../../shared/ownership/secrets.ts";
 
 const digest = (bytes: Uint8Array): string => createHmac("sha256", "key of this process").update(bytes).digest("hex");
 
@@ -16,7 +16,7 @@ const base64 = (text: string): string => Buffer.from(text).toString("base64");
 test.each(["a", "ab", "abc", "p4ssw0rd", "grüße 🔑", "\u0000\u00ff"])("data and stringData of %j mask to the same token", (text) => {
   const object = masked({ data: { a: base64(text) }, stringData: { a: text } });
   expect(stringAt(object, "data", "a")).toBe(stringAt(object, "stringData", "a"));
-  expect(readMaskedLength(stringAt(object, "data", "a") ?? "")).toBe(Buffer.byteLength(text));
+  expect(readMaskedByteLength(stringAt(object, "data", "a") ?? "")).toBe(Buffer.byteLength(text));
 });
 
 test("base64 with line breaks masks as another spelling of the same bytes, and reveals no more", () => {
@@ -29,7 +29,7 @@ test("base64 with line breaks masks as another spelling of the same bytes, and r
   expect(b).toBe(c);
   expect(b).not.toBe(a);
   expect(b?.trimEnd()).toBe(stringAt(object, "stringData", "a"));
-  expect(readMaskedLength(b ?? "")).toBe(13);
+  expect(readMaskedByteLength(b ?? "")).toBe(13);
 });
 
 test("different values give different tokens", () => {

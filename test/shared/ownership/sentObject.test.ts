@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { getDeployedObject, getSentObject } from "../../../shared/ownership/sentObject.ts";
+import { getNormalizedSentObject, getSentObject } from "../../../shared/ownership/sentObject.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 /** The Deployment sent by a manager that owns its tracking labels and the fields that its library wrote. */
@@ -69,9 +69,9 @@ test("Flux's library writes defaults and empty maps below what the file has, and
 
 test("Flux's library omits what its Go types omit, and canonicalises quantities", () => {
   const container = '{name: web, command: [], env: [{name: A, value: ""}], resources: {limits: {cpu: 1000m}}}';
-  const text = sent("kustomize-controller", container, "app: web", getDeployedObject);
+  const text = sent("kustomize-controller", container, "app: web", getNormalizedSentObject);
   expect(text).toContain('"env":[{"name":"A"}]');
   expect(text).toContain('"limits":{"cpu":"1"}');
   expect(text).not.toContain("command");
-  expect(sent("ci", container, "app: web", getDeployedObject)).toContain('"command":[],"env":[{"name":"A","value":""}]');
+  expect(sent("ci", container, "app: web", getNormalizedSentObject)).toContain('"command":[],"env":[{"name":"A","value":""}]');
 });

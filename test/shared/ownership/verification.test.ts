@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import type { DryRunOutcome } from "../../../shared/ownership/snapshot.ts";
-import { describeDifference, verifyPrediction } from "../../../shared/ownership/verification.ts";
+import { describeDryRunDifference, verifyPrediction } from "../../../shared/ownership/verification.ts";
 import { applier, documentsOf, objectOf, savedLive, snapshot } from "../../support/snapshots.ts";
 
 const live = `
@@ -92,7 +92,7 @@ test.each<{ name: string; sent: string; answer: DryRunOutcome; outcome: string; 
   { name: "rejected for its content, as predicted", sent: "{pausd: true}", answer: refused(500), outcome: "agrees", says: [] },
 ])("$name: $outcome", ({ sent, answer, outcome, says }) => {
   const verification = verifyPrediction(snapshotOf(sending(sent), objectOf(live), "ci"), answer);
-  expect({ outcome: verification.outcome, says: verification.differences.map(describeDifference) }).toEqual({ outcome, says });
+  expect({ outcome: verification.outcome, says: verification.differences.map(describeDryRunDifference) }).toEqual({ outcome, says });
 });
 
 test("a dry run settles an undecided prediction", () => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveSource, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatAge, formatList, nameLiveSource, nameObject, shortenValue } from "../../../shared/ownership/words.ts";
+import { describeLiveSource, formatAge, formatList, formatShortValue, getObjectDisplayName } from "../../../shared/ownership/words.ts";
 
 const now = Date.UTC(2026, 0, 5, 12);
 
@@ -66,7 +66,7 @@ test.each<[string, LiveSource, string, string]>([
     live: { state: "absent", source },
     kind: { namespaced: true },
   } as unknown as Snapshot;
-  expect([nameObject(snapshot), nameLiveSource(source)]).toEqual([object, place]);
+  expect([getObjectDisplayName(snapshot), describeLiveSource(source)]).toEqual([object, place]);
 });
 
 test.each<[Value, string]>([
@@ -79,8 +79,8 @@ test.each<[Value, string]>([
   ["x".repeat(200), `"${"x".repeat(57)}…"`],
   ["\u0001hidden:12:abc", "(hidden, 12 bytes)"],
   [["\u0001hidden:1:abc"], "[(hidden, 1 byte)]"],
-])("a value prints as %#: one short line", (value, text) => expect(shortenValue(value)).toBe(text));
+])("a value prints as %#: one short line", (value, text) => expect(formatShortValue(value)).toBe(text));
 
 test("a list of a million items prints without being walked to its end", () => {
-  expect(shortenValue(new Array(1_000_000).fill("item")).length).toBe(60);
+  expect(formatShortValue(new Array(1_000_000).fill("item")).length).toBe(60);
 });

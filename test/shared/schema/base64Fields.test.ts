@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { isBase64 } from "../../../shared/schema/base64Fields.ts";
+import { isBase64SchemaField } from "../../../shared/schema/base64Fields.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../conformance/data/openapi/1.37");
 
@@ -24,7 +24,7 @@ test("exactly the fields of format byte", () => {
       for (const [field, { format, additionalProperties }] of Object.entries(properties)) {
         const isBytes = format === "byte" || additionalProperties?.format === "byte";
         if (isBytes) bytes++;
-        if (isBase64(name, field) !== isBytes) wrong.push(`${name} ${field}`);
+        if (isBase64SchemaField(name, field) !== isBytes) wrong.push(`${name} ${field}`);
       }
     }
   }
@@ -36,4 +36,4 @@ test.each<[string | undefined, string]>([
   [undefined, "data"],
   ["io.k8s.api.core.v1.ConfigMap", "data"],
   ["example.dev.v1.Secret", "data"],
-])("no base64 fields: %s %s", (named, field) => expect(isBase64(named, field)).toBe(false));
+])("no base64 fields: %s %s", (named, field) => expect(isBase64SchemaField(named, field)).toBe(false));

@@ -3,10 +3,10 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { bundlePath, bundleSchemas } from "../../../scripts/bundleSchemas.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { bundledVersion, findBundledKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
+import { bundledKubernetesVersion, findBundledKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { schemaFromOpenApi, toKindKey } from "../../../shared/schema/fromOpenApi.ts";
 import { schemaToSmd } from "../../../shared/schema/fromSmd.ts";
-import { fieldType, resolve } from "../../../shared/schema/resolve.ts";
+import { getFieldType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { equalTypes } from "../../../shared/schema/sameType.ts";
 import { openApiDocument, openApiIndex } from "../../conformance/data.ts";
 
@@ -19,7 +19,7 @@ test("the bundle stays small", () => {
 });
 
 test("the bundle records its Kubernetes version", () => {
-  expect(bundledVersion).toBe("1.37");
+  expect(bundledKubernetesVersion).toBe("1.37");
 });
 
 describe("every kind matches its OpenAPI document", () => {
@@ -28,8 +28,8 @@ describe("every kind matches its OpenAPI document", () => {
     for (const { kind } of listBundledKinds().filter((one) => one.apiVersion === apiVersion)) {
       const type = findBundledKind(apiVersion, kind)?.type;
       const converted = kinds.get(toKindKey(apiVersion, kind));
-      const definition = converted && resolve(converted);
-      const bundled = type && resolve(type);
+      const definition = converted && resolveSchemaType(converted);
+      const bundled = type && resolveSchemaType(type);
       const print = (atom: typeof bundled) => schemaToSmd({ types: new Map([["t", atom ?? {}]]) });
       expect(equalValues(print(bundled), print(definition))).toBe(true);
       expect(type && converted && equalTypes(type, converted)).toBe(true);
@@ -48,11 +48,11 @@ test.each([
 
 test("list keys have their defaults", () => {
   const service = findBundledKind("v1", "Service")?.type;
-  const spec = service && fieldType(service, "spec");
-  const ports = spec && fieldType(spec, "ports");
-  const list = ports && resolve(ports)?.list;
+  const spec = service && getFieldType(service, "spec");
+  const ports = spec && getFieldType(spec, "ports");
+  const list = ports && resolveSchemaType(ports)?.list;
   expect(list?.keys).toEqual(["port", "protocol"]);
-  expect(ports && resolve({ schema: ports.schema, type: list?.element ?? {} })?.map?.fields.get("protocol")?.default).toBe("TCP");
+  expect(ports && resolveSchemaType({ schema: ports.schema, type: list?.element ?? {} })?.map?.fields.get("protocol")?.default).toBe("TCP");
 });
 
 test.each([

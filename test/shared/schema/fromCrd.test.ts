@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
-import { printProblems } from "../../../shared/typed/problem.ts";
+import { printValidationProblems } from "../../../shared/typed/problem.ts";
 import { validate } from "../../../shared/typed/validate.ts";
 
 const crd = {
@@ -41,7 +41,7 @@ const kinds = readCrdKinds(parseJson(JSON.stringify(crd)).value);
 function problemsOf(object: unknown): string {
   const type = kinds[0]?.type;
   if (type === undefined) throw new Error("the definition has no kind");
-  return printProblems(validate(parseJson(JSON.stringify(object)).value, type, { allowDuplicates: false }));
+  return printValidationProblems(validate(parseJson(JSON.stringify(object)).value, type, { allowDuplicates: false }));
 }
 
 test("versions, scope and subresources", () => {

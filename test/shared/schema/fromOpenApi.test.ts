@@ -136,7 +136,7 @@ test.each([
   ["no object", 1],
 ])("refused: %s", (_, definition) => {
   const { problems } = schemaFromDefinitions(value({ t: definition }), false);
-  expect(problems).toEqual([{ definition: "t", message: expect.stringMatching(/^t: ./) }]);
+  expect(problems).toEqual([{ definitionName: "t", message: expect.stringMatching(/^t: ./) }]);
 });
 
 // Go rejects a whole document that has any of these, anywhere.

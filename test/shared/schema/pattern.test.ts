@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { matchesPattern } from "../../../shared/schema/pattern.ts";
+import { matchesGoRegexp } from "../../../shared/schema/pattern.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
 
 const quantity = "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$";
@@ -24,11 +24,11 @@ test.each<[string, string, boolean]>([
   ["a|", "z", true],
   ["^[-_]$", "_", true],
   ["^^a$$", "a", true],
-])("%s matches %j: %s", (pattern, text, answer) => expect([answer, undefined]).toContain(matchesPattern(pattern, text)));
+])("%s matches %j: %s", (pattern, text, answer) => expect([answer, undefined]).toContain(matchesGoRegexp(pattern, text)));
 
 test("supports the patterns used in CRDs", () => {
   for (const pattern of [quantity, duration, name, "^[^/]+$", "^https?://.*$", "^\\d+(?:%)?$"])
-    expect(matchesPattern(pattern, "a")).toBeTypeOf("boolean");
+    expect(matchesGoRegexp(pattern, "a")).toBeTypeOf("boolean");
 });
 
 test.each([
@@ -44,11 +44,11 @@ test.each([
   `${"(".repeat(60)}a${")".repeat(60)}`,
   "(a{900}){900}",
   "a".repeat(9_000),
-])("gives no result for %j", (pattern) => expect(matchesPattern(pattern, "a")).toBeUndefined());
+])("gives no result for %j", (pattern) => expect(matchesGoRegexp(pattern, "a")).toBeUndefined());
 
 test("runs in time linear in the text, for any pattern", () => {
   expectLinearGrowth(50_000, (length) => () => {
-    expect(matchesPattern("^(a+)+$", `${"a".repeat(length)}!`)).toBe(false);
-    expect(matchesPattern("^(a|a?)+(a|a?)+$", `${"a".repeat(length * 0.4)}!`)).toBe(false);
+    expect(matchesGoRegexp("^(a+)+$", `${"a".repeat(length)}!`)).toBe(false);
+    expect(matchesGoRegexp("^(a|a?)+(a|a?)+$", `${"a".repeat(length * 0.4)}!`)).toBe(false);
   });
 });

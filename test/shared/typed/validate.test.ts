@@ -7,13 +7,14 @@ import { schemaFromSmd } from "../../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { compare } from "../../../shared/typed/compare.ts";
 import { merge } from "../../../shared/typed/merge.ts";
-import { printProblems } from "../../../shared/typed/problem.ts";
+import { printValidationProblems } from "../../../shared/typed/problem.ts";
 import { toFieldSet } from "../../../shared/typed/toFieldSet.ts";
 import { validate } from "../../../shared/typed/validate.ts";
 
 const read = (plain: unknown): Value => parseJson(JSON.stringify(plain)).value;
 const smd = (types: unknown): SchemaType => ({ schema: schemaFromSmd(read({ types })), type: { named: "t" } });
-const problemsOf = (value: unknown, type: SchemaType): string => printProblems(validate(read(value), type, { allowDuplicates: false }));
+const problemsOf = (value: unknown, type: SchemaType): string =>
+  printValidationProblems(validate(read(value), type, { allowDuplicates: false }));
 
 describe("a Deployment", () => {
   const deployment = findBundledKind("apps/v1", "Deployment")?.type ?? deducedType;
