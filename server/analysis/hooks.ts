@@ -27,6 +27,8 @@ function findHookRunner(live: LiveObjectStore, file: OpenFile, { key, directives
   const [deployerRunner, ...otherRunners] = new Set(file.deployers.map(getDeployerRunner));
   if (deployerRunner !== undefined && otherRunners.length === 0) return deployerRunner;
   const answer = live.answer(file.target, key);
+  // Without a live object there is nothing to conflict with, so the annotation is taken at its word.
+  if (answer.state === "absent") return "argo";
   const applyEntries = "live" in answer ? answer.live.managedFields.filter(isWrittenByApply) : [];
   const lastEntry = applyEntries.toSorted((a, b) => (a.time ?? "").localeCompare(b.time ?? "")).at(-1);
   const liveRunner = getManagerRunner(lastEntry?.manager ?? "");
