@@ -5,6 +5,7 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
+import { kubectlClientSideManager } from "../../shared/ownership/managers.ts";
 import type { ObjectSummary, OpenFile } from "../documents/openFile.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
@@ -47,5 +48,5 @@ function getDeployerRunner({ tool, value }: DeployerObject): HookRunner {
 }
 
 function isWrittenByApply({ manager, operation, subresource }: ManagedFieldsEntry): boolean {
-  return subresource === "" && (operation === "Apply" || manager === "kubectl-client-side-apply" || getManagerRunner(manager) !== "none");
+  return subresource === "" && (operation === "Apply" || manager === kubectlClientSideManager || getManagerRunner(manager) !== "none");
 }

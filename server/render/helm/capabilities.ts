@@ -4,6 +4,7 @@ import { bundledKubernetesVersion, findBundledKind } from "../../../shared/schem
 import type { HelmCapabilities } from "../../cluster/ports.ts";
 import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
+import { listEvaluatedTexts } from "./inputTexts.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 
 /** Resolves the `.Capabilities` to render with. Queries the cluster only if the chart uses them or declares a `kubeVersion`. */
@@ -11,8 +12,8 @@ export async function resolveCapabilities(
   inputs: Omit<HelmInputs, "capabilities">,
   fetchCapabilities: RenderContext["capabilities"],
 ): Promise<HelmCapabilities> {
-  const { release, chart, templates, layers } = inputs;
-  const texts = [...[...templates.values()].map(getChartFileText), ...layers.map(({ content }) => content), ...release.flags];
+  const { release, chart } = inputs;
+  const texts = listEvaluatedTexts(inputs);
   const isMentioned = (word: string): boolean => texts.some((text) => text.includes(word));
   if (!isMentioned("Capabilities") && !chart.files.get("Chart.yaml")?.content.includes("kubeVersion")) return {};
   const { kubeVersion, apiVersions } = { ...(await fetchCapabilities?.()), ...release.capabilities };
