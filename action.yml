@@ -8,7 +8,7 @@ inputs:
     description: A Git revision. Only the units that the changes since then affect are checked.
     default: ${{ github.event.pull_request.base.sha }}
   fail-on:
-    description: The lowest severity that fails the step (error, warning, information, hint or never).
+    description: The lowest severity that fails the step (error, warning, information, hint or never), or data-loss for errors and findings that destroy data.
     default: error
   args:
     description: Further arguments of kubectl ownership check, one per line.

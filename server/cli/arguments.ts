@@ -51,8 +51,8 @@ export interface CheckOptions extends ClusterOptions {
   readonly strict: boolean;
   readonly changedSince?: string | undefined;
   readonly shard?: UnitFilter["shard"];
-  /** The lowest severity that fails the command; default error. */
-  readonly failOn?: Severity | "never" | undefined;
+  /** The lowest severity that fails the command; default error. `data-loss` fails on errors and on findings with `dataLoss`. */
+  readonly failOn?: Severity | "data-loss" | "never" | undefined;
   readonly output: "text" | "json" | "markdown" | "github" | "gitlab" | "sarif";
   readonly color: "auto" | "always" | "never";
 }

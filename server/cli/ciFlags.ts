@@ -7,12 +7,12 @@ const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "shard" | "failOn">
   flags: [
     { name: "changed-since", value: "REF", description: "only the units that the changes since this Git revision affect" },
     { name: "shard", value: "I/N", description: "only the I-th of N shares of the units, counted from 1" },
-    { name: "fail-on", value: "SEVERITY", description: "error, warning, information, hint, never (default: error)" },
+    { name: "fail-on", value: "SEVERITY", description: "error, data-loss, warning, information, hint, never (default: error)" },
   ],
   read: (parsedFlags) => ({
     changedSince: parsedFlags.getString("changed-since"),
     shard: parsedFlags.list("shard").map(parseShard).at(-1),
-    failOn: parsedFlags.getChoice("fail-on", ["error", "warning", "information", "hint", "never"]),
+    failOn: parsedFlags.getChoice("fail-on", ["error", "data-loss", "warning", "information", "hint", "never"]),
   }),
 };
 

@@ -1,5 +1,5 @@
 /** The exit code of a command that planned its inputs. */
-import type { LiveStatus, Plan } from "../model/plan.ts";
+import type { LiveStatus, Plan, PlannedFinding } from "../model/plan.ts";
 import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { exitCodes, type PlanRun } from "./model.ts";
@@ -25,12 +25,14 @@ export function chooseExitCode(
 
 const severities = ["error", "warning", "information", "hint"];
 
-function reachesFailOnSeverity(plans: readonly Plan[], minSeverity: NonNullable<CheckOptions["failOn"]>): boolean {
-  if (minSeverity === "never") return false;
+function reachesFailOnSeverity(plans: readonly Plan[], failOn: NonNullable<CheckOptions["failOn"]>): boolean {
+  if (failOn === "never") return false;
   const hasFailingObject = plans.some(({ objects }) =>
     objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived),
   );
-  return hasFailingObject || listFindings(plans).some(({ severity }) => severities.indexOf(severity) <= severities.indexOf(minSeverity));
+  const reachesThreshold = ({ severity, dataLoss }: PlannedFinding): boolean =>
+    failOn === "data-loss" ? severity === "error" || dataLoss === true : severities.indexOf(severity) <= severities.indexOf(failOn);
+  return hasFailingObject || listFindings(plans).some(reachesThreshold);
 }
 
 function isLiveReadUnanswered({ state }: LiveStatus): boolean {

@@ -4,7 +4,7 @@
  */
 import type { ManagedFieldsEntry, PredictionCertainty } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import type { Severity } from "../../shared/ownership/finding.ts";
+import { composeAdviceWithCommand, type Severity } from "../../shared/ownership/finding.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
@@ -44,7 +44,10 @@ export interface JsonFinding {
   readonly code: string;
   readonly severity: Severity;
   readonly message: string;
+  /** Ends with the sentence that gives `command`, if there is one. */
   readonly advice: string | undefined;
+  readonly command: string | undefined;
+  readonly dataLoss: boolean;
   /** The id of the unit. */
   readonly unit: string;
   readonly file: string;
@@ -135,7 +138,9 @@ function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlannedFin
     code: finding.code,
     severity: finding.severity,
     message: finding.message,
-    advice: finding.advice,
+    advice: composeAdviceWithCommand(finding),
+    command: finding.command?.line,
+    dataLoss: finding.dataLoss === true,
     unit: plan.unit.id,
     file: getFileName(finding.file),
     range: { start: toJsonPosition(plan, finding.file, finding.range.start), end: toJsonPosition(plan, finding.file, finding.range.end) },

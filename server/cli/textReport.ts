@@ -2,7 +2,7 @@
 import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
+import { composeFindingHeadline, describeAdvisedCommand } from "../../shared/ownership/finding.ts";
 import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
@@ -28,8 +28,8 @@ export function printTextReport(run: PlanRun, useColor: boolean): string {
   const occurrences = run.plans.flatMap((plan) =>
     listFindings([plan]).flatMap((finding) => (finding.severity === "hint" ? [] : { plan, finding })),
   );
-  const groups = groupBy(occurrences, ({ finding: { code, severity, verdict, detail, advice } }) =>
-    [code, severity, verdict, detail, advice].join("\n"),
+  const groups = groupBy(occurrences, ({ finding: { code, severity, verdict, detail, advice, command } }) =>
+    [code, severity, verdict, detail, advice, command?.line].join("\n"),
   );
   const groupsByFirstFinding = new Map([...groups.values()].map((group) => [group[0].finding, group]));
   const printedServerMessages = new Set<string>();
@@ -59,7 +59,7 @@ function formatFindingGroup(
   [{ plan, finding }, ...repeats]: readonly [FindingOccurrence, ...FindingOccurrence[]],
   styles: TextStyles,
 ): string {
-  const { code, severity, advice, file, range } = finding;
+  const { code, severity, advice, command, file, range } = finding;
   const prefix = `${styles.strong(`${formatLocation(run, plan, finding)}:`)} ${styles.severity(severity, `${severity}:`)}`;
   const formatRepeat = (repeat: FindingOccurrence): string => {
     const unitSuffix = repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${repeat.finding.unitName}`;
@@ -72,7 +72,9 @@ function formatFindingGroup(
       gutter: styles.faint,
       squiggle: (text) => styles.severity(severity, text),
     }),
-    ...(advice === undefined ? [] : [`  ${styles.strong("help:")} ${sanitizeLine(advice)}`]),
+    ...[advice, command && describeAdvisedCommand(command)].flatMap((help) =>
+      help === undefined ? [] : `  ${styles.strong("help:")} ${sanitizeLine(help)}`,
+    ),
     ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`),
     ...repeats.slice(0, maxListedRepeatFindings).map(formatRepeat),
     ...(repeats.length > maxListedRepeatFindings ? [`  and for ${repeats.length - maxListedRepeatFindings} more; -o json lists all`] : []),

@@ -54,7 +54,7 @@ export const forceConflicts: Fix = {
         {
           ...commonProperties,
           title: forceTitlesByTool[forceMethod.tool],
-          copies: `${forceMethod.text}\n`,
+          copies: forceMethod.text,
           dropsOtherManagersItems: predict(snapshot).conflicts.some(wouldForceDropItems),
         },
       ];
@@ -98,7 +98,7 @@ function proposePreviousManagerName(snapshot: Snapshot, { path, managers }: Fiel
   const asFormerManager: Snapshot = { ...snapshot, applier: { ...applier, manager: owner.manager } };
   if (findContestedField(asFormerManager, path) !== undefined || !sendsCompleteObject(asFormerManager)) return [];
   const title = fitTextIntoTitle(owner.manager, (name) => `Copy --field-manager=${name}, the name used before`);
-  return [{ title, preferred: true, copies: `--field-manager=${owner.manager}\n`, afterCommand: () => asFormerManager }];
+  return [{ title, preferred: true, copies: `--field-manager=${owner.manager}`, afterCommand: () => asFormerManager }];
 }
 
 function listConflicts({ objects }: SavedFile): readonly FieldConflict[] {
@@ -115,7 +115,7 @@ function composeForcedApply(file: SavedFile): readonly [noun: "command" | "flag"
   const { manager } = firstSnapshot.applier;
   if (!file.objects.every((snapshot) => isCompleteKubectlApply(snapshot, manager)) || listConflicts(file).some(isAutoscaled))
     return undefined;
-  if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return ["flag", "--force-conflicts\n"];
+  if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return ["flag", "--force-conflicts"];
   const target = findCommonKubectlTarget(file.objects);
   const command = target && composeApplyCommand(target, { manager, force: true, source: file.source });
   return command === undefined ? undefined : ["command", command];
@@ -149,7 +149,7 @@ function wouldForceDropItems({ live, sent, managers }: FieldConflict): boolean {
 /** Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. */
 const skipCrdsProposal: FixProposal = {
   title: "Copy Helm's flag to skip the chart's crds folder",
-  copies: "--skip-crds\n",
+  copies: "--skip-crds",
   isDeclarationOnly: true,
 };
 

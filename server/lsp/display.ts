@@ -1,4 +1,5 @@
 /** Delivers diagnostics (pushed or pulled), code lenses and the status to the editor. Unchanged results are not resent. */
+
 import {
   type CodeLens,
   type Connection,
@@ -8,6 +9,7 @@ import {
 } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type StatusBarParams, statusNotification } from "../../shared/messages.ts";
+import { composeMessageWithCommand } from "../../shared/ownership/finding.ts";
 import { limitInformationFindings } from "../features/foldFindings.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
@@ -42,7 +44,10 @@ export function createEditorResultPublisher(
     const document = documents.get(uri);
     if (document === undefined) return [];
     return [
-      ...foldFindingsPerObject(findings).map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
+      ...foldFindingsPerObject(findings)
+        // An editor without the copy action gets the command in the message.
+        .map((finding) => (client.supportsCopyCommand ? finding : { ...finding, message: composeMessageWithCommand(finding) }))
+        .map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
       ...problems.map((problem) => toRulesFileDiagnostic(document, problem)),
     ];
   }

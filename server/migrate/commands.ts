@@ -60,7 +60,7 @@ export function composeMigrationCommands(
   const target = findCommonKubectlTarget(snapshots);
   const command = target && composeApplyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
   if (command === undefined) return [];
-  return [...(chart === undefined ? [] : ['# Pipe the output of your usual "helm template" command into this']), command.trimEnd()];
+  return [...(chart === undefined ? [] : ['# Pipe the output of your usual "helm template" command into this']), command];
 }
 
 /** Builds the `helm upgrade` command. Without `source` the chart and its values are unknown, so it has a placeholder. */
@@ -72,8 +72,8 @@ function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSou
   const flags = [...targetFlags, "--server-side=true", ...(force ? ["--force-conflicts"] : [])];
   const command = composeCommandLine(["helm", "upgrade", release.name, ...(source?.chart ?? ["CHART"]), ...flags]);
   if (command === undefined) return [];
-  if (source === undefined) return ["# Replace CHART with your usual chart and values", command.trimEnd()];
-  return [...(source.omitsArguments ? ["# Add your other usual values"] : []), command.trimEnd()];
+  if (source === undefined) return ["# Replace CHART with your usual chart and values", command];
+  return [...(source.omitsArguments ? ["# Add your other usual values"] : []), command];
 }
 
 /** Returns one sentence per deployment tool, describing the extra steps needed to return it to client-side apply after the undo script. */
@@ -97,7 +97,7 @@ export function composeUndoCommand(snapshot: Snapshot): string | undefined {
   const command = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "--patch-file=/dev/stdin"]);
   const patch = escapeInvisibleCharacters(printJson([createPatchOperation("replace", ["metadata", "managedFields"], managedFields)]));
   // Use a here-document, since managedFields can exceed the argument size limit.
-  return command && `${command.trimEnd()} <<'END'\n${patch}\nEND\n`;
+  return command && `${command} <<'END'\n${patch}\nEND\n`;
 }
 
 /** Writes a plan's undo script, or reuses an identical one. Returns its name or an error. */

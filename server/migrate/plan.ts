@@ -250,7 +250,7 @@ export function describeMigrationVerdict(objects: readonly MigratedObject[]): st
 /** Explains how to undo the migration with the written script. */
 export function describeUndo({ objects }: MigrationPlan, file: string): string {
   return [
-    `To undo it afterwards, run: ${composeCommandLine(["sh", file])?.trimEnd() ?? `sh ${file}`}`,
+    `To undo it afterwards, run: ${composeCommandLine(["sh", file]) ?? `sh ${file}`}`,
     "That restores managedFields, but not removed values.",
     ...describeRollbackSteps(objects),
   ].join("\n");

@@ -16,7 +16,7 @@ export type DiagnosticQueries = Pick<Session, "getDiagnostics" | "getRuleWarning
 export function createDiagnosticQueries(context: QueryContext): DiagnosticQueries {
   const { openFiles, analysis, builds, sources, changeEvents, waitUntilReadyWhileTyping, typingPauseMs, isVisible, analyzeWithoutWaiting } =
     context;
-  const { live, pruning } = sources;
+  const { live } = sources;
 
   const filesAlreadyQueried = new WeakSet<OpenFile>();
 
@@ -49,7 +49,23 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
     return file;
   }
 
-  function listBuildFindings(build: UnitBuild, file: OpenFile): readonly LocatedFinding[] {
+  return {
+    async getDiagnostics(uri) {
+      await waitUntilReadyWhileTyping();
+      const file = (await loadFileObjectsEarly(uri)) ?? (await analyzeWithoutWaiting(uri, false));
+      return file === undefined ? [] : listShownFindings(context, file);
+    },
+    getRuleWarnings: (uri) => openFiles.get(uri)?.configWarnings ?? [],
+    async getRulesProblems(uri) {
+      const file = openFiles.get(uri);
+      return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];
+    },
+  };
+}
+
+/** Lists the findings of a file's own objects, and of the units that it is a source of. */
+export function listShownFindings({ analysis, builds, sources: { pruning } }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
+  function listBuildFindings(build: UnitBuild): readonly LocatedFinding[] {
     const movedObjectFindings =
       build.unopenedProjectConfigPath === undefined ? [] : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
     return [
@@ -59,27 +75,11 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
     ];
   }
 
-  return {
-    async getDiagnostics(uri) {
-      await waitUntilReadyWhileTyping();
-      const file = (await loadFileObjectsEarly(uri)) ?? (await analyzeWithoutWaiting(uri, false));
-      if (file === undefined) return [];
-      const build = builds.getBuild(file);
-      const ownFindings =
-        build === undefined
-          ? [...listObjectFindings(analysis, file), ...pruning.listFindingsIn(file, file)]
-          : listBuildFindings(build, file);
-      return [
-        ...ownFindings,
-        ...[...builds.listCandidateBuilds(file), ...builds.listBuildsConfiguredBy(file)].flatMap((otherBuild) =>
-          listBuildFindings(otherBuild, file),
-        ),
-      ];
-    },
-    getRuleWarnings: (uri) => openFiles.get(uri)?.configWarnings ?? [],
-    async getRulesProblems(uri) {
-      const file = openFiles.get(uri);
-      return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];
-    },
-  };
+  const build = builds.getBuild(file);
+  const ownFindings =
+    build === undefined ? [...listObjectFindings(analysis, file), ...pruning.listFindingsIn(file, file)] : listBuildFindings(build);
+  return [
+    ...ownFindings,
+    ...[...builds.listCandidateBuilds(file), ...builds.listBuildsConfiguredBy(file)].flatMap((otherBuild) => listBuildFindings(otherBuild)),
+  ];
 }

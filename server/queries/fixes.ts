@@ -1,11 +1,13 @@
 /** The quick fixes offered in an open file. */
 import type { Range } from "../../shared/manifest/model.ts";
+import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
 import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedFix, Session } from "../model/session.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
+import { listShownFindings } from "./diagnostics.ts";
 
 export type FixQueries = Pick<Session, "fixesAt" | "getFixAll">;
 
@@ -19,10 +21,13 @@ export function createFixQueries(context: QueryContext): FixQueries {
         const otherBuildFixes = [...builds.listCandidateBuilds(file), ...builds.listBuildsConfiguredBy(file)].flatMap((otherBuild) =>
           listFixesForUnitSource(context, otherBuild, file, range, false),
         );
-        if (build !== undefined)
-          return [...listFixesForUnitSource(context, build, file, range, await isUnitSaved(context, file)), ...otherBuildFixes];
-        const sourceArguments = (await isUnitSaved(context, file)) && file.path !== undefined ? (["-f", file.path] as const) : undefined;
-        return [...listFixesInRange(analysis, file, range, sourceArguments), ...otherBuildFixes];
+        const isSaved = await isUnitSaved(context, file);
+        const sourceArguments = isSaved && file.path !== undefined ? (["-f", file.path] as const) : undefined;
+        const ownFixes =
+          build === undefined
+            ? listFixesInRange(analysis, file, range, sourceArguments)
+            : listFixesForUnitSource(context, build, file, range, isSaved);
+        return addCopyCommandFixes([...ownFixes, ...otherBuildFixes], listShownFindings(context, file), file, range);
       }),
     // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
     getFixAll: (uri, isExplicit) =>

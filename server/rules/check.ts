@@ -94,7 +94,8 @@ export function createFindingUnlessSuppressed(
 ): Finding | undefined {
   const severity = config.levels[code] ?? partialFinding.severity ?? defaultSeverity;
   if (severity === "off" || isFindingSuppressed(config, code, printPath(partialFinding.path), partialFinding.range)) return undefined;
-  return { ...findingDefaults, ...partialFinding, code, severity, message: composeFindingMessage(partialFinding) };
+  const dataLoss = partialFinding.verdict === "losesData" && { dataLoss: true };
+  return { ...findingDefaults, ...partialFinding, ...dataLoss, code, severity, message: composeFindingMessage(partialFinding) };
 }
 
 /** Defaults for the properties that a rule omits from a finding. */

@@ -43,9 +43,7 @@ export const releaseOwnership: Rule = {
 function buildReleaseAdoptionCommand(target: KubectlObjectTarget, entries: readonly HelmReleaseMetadataEntry[]): string | undefined {
   const commands = Object.entries({ labels: "label", annotations: "annotate" }).flatMap(([map, verb]) => {
     const pairs = entries.filter((entry) => entry.section === map).map(({ key, value }) => `${key}=${value}`);
-    return pairs.length === 0
-      ? []
-      : [composeKubectlCommand(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs])?.trimEnd()];
+    return pairs.length === 0 ? [] : [composeKubectlCommand(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs])];
   });
   return commands.includes(undefined) ? undefined : commands.join(" && ");
 }

@@ -36,10 +36,13 @@ export interface FindingStatement {
   /** The message text that follows the verdict's prefix: "the autoscaler sets replicas (live 5, file 3)". */
   readonly detail: string;
   /**
-   * What the user should do, in terms of their deploy tool: one sentence without a final period, with commands in backticks. Every error
-   * and warning has advice.
+   * What the user should do, in terms of their deploy tool: one sentence without a final period. Every error and warning has advice.
    */
   readonly advice?: string | undefined;
+  /** The command that carries out the advice. It is not part of the message: the editor offers to copy it, and `help:` prints it. */
+  readonly command?: AdvisedCommand | undefined;
+  /** The apply, or the obvious way to make it succeed, destroys stored data. The verdict `losesData` implies this. */
+  readonly dataLoss?: boolean | undefined;
   /**
    * The end of the advice that states the result of removing the field, such as ": 5 stays". Set only if the advice is to remove the field;
    * it is kept separately because a patch removes a field in another way.
@@ -51,7 +54,31 @@ export interface FindingStatement {
   readonly notes?: readonly string[];
 }
 
-export type Advice = Pick<FindingStatement, "advice" | "removalResult">;
+export interface AdvisedCommand {
+  /** One shell line, without a trailing newline, so that pasting does not run it. */
+  readonly line: string;
+  /** What the command does, in at most 44 characters that follow "Copy command to": "annotate the live object". */
+  readonly purpose: string;
+  /** The line names no context, because the live object was read from a file. */
+  readonly lacksContext?: boolean;
+}
+
+export type Advice = Pick<FindingStatement, "advice" | "removalResult" | "command">;
+
+/** The sentence that gives a command where there is no copy action. */
+export function describeAdvisedCommand({ line, purpose, lacksContext }: AdvisedCommand): string {
+  return `To ${purpose}, run \`${line}\`${lacksContext ? " against its cluster" : ""}`;
+}
+
+/** The advice followed by its command. */
+export function composeAdviceWithCommand({ advice, command }: Advice): string | undefined {
+  return command === undefined ? advice : [advice ?? [], describeAdvisedCommand(command)].flat().join(". ");
+}
+
+/** The message followed by its command. */
+export function composeMessageWithCommand({ message, command }: Pick<Finding, "message" | "command">): string {
+  return command === undefined ? message : `${message}. ${describeAdvisedCommand(command)}`;
+}
 
 /** Builds the advice to remove a field, such as "Remove the line: 5 stays". */
 export function adviseFieldRemoval(result = "", removalTarget = "the line"): Advice {
@@ -78,9 +105,14 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
   return prefix(unitName === undefined ? "Apply" : `Apply of ${unitName}`);
 }
 
-/** Replaces parts of a finding's statement and composes its message again. */
+/** Replaces parts of a finding's statement and composes its message again. New advice drops the old advice's command. */
 export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
-  return { ...finding, ...overrides, message: composeFindingMessage({ ...finding, ...overrides }) };
+  return {
+    ...finding,
+    ...("advice" in overrides && { command: undefined }),
+    ...overrides,
+    message: composeFindingMessage({ ...finding, ...overrides }),
+  };
 }
 
 /** One diagnostic about a manifest. */

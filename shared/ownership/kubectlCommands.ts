@@ -61,10 +61,10 @@ export function composeApplyCommand(
   return composeKubectlCommand(target, ["apply", "--server-side", ...(force ? ["--force-conflicts"] : []), ...managerFlags, ...source]);
 }
 
-/** Quotes and joins the words of a shell command. Returns undefined if the line contains unsafe characters. */
+/** Quotes and joins the words of a shell command, without a newline that would run it when pasted. Undefined if it has unsafe characters. */
 export function composeCommandLine(words: readonly string[]): string | undefined {
   const line = words.map(quoteShellWord).join(" ");
-  return unsafeCharacterPattern.test(line) ? undefined : `${line}\n`;
+  return unsafeCharacterPattern.test(line) ? undefined : line;
 }
 
 /** Builds a `kubectl patch` command from JSON patch operations. For an object saved to a file, the patch first tests the uid. */

@@ -65,7 +65,7 @@ test("applying under a release's former field manager needs no force", async () 
   await playHistory(cluster, { history: [{ by: "helm", apply: manifest }], manifest });
   const asked = { apply: { force: "off" }, code: "apply-conflict" } as const;
   const [first] = await fixesFor(cluster.kubeconfig, `# field-manager: agent\n${manifest}`, asked);
-  expect(first?.copies).toBe("--field-manager=helm\n");
+  expect(first?.copies).toBe("--field-manager=helm");
   expect(await applyNow(cluster, manifest, "agent", false)).toContain('"Conflict"');
   expect(await applyNow(cluster, manifest, "helm", false)).not.toContain('"Failure"');
 });

@@ -1,9 +1,11 @@
 /** Converts a run's findings and unchecked parts into annotations on source lines, for CI systems to display. */
+
 import { createHash } from "node:crypto";
 import path from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { Severity } from "../../../shared/ownership/finding.ts";
+import { composeMessageWithCommand } from "../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { NotCheckedReason, SourceLocation } from "../../deployers/applyUnit.ts";
 import { getDisplayName, toSlashes } from "../../files/findFiles.ts";
@@ -85,7 +87,7 @@ function listObjectAnnotationDrafts(plannedObject: PlannedObject): readonly Anno
           {
             ...finding,
             severity,
-            message: `${finding.message} (${objectName})`,
+            message: `${composeMessageWithCommand(finding)} (${objectName})`,
             subject: objectName + printPath(finding.path),
             isDeletion: action === "delete",
           },

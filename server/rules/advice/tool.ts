@@ -1,5 +1,6 @@
 /** Builds the flags and kubectl commands that appear in advice text. A deployer's own options are in `ApplyPolicy.advice`. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { composeCommandLine, composeKubectlCommand, formatResourceArgument } from "../../../shared/ownership/kubectlCommands.ts";
 import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -14,22 +15,28 @@ export function getForceOption({ applier }: Snapshot): string | undefined {
 type KubectlArgs = readonly string[];
 
 /**
- * Formats a pipeline of kubectl commands for the live object, in backticks, with its kubeconfig, context and namespace. An object saved in
- * a file has no context, so the text then reminds the user to choose the cluster. Returns undefined if the command line would not be safe
- * to copy.
+ * Builds a finding's command: a pipeline of kubectl calls for the live object, with its kubeconfig, context and namespace. Returns undefined
+ * if the line would not be safe to copy.
  */
-export function formatKubectlPipeline(
+export function buildKubectlPipeline(
   { live, kind }: Snapshot,
+  purpose: string,
   buildArgs: (resource: string) => readonly KubectlArgs[],
-): string | undefined {
+): AdvisedCommand | undefined {
   if (live.state !== "live") return undefined;
   const target = { source: live.source, namespace: kind.namespaced ? stringAt(live.live.object, "metadata", "namespace") : undefined };
   const resource = formatResourceArgument(live);
   const commands = buildArgs(resource).map((args) =>
-    (args.includes("--local") ? composeCommandLine(["kubectl", ...args]) : composeKubectlCommand(target, args))?.trimEnd(),
+    args.includes("--local") ? composeCommandLine(["kubectl", ...args]) : composeKubectlCommand(target, args),
   );
-  const commandLine = commands.join(" | ");
+  const line = commands.join(" | ");
   // Messages are shown with their whitespace collapsed, and a backtick would end the quotation early.
-  if (resource.startsWith("-") || commands.includes(undefined) || /`|\s\s/.test(commandLine)) return undefined;
-  return `\`${commandLine}\`${live.source.from === "file" ? " against its cluster" : ""}`;
+  if (resource.startsWith("-") || commands.includes(undefined) || /`|\s\s/.test(line)) return undefined;
+  return { line, purpose, lacksContext: live.source.from === "file" };
+}
+
+/** Formats a pipeline for use inside a sentence. */
+export function formatKubectlPipeline(snapshot: Snapshot, buildArgs: (resource: string) => readonly KubectlArgs[]): string | undefined {
+  const command = buildKubectlPipeline(snapshot, "", buildArgs);
+  return command && `\`${command.line}\`${command.lacksContext ? " against its cluster" : ""}`;
 }

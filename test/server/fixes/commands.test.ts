@@ -38,14 +38,14 @@ spec:
 `;
   const lastApplied = (owners: string): string =>
     `  annotations:\n    kubectl.kubernetes.io/last-applied-configuration: "{}"   # ${owners}`;
-  const command = (name: string): string => `kubectl apply --server-side --force-conflicts ${name}-f /shop/web.yaml ${at}\n`;
+  const command = (name: string): string => `kubectl apply --server-side --force-conflicts ${name}-f /shop/web.yaml ${at}`;
 
   test.each([
     ["names the saved file and the deployer's field manager", "manager=team-cd", command("--field-manager=team-cd ")],
     ["omits kubectl's default field manager", "manager=kubectl", command("")],
-    ["Helm takes both flags together", "manager=helm", "--server-side=true --force-conflicts\n"],
-    ["Pulumi takes an annotation", "manager=pulumi-kubernetes-1a2b", 'pulumi.com/patchForce: "true"\n'],
-    ["Terraform takes an option", "manager=Terraform", "field_manager {\n  force_conflicts = true\n}\n"],
+    ["Helm takes both flags together", "manager=helm", "--server-side=true --force-conflicts"],
+    ["Pulumi takes an annotation", "manager=pulumi-kubernetes-1a2b", 'pulumi.com/patchForce: "true"'],
+    ["Terraform takes an option", "manager=Terraform", "field_manager {\n  force_conflicts = true\n}"],
     ["a quote cannot end the string in PowerShell", "manager=';calc;'", command(`'--field-manager='"'"';calc;'"'"'' `)],
     ["nor can a typographic quote", "manager=\u2018;calc;\u201b", command(`'--field-manager='"\u2018"';calc;'"\u201b"'' `)],
     ["no command for a backslash before a quote, which fish would misread", "manager=a\\';calc;'", undefined],
@@ -62,7 +62,7 @@ spec:
   });
 
   test("with a saved live object only the flag is copied, since the context is unknown", () => {
-    expect(commandsOf(conflict({ live: "" })).force).toBe("--force-conflicts\n");
+    expect(commandsOf(conflict({ live: "" })).force).toBe("--force-conflicts");
     expect(fixTitles(conflict({ live: "" })).at(-1)).toBe("Copy flag to force-apply containers[app].image");
   });
 
@@ -131,7 +131,7 @@ data:
         ],
       },
       { op: "replace", path: "/metadata/resourceVersion", value: "7" },
-    ])}' '--context=it'"'"'s' --namespace=shop\n`,
+    ])}' '--context=it'"'"'s' --namespace=shop`,
   ));
 
 test.each([
@@ -209,7 +209,7 @@ spec:
         { op: "test", path: "/spec/template/spec/containers/0/env/2", value: { name: "C" } },
         { op: "remove", path: "/spec/template/spec/containers/0/env/2" },
         { op: "remove", path: "/spec/template/spec/containers/0/env/1" },
-      ])}' ${at}\n`,
+      ])}' ${at}`,
     ));
 
   test("escapes slashes in keys, and omits Secret values", () =>
@@ -230,7 +230,7 @@ data:
       `kubectl patch secret/web --type=json -p '${JSON.stringify([
         { op: "test", path: "/metadata/resourceVersion", value: "7" },
         { op: "remove", path: "/data/a~1~0b" },
-      ])}' ${at}\n`,
+      ])}' ${at}`,
     ));
 
   test("not offered if the next apply removes the field", () =>
