@@ -224,7 +224,7 @@ function createClient(
       readCapabilities: createCapabilityReader(connection, discovery),
       openApi,
       liveObjectReader: liveObjects,
-      watcher: createWatcher(connection, liveObjects, watchSlots),
+      watcher: createWatcher(connection, liveObjects, watchSlots, log),
       releaseObjectFinder: releaseObjects,
       releaseExistence: createReleaseExistenceReader(connection, releaseObjects),
       dryRunClient: createDryRunClient(connection, openApi),

@@ -13,15 +13,21 @@ export interface WatchStream {
   readonly path: string;
   /** Whether to restart from the current state after a disconnect instead of resuming. */
   readonly restartsOnDisconnect: boolean;
-  /** Returns the resourceVersion to start from, initially and after expiry. "now" starts from the current state; undefined gives up. */
+  /** Returns the resourceVersion to start from, initially and after expiry. Undefined gives up. */
   getStartResourceVersion(): Promise<string | undefined>;
   /** Whether an event line should be parsed. Bookmarks always are. */
   shouldParse(line: string): boolean;
   onObject(name: string, object: Value, isDeleted: boolean): void;
   /** Called on every watch event, including bookmarks. It means that the objects delivered so far are current. */
   onAnyEvent(): void;
-  /** Called when the watch is interrupted. `isPermanent`: it won't be retried. */
-  onInterrupted(isPermanent: boolean): void;
+  onInterrupted(interruption: WatchInterruption): void;
+}
+
+interface WatchInterruption {
+  /** Whether the watch won't be retried. */
+  readonly isPermanent: boolean;
+  /** Why the watch ended, for the log. It has no text of the server, which could quote a Secret. */
+  readonly reason: string;
 }
 
 /** A watch that ends sooner than this counts as failed, even if it closed normally. */
@@ -46,14 +52,14 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
   let refusalCount = 0;
   while (!signal.aborted) {
     resourceVersion ??= await stream.getStartResourceVersion();
-    if (resourceVersion === undefined) return stream.onInterrupted(true);
+    if (resourceVersion === undefined) return stream.onInterrupted({ isPermanent: true, reason: "listing them again failed" });
     const attemptController = new AbortController();
     const stopSignal = AbortSignal.any([signal, attemptController.signal]);
-    let needsRestart = false;
+    let streamFailure: string | undefined;
     const startedAt = performance.now();
     let spentBudget = 0;
     let windowStart = startedAt;
-    const path = `${stream.path}&allowWatchBookmarks=true${resourceVersion === "now" ? "" : `&resourceVersion=${encodeURIComponent(resourceVersion)}`}`;
+    const path = `${stream.path}&allowWatchBookmarks=true&resourceVersion=${encodeURIComponent(resourceVersion)}`;
     const response = await connection.streamWatch(
       path,
       (line) => {
@@ -62,27 +68,31 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
         if (now - windowStart > budgetWindowMs) [spentBudget, windowStart] = [0, now];
         const shouldParseLine = !/"type":"(?:ADDED|MODIFIED|DELETED)"/.test(line.slice(0, 40)) || stream.shouldParse(line);
         spentBudget += shouldParseLine ? parsedEventCost : 1;
-        const eventVersion = spentBudget > eventBudget ? "failed" : dispatchWatchEvent(stream, shouldParseLine ? line : undefined);
-        if (eventVersion === "failed") {
-          needsRestart = true;
+        const event =
+          spentBudget > eventBudget
+            ? { failure: "the server sent too many events" }
+            : dispatchWatchEvent(stream, shouldParseLine ? line : undefined);
+        if ("failure" in event) {
+          streamFailure = event.failure;
           attemptController.abort();
           return;
         }
-        resourceVersion = eventVersion ?? resourceVersion;
+        resourceVersion = event.resourceVersion ?? resourceVersion;
         hasReceivedEvent = true;
         refusalCount = 0;
       },
       stopSignal,
     );
     if (signal.aborted) return;
-    if (needsRestart || ("status" in response && response.status === 410)) resourceVersion = undefined;
+    const reason = streamFailure ?? describeWatchEnd(response);
+    if (streamFailure !== undefined || ("status" in response && response.status === 410)) resourceVersion = undefined;
     else if (isWatchRefused(response) && ++refusalCount > (hasReceivedEvent ? maxRefusedWatchRetries : 0))
-      return stream.onInterrupted(true);
+      return stream.onInterrupted({ isPermanent: true, reason });
     // The server ends every watch after some minutes; that is no failure.
-    const endedNormally = response.state === "ok" && !needsRestart && performance.now() - startedAt > minHealthyWatchMs;
+    const endedNormally = response.state === "ok" && streamFailure === undefined && performance.now() - startedAt > minHealthyWatchMs;
     if (performance.now() - startedAt > resetFailuresAfterMs) failureCount = 0;
     if (endedNormally) continue;
-    stream.onInterrupted(false);
+    stream.onInterrupted({ isPermanent: false, reason });
     if (stream.restartsOnDisconnect) resourceVersion = undefined;
     // Wait out the connection's backoff, during which a retry would fail immediately.
     const backoffMs = "retryAfterMs" in response ? (response.retryAfterMs ?? 0) : 0;
@@ -100,16 +110,31 @@ function isWatchRefused(response: ApiAnswer): boolean {
   );
 }
 
-/** Dispatches one watch event. Returns its resourceVersion, or "failed" if the watch can't continue. */
-function dispatchWatchEvent(stream: WatchStream, line: string | undefined): string | undefined | "failed" {
+function describeWatchEnd(response: ApiAnswer): string {
+  if (response.state === "ok") return "the server closed the watch at once";
+  if (response.state === "denied") return "you may not watch them";
+  if (response.state === "signedOut") return "you are not signed in";
+  if (response.state === "notFound") return "the server offers no watch for them";
+  return response.status === undefined ? "the connection was lost" : `the server answered the watch with HTTP ${response.status}`;
+}
+
+/** Dispatches one watch event. Returns its resourceVersion, or why the watch can't continue. */
+function dispatchWatchEvent(
+  stream: WatchStream,
+  line: string | undefined,
+): { readonly resourceVersion: string | undefined } | { readonly failure: string } {
   const { value, problem } = line === undefined ? { value: undefined } : parseJson(line, "copies", defaultLimits.object.values);
   const eventType = stringAt(value, "type");
-  if (eventType === "ERROR" || problem !== undefined) return "failed";
+  if (problem !== undefined) return { failure: "the server sent an unreadable event" };
   const object = valueAt(value, "object");
+  if (eventType === "ERROR") {
+    const code = valueAt(object, "code");
+    return { failure: `the server ended the watch with ${typeof code === "number" ? `error ${code}` : "an error"}` };
+  }
   const name = stringAt(object, "metadata", "name");
   if (object !== undefined && name !== undefined && eventType !== "BOOKMARK") stream.onObject(name, object, eventType === "DELETED");
   stream.onAnyEvent();
-  return stringAt(object, "metadata", "resourceVersion");
+  return { resourceVersion: stringAt(object, "metadata", "resourceVersion") };
 }
 
 function sleepUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {

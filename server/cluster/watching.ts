@@ -7,7 +7,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Semaphore } from "../common/semaphore.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import { type LiveObjectReader, minObjectsForList } from "./liveObjects.ts";
-import type { WatchListener } from "./ports.ts";
+import type { Log, WatchListener } from "./ports.ts";
 import { groupByCollection, type RestLocation, toLiveAnswer } from "./restLocation.ts";
 import { keepWatching, type WatchStream } from "./watchStream.ts";
 
@@ -29,10 +29,25 @@ const watchDeniedTtlMs = 300_000;
 const firstEventTimeoutMs = 2_000;
 /** How long a collection's other watches wait for the first one to show whether watching is permitted. */
 const permissionProbeMs = 1_000;
+/** How long a watch may wait for a slot before the log says that its objects are polled. */
+const slotPatienceMs = 2_000;
+/**
+ * Starts a watch from the state in the server's watch cache, as a reflector's first request does. Without a resourceVersion the server
+ * waits for that cache to catch up with etcd, and answers 504 where etcd sends no progress notifications. The object's own version is
+ * usually too old to start from.
+ */
+const cachedStateVersion = "0";
 
-export function createWatcher(connection: ApiServerConnection, liveObjects: LiveObjectReader, watchSlots: Semaphore): Watcher {
+export function createWatcher(connection: ApiServerConnection, liveObjects: LiveObjectReader, watchSlots: Semaphore, log?: Log): Watcher {
   const deniedUntilByCollection = new Map<string, number>();
+  const loggedReasonByCollection = new Map<string, string>();
   let queuedWatches: WatchRequest[] = [];
+
+  function logPolling(collection: string, reason: string): void {
+    if (loggedReasonByCollection.get(collection) === reason) return;
+    loggedReasonByCollection.set(collection, reason);
+    log?.("info", `Objects of ${collection} are polled, so changes show late: ${reason}`);
+  }
 
   async function rereadObjects(watches: Iterable<WatchRequest>): Promise<void> {
     await Promise.all(
@@ -95,10 +110,13 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
         if (activeWatches.size === 0) stopController.abort();
       });
     }
+    const slotTimer = setTimeout(() => logPolling(collection, "too many objects are watched already"), slotPatienceMs).unref();
     const releaseSlot = await watchSlots.acquire(stopController.signal);
+    clearTimeout(slotTimer);
     if (releaseSlot === undefined) return onResponse();
     /** The number of events and interruptions so far, used to detect a silent watch. */
     let eventCount = 0;
+    let interruptionsSinceEvent = 0;
     let startVersion: string | undefined;
 
     /** The server first sends the object's current state, but nothing if it was deleted, so silence triggers a read. */
@@ -107,7 +125,7 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
       setTimeout(() => {
         if (eventCount === previousEventCount && !stopController.signal.aborted) void rereadObjects(activeWatches);
       }, firstEventTimeoutMs).unref();
-      return "now";
+      return cachedStateVersion;
     }
 
     /** Starts from the last LIST's resourceVersion, listing again if that has expired. */
@@ -129,10 +147,17 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
       onObject: (name, object, isDeleted) => notifyListeners(activeWatches, name, object, isDeleted),
       onAnyEvent() {
         eventCount++;
+        if (interruptionsSinceEvent > 1 && loggedReasonByCollection.delete(collection))
+          log?.("info", `Objects of ${collection} are watched again`);
+        interruptionsSinceEvent = 0;
         onResponse();
         for (const { listener } of activeWatches) listener.onFreshnessChange(true);
       },
-      onInterrupted(isPermanent) {
+      onInterrupted({ isPermanent, reason }) {
+        // One interruption is routine. If the retry fails too, a read shows at once whether the cluster is down.
+        const hasRetryFailed = ++interruptionsSinceEvent === 2 && !isPermanent;
+        if (hasRetryFailed) void rereadObjects(activeWatches);
+        if (hasRetryFailed || isPermanent) logPolling(collection, reason);
         if (isPermanent) deniedUntilByCollection.set(collection, performance.now() + watchDeniedTtlMs);
         eventCount++;
         onResponse();

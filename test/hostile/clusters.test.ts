@@ -14,7 +14,7 @@ const configMap = (name: string, more = ""): string =>
 const many = Array.from({ length: 20 }, (_, index) => configMap(`c${index}`)).join("---\n");
 const one = "/api/v1/namespaces/shop/configmaps/web";
 const list = "/api/v1/namespaces/shop/configmaps";
-const watched = `${list}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true`;
+const watched = `${list}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true&resourceVersion=0`;
 
 function live(more: object = {}): object {
   return { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", namespace: "shop", uid: "u", ...more }, data: { word: "b" } };

@@ -97,8 +97,10 @@ export function startCollection(count: number, waitMs = 0): Collection {
       const { searchParams } = new URL(asked, "http://server");
       if (failures.watch !== undefined) return Promise.resolve(failures.watch);
       const from = searchParams.get("resourceVersion");
+      // A server whose etcd sends no progress notifications cannot start a watch at the most recent state.
+      if (from === null) return Promise.resolve({ state: "unreachable", status: 504, message: "Too large resource version" });
       const name = searchParams.get("fieldSelector")?.replace("metadata.name=", "");
-      if (from !== null && Number(from) < oldest)
+      if (from !== "0" && Number(from) < oldest)
         return Promise.resolve({ state: "unreachable", status: 410, message: "too old resource version" });
       return new Promise((resolve) => {
         const send = (line: object): void => onLine(JSON.stringify(line));
@@ -109,7 +111,7 @@ export function startCollection(count: number, waitMs = 0): Collection {
           resolve({ state: "unreachable", message: "No longer asked for" });
         });
         queueMicrotask(() => {
-          if (from === null) {
+          if (from === "0") {
             for (const each of objects.keys()) if (name === undefined || each === name) send({ type: "ADDED", object: objectOf(each) });
           } else {
             for (const event of history) if (event.version > Number(from) && (name === undefined || name === event.name)) send(event.line);

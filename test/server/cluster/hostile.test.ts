@@ -147,7 +147,7 @@ test("endless headers are rejected", async () => {
 test("a flooding watch is dropped", async () => {
   const { server, cluster, target } = await start();
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", resourceVersion: "1" } };
-  const path = `${collection}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true`;
+  const path = `${collection}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true&resourceVersion=0`;
   server.answer(path, { open: (response) => response.write(`${JSON.stringify({ type: "MODIFIED", object })}\n`.repeat(10_000)) });
   const told: ObjectReadResult[] = [];
   const lost = new Promise<void>((resolve) => {

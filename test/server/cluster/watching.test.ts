@@ -20,7 +20,8 @@ async function start(
   { slots = 32, meanwhile = () => undefined }: { slots?: number; meanwhile?: () => void } = {},
 ) {
   const objects = createLiveObjectReader(collection.connection);
-  const watching = createWatcher(collection.connection, objects, createSemaphore(slots));
+  const logged: string[] = [];
+  const watching = createWatcher(collection.connection, objects, createSemaphore(slots), (_, text) => logged.push(text));
   const never = new AbortController().signal;
   const read = Promise.all(names.map((name) => objects.get(collection.place(name), never)));
   await soon(10);
@@ -44,7 +45,7 @@ async function start(
   };
   for (const name of names) watch(name);
   await soon();
-  return { told, watch, stop: (name: string) => stops.get(name)?.abort(), news: () => told.splice(0) };
+  return { told, logged, watch, stop: (name: string) => stops.get(name)?.abort(), news: () => told.splice(0) };
 }
 
 const watches = ({ requests }: Collection): readonly string[] => requests.filter((request) => request.includes("watch=true"));
@@ -52,7 +53,7 @@ const watches = ({ requests }: Collection): readonly string[] => requests.filter
 test("one object: reports its state, then each change, deletion and recreation", async () => {
   const collection = startCollection(3);
   const { news } = await start(collection, [nth(0)]);
-  expect(watches(collection)).toEqual([`?fieldSelector=metadata.name%3D${nth(0)}&watch=true&allowWatchBookmarks=true`]);
+  expect(watches(collection)).toEqual([`?fieldSelector=metadata.name%3D${nth(0)}&watch=true&allowWatchBookmarks=true&resourceVersion=0`]);
   expect(news()).toEqual([`${nth(0)} -`, `${nth(0)} fresh`]);
   collection.put(nth(0), "two");
   collection.put(nth(1), "not asked");
@@ -114,18 +115,23 @@ test.each([{ names: first(1) }, { names: first(20) }])(
 
 test("an unreachable server is retried with backoff, and its objects are not fresh meanwhile", async () => {
   const collection = startCollection(1);
-  const { news } = await start(collection, [nth(0)]);
+  const { news, logged } = await start(collection, [nth(0)]);
   news();
-  collection.fail({ watch: { state: "unreachable", message: "connection refused" } });
+  const refused = { state: "unreachable", message: "connection refused" } as const;
+  collection.fail({ watch: refused, get: refused });
   collection.endWatches("closed");
+  await soon(2_000);
+  expect(news()).toContain(`${nth(0)} unreachable`);
   await soon(600_000);
-  expect(news()).toEqual([`${nth(0)} lost`]);
+  expect(news()).not.toContain(`${nth(0)} fresh`);
+  expect(logged).toEqual(["Objects of /api/v1/namespaces/shop/configmaps are polled, so changes show late: the connection was lost"]);
   const tries = watches(collection).length;
   expect(tries).toBeGreaterThan(15);
   expect(tries).toBeLessThan(60);
-  collection.fail({ watch: undefined });
+  collection.fail({ watch: undefined, get: undefined });
   await soon(31_000);
   expect(news()).toEqual([`${nth(0)} -`, `${nth(0)} fresh`]);
+  expect(logged.at(-1)).toMatch(/are watched again$/);
   collection.put(nth(0), "again");
   await soon();
   expect(news()).toContain(`${nth(0)} again`);
@@ -150,10 +156,11 @@ test("a brief 403 on a previously allowed watch is retried", async () => {
   collection.fail({ watch: { state: "denied", status: 403, message: "roles are not loaded" } });
   collection.endWatches("closed");
   await soon(10_000);
+  expect(news()).toEqual([`${nth(0)} lost`, `${nth(0)} -`, `${nth(0)} lost`]);
   collection.fail({ watch: undefined });
   collection.put(nth(0), "again");
   await soon(20_000);
-  expect(news()).toEqual([`${nth(0)} lost`, `${nth(0)} again`, `${nth(0)} fresh`]);
+  expect(news()).toEqual([`${nth(0)} again`, `${nth(0)} fresh`]);
   collection.fail({ watch: { state: "denied", status: 403, message: "no more" } });
   collection.endWatches("closed");
   // Five more tries, with at most half a minute before each.
@@ -182,14 +189,17 @@ test.each([
 test("the first watch probes the permission for all", async () => {
   const collection = startCollection(5);
   collection.fail({ watch: { state: "denied", status: 403, message: "cannot watch" } });
-  const { news } = await start(collection, first(5));
+  const { news, logged } = await start(collection, first(5));
+  expect(logged).toEqual([expect.stringMatching(/are polled.*you may not watch them$/)]);
   expect(watches(collection)).toHaveLength(1);
   expect(news().filter((line) => line.endsWith("ended"))).toHaveLength(5);
 });
 
 test("watches are capped, and a queued one starts when another stops", async () => {
   const collection = startCollection(7);
-  const { stop } = await start(collection, first(7), { slots: 3 });
+  const { stop, logged } = await start(collection, first(7), { slots: 3 });
+  await soon(2_000);
+  expect(logged).toEqual([expect.stringMatching(/are polled.*too many objects are watched already$/)]);
   expect(collection.watches()).toBe(3);
   stop(nth(1));
   await soon();

@@ -13,7 +13,7 @@ afterEach(async () => {
 });
 
 const spacePath = "/api/v1/namespaces/shop";
-const spaceWatch = "/api/v1/namespaces?fieldSelector=metadata.name%3Dshop&watch=true&allowWatchBookmarks=true";
+const spaceWatch = "/api/v1/namespaces?fieldSelector=metadata.name%3Dshop&watch=true&allowWatchBookmarks=true&resourceVersion=0";
 const absent = failure(404, 'deployments.apps "web" not found', "web");
 const noSpace = failure(404, 'namespaces "shop" not found', "shop");
 const space = (phase: string, resourceVersion = "7"): object => ({

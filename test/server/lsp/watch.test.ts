@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 const deployments = "/apis/apps/v1/namespaces/shop/deployments";
-const watchPath = `${deployments}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true`;
+const watchPath = `${deployments}?fieldSelector=metadata.name%3Dweb&watch=true&allowWatchBookmarks=true&resourceVersion=0`;
 
 interface Watched {
   readonly server: ApiServer;
