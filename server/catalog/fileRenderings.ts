@@ -95,13 +95,12 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
     if (firstUnit === undefined && renderedUnits.length > 0)
       return { problem: `${renderedUnits.map(({ name }) => name).join(", ")} does not apply this file`, folders };
     if (firstUnit !== undefined && secondUnit === undefined)
-      return firstUnit.rendering.refusal ? { problem: firstUnit.rendering.refusal.message, folders } : firstUnit;
-    const candidates = unitsWithFile.filter(({ rendering }) => rendering.refusal === undefined);
+      return firstUnit.rendering.refusal ? { problem: firstUnit.rendering.refusal.message, folders, candidates: [firstUnit] } : firstUnit;
     const problem =
       folders.length > 1
         ? `it is part of ${folders.map(getRelativeName).join(", ")}: ${chooseOverlayHint}`
         : `it is part of ${units.map(getDisplayName).join(", ")}`;
-    return { problem, folders, candidates };
+    return { problem, folders, candidates: unitsWithFile };
   }
 
   /** Finds the units that a file declares or patches, or for which it supplies Helm values, a source or a version. */

@@ -50,7 +50,7 @@ export interface RenderedInnerUnit extends RenderedUnit {
 interface UnresolvedUnit {
   readonly problem: string;
   readonly folders: RenderedUnit["folders"];
-  /** The units that the file may belong to, if there are several and none is chosen. */
+  /** The units that the file may belong to, if none is chosen or the only one is refused. */
   readonly candidates?: readonly RenderedUnit[];
 }
 

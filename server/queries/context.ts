@@ -1,4 +1,5 @@
 /** What all queries share: bringing a file up to date, and finding the object at an offset. */
+
 import type { Range } from "../../shared/manifest/model.ts";
 import type { DocumentFinding, FileAnalyzer } from "../analysis/analysis.ts";
 import type { ChangeEvents } from "../analysis/changeEvents.ts";
@@ -13,6 +14,7 @@ import type { ClusterAccess } from "../live/clusters.ts";
 import type { LiveObjectListCache } from "../live/objectLists.ts";
 import type { HelmReleaseStore } from "../live/releases.ts";
 import type { UnitBuild, UnitBuilds } from "../units/builds.ts";
+import { listBuilds } from "../units/fileUnits.ts";
 import { findRenderedFieldAt, isFileEmbeddedAsValue, type RenderedFieldPosition } from "../units/sourceHover.ts";
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import type { DryRuns } from "./verifications.ts";
@@ -97,7 +99,7 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
     const cursor = { start: offset, end: offset };
     const hasFindingAtCursor = (build: UnitBuild): boolean =>
       listFindingsFromFile(analysis, build, file).some(({ range }) => rangesTouch(range, cursor));
-    const [ownBuild, configuredBuilds] = [builds.getBuild(file), builds.listBuildsConfiguredBy(file)];
+    const [ownBuild, configuredBuilds] = [builds.getBuild(file), listBuilds(builds.listUnits(file), "configures")];
     const setsFieldAtCursor = (build: UnitBuild): boolean => findRenderedFieldAt(analysis, build, file, offset) !== undefined;
     // A ConfigMap or Secret generator treats its input file as one string, but a Helm release that uses the file reads each line as a
     // value.

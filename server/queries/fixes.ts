@@ -1,10 +1,12 @@
 /** The quick fixes offered in an open file. */
+
 import type { Range } from "../../shared/manifest/model.ts";
 import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
 import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedFix, Session } from "../model/session.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { listBuilds } from "../units/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
 import { listShownFindings } from "./diagnostics.ts";
@@ -18,7 +20,7 @@ export function createFixQueries(context: QueryContext): FixQueries {
     fixesAt: (uri, range) =>
       withFile(uri, [], async (file) => {
         const build = builds.getBuild(file);
-        const otherBuildFixes = [...builds.listCandidateBuilds(file), ...builds.listBuildsConfiguredBy(file)].flatMap((otherBuild) =>
+        const otherBuildFixes = listBuilds(builds.listUnits(file), "candidate", "configures").flatMap((otherBuild) =>
           listFixesForUnitSource(context, otherBuild, file, range, false),
         );
         const isSaved = await isUnitSaved(context, file);

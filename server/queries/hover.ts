@@ -15,6 +15,7 @@ import { usesEmbeddedManagedFields } from "../live/dumps.ts";
 import type { DryRunReport, LocatedFix, LocatedHover, Session } from "../model/session.ts";
 import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { findUnitProblem, listBuilds } from "../units/fileUnits.ts";
 import { adaptHoverToSource, buildOverriddenValueHover, findRenderedFieldAt } from "../units/sourceHover.ts";
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import { isRenderedPosition, type QueryContext } from "./context.ts";
@@ -54,7 +55,7 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
       }
       if (openFiles.get(uri) !== file || file.version !== version) return undefined;
       const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
-      const hover = buildObjectHover(analysis, sources, object, position.offset, isLineRemovable, builds.getProblem(file));
+      const hover = buildObjectHover(analysis, sources, object, position.offset, isLineRemovable, findUnitProblem(builds.listUnits(file)));
       if (build !== undefined && hover !== undefined && isRenderedPosition(position))
         return adaptHoverToSource(
           hover,
@@ -71,7 +72,7 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
  * Among the overlays that may apply a file, chooses one with an error at the offset, or else the first. The hover names the chosen overlay.
  */
 function chooseOverlayForHover({ analysis, builds }: QueryContext, file: OpenFile, offset: number): UnitBuild | undefined {
-  const overlays = builds.listCandidateBuilds(file);
+  const overlays = listBuilds(builds.listUnits(file), "candidate");
   return overlays.find((build) => hasErrorAt(analysis, build, file, offset)) ?? overlays[0];
 }
 
@@ -91,7 +92,10 @@ function findDeletedObjectsHover(
   build: UnitBuild | undefined,
   offset: number,
 ): LocatedHover | undefined {
-  const appliedFiles = [build?.file ?? file, ...builds.listBuildsConfiguredBy(file).map((configuredBuild) => configuredBuild.file)];
+  const appliedFiles = [
+    build?.file ?? file,
+    ...listBuilds(builds.listUnits(file), "configures").map((configuredBuild) => configuredBuild.file),
+  ];
   const [hover] = appliedFiles.flatMap((appliedFile) => pruning.hoverAt(file, appliedFile, offset) ?? []);
   return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
 }

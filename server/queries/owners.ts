@@ -1,4 +1,5 @@
 /** The field managers of the lines in a range of an open file. Only the documents in that range are read. */
+
 import { endOfLine, startOfLine } from "../../shared/manifest/lineIndex.ts";
 import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
@@ -10,6 +11,7 @@ import { describeLineOwners } from "../features/ownerNote.ts";
 import type { LocatedFieldOwners, Session } from "../model/session.ts";
 import { appendToPointer, type FieldSource } from "../render/model.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { listBuilds } from "../units/fileUnits.ts";
 import { jsonPointerToFieldPath } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
@@ -20,7 +22,7 @@ export function createFieldOwnerQueries({ analysis, builds, withFile }: QueryCon
     ownersIn: (uri, range) =>
       withFile(uri, [], (file) => {
         const build = builds.getBuild(file);
-        const applyingBuilds = build === undefined ? builds.listCandidateBuilds(file) : [build];
+        const applyingBuilds = listBuilds(builds.listUnits(file), "applies", "candidate");
         if (applyingBuilds.length === 0) return file.parts.flatMap((part) => findManifestFieldOwners(analysis, file, part, range));
         const lineOwners = applyingBuilds.flatMap((applyingBuild) =>
           findRenderedFieldOwners(analysis, applyingBuild, file, range).map((owners) =>

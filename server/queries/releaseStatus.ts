@@ -1,4 +1,5 @@
 /** The status and the lenses that are particular to Helm releases. */
+
 import path from "node:path";
 import type { StatusBarState } from "../../shared/messages.ts";
 import { formatCount, toSanitizedLine } from "../../shared/ownership/words.ts";
@@ -6,6 +7,7 @@ import type { OpenFile } from "../documents/openFile.ts";
 import type { Plan } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
 import { countActions, listFindings } from "../plan/summary.ts";
+import { listBuilds } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
 import { planOpenFile } from "./plans.ts";
 
@@ -30,9 +32,7 @@ export const releaseNeededStatus: StatusBarState = {
 /** One lens for each release that the file is an input of. */
 export function listReleaseLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
   const { builds } = context;
-  const releaseBuilds = [builds.getBuild(file) ?? builds.listCandidateBuilds(file), builds.listBuildsConfiguredBy(file)]
-    .flat()
-    .filter(({ release }) => release !== undefined);
+  const releaseBuilds = listBuilds(builds.listUnits(file)).filter(({ release }) => release !== undefined);
   if (releaseBuilds.length === 0) return [];
   const plans = planOpenFile(context, file);
   return releaseBuilds.flatMap(({ unit, name, release }) => {

@@ -4,6 +4,7 @@ import { shiftRange } from "../analysis/locations.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedSnapshot, ObjectReport, Session } from "../model/session.ts";
 import { listSkippedDocuments } from "../plan/skipping.ts";
+import { findUnitProblem } from "../units/fileUnits.ts";
 import { listDocumentsFromFile, listOmittedContent, mapRangesToSource } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
@@ -25,7 +26,7 @@ export function createObjectReportQueries(context: QueryContext): ObjectReportQu
         const build = builds.getBuild(file);
         const appliedFile = build?.file ?? file;
         const skippedDocuments = appliedFile.parts.flatMap((yamlDocument) =>
-          listSkippedDocuments(sources, appliedFile, yamlDocument, builds.getProblem(file)),
+          listSkippedDocuments(sources, appliedFile, yamlDocument, findUnitProblem(builds.listUnits(file))),
         );
         return build === undefined
           ? skippedDocuments

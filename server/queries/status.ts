@@ -6,6 +6,7 @@ import type { OpenFile } from "../documents/openFile.ts";
 import type { Plan } from "../model/plan.ts";
 import type { LocatedStatusMenu, Session } from "../model/session.ts";
 import { listChartCrdsOfFile } from "../units/chartCrds.ts";
+import { listBuilds } from "../units/fileUnits.ts";
 import { listFindingsForEditor } from "../views/findings.ts";
 import { toFileLocation } from "../views/identity.ts";
 import type { QueryContext } from "./context.ts";
@@ -36,7 +37,7 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
 
   function listOverlayChoices(file: OpenFile): Pick<LocatedStatusMenu, "overlays"> {
     const [chosenOverlay, candidates] = [builds.getBuild(file)?.chosen, statuses.listOverlayStatuses(file)];
-    const overlays = builds.listFolders(file).map((path) => {
+    const overlays = builds.listOverlayPaths(file).map((path) => {
       const status = candidates.find(({ build }) => build.chosen === path);
       return { path, isNow: path === chosenOverlay, ...(status && { would: status.text }) };
     });
@@ -49,7 +50,7 @@ export function createStatusQueries(context: QueryContext): StatusQueries {
       withFile(uri, undefined, async (file) => {
         const build = builds.getBuild(file);
         const errors = listStatusMenuErrors(planOpenFile(context, file));
-        const object = builds.listCandidateBuilds(file).length > 0 ? undefined : findObjectPositionAt(file, offset)?.object;
+        const object = listBuilds(builds.listUnits(file), "candidate").length > 0 ? undefined : findObjectPositionAt(file, offset)?.object;
         const menu = await statusItems.buildMenu(build?.file ?? file, object);
         return {
           ...menu,

@@ -29,6 +29,7 @@ import type { LocatedStatusMenu } from "../model/session.ts";
 import { formatNotChecked, listSkippedDocuments } from "../plan/skipping.ts";
 import type { UnitBuilds } from "../units/builds.ts";
 import type { ChartCrd } from "../units/chartCrds.ts";
+import { findUnitProblem } from "../units/fileUnits.ts";
 
 export interface FileStatus extends StatusBarState {
   /** The status text without the cluster's name, such as "2 apply conflicts". Present only if the result of the apply is known. */
@@ -44,7 +45,7 @@ export interface StatusBarItems {
 
 export interface StatusBarItemsOptions {
   readonly analysis: FileAnalyzer;
-  readonly builds: Pick<UnitBuilds, "getProblem" | "listFolders">;
+  readonly builds: Pick<UnitBuilds, "listUnits" | "listOverlayPaths">;
   readonly pruning: Pick<PruneAnalyzer, "summarizeDeletions">;
   readonly documentCache: DocumentCache;
   readonly live: LiveObjectStore;
@@ -287,8 +288,8 @@ function describeMostCommonReason(statuses: readonly ObjectApplyStatus[]): strin
 
 /** Explains why a file that looks like Kubernetes manifests is not checked. */
 function explainSkippedFile({ documentCache, live, builds }: StatusBarItemsOptions, file: OpenFile): StatusBarState | undefined {
-  const problem = builds.getProblem(file);
-  const needsOverlayChoice = problem !== undefined && builds.listFolders(file).length > 1;
+  const problem = findUnitProblem(builds.listUnits(file));
+  const needsOverlayChoice = problem !== undefined && builds.listOverlayPaths(file).length > 1;
   for (const yamlDocument of file.parts) {
     const { kind, objects } = documentCache.summary(yamlDocument);
     if (kind === "other" || kind === "empty") continue;

@@ -1,10 +1,12 @@
 /** The status of everything that is applied with an open file: its unit, or each overlay that may apply it. */
+
 import type { StatusBarState, StatusIcon } from "../../shared/messages.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { countActions, listReasonsNotChecked } from "../plan/summary.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { listBuilds } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
 import { planOpenFile } from "./plans.ts";
 import { needsHelmReleaseChoice, releaseNeededStatus } from "./releaseStatus.ts";
@@ -28,7 +30,8 @@ const maxOverlaysInText = 2;
 export function createUnitStatuses(context: QueryContext, statusItems: StatusBarItems): UnitStatuses {
   const { builds } = context;
 
-  const listOverlayStatuses = (file: OpenFile): readonly OverlayStatus[] => listStatusesByUrgency(builds.listCandidateBuilds(file));
+  const listOverlayStatuses = (file: OpenFile): readonly OverlayStatus[] =>
+    listStatusesByUrgency(listBuilds(builds.listUnits(file), "candidate"));
 
   function listStatusesByUrgency(unitBuilds: readonly UnitBuild[]): readonly OverlayStatus[] {
     const overlays = unitBuilds.flatMap((build) => {
@@ -39,9 +42,11 @@ export function createUnitStatuses(context: QueryContext, statusItems: StatusBar
   }
 
   function computeStatus(file: OpenFile): FileStatus | undefined {
-    const status = mergeConfiguredUnitStatuses(computeOwnUnitStatus(file), listStatusesByUrgency(builds.listBuildsConfiguredBy(file)));
-    const configuresUnits =
-      builds.listBuildsConfiguredBy(file).length + builds.listDeclaredUnits(file).length + builds.listUnrenderedUnits(file).length > 0;
+    const status = mergeConfiguredUnitStatuses(
+      computeOwnUnitStatus(file),
+      listStatusesByUrgency(listBuilds(builds.listUnits(file), "configures")),
+    );
+    const configuresUnits = builds.listUnits(file).some(({ relation }) => relation === "configures" || relation === "declares");
     // Looking for gaps assembles a plan, which must not happen on each keystroke in a plain file, so it is limited to these cases.
     return status?.icon === "unchanged" || (status?.icon === "changes" && configuresUnits) ? addNotCheckedToStatus(status, file) : status;
   }
@@ -49,7 +54,7 @@ export function createUnitStatuses(context: QueryContext, statusItems: StatusBar
   function computeOwnUnitStatus(file: OpenFile): FileStatus | undefined {
     const build = builds.getBuild(file);
     const status =
-      combineOverlayStatuses(listOverlayStatuses(file), builds.listFolders(file).length) ?? statusItems.getStatus(build?.file ?? file);
+      combineOverlayStatuses(listOverlayStatuses(file), builds.listOverlayPaths(file).length) ?? statusItems.getStatus(build?.file ?? file);
     if (status?.icon === "unchanged") return status;
     // Prefix the unit's name, since the counts cover the whole unit and not only this file.
     return build && status?.verdict !== undefined ? { ...status, text: toSanitizedLine(`${build.name}: ${status.text}`) } : status;
@@ -75,7 +80,10 @@ export function createUnitStatuses(context: QueryContext, statusItems: StatusBar
       if (needsHelmReleaseChoice(context, file)) return releaseNeededStatus;
       const fileStatus = computeStatus(file);
       if (fileStatus === undefined) return undefined;
-      const { verdict: _, ...status } = addIncompleteIndexWarning(fileStatus, builds.getUnindexedUnit());
+      const { verdict: _, ...status } = addIncompleteIndexWarning(
+        fileStatus,
+        builds.listUnits(file).find(({ relation }) => relation === "unindexed")?.unit,
+      );
       const [note] = builds.getBuild(file)?.release === undefined ? [] : planOpenFile(context, file).flatMap(({ notes = [] }) => notes);
       return note === undefined ? status : { ...status, tooltip: `${status.tooltip}\nNote: ${toSanitizedLine(note)}` };
     },

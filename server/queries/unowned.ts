@@ -1,4 +1,5 @@
 /** "Remove Fields I Don't Own" for an open file, whether it is applied as written or is an input of a rendered unit. */
+
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { sortEdits } from "../../shared/manifest/applyEdits.ts";
@@ -15,6 +16,7 @@ import type { Session } from "../model/session.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../model/unowned.ts";
 import { findFieldSource } from "../render/model.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { findUnitProblem } from "../units/fileUnits.ts";
 import { removeFieldsFromSourceFile } from "../units/fixes/removals.ts";
 import { listOtherUnitsUsing } from "../units/fixes/sourceFixes.ts";
 import { listDocumentsFromFile } from "../units/sourceLocations.ts";
@@ -73,12 +75,12 @@ export function planUnownedFieldRemoval(
           analysis.listObjects(build?.file ?? file, yamlDocument),
         )
       : [context.findObjectPositionAt(file, offset)?.object ?? []].flat();
-  if (objects.length === 0) return createProblemResult(builds.getProblem(file) ?? noObjectHereMessage);
+  if (objects.length === 0) return createProblemResult(findUnitProblem(builds.listUnits(file)) ?? noObjectHereMessage);
   if (file.role.kind === "savedLive") return createProblemResult("This file is a saved live object. Copy it to another folder first");
   const selectedIds = ticked && new Set(ticked);
   const objectRemovals = objects.map((object): ObjectFieldRemoval => {
     const snapshot = analysis.getSnapshot(object);
-    if (snapshot === undefined) return { ...emptyFieldRemoval, problems: [builds.getProblem(file) ?? noLiveObjectMessage] };
+    if (snapshot === undefined) return { ...emptyFieldRemoval, problems: [findUnitProblem(builds.listUnits(file)) ?? noLiveObjectMessage] };
     const fieldEditor =
       build === undefined ? createManifestFieldEditor(object, snapshot) : createRenderedFieldEditor(build, file, object, snapshot);
     return fieldEditor === undefined ? emptyFieldRemoval : planObjectFieldRemoval(object, snapshot, fieldEditor, selectedIds);

@@ -421,10 +421,7 @@ export function createSession(options: SessionOptions): Session {
       const file = openFiles.get(uri);
       if (file !== undefined) await scheduler.flushReads(file);
       // A file's builds are known only after the disk scan and the reads above have finished.
-      for (const { file: buildFile } of file === undefined ? [] : builds.listInnerBuilds(file)) await scheduler.flushReads(buildFile);
-      const fileBuilds = file === undefined ? [] : (builds.getBuild(file) ?? builds.listCandidateBuilds(file));
-      for (const { file: buildFile } of [fileBuilds, file === undefined ? [] : builds.listBuildsConfiguredBy(file)].flat())
-        await scheduler.flushReads(buildFile);
+      for (const build of file === undefined ? [] : builds.listAllBuilds(file)) await scheduler.flushReads(build.file);
       await kinds.whenRequestsFinish();
       await crds.whenScansFinish();
       if (file !== undefined) await analysisWithBuilds.bringUpToDate(file);

@@ -1,60 +1,52 @@
-/**
- * Tracks the rendered output of apply units. Each build is a hidden open file that holds the rendered text, so the rules see what
- * is really applied. `sourceLocations.ts` maps its findings back to the source files.
- */
+/** Keeps the units of the open files rendered. `sourceLocations.ts` maps the findings of a build back to its source files. */
 
-import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { printJson } from "../../shared/fieldpath/json.ts";
-import { parseDocumentTrees, splitDocuments } from "../../shared/manifest/documents.ts";
-import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
+import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
-import type { RenderedInnerUnit, RenderedUnit } from "../catalog/renderings.ts";
+import type { RenderedUnit, UnitLookup } from "../catalog/renderings.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
-import type { FileApplyContext, OpenFiles } from "../documents/openFiles.ts";
+import type { OpenFiles } from "../documents/openFiles.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { SessionOptions } from "../model/session.ts";
 import { hasFieldSetInFile, type RenderedObject, type Rendering } from "../render/model.ts";
 import { applyEditToRendering } from "../render/typing.ts";
+import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, serializeRendering } from "./buildFiles.ts";
 import { chooseOverlayByCluster } from "./chooseOverlay.ts";
-import { collectRenderFacts } from "./renderFacts.ts";
+import { areSameUnits, createSingleFileUnit, type FileUnit, findUnitProblem, isOwnUnit, listBuilds, type UnitBuild } from "./fileUnits.ts";
+
+export type { UnitBuild };
 
 export interface UnitBuilds {
+  getProblem(file: OpenFile): string | undefined;
+  listCandidateBuilds(file: OpenFile): readonly UnitBuild[];
+  listBuildsConfiguredBy(file: OpenFile): readonly UnitBuild[];
+  listUnrenderedUnits(file: OpenFile): readonly RenderedUnit[];
+  listDeclaredUnits(file: OpenFile): readonly ApplyUnit[];
+  /** The file's units, its own first. A plain manifest has none of its own. */
+  listUnits(file: OpenFile): readonly FileUnit[];
+  /** The build of the unit that `applies` the file. */
+  getBuild(file: OpenFile): UnitBuild | undefined;
+  /** The values of the `overlay` setting that the user can choose from. */
+  listOverlayPaths(file: OpenFile): RenderedUnit["folders"];
+  /** Every build that reads the file, also those that `listUnits` rules out by their live objects. */
+  listAllBuilds(file: OpenFile): readonly UnitBuild[];
+  /** Whether the file is a source of a unit, even one that fails to render. */
+  isBuildSource(file: OpenFile): boolean;
+  /** The open source files of a build; empty for an ordinary file. */
+  listSourceFiles(buildFile: OpenFile): readonly OpenFile[];
   /**
    * Opens a build for a unit that the caller has already rendered. The build has only the objects that `isWanted` accepts, but `appliedBy`
    * still returns all of them.
    */
   openPrerenderedBuild(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
   getPrerenderedBuild(file: OpenFile): UnitBuild | undefined;
-  /** The units that a file declares, whether they are rendered or not. */
-  listDeclaredUnits(file: OpenFile): readonly ApplyUnit[];
-  /** The unit that stands for a path that the repository index left out. Any file may then belong to an unknown unit. */
-  getUnindexedUnit(): ApplyUnit | undefined;
   /** Renders the changed units of the open files. Returns whether new builds were added. */
   refresh(): Promise<boolean>;
-  /** Patches a file's new text into its last build. */
+  /** Patches a file's new text into its last builds. */
   onEdit(file: OpenFile): void;
-  /** Whether the file is a source of a unit, even one that fails to render. */
-  isBuildSource(file: OpenFile): boolean;
-  /** The build that a file belongs to; undefined if it is applied directly or its unit is unknown. */
-  getBuild(file: OpenFile): UnitBuild | undefined;
-  /** The folders of the kustomizations that may include the file. */
-  listFolders(file: OpenFile): RenderedUnit["folders"];
-  /** Why the file's build is unavailable. */
-  getProblem(file: OpenFile): string | undefined;
-  /** The open source files of a build; empty for an ordinary file. */
-  listSourceFiles(buildFile: OpenFile): readonly OpenFile[];
-  /** The file's build under each candidate overlay, if the overlay is ambiguous. */
-  listCandidateBuilds(file: OpenFile): readonly UnitBuild[];
-  /** The file's builds under the overlays that others include, whether or not the cluster shows that they are applied alone. */
-  listInnerBuilds(file: OpenFile): readonly UnitBuild[];
-  /** Lists the builds whose fields are set by Flux or Argo CD objects in this file. */
-  listBuildsConfiguredBy(file: OpenFile): readonly UnitBuild[];
-  /** The units that the file configures and that have no build because all or a part of them could not be rendered. */
-  listUnrenderedUnits(file: OpenFile): readonly RenderedUnit[];
   /** Like `OpenFileUnitQueries.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed. */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
   /** Whether this outdated build is kept because a half-typed line breaks rendering. No edit, command or dry run may be based on it. */
@@ -63,28 +55,6 @@ export interface UnitBuilds {
   isPartial(buildFile: OpenFile): boolean;
   /** Returns documents in priority order: in a long build, those from open source files come first. */
   listDocumentsByPriority(file: OpenFile): readonly YamlDocument[];
-}
-
-export interface UnitBuild extends RenderedUnit {
-  /** The hidden file that holds the rendered text. */
-  readonly file: OpenFile;
-  /** Returns the URI of the open file at a path. */
-  readonly findOpenFileUri: (path: string) => string | undefined;
-  /**
-   * The path of the `.field-ownership.yaml` that sets the chart's version, if the editor does not show that file's findings. They are then
-   * shown in the values files.
-   */
-  readonly unopenedProjectConfigPath?: string | undefined;
-}
-
-type InnerBuild = UnitBuild & Pick<RenderedInnerUnit, "isAppliedAlone">;
-type CachedBuild = ({ readonly build: UnitBuild } | UnresolvedBuild) & { readonly innerBuilds?: readonly InnerBuild[] };
-
-interface UnresolvedBuild {
-  readonly problem?: string;
-  readonly folders?: RenderedUnit["folders"];
-  /** The file as rendered by each candidate overlay, without the overlays' other objects. */
-  readonly candidates?: readonly UnitBuild[];
 }
 
 export interface UnitBuildsOptions {
@@ -104,123 +74,143 @@ export function createBuilds(
   openFiles: OpenFiles,
   { renderings, onBuildUpdated, onBuildRemoved, getLiveAnswers, deploysToOtherCluster }: UnitBuildsOptions,
 ): UnitBuilds {
-  /** Build state, keyed by the open file's path. */
-  const cachedBuilds = graph.createInputTable<CachedBuild>(isSameCachedBuild);
-  const isUnitInput = ({ uri, role, path }: OpenFile): boolean =>
-    path !== undefined && !uri.startsWith(buildUriPrefix) && renderings?.isUnitInput(path, role.kind) === true;
-  const getCachedBuild = (file: OpenFile): CachedBuild => {
-    // Read the table first to register the dependency: chart membership is not tracked in the graph.
-    const cachedBuild = cachedBuilds.get(file.path ?? "");
-    return cachedBuild !== undefined && isUnitInput(file) ? cachedBuild : {};
-  };
-
-  const configuredBuilds = graph.createInputTable<readonly UnitBuild[]>(areSameBuilds);
-  const listConfiguredBuilds = ({ uri, path = "" }: OpenFile): readonly UnitBuild[] =>
-    uri.startsWith(buildUriPrefix) ? [] : (configuredBuilds.get(path) ?? []);
-
+  const buildFiles = createBuildFiles(graph, openFiles, onBuildUpdated);
+  const renderedUnitsByPath = graph.createInputTable<readonly FileUnit[]>(areSameUnits);
+  const overlayPathsByPath = graph.createInputTable<readonly string[]>(isSameJson);
   const declaredUnitsByUri = graph.createInputTable<readonly ApplyUnit[]>(isSameJson);
-  const listDeclaredUnits = ({ uri }: OpenFile): readonly ApplyUnit[] => declaredUnitsByUri.get(uri) ?? noUnits;
-  const unrenderedUnitsByUri = graph.createInputTable<readonly RenderedUnit[]>((before, after) =>
-    isSameJson(before.map(summarizeRenderFailure), after.map(summarizeRenderFailure)),
-  );
   const unindexedUnit = graph.input<ApplyUnit | undefined>(undefined, isSameJson);
   let prerenderedBuild: { readonly build: UnitBuild; readonly complete: RenderedUnit } | undefined;
-
-  const listAllBuilds = (file: OpenFile): readonly UnitBuild[] => [
-    ...listBuilds(getCachedBuild(file)),
-    ...listInnerBuilds(file),
-    ...listConfiguredBuilds(file),
-  ];
-  const listInnerBuilds = (file: OpenFile): readonly InnerBuild[] => getCachedBuild(file).innerBuilds ?? noUnits;
-  const deriveAppliedInnerBuilds = memoize((file: OpenFile) =>
-    graph.derived<readonly UnitBuild[]>(
-      () =>
-        listInnerBuilds(file).filter(({ file: buildFile, rendering, isAppliedAlone }) =>
-          isAppliedAlone(getLiveAnswers(buildFile).map((live, index) => ({ live, value: rendering.objects[index]?.value ?? null }))),
-        ),
-      hasSameElements,
-    ),
-  );
-  /** Like `getCachedBuild`, with the included overlays that are applied alone as further candidates. */
-  function resolveBuild(file: OpenFile): CachedBuild {
-    const cachedBuild = getCachedBuild(file);
-    const innerBuilds = deriveAppliedInnerBuilds(file).get();
-    if (innerBuilds.length === 0) return cachedBuild;
-    const candidates = [...innerBuilds, ...listBuilds(cachedBuild)];
-    return { problem: `it is part of ${candidates.map(({ name }) => name).join(", ")}`, candidates };
-  }
   /** The texts of the open source files, cached until a file changes in the editor or on disk. */
   let openTextsByPath: ReadonlyMap<string, string> | undefined;
   let staleBuildFiles: ReadonlySet<OpenFile> = new Set();
-  const deriveChosenOverlay = memoize((file: OpenFile) =>
-    graph.derived(() => {
-      const cachedBuild = resolveBuild(file);
-      const candidates = "build" in cachedBuild ? [] : (cachedBuild.candidates ?? []);
-      return chooseOverlayByCluster(
-        candidates.map((candidate) => ({
-          deployer: candidate.deployer,
-          live: getLiveAnswers(candidate.file),
-          isOtherCluster: deploysToOtherCluster(candidate.file),
-        })),
-      );
-    }),
-  );
-  function getBuild(file: OpenFile): UnitBuild | undefined {
-    const cachedBuild = resolveBuild(file);
-    return "build" in cachedBuild ? cachedBuild.build : cachedBuild.candidates?.[deriveChosenOverlay(file).get() ?? -1];
-  }
 
-  /** The deployer, unit, namespace and rules with which each build is applied. */
-  const applyContextByUri = graph.createInputTable<FileApplyContext>(
-    (before, after) =>
-      before.namespace === after.namespace &&
-      before.rendered === after.rendered &&
-      isSameJson([before.renderFacts, before.rules], [after.renderFacts, after.rules]) &&
-      before.unit?.id === after.unit?.id &&
-      isSameDeployer(before.deployer, after.deployer),
-  );
-
-  function openBuildFile(uri: string, { path, deployer, release, rendering, unit }: RenderedUnit): OpenFile {
-    const text = serializeRendering(rendering);
-    const existingFile = openFiles.get(uri);
-    const renderMode = deployer === undefined || rendering.mayBeIncomplete ? "alone" : "as deployed";
-    applyContextByUri.set(uri, {
-      deployer,
-      unit,
-      namespace: unit.declaration && release?.namespace,
-      rules: release?.rules,
-      renderFacts: collectRenderFacts(rendering, release),
-      rendered: renderMode,
-    });
-    const file = existingFile ?? openFiles.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applyContextByUri.get(uri));
-    if (file.text !== text) file.updateText(text, file.version + 1);
-    else if (existingFile !== undefined) return file;
-    onBuildUpdated(file);
-    return file;
-  }
-
+  const isSourceFile = (file: OpenFile): boolean => file.path !== undefined && !isBuildFile(file);
+  const isUnitInput = (file: OpenFile): boolean => isSourceFile(file) && renderings?.isUnitInput(file.path ?? "", file.role.kind) === true;
+  const listOpenSourceFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isSourceFile);
   const findOpenFileUri = (path: string): string | undefined => listOpenSourceFiles().find((file) => file.path === path)?.uri;
 
-  /** The open files, excluding rendered output. */
-  const listOpenSourceFiles = (): readonly OpenFile[] =>
-    openFiles.listAll().filter(({ uri, path }) => path !== undefined && !uri.startsWith(buildUriPrefix));
+  function listRenderedUnits(file: OpenFile): readonly FileUnit[] {
+    // Read the table first to register the dependency: chart membership is not tracked in the graph.
+    const units = (isSourceFile(file) && renderedUnitsByPath.get(file.path ?? "")) || [];
+    return !units.some(isOwnUnit) || isUnitInput(file) ? units : units.filter((unit) => !isOwnUnit(unit));
+  }
+  const listAllBuilds = (file: OpenFile): readonly UnitBuild[] => listBuilds(listRenderedUnits(file));
+  const listSourceFiles = (buildFile: OpenFile): readonly OpenFile[] =>
+    isBuildFile(buildFile) ? openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile)) : [];
 
-  const listSourceFiles = (buildFile: OpenFile): readonly OpenFile[] => {
-    if (!buildFile.uri.startsWith(buildUriPrefix)) return [];
-    return openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile));
-  };
+  /** The file's own units, as far as the live objects tell: they confirm included overlays, and may single out one candidate. */
+  const deriveOwnUnits = memoize((file: OpenFile) =>
+    graph.derived<readonly FileUnit[]>(() => {
+      const ownUnits = listRenderedUnits(file).filter(isOwnUnit);
+      const outerUnits = ownUnits.filter(({ isAppliedAlone }) => isAppliedAlone === undefined);
+      const innerUnits = ownUnits.filter(
+        ({ build, isAppliedAlone }) =>
+          build &&
+          isAppliedAlone?.(
+            getLiveAnswers(build.file).map((live, index) => ({ live, value: build.rendering.objects[index]?.value ?? null })),
+          ),
+      );
+      const units = innerUnits.length === 0 ? outerUnits : toCandidates([...innerUnits, ...outerUnits]);
+      const candidates = listBuilds(units, "candidate");
+      const chosenIndex = chooseOverlayByCluster(
+        candidates.map(({ deployer, file }) => ({ deployer, live: getLiveAnswers(file), isOtherCluster: deploysToOtherCluster(file) })),
+      );
+      const build = candidates[chosenIndex ?? -1];
+      return build === undefined ? units : [{ relation: "applies", unit: build.unit, build }];
+    }, areIdenticalUnits),
+  );
+
+  function listUnits(file: OpenFile): readonly FileUnit[] {
+    const renderedUnits = listRenderedUnits(file);
+    const units = [
+      ...(renderedUnits.some(isOwnUnit) ? deriveOwnUnits(file).get() : []),
+      ...renderedUnits.filter((unit) => !isOwnUnit(unit)),
+    ];
+    for (const unit of declaredUnitsByUri.get(file.uri) ?? [])
+      if (!units.some((other) => other.unit.id === unit.id)) units.push({ relation: "declares", unit });
+    const unit = unindexedUnit.get();
+    return unit === undefined ? units : [...units, { relation: "unindexed", unit }];
+  }
+
+  async function refresh(): Promise<boolean> {
+    if (renderings === undefined) return false;
+    unindexedUnit.set(renderings.findUnindexedUnits?.()[0]);
+    for (const { uri, path = "", text, role } of listOpenSourceFiles()) {
+      const units = role.kind === "savedLive" ? [] : ((await renderings.findUnitsDeclaredIn?.(path, text)) ?? []);
+      if (units.length === 0) declaredUnitsByUri.delete(uri);
+      else declaredUnitsByUri.set(uri, units);
+    }
+    const initiallyUnfinishedFiles = new Set(listOpenSourceFiles().filter(mayBeHalfTyped));
+    const lookupsByPath = await renderings.findUnitsByFile(collectTextsByPath(openFiles.listAll().filter(isUnitInput)));
+    const openSources = listOpenSourceFiles();
+    const configuredUnits = await renderings.findUnitsConfiguredBy?.(collectTextsByPath(openSources));
+    const previouslyOpenFiles = new Set(openFiles.listAll());
+    const currentBuildsByUri = new Map<string, Pick<UnitBuild, "rendering" | "file">>();
+    const openBuild: BuildOpener = (renderedUnit, partOfPath) => {
+      const { release, unit } = renderedUnit;
+      const uri = partOfPath === undefined ? `${buildUriPrefix}${unit.id}` : `${partialBuildUriPrefix}${unit.id}#${partOfPath}`;
+      const rendering = currentBuildsByUri.get(uri)?.rendering ?? applyPendingEdits(renderedUnit.rendering, openSources);
+      const file = currentBuildsByUri.get(uri)?.file ?? buildFiles.open(uri, { ...renderedUnit, rendering });
+      currentBuildsByUri.set(uri, { rendering, file });
+      const configPath = release?.remote && release.rules?.file;
+      const isConfigShown = configuredUnits?.get(configPath ?? "")?.some((configuredUnit) => configuredUnit.unit.id === unit.id);
+      return { ...renderedUnit, rendering, file, findOpenFileUri, unopenedProjectConfigPath: isConfigShown ? undefined : configPath };
+    };
+    const unfinishedFiles = openSources.filter((file) => initiallyUnfinishedFiles.has(file) || mayBeHalfTyped(file));
+    const keptBuildFiles = new Set<OpenFile>();
+    /** Keeps the previous units if a half-typed line breaks rendering, so that findings don't vanish while the user types. */
+    const keepWhileTyping = (previousUnits: readonly FileUnit[], nextUnits: readonly FileUnit[]): readonly FileUnit[] => {
+      const previousBuilds = listBuilds(previousUnits);
+      const isBeingEdited = ({ rendering, file }: UnitBuild): boolean =>
+        unfinishedFiles.some(({ path = "" }) => rendering.files.has(path)) && openFiles.get(file.uri) === file;
+      if (listBuilds(nextUnits).length >= previousBuilds.length || !previousBuilds.some(isBeingEdited)) return nextUnits;
+      for (const { file } of previousBuilds) keptBuildFiles.add(file);
+      return previousUnits;
+    };
+    for (const file of openSources) {
+      const { path = "" } = file;
+      const [previousUnits, lookup] = [listRenderedUnits(file), lookupsByPath.get(path)];
+      const units = [
+        ...(lookup === undefined ? [] : keepWhileTyping(previousUnits.filter(isOwnUnit), toOwnUnits(lookup, path, openBuild))),
+        ...keepWhileTyping(
+          previousUnits.filter((unit) => !isOwnUnit(unit)),
+          toConfiguredUnits(configuredUnits?.get(path) ?? [], path, openBuild),
+        ),
+      ];
+      if (units.length === 0) renderedUnitsByPath.delete(path);
+      else renderedUnitsByPath.set(path, units);
+      if (lookup === undefined) overlayPathsByPath.delete(path);
+      else overlayPathsByPath.set(path, lookup.folders);
+    }
+    staleBuildFiles = keptBuildFiles;
+    openTextsByPath = undefined;
+    for (const file of openFiles.listAll()) {
+      if (!isBuildFile(file) || currentBuildsByUri.has(file.uri) || staleBuildFiles.has(file)) continue;
+      buildFiles.remove(file);
+      onBuildRemoved(file);
+    }
+    return openFiles.listAll().some((file) => isBuildFile(file) && !previouslyOpenFiles.has(file));
+  }
 
   return {
+    getProblem: (file) => findUnitProblem(listUnits(file)),
+    listCandidateBuilds: (file) => listBuilds(listUnits(file), "candidate"),
+    listBuildsConfiguredBy: (file) => listBuilds(listUnits(file), "configures"),
+    listUnrenderedUnits: (file) => listUnits(file).flatMap(({ relation, failed }) => (relation === "configures" && failed) || []),
+    listDeclaredUnits: ({ uri }) => declaredUnitsByUri.get(uri) ?? [],
+    listUnits,
+    getBuild: (file) => listBuilds(listUnits(file), "applies")[0],
+    listOverlayPaths: (file) => overlayPathsByPath.get(file.path ?? "") ?? noPaths,
+    listAllBuilds,
+    isBuildSource: (file) => listRenderedUnits(file).some((unit) => isOwnUnit(unit) || unit.build !== undefined),
     listSourceFiles,
-    listDeclaredUnits,
-    getUnindexedUnit: () => unindexedUnit.get(),
-    listUnrenderedUnits: ({ uri }) => unrenderedUnitsByUri.get(uri) ?? noUnits,
+    refresh,
     openPrerenderedBuild(completeUnit, isWanted) {
       const filteredUnit = {
         ...completeUnit,
         rendering: { ...completeUnit.rendering, objects: completeUnit.rendering.objects.filter(isWanted) },
       };
-      const file = openBuildFile(`${buildUriPrefix}${completeUnit.unit.id}`, filteredUnit);
+      const file = buildFiles.open(`${buildUriPrefix}${completeUnit.unit.id}`, filteredUnit);
       prerenderedBuild = { complete: completeUnit, build: { ...filteredUnit, file, findOpenFileUri } };
       return file;
     },
@@ -241,107 +231,12 @@ export function createBuilds(
         const rendering = applyEditToRendering(oldRendering, file.path ?? "", file.text);
         const text = serializeRendering(rendering);
         if (buildFile.text !== text) buildFile.updateText(text, buildFile.version + 1);
-        const withRendering = <Kept extends UnitBuild>(build: Kept): Kept => (build.file === buildFile ? { ...build, rendering } : build);
-        for (const sourceFile of listSourceFiles(buildFile)) {
-          const cachedBuild = getCachedBuild(sourceFile);
-          const updatedBuild =
-            "build" in cachedBuild
-              ? { build: withRendering(cachedBuild.build) }
-              : { ...cachedBuild, ...(cachedBuild.candidates && { candidates: cachedBuild.candidates.map(withRendering) }) };
-          cachedBuilds.set(sourceFile.path ?? "", { ...updatedBuild, innerBuilds: listInnerBuilds(sourceFile).map(withRendering) });
-          configuredBuilds.set(sourceFile.path ?? "", listConfiguredBuilds(sourceFile).map(withRendering));
-        }
+        const withRendering = (unit: FileUnit): FileUnit =>
+          unit.build?.file === buildFile ? { ...unit, build: { ...unit.build, rendering } } : unit;
+        for (const sourceFile of listSourceFiles(buildFile))
+          renderedUnitsByPath.set(sourceFile.path ?? "", listRenderedUnits(sourceFile).map(withRendering));
       }
     },
-    isBuildSource: (file) => listAllBuilds(file).length > 0 || "problem" in getCachedBuild(file),
-    async refresh() {
-      if (renderings === undefined) return false;
-      unindexedUnit.set(renderings.findUnindexedUnits?.()[0]);
-      for (const { uri, path = "", text, role } of listOpenSourceFiles()) {
-        const units = role.kind === "savedLive" ? [] : ((await renderings.findUnitsDeclaredIn?.(path, text)) ?? []);
-        if (units.length === 0) declaredUnitsByUri.delete(uri);
-        else declaredUnitsByUri.set(uri, units);
-      }
-      const initiallyUnfinishedFiles = new Set(listOpenSourceFiles().filter(mayBeHalfTyped));
-      const renderedUnitsByPath = await renderings.findUnitsByFile(collectTextsByPath(openFiles.listAll().filter(isUnitInput)));
-      const openSources = listOpenSourceFiles();
-      const configuredUnits = await renderings.findUnitsConfiguredBy?.(collectTextsByPath(openSources));
-      const previouslyOpenFiles = new Set(openFiles.listAll());
-      const currentBuildsByUri = new Map<string, Pick<UnitBuild, "rendering" | "file">>();
-      const openBuild = (renderedUnit: RenderedUnit, uri: string): UnitBuild => {
-        const rendering = currentBuildsByUri.get(uri)?.rendering ?? applyPendingEdits(renderedUnit.rendering, openSources);
-        const file = currentBuildsByUri.get(uri)?.file ?? openBuildFile(uri, { ...renderedUnit, rendering });
-        currentBuildsByUri.set(uri, { rendering, file });
-        const { release, unit } = renderedUnit;
-        const configPath = release?.remote && release.rules?.file;
-        const isConfigShown = configuredUnits?.get(configPath ?? "")?.some((configuredUnit) => configuredUnit.unit.id === unit.id);
-        return { ...renderedUnit, rendering, file, findOpenFileUri, unopenedProjectConfigPath: isConfigShown ? undefined : configPath };
-      };
-      const unfinishedFiles = openSources.filter((file) => initiallyUnfinishedFiles.has(file) || mayBeHalfTyped(file));
-      const keptBuildFiles = new Set<OpenFile>();
-      /**
-       * Keeps the previous builds if a half-typed line breaks rendering, so that findings don't vanish while the user types. Returns
-       * whether it kept them.
-       */
-      const tryKeepPreviousBuilds = (previousBuilds: readonly UnitBuild[], nextBuilds: readonly UnitBuild[]): boolean => {
-        const readsUnfinishedFile = ({ rendering }: UnitBuild): boolean =>
-          unfinishedFiles.some(({ path = "" }) => rendering.files.has(path));
-        const buildsBeingEdited = previousBuilds.filter(
-          (build) => readsUnfinishedFile(build) && openFiles.get(build.file.uri) === build.file,
-        );
-        if (nextBuilds.length >= previousBuilds.length || buildsBeingEdited.length === 0) return false;
-        for (const { file } of previousBuilds) keptBuildFiles.add(file);
-        return true;
-      };
-      for (const file of openSources) {
-        const { path = "" } = file;
-        const openPartialBuild = (renderedUnit: RenderedUnit): UnitBuild =>
-          openBuild(renderedUnit, `${partialBuildUriPrefix}${renderedUnit.unit.id}#${path}`);
-        const renderResult = renderedUnitsByPath?.get(path);
-        const nextBuild: CachedBuild | undefined =
-          renderResult && "problem" in renderResult
-            ? {
-                ...renderResult,
-                candidates: (renderResult.candidates ?? []).map((candidate) =>
-                  openPartialBuild(candidate.release === undefined ? keepObjectsSetInFile(candidate, path) : candidate),
-                ),
-              }
-            : renderResult && { build: openBuild(renderResult, `${buildUriPrefix}${renderResult.unit.id}`) };
-        const innerBuilds = (renderResult?.innerUnits ?? []).map((innerUnit) => ({
-          ...openPartialBuild(keepObjectsSetInFile(innerUnit, path)),
-          isAppliedAlone: innerUnit.isAppliedAlone,
-        }));
-        if (nextBuild === undefined) cachedBuilds.delete(path);
-        else if (
-          !tryKeepPreviousBuilds(
-            [...listBuilds(getCachedBuild(file)), ...listInnerBuilds(file)],
-            [...listBuilds(nextBuild), ...innerBuilds],
-          )
-        )
-          cachedBuilds.set(path, { ...nextBuild, innerBuilds });
-        const unitsConfiguredByFile = configuredUnits?.get(path) ?? [];
-        const partialBuilds = unitsConfiguredByFile.filter(needsBuild).map(openPartialBuild);
-        if (tryKeepPreviousBuilds(listConfiguredBuilds(file), partialBuilds)) continue;
-        const unrenderedUnits = unitsConfiguredByFile.filter(
-          (renderedUnit) => !needsBuild(renderedUnit) && (renderedUnit.rendering.refusal ?? renderedUnit.rendering.leftOut) !== undefined,
-        );
-        if (unrenderedUnits.length === 0) unrenderedUnitsByUri.delete(file.uri);
-        else unrenderedUnitsByUri.set(file.uri, unrenderedUnits);
-        if (partialBuilds.length === 0) configuredBuilds.delete(path);
-        else configuredBuilds.set(path, partialBuilds);
-      }
-      staleBuildFiles = keptBuildFiles;
-      openTextsByPath = undefined;
-      for (const file of openFiles.listAll()) {
-        if (!file.uri.startsWith(buildUriPrefix) || currentBuildsByUri.has(file.uri) || staleBuildFiles.has(file)) continue;
-        openFiles.remove(file.uri);
-        applyContextByUri.delete(file.uri);
-        onBuildRemoved(file);
-      }
-      return openFiles.listAll().some((file) => file.uri.startsWith(buildUriPrefix) && !previouslyOpenFiles.has(file));
-    },
-    getBuild,
-    listBuildsConfiguredBy: listConfiguredBuilds,
     async appliedBy(file, deployer) {
       if (prerenderedBuild !== undefined) return isRenderingComplete(prerenderedBuild.complete) ? prerenderedBuild.complete : undefined;
       const chartBuild = listSourceFiles(file)
@@ -357,26 +252,50 @@ export function createBuilds(
     },
     isStaleBuildKeptWhileTyping: (buildFile) => staleBuildFiles.has(buildFile),
     isPartial: ({ uri }) => uri.startsWith(partialBuildUriPrefix),
-    listInnerBuilds,
-    listCandidateBuilds(file) {
-      const cachedBuild = resolveBuild(file);
-      return "build" in cachedBuild || getBuild(file) !== undefined ? [] : (cachedBuild.candidates ?? []);
-    },
-    listFolders(file) {
-      const cachedBuild = getCachedBuild(file);
-      return ("build" in cachedBuild ? cachedBuild.build.folders : cachedBuild.folders) ?? [];
-    },
-    getProblem(file) {
-      const cachedBuild = resolveBuild(file);
-      return "problem" in cachedBuild && getBuild(file) === undefined ? cachedBuild.problem : undefined;
-    },
   };
 }
 
-const noUnits: readonly never[] = [];
+const noPaths: readonly string[] = [];
 
-function summarizeRenderFailure({ unit, rendering, omittedObjectCount }: RenderedUnit): unknown {
-  return [unit.id, rendering.refusal, rendering.leftOut, omittedObjectCount];
+/** Opens the build of a rendered unit. With `partOfPath`, the build holds only what concerns that file. */
+type BuildOpener = (renderedUnit: RenderedUnit, partOfPath?: string) => UnitBuild;
+
+function toOwnUnits(lookup: UnitLookup, path: string, openBuild: BuildOpener): readonly FileUnit[] {
+  const innerUnits = (lookup.innerUnits ?? []).map((inner): FileUnit => {
+    const { unit, isAppliedAlone } = inner;
+    return { relation: "candidate", unit, isAppliedAlone, build: openBuild(keepObjectsSetInFile(inner, path), path) };
+  });
+  if (!("problem" in lookup)) return [{ relation: "applies", unit: lookup.unit, build: openBuild(lookup) }, ...innerUnits];
+  const { problem, candidates = [] } = lookup;
+  const relation = candidates.length > 1 ? "candidate" : "applies";
+  const units = candidates.map((candidate): FileUnit => {
+    const { unit, rendering, release } = candidate;
+    if (rendering.refusal !== undefined) return { relation, unit, problem, failed: candidate };
+    return { relation, unit, problem, build: openBuild(release === undefined ? keepObjectsSetInFile(candidate, path) : candidate, path) };
+  });
+  return [...(units.length > 0 ? units : [{ relation, unit: createSingleFileUnit(path), problem } as const]), ...innerUnits];
+}
+
+function toConfiguredUnits(renderedUnits: readonly RenderedUnit[], path: string, openBuild: BuildOpener): readonly FileUnit[] {
+  return renderedUnits.flatMap((renderedUnit): FileUnit | readonly never[] => {
+    const { unit, rendering } = renderedUnit;
+    if (needsBuild(renderedUnit)) return { relation: "configures", unit, build: openBuild(renderedUnit, path) };
+    return (rendering.refusal ?? rendering.leftOut) === undefined ? [] : { relation: "configures", unit, failed: renderedUnit };
+  });
+}
+
+function toCandidates(units: readonly FileUnit[]): readonly FileUnit[] {
+  const names = listBuilds(units).map(({ name }) => name);
+  return units.map((unit) => ({ ...unit, relation: "candidate", problem: `it is part of ${names.join(", ")}` }));
+}
+
+/** Lists the parts of a unit whose identity changes whenever the unit does. */
+function listUnitParts({ unit, relation, problem, build, failed }: FileUnit): readonly unknown[] {
+  return [relation, problem, build ?? failed ?? unit];
+}
+
+function areIdenticalUnits(before: readonly FileUnit[], after: readonly FileUnit[]): boolean {
+  return hasSameElements(before.flatMap(listUnitParts), after.flatMap(listUnitParts));
 }
 
 /** A chart without objects needs a build too: its upgrade deletes the objects of the last release. */
@@ -389,10 +308,6 @@ function isRenderingComplete({ rendering: { leftOut = [], mayBeIncomplete } }: R
   return leftOut.every(({ kinds }) => kinds !== undefined) && mayBeIncomplete !== true;
 }
 
-function listBuilds(cachedBuild: CachedBuild): readonly UnitBuild[] {
-  return "build" in cachedBuild ? [cachedBuild.build] : (cachedBuild.candidates ?? []);
-}
-
 /**
  * Whether a file may be half typed: it has unsaved changes, and either an edited document doesn't parse or it is a template, which is never
  * valid YAML.
@@ -400,11 +315,6 @@ function listBuilds(cachedBuild: CachedBuild): readonly UnitBuild[] {
 function mayBeHalfTyped(file: OpenFile): boolean {
   const isBroken = ({ isEdited, text }: YamlDocument): boolean => isEdited && parseDocumentTrees(text).error !== undefined;
   return (file.role.kind === "template" || file.parts.some(isBroken)) && !file.isSaved;
-}
-
-function isSameDeployer(before: DeployerObject | undefined, after: DeployerObject | undefined): boolean {
-  if (before === undefined || after === undefined) return before === after;
-  return before.file === after.file && before.sameName.size === after.sameName.size && equalValues(before.value, after.value);
 }
 
 function collectTextsByPath(files: readonly OpenFile[]): ReadonlyMap<string, string> {
@@ -424,32 +334,7 @@ function applyPendingEdits(rendering: Rendering, files: readonly OpenFile[]): Re
   return files.reduce((updatedRendering, { path = "", text }) => applyEditToRendering(updatedRendering, path, text), rendering);
 }
 
-/** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
-function serializeRendering(rendering: Rendering): string {
-  return rendering.objects
-    .map((object) => {
-      const text = serializedTextByObject.get(object) ?? `${recoverDirectiveComments(object, rendering)}${printJson(object.value)}\n`;
-      serializedTextByObject.set(object, text);
-      return text;
-    })
-    .join("---\n");
-}
-const serializedTextByObject = new WeakMap<RenderedObject, string>();
-
-/** Recovers an object's directive comments from its source file, since kustomize drops comments. */
-function recoverDirectiveComments({ sources }: RenderedObject, { files }: Rendering): string {
-  const source = sources.get("");
-  const text = source && files.get(source.file);
-  if (source === undefined || text === undefined) return "";
-  const document = splitDocuments(text).findLast(({ start }) => start <= source.value.start);
-  const { manager, applyWith } = { ...parseDirectiveComments(text), ...parseDirectiveComments(document?.text ?? "") };
-  return [
-    ...(manager === undefined ? [] : [`# field-manager: ${manager}\n`]),
-    ...(applyWith === undefined ? [] : [`# apply-with: ${applyWith}\n`]),
-  ].join("");
-}
-
-/** Extends an analysis so that a file's dependencies include its builds, and the live state of their charts' CRDs. */
+/** Extends an analysis so that a file's dependencies include its units, and the live state of their charts' CRDs. */
 export function extendAnalysisWithBuilds(
   graph: IncrementalGraph,
   analysis: FileAnalyzer,
@@ -458,15 +343,12 @@ export function extendAnalysisWithBuilds(
 ): FileAnalyzer {
   const deriveDependencies = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => {
-      const fileBuilds = [builds.getBuild(file) ?? builds.listCandidateBuilds(file), builds.listBuildsConfiguredBy(file)].flat();
+      const units = builds.listUnits(file);
       return [
         analysis.dependencies(file),
-        builds.getProblem(file),
-        builds.getUnindexedUnit(),
-        builds.listDeclaredUnits(file),
-        builds.listUnrenderedUnits(file),
-        ...fileBuilds.flatMap((build) => [build.rendering, build.unopenedProjectConfigPath, analysis.dependencies(build.file)]),
-        ...fileBuilds.flatMap(listCrdStates),
+        builds.listOverlayPaths(file),
+        ...units.flatMap(listUnitParts),
+        ...listBuilds(units).flatMap((build) => [analysis.dependencies(build.file), ...listCrdStates(build)]),
       ];
     }, hasSameElements),
   );
@@ -475,52 +357,7 @@ export function extendAnalysisWithBuilds(
     dependencies: (file) => deriveDependencies(file).get(),
     async bringUpToDate(file) {
       await analysis.bringUpToDate(file);
-      for (const build of [builds.getBuild(file) ?? builds.listCandidateBuilds(file), builds.listBuildsConfiguredBy(file)].flat())
-        await analysis.bringUpToDate(build.file);
+      for (const build of listBuilds(builds.listUnits(file))) await analysis.bringUpToDate(build.file);
     },
   };
 }
-
-function isSameCachedBuild(before: CachedBuild, after: CachedBuild): boolean {
-  if (!areSameBuilds(before.innerBuilds ?? [], after.innerBuilds ?? [])) return false;
-  if ("build" in before && "build" in after) return isSameBuild(before.build, after.build);
-  if ("build" in before || "build" in after) return false;
-  return (
-    areSameBuilds(before.candidates ?? [], after.candidates ?? []) &&
-    isSameJson([before.problem, before.folders], [after.problem, after.folders])
-  );
-}
-
-function areSameBuilds(before: readonly UnitBuild[], after: readonly UnitBuild[]): boolean {
-  return before.length === after.length && before.every((build, index) => after[index] !== undefined && isSameBuild(build, after[index]));
-}
-
-/** Whether two builds have the same source texts and options. */
-function isSameBuild(before: UnitBuild, after: UnitBuild): boolean {
-  const [oldFiles, newFiles] = [before.rendering.files, after.rendering.files];
-  if (
-    before.rendering.hasPendingEdits !== after.rendering.hasPendingEdits ||
-    before.unopenedProjectConfigPath !== after.unopenedProjectConfigPath
-  )
-    return false;
-  // Compare the output too, since the same files render differently for another cluster or chart version.
-  if (
-    serializeRendering(before.rendering) !== serializeRendering(after.rendering) ||
-    !isSameJson(before.rendering.leftOut, after.rendering.leftOut)
-  )
-    return false;
-  // Compare which units use the file too, since more of them may be discovered later.
-  const summarizeUnitChoice = ({ name, folders, chosen, omittedObjectCount }: UnitBuild): unknown => [
-    name,
-    folders,
-    chosen,
-    omittedObjectCount,
-  ];
-  if (!isSameJson(summarizeUnitChoice(before), summarizeUnitChoice(after))) return false;
-  return (
-    before.file === after.file && oldFiles.size === newFiles.size && [...oldFiles].every(([file, text]) => newFiles.get(file) === text)
-  );
-}
-
-const buildUriPrefix = "built:";
-const partialBuildUriPrefix = `${buildUriPrefix}part:`;

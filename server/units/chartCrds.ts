@@ -50,9 +50,7 @@ export function listChartCrds({ live, documentCache, pruning }: ChartCrdDependen
 
 /** Lists the chart CRDs whose live state is needed to plan a build's rendered file. */
 export function listChartCrdsOfFile(sources: ChartCrdDependencies, builds: UnitBuilds, file: OpenFile): readonly ChartCrd[] {
-  const sourceFileBuilds = builds
-    .listSourceFiles(file)
-    .flatMap((sourceFile) => [builds.getBuild(sourceFile), ...builds.listBuildsConfiguredBy(sourceFile)]);
+  const sourceFileBuilds = builds.listSourceFiles(file).flatMap(builds.listAllBuilds);
   const build = [builds.getPrerenderedBuild(file), ...sourceFileBuilds].find((candidate) => candidate?.file === file);
   return build === undefined ? [] : listChartCrds(sources, build);
 }

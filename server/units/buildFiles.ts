@@ -1,0 +1,92 @@
+/** The hidden open files that hold rendered text, so that the rules see what is really applied. */
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import { printJson } from "../../shared/fieldpath/json.ts";
+import { splitDocuments } from "../../shared/manifest/documents.ts";
+import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import type { FileApplyContext, OpenFiles } from "../documents/openFiles.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
+import type { RenderedObject, Rendering } from "../render/model.ts";
+import { collectRenderFacts } from "./renderFacts.ts";
+
+export const buildUriPrefix = "built:";
+export const partialBuildUriPrefix: string = `${buildUriPrefix}part:`;
+
+export const isBuildFile = ({ uri }: OpenFile): boolean => uri.startsWith(buildUriPrefix);
+
+export interface BuildFiles {
+  /** Opens the file for a rendering, or replaces its text. */
+  open(uri: string, renderedUnit: RenderedUnit): OpenFile;
+  remove(file: OpenFile): void;
+}
+
+export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, onBuildUpdated: (file: OpenFile) => void): BuildFiles {
+  /** The deployer, unit, namespace and rules with which each build is applied. */
+  const applyContextByUri = graph.createInputTable<FileApplyContext>(
+    (before, after) =>
+      before.namespace === after.namespace &&
+      before.rendered === after.rendered &&
+      isSameJson([before.renderFacts, before.rules], [after.renderFacts, after.rules]) &&
+      before.unit?.id === after.unit?.id &&
+      isSameDeployer(before.deployer, after.deployer),
+  );
+
+  function open(uri: string, { path, deployer, release, rendering, unit }: RenderedUnit): OpenFile {
+    const text = serializeRendering(rendering);
+    const existingFile = openFiles.get(uri);
+    const renderMode = deployer === undefined || rendering.mayBeIncomplete ? "alone" : "as deployed";
+    applyContextByUri.set(uri, {
+      deployer,
+      unit,
+      namespace: unit.declaration && release?.namespace,
+      rules: release?.rules,
+      renderFacts: collectRenderFacts(rendering, release),
+      rendered: renderMode,
+    });
+    const file = existingFile ?? openFiles.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applyContextByUri.get(uri));
+    if (file.text !== text) file.updateText(text, file.version + 1);
+    else if (existingFile !== undefined) return file;
+    onBuildUpdated(file);
+    return file;
+  }
+
+  return {
+    open,
+    remove({ uri }) {
+      openFiles.remove(uri);
+      applyContextByUri.delete(uri);
+    },
+  };
+}
+
+function isSameDeployer(before: DeployerObject | undefined, after: DeployerObject | undefined): boolean {
+  if (before === undefined || after === undefined) return before === after;
+  return before.file === after.file && before.sameName.size === after.sameName.size && equalValues(before.value, after.value);
+}
+
+/** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
+export function serializeRendering(rendering: Rendering): string {
+  return rendering.objects
+    .map((object) => {
+      const text = serializedTextByObject.get(object) ?? `${recoverDirectiveComments(object, rendering)}${printJson(object.value)}\n`;
+      serializedTextByObject.set(object, text);
+      return text;
+    })
+    .join("---\n");
+}
+const serializedTextByObject = new WeakMap<RenderedObject, string>();
+
+/** Recovers an object's directive comments from its source file, since kustomize drops comments. */
+function recoverDirectiveComments({ sources }: RenderedObject, { files }: Rendering): string {
+  const source = sources.get("");
+  const text = source && files.get(source.file);
+  if (source === undefined || text === undefined) return "";
+  const document = splitDocuments(text).findLast(({ start }) => start <= source.value.start);
+  const { manager, applyWith } = { ...parseDirectiveComments(text), ...parseDirectiveComments(document?.text ?? "") };
+  return [
+    ...(manager === undefined ? [] : [`# field-manager: ${manager}\n`]),
+    ...(applyWith === undefined ? [] : [`# apply-with: ${applyWith}\n`]),
+  ].join("");
+}
