@@ -4,9 +4,11 @@
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { Rule } from "../server/rules/rule.ts";
-import { rules } from "../server/rules/rules.ts";
+import type { UnitRule } from "../server/rules/rule.ts";
+import { rules as objectRules } from "../server/rules/rules.ts";
+import { unitRules } from "../server/rules/unitRules.ts";
 
+const rules = [...objectRules, ...unitRules];
 const root = path.resolve(import.meta.dirname, "..");
 const rulesFolder = path.join(root, "server/rules");
 const folder = path.join(root, "docs/rules");
@@ -27,7 +29,7 @@ export function strayPages(): readonly string[] {
     : [];
 }
 
-function page(rule: Rule): string {
+function page(rule: UnitRule): string {
   const parts = [`# ${rule.code}`, severityText(rule), ...paragraphs(rule.code), ...exampleParts(rule.code)];
   return `${[...parts, `To hide it or change its severity, see [all rules](README.md#severities-and-exceptions).`].join("\n\n")}\n`;
 }
@@ -53,7 +55,7 @@ In a manifest, a comment at the end of a line, or above it, hides a rule there. 
 `;
 }
 
-function severityText({ severity }: Rule): string {
+function severityText({ severity }: UnitRule): string {
   return severity === "off"
     ? "Off, until you choose a severity for it."
     : `Severity: **${severity}**, except where this page names another.`;
@@ -77,7 +79,7 @@ function comments(): ReadonlyMap<string, string> {
   for (const file of readdirSync(rulesFolder).filter((entry) => entry.endsWith(".ts"))) {
     const text = readFileSync(path.join(rulesFolder, file), "utf8");
     for (const [, comment = "", code = ""] of text.matchAll(
-      /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\nexport const \w+: Rule = \{\s+code: "([^"]+)"/g,
+      /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\nexport const \w+: (?:Unit)?Rule = \{\s+code: "([^"]+)"/g,
     )) {
       found.set(code, comment);
     }
@@ -111,6 +113,12 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
       return ["What applies the folder:", yaml(lines)];
     case "replaced":
       return ["What it applied last time:", yaml(lines)];
+    case "project":
+      return ["## Example", ...lines];
+    case "file":
+      return [`\`${options.join(" ")}\`:`, yaml(lines)];
+    case "run":
+      return [["```console", `$ kubectl ownership ${options.join(" ")}`, ...lines, "```"].join("\n")];
     case "after":
       return [`After the fix "${options.join(" ")}":`, yaml(lines)];
     default:

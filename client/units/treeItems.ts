@@ -13,6 +13,7 @@ const outcomeIcons: Readonly<Record<NonNullable<OwnershipTreeNode["outcome"]>, r
   update: ["diff-modified", "charts.blue"],
   create: ["diff-added", "charts.green"],
   notChecked: ["question", "descriptionForeground"],
+  outOfScope: ["circle-slash", "descriptionForeground"],
   unchanged: ["check", "descriptionForeground"],
 };
 

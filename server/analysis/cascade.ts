@@ -57,7 +57,8 @@ export function findCascadedRemovals(
       });
     }
   }
-  const gap = {
+  const gap: NotCheckedReason = {
+    cause: "unknown-input",
     reason: `not all objects that go with ${formatList([...incompleteOwners])} are known`,
     nextStep: "Look for volumes and other data among them before you apply",
   };

@@ -14,6 +14,7 @@ import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot
 import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInputs.ts";
 import { unknownLastReleaseCaveat } from "../../shared/ownership/unpatchedFields.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
+import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../live/releases.ts";
 import type { LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { doesAnyRuleReportFailure } from "../rules/check.ts";
@@ -85,17 +86,30 @@ function choosePlanAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"])
 function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string[]): NotCheckedReason {
   const { live, applier, kind, object, policy, renderFacts } = snapshot;
   const reason = uncertainReasons[0] ?? "the result cannot be predicted";
-  if (live.state === "ownersUnknown") return { reason, nextStep: "Save the live object again with --show-managed-fields" };
-  if (live.state === "off" || live.state === "untrusted") return { reason, nextStep: "Connect to its cluster, or save its live object" };
-  if (live.state === "pending") return { reason: "its live object has not been read yet", nextStep: "Check it again" };
-  if ("message" in live) return { reason: live.message, nextStep: "Check that kubectl can get this object" };
+  const cause = getGapCauseOfRead(live);
+  if (live.state === "ownersUnknown") return { cause, reason, nextStep: "Save the live object again with --show-managed-fields" };
+  if (live.state === "off" || live.state === "untrusted")
+    return { cause, reason, nextStep: "Connect to its cluster, or save its live object" };
+  if (live.state === "pending") return { cause, reason: "its live object has not been read yet", nextStep: "Check it again" };
+  if ("message" in live) return { cause, reason: live.message, nextStep: "Check that kubectl can get this object" };
   if (findOutdatedCrdCaveat(snapshot) !== undefined)
-    return { reason, nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works` };
-  if (reason === unknownLastReleaseCaveat) return { reason, nextStep: "Read it with --read-release, or from the status bar" };
-  if (!applier.decided) return { reason, nextStep: "Name the field manager that applies it" };
-  if (policy?.unmodelled?.[0] !== undefined) return { reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
-  if (kind.schemaSource === "deduced") return { reason, nextStep: "Provide its CustomResourceDefinition" };
+    return {
+      cause: "no-schema",
+      reason,
+      nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works`,
+    };
+  if (reason === unknownLastReleaseCaveat)
+    return { cause: "unknown-input", reason, nextStep: "Read it with --read-release, or from the status bar" };
+  if (!applier.decided) return { cause: "unknown-applier", reason, nextStep: "Name the field manager that applies it" };
+  if (policy?.unmodelled?.[0] !== undefined)
+    return { cause: "unsupported", reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
+  if (kind.schemaSource === "deduced") return { cause: "no-schema", reason, nextStep: "Provide its CustomResourceDefinition" };
   // Suggest Helm's dry run: this tool's own would send the same rendering, with the same unknown fields.
-  if (policy?.tool === "Helm" && renderFacts?.unknownInputs) return { reason, nextStep: "Compare with helm upgrade --dry-run=server" };
-  return { reason, nextStep: "Run a server-side dry run" };
+  if (policy?.tool === "Helm" && renderFacts?.unknownInputs)
+    return { cause: "unknown-input", reason, nextStep: "Compare with helm upgrade --dry-run=server" };
+  return {
+    cause: live.state === "live" && live.stale !== undefined ? "stale" : "unknown-input",
+    reason,
+    nextStep: "Run a server-side dry run",
+  };
 }

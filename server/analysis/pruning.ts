@@ -246,13 +246,14 @@ export function mergeCascadedRemovals(
 function describeUnreadObjects(objectNames: readonly string[]): NotCheckedReason | undefined {
   if (objectNames.length === 0) return undefined;
   return {
+    cause: "no-live-object",
     reason: `${formatList(objectNames)}, no longer in the files, could not be read`,
     nextStep: "Check with kubectl whether that still exists",
   };
 }
 
 function describeIncompleteDiff(reason: string | undefined): NotCheckedReason | undefined {
-  return reason === undefined ? undefined : { reason, nextStep: "Compare with the deployer's own diff" };
+  return reason === undefined ? undefined : { cause: "unknown-input", reason, nextStep: "Compare with the deployer's own diff" };
 }
 
 function areSameRemovals(before: Removals, after: Removals): boolean {

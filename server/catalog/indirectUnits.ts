@@ -211,7 +211,7 @@ export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitF
       const missingSource = unit.source.kind === "unavailable" ? unfetchedSourceByUnit.get(unit.id) : undefined;
       if (missingSource === undefined) return unit;
       const { message: reason, nextStep } = missingSource;
-      return { ...unit, source: { kind: "unavailable", reason, ...(nextStep !== undefined && { nextStep }) } };
+      return { ...unit, source: { kind: "unavailable", cause: "not-fetched", reason, ...(nextStep !== undefined && { nextStep }) } };
     },
     findChildUnits: (parent) => findChildUnits(parent).then(withLiveUnits),
     async discover({ listLiveObjects, ...context }) {

@@ -43,6 +43,7 @@ export interface UnitFinder {
 /** Limits on the number and nesting of units, which multiply when deployer objects apply each other. */
 const [maxUnitsPerDeclaration, maxUnitNestingDepth] = [5_000, 8];
 const nestingTooDeep = {
+  cause: "too-large" as const,
   reason: "the objects that apply it are nested too deeply",
   nextStep: "Look for objects that apply each other's folders",
 };

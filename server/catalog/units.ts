@@ -5,6 +5,7 @@ import {
   type ApplyUnit,
   getRepositoryRelativeName,
   locateFileStart,
+  type NotCheckedReason,
   type ReleaseRequest,
   type UnitSource,
 } from "../deployers/applyUnit.ts";
@@ -23,6 +24,7 @@ export function createKustomizationUnit(folder: string, repositoryRoots: readonl
 /** Creates an unavailable unit for a values file in a chart that none of the chart's known releases uses. */
 export function createUnusedValuesUnit(file: string, repositoryRoots: readonly string[]): ApplyUnit {
   return createUnavailableUnit("helm", "helm", file, repositoryRoots, {
+    cause: "unknown-applier",
     reason: "no known release of its chart takes this values file",
     nextStep: "Check it with --helm and --values, or name its release in .field-ownership.yaml",
   });
@@ -32,7 +34,11 @@ export function createUnusedValuesUnit(file: string, repositoryRoots: readonly s
 export function createUnindexedUnit({ path: target, code }: UnindexedPath, repositoryRoots: readonly string[]): ApplyUnit {
   const [cause, nextStep] = explainUnindexed(code);
   const reason = `${cause}, so overlays and deployers may be missing`;
-  return createUnavailableUnit("unindexed", "kubectl", target, repositoryRoots, { reason, nextStep });
+  return createUnavailableUnit("unindexed", "kubectl", target, repositoryRoots, {
+    cause: code === limitExceededCode || code === "EFBIG" ? "too-large" : "invalid-input",
+    reason,
+    nextStep,
+  });
 }
 
 function explainUnindexed(code: string): readonly [cause: string, nextStep: string] {
@@ -46,7 +52,7 @@ function createUnavailableUnit(
   tool: ApplyUnit["tool"],
   target: string,
   repositoryRoots: readonly string[],
-  explanation: { readonly reason: string; readonly nextStep: string },
+  explanation: NotCheckedReason,
 ): ApplyUnit {
   const name = getRepositoryRelativeName(target, repositoryRoots);
   return { id: `${idPrefix}:${name}`, name, tool, source: { kind: "unavailable", ...explanation }, declaredAt: locateFileStart(target) };

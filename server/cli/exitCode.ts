@@ -1,5 +1,5 @@
 /** The exit code of a command that planned its inputs. */
-import type { LiveStatus, Plan, PlannedFinding } from "../model/plan.ts";
+import type { LiveStatus, Plan, PlanFinding } from "../model/plan.ts";
 import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { exitCodes, type PlanRun } from "./model.ts";
@@ -30,7 +30,7 @@ function reachesFailOnSeverity(plans: readonly Plan[], failOn: NonNullable<Check
   const hasFailingObject = plans.some(({ objects }) =>
     objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived),
   );
-  const reachesThreshold = ({ severity, dataLoss }: PlannedFinding): boolean =>
+  const reachesThreshold = ({ severity, dataLoss }: PlanFinding): boolean =>
     failOn === "data-loss" ? severity === "error" || dataLoss === true : severities.indexOf(severity) <= severities.indexOf(failOn);
   return hasFailingObject || listFindings(plans).some(reachesThreshold);
 }

@@ -8,7 +8,7 @@ import { composeAdviceWithCommand, type Severity } from "../../shared/ownership/
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
-import type { DryRunReport, HelmReleaseStatus, Plan, PlanAction, PlannedFinding } from "../model/plan.ts";
+import type { DryRunReport, HelmReleaseStatus, Plan, PlanAction, PlanFinding } from "../model/plan.ts";
 import { type ActionCounts, countActions, listFindings, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
 
@@ -53,7 +53,8 @@ export interface JsonFinding {
   readonly file: string;
   readonly range: { readonly start: JsonPosition; readonly end: JsonPosition };
   readonly path: string;
-  readonly object: ObjectKey;
+  /** Absent for a finding about the whole unit. */
+  readonly object: ObjectKey | undefined;
   readonly managers: readonly JsonManager[];
   readonly certainty: PredictionCertainty;
 }
@@ -133,7 +134,7 @@ function toJsonLocation({ getFileName }: PlanRun, plan: Plan, { file, range }: S
   return { file: getFileName(file), line: toJsonPosition(plan, file, range.start).line };
 }
 
-function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlannedFinding): JsonFinding {
+function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlanFinding): JsonFinding {
   return {
     code: finding.code,
     severity: finding.severity,
@@ -145,7 +146,7 @@ function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlannedFin
     file: getFileName(finding.file),
     range: { start: toJsonPosition(plan, finding.file, finding.range.start), end: toJsonPosition(plan, finding.file, finding.range.end) },
     path: printPath(finding.path),
-    object: toJsonKey(finding.object),
+    object: finding.object && toJsonKey(finding.object),
     managers: finding.managers.map(toJsonManager),
     certainty: finding.certainty,
   };

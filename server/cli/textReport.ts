@@ -6,15 +6,15 @@ import { composeFindingHeadline, describeAdvisedCommand } from "../../shared/own
 import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
-import type { Plan, PlannedFinding, PlannedObject } from "../model/plan.ts";
-import { countActions, formatActionCounts, listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../model/plan.ts";
+import { countActions, formatActionCounts, listFindings, listReasonsNotChecked, listSentObjects, willUnitFail } from "../plan/summary.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";
 
 interface FindingOccurrence {
   readonly plan: Plan;
-  readonly finding: PlannedFinding;
+  readonly finding: PlanFinding;
 }
 
 /** How many repeats of the same finding are listed. The JSON report lists all. */
@@ -33,13 +33,15 @@ export function printTextReport(run: PlanRun, useColor: boolean): string {
   );
   const groupsByFirstFinding = new Map([...groups.values()].map((group) => [group[0].finding, group]));
   const printedServerMessages = new Set<string>();
-  const blocks: string[] = [];
-  const plannedObjects = run.plans.flatMap(({ unit, objects }) => objects.map((plannedObject) => ({ ...plannedObject, tool: unit.tool })));
-  for (const { findings, object, serverMessage, verified, tool } of plannedObjects) {
-    const findingBlocks = findings.flatMap((finding) => {
+  const formatFindings = (findings: readonly PlanFinding[]): string[] =>
+    findings.flatMap((finding) => {
       const group = groupsByFirstFinding.get(finding);
       return group === undefined ? [] : formatFindingGroup(run, group, styles);
     });
+  const blocks = run.plans.flatMap(({ findings }) => formatFindings(findings));
+  const plannedObjects = run.plans.flatMap(({ unit, objects }) => objects.map((plannedObject) => ({ ...plannedObject, tool: unit.tool })));
+  for (const { findings, object, serverMessage, verified, tool } of plannedObjects) {
+    const findingBlocks = formatFindings(findings);
     blocks.push(...findingBlocks);
     if (serverMessage !== undefined && (findingBlocks.length > 0 || !printedServerMessages.has(serverMessage))) {
       printedServerMessages.add(serverMessage);
@@ -63,11 +65,14 @@ function formatFindingGroup(
   const prefix = `${styles.strong(`${formatLocation(run, plan, finding)}:`)} ${styles.severity(severity, `${severity}:`)}`;
   const formatRepeat = (repeat: FindingOccurrence): string => {
     const unitSuffix = repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${repeat.finding.unitName}`;
-    return `${formatLocation(run, repeat.plan, repeat.finding)}: note: the same for ${sanitizeLine(formatObjectKey(repeat.finding.object) + unitSuffix)}`;
+    const subject = repeat.finding.object === undefined ? repeat.plan.unit.name : formatObjectKey(repeat.finding.object) + unitSuffix;
+    return `${formatLocation(run, repeat.plan, repeat.finding)}: note: the same for ${sanitizeLine(subject)}`;
   };
   return [
     `${prefix} ${styles.strong(sanitizeLine(composeFindingHeadline(finding)))} ${styles.faint(`[${code}]`)}`,
-    styles.faint(`  ${sanitizeLine(`${formatObjectKey(finding.object)} ${printPath(finding.path)}`)}`),
+    ...(finding.object === undefined
+      ? []
+      : [styles.faint(`  ${sanitizeLine(`${formatObjectKey(finding.object)} ${printPath(finding.path)}`)}`)]),
     ...formatCodeFrame(plan.texts.redactedLines(file), range, {
       gutter: styles.faint,
       squiggle: (text) => styles.severity(severity, text),
@@ -108,11 +113,22 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   if (counts.fail > 0)
     return joinNonEmpty(
       ": ",
-      objectCount === 1 ? "Apply will fail" : `Apply will fail for ${counts.fail} of ${objectCount} objects`,
+      describeFailures(run.plans, (count) => (objectCount === 1 ? "" : `${count} of ${objectCount} objects`)),
       joinNonEmpty("; ", findingsText, outcome),
     );
   const noFindingsText = objectCount > 0 && counts.notChecked === 0 && run.isComplete ? "no findings" : "";
   return `${formatCount(objectCount, "object")} in ${formatCount(files, "file")}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
+}
+
+/** Says what fails: "Apply will fail for 1 of 3 apply units and 2 of 14 objects". `formatObjects` words the number of failing objects. */
+export function describeFailures(plans: readonly Plan[], formatObjects: (count: number) => string): string {
+  const unitCount = plans.filter(willUnitFail).length;
+  const objectCount = countActions(plans).fail - unitCount;
+  if (unitCount === 1 && plans.length === 1) return "Apply will fail";
+  const subjects = [unitCount > 0 && `${unitCount} of ${plans.length} apply units`, objectCount > 0 && formatObjects(objectCount)].filter(
+    Boolean,
+  );
+  return subjects.length === 0 ? "Apply will fail" : `Apply will fail for ${subjects.join(" and ")}`;
 }
 
 /** Summarizes failed and missing dry runs, such as "2 refused by the server" or "1 without a dry run". */

@@ -2,6 +2,8 @@
  * An apply unit describes one apply operation: the manifests it sends, the tool that sends them, and the destination. It is plain data:
  * discovering a unit does not render it.
  */
+
+import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { ApplyDeclaration } from "../files/declarations.ts";
 import { getDisplayName, toSlashes } from "../files/findFiles.ts";
@@ -46,6 +48,10 @@ export type UnitSource =
 
 /** Why something was not checked, and what the user can do about it. */
 export interface NotCheckedReason {
+  /** Callers switch on this, never on the text of `reason`. */
+  readonly cause: GapCause;
+  /** If known, the only kinds of objects that are affected. */
+  readonly kinds?: readonly string[];
   readonly reason: string;
   readonly nextStep?: string;
 }

@@ -1,5 +1,7 @@
 /** Tool-independent types that describe what deployers (Flux, Argo CD, helmfile) apply, as stored in the repository index. */
+
 import type { Value } from "../../shared/fieldpath/value.ts";
+import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { GitOpsObject } from "./gitOps.ts";
 
@@ -41,7 +43,7 @@ export interface DeclaredApply {
   /** The declaration's folder comes from a default or a variable, so it is known only after the declaring object is rendered. */
   readonly isIncomplete?: boolean;
   /** Set if the apply cannot be rendered even after fetching remote sources. */
-  readonly renderBlocker?: { readonly reason: string; readonly nextStep: string };
+  readonly renderBlocker?: { readonly cause: GapCause; readonly reason: string; readonly nextStep: string };
 }
 
 export interface DeclaredSource {

@@ -2,6 +2,7 @@
  * The objects that a unit's deployer applied last. The deployer's own record is preferred: the status of its controller object, or the last
  * Helm release. Otherwise they are the live objects that carry the unit's tracking labels or annotations.
  */
+
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { findOwningHelmRelease } from "../../shared/manifest/helmMetadata.ts";
 import { formatList } from "../../shared/ownership/words.ts";
@@ -12,6 +13,7 @@ import { getControllerKey, isTrackedBy, readLiveController } from "../deployers/
 import { type Deployer, describeController, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
 import { getTargetId } from "../documents/targets.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
+import { getGapCauseOfRead } from "./gapCauseOfRead.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 import type { HelmReleaseStore } from "./releases.ts";
 
@@ -96,7 +98,11 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
       const reason = `${describeController(controller)} ${appliesOtherFolder ? "applies another folder in this cluster" : "was not read from the cluster"}`;
       return {
         appliedObjectKeys: keys,
-        gap: { reason, nextStep: "Compare with the cluster that runs it, or save it with the live objects" },
+        gap: {
+          cause: appliesOtherFolder ? "other-target" : getGapCauseOfRead(answer ?? { state: "off" }),
+          reason,
+          nextStep: "Compare with the cluster that runs it, or save it with the live objects",
+        },
       };
     },
     getForRelease(target, release, renderedKeys) {
@@ -110,12 +116,17 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
       if ("problem" in searchResult)
         return savedKeys.length > 0
           ? { appliedObjectKeys: savedKeys }
-          : { appliedObjectKeys: [], gap: { reason: searchResult.problem, nextStep: provideReleaseHint } };
+          : { appliedObjectKeys: [], gap: { cause: "no-live-object", reason: searchResult.problem, nextStep: provideReleaseHint } };
       const keys = [...new Map([...savedKeys, ...searchResult.objects].map((key) => [JSON.stringify(key), key])).values()];
       if (searchResult.unlistedKinds.length === 0) return { appliedObjectKeys: keys };
       return {
         appliedObjectKeys: keys,
-        gap: { reason: `objects of the kinds ${formatList(searchResult.unlistedKinds)} could not be listed`, nextStep: provideReleaseHint },
+        gap: {
+          cause: "not-permitted",
+          kinds: searchResult.unlistedKinds,
+          reason: `objects of the kinds ${formatList(searchResult.unlistedKinds)} could not be listed`,
+          nextStep: provideReleaseHint,
+        },
       };
     },
     async searchReleaseObjects(target, release, renderedKeys) {

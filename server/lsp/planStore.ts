@@ -62,7 +62,8 @@ export function createPlanStore(session: Session, { documents, subscribeToLiveCh
       } catch (error) {
         const unit = onlyUnit ?? createFilesUnit([file], file);
         const reason = `${file} cannot be read (${getErrorCode(error)})`;
-        if (getErrorCode(error) !== "ENOENT") yield assemblePlan(unit, [{ gaps: [{ reason, ...unit.declaredAt }] }]);
+        if (getErrorCode(error) !== "ENOENT")
+          yield assemblePlan(unit, [{ gaps: [{ cause: "invalid-input", reason, ...unit.declaredAt }] }]);
       }
     }
     const service = session.createService();

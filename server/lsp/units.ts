@@ -13,7 +13,7 @@ import {
   type WorkspaceCheckProgress,
 } from "../../shared/protocol/units.ts";
 import { printBeforeAndAfter } from "../features/stateDiff.ts";
-import type { PlannedFinding } from "../model/plan.ts";
+import type { PlanFinding } from "../model/plan.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
 import { countActions, formatActionCounts } from "../plan/summary.ts";
 import { listFindingsForEditor } from "../views/findings.ts";
@@ -112,6 +112,6 @@ export function createUnitTreeHandlers(
  * Builds a key to deduplicate findings. `scope` is the name of the rendered unit, since the finding may be shown in any of its files, or
  * the file's path if the file is applied as written.
  */
-function getFindingKey(finding: LocatedFinding | PlannedFinding, scope: string | undefined): string {
-  return JSON.stringify([scope, getViewObjectId(finding.object), getViewFindingId(finding)]);
+function getFindingKey(finding: LocatedFinding | PlanFinding, scope: string | undefined): string {
+  return JSON.stringify([scope, finding.object && getViewObjectId(finding.object), getViewFindingId(finding)]);
 }

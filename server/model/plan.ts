@@ -25,8 +25,12 @@ export interface Plan {
   readonly unit: ApplyUnit;
   /** The unit's objects in apply order, followed by the objects that the apply deletes. */
   readonly objects: readonly PlannedObject[];
+  /** Findings about the unit as a whole, such as a build that fails. An error means that the apply fails, whatever the objects' actions. */
+  readonly findings: readonly UnitFinding[];
   /** Effects of the apply that were not checked and are missing from `objects`, such as the whole unit, a remote base or the deletions. */
-  readonly gaps: readonly UncheckedGap[];
+  readonly gaps: readonly Gap[];
+  /** The gaps whose cause or kinds the user has accepted. They are not in `gaps`, and do not prevent an all-clear. */
+  readonly outOfScope: readonly Gap[];
   /** Input YAML documents that the apply does not send. `broken` is true if the document's text is invalid. */
   readonly leftOut: readonly (SourceLocation & { readonly reason: string; readonly broken: boolean })[];
   /** Settings and entries of `.field-ownership.yaml` that have no effect. */
@@ -42,7 +46,8 @@ export interface Plan {
   readonly release?: NonNullable<RenderedUnit["release"]>;
 }
 
-interface UncheckedGap extends NotCheckedReason, SourceLocation {
+/** Something that cannot be known about an apply. A failure that is certain is a finding instead. */
+export interface Gap extends NotCheckedReason, SourceLocation {
   /** Stands for `reason` in the summary line, if that quotes a tool's error: "helm fails". */
   readonly shortReason?: string;
   /** Set if the gap exists only because the plan is limited to one open file. Check Workspace covers the rest of the unit. */
@@ -60,7 +65,8 @@ export interface SourceTexts {
   redactedLines(file: string): LineIndex;
 }
 
-export type PlanAction = "create" | "update" | "replace" | "delete" | "unchanged" | "fail" | "notChecked";
+/** `outOfScope` replaces `notChecked` if the user has accepted the cause or the object's kind. */
+export type PlanAction = "create" | "update" | "replace" | "delete" | "unchanged" | "fail" | "notChecked" | "outOfScope";
 
 /** What the apply does to an object that it sends, and the inputs that the prediction is based on. */
 export interface ObjectOutcome {
@@ -70,7 +76,7 @@ export interface ObjectOutcome {
    * follows the findings, not the action.
    */
   readonly isFailureWaived?: true;
-  /** Why the object was not checked. Present if and only if `action` is `notChecked`. */
+  /** Why the object was not checked. Present if and only if `action` is `notChecked` or `outOfScope`. */
   readonly notChecked?: NotCheckedReason;
   readonly applier: Applier;
   readonly live: LiveStatus;
@@ -171,6 +177,14 @@ export interface PlannedFinding extends Finding, SourceLocation {
   /** The finding's quick fixes, in menu order. Present only if `PlanOptions.fixes` is set. */
   readonly fixes?: readonly PlannedFix[];
 }
+
+/** A finding that belongs to no object. Its `path` is empty. */
+export interface UnitFinding extends Omit<PlannedFinding, "object"> {
+  readonly object?: undefined;
+}
+
+/** A finding about an object or about a whole unit. */
+export type PlanFinding = PlannedFinding | UnitFinding;
 
 export interface PlannedFix {
   readonly id: string;

@@ -1,5 +1,6 @@
 /** The session's input and output types, shared by the language server and the CLI. */
 
+import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { ProjectConfigProblem } from "../../shared/manifest/pathRules.ts";
 import type {
@@ -130,8 +131,8 @@ export interface SkippedDocument {
   readonly reason: string;
   /** True if the text is invalid, rather than just not a Kubernetes manifest. */
   readonly broken: boolean;
-  /** True if the document is applied anyway and so could conflict. */
-  readonly isApplied?: boolean;
+  /** Set if the document is applied anyway and so could conflict, which makes it a gap. */
+  readonly cause?: GapCause | undefined;
   readonly nextStep?: string;
 }
 

@@ -9,7 +9,7 @@ import type { LocatedFix } from "../model/session.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
-export interface PlanFragment extends Partial<Pick<Plan, "objects" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes">> {
+export interface PlanFragment extends Partial<Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes">> {
   /** The texts that the fragment's locations refer to, by file. */
   readonly texts?: ReadonlyMap<string, string>;
 }
@@ -33,6 +33,8 @@ export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]
     unit,
     objects,
     rewrites: fragments.flatMap(({ rewrites = [] }) => rewrites),
+    findings: fragments.flatMap(({ findings = [] }) => findings),
+    outOfScope: [],
     gaps: fragments.flatMap(({ gaps = [] }) => gaps),
     leftOut: fragments.flatMap(({ leftOut = [] }) => leftOut),
     warnings: [...new Set(fragments.flatMap(({ warnings = [] }) => warnings))],

@@ -1,11 +1,13 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
+
 import { formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
-import { findFieldSource, type RenderProblem } from "../render/model.ts";
+import type { Gap, Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
+import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../render/model.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { locateObjectSource, mapFindingToSource } from "../units/sourceLocations.ts";
+import { listUnitFindings } from "../units/unitFindings.ts";
 import { type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
 import { planChartCrds } from "./planChartCrds.ts";
 import { planFile } from "./planFile.ts";
@@ -37,6 +39,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
   return {
     ...fragment,
     objects: [...planChartCrds(context, build, fragment.objects ?? [], options), ...(fragment.objects ?? [])],
+    findings: listUnitFindings(context.sources, build),
     notes: [...(build.rendering.notes ?? []), ...storedValuesReport.notes],
     gaps: [
       ...(fragment.gaps ?? []),
@@ -54,6 +57,7 @@ export function listOmittedObjectGaps({ unit, omittedObjectCount = 0 }: Rendered
   if (omittedObjectCount === 0) return [];
   return [
     {
+      cause: "other-files",
       reason: `${unit.name} also applies ${formatCount(omittedObjectCount, "object")} from other files`,
       isOutsideOpenFile: true,
       nextStep: openOtherFilesAdvice,
@@ -80,7 +84,7 @@ function reportStoredHelmValues(
   const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
   if (takenOverObject !== undefined) {
     const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
-    return { notes: [], gaps: [{ reason, nextStep, ...unit.declaredAt }] };
+    return { notes: [], gaps: [{ cause: "unknown-input", reason, nextStep, ...unit.declaredAt }] };
   }
   const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>
     (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
@@ -97,7 +101,7 @@ function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps
   return objects.flatMap(({ missingKey, object, file, range }) => {
     if (missingKey === undefined) return [];
     const reason = `the upgrade may fail: the chart looks for ${missingKey} in ${formatObjectKey(object)}, and it is not there`;
-    return { reason, nextStep: "Try helm upgrade --dry-run=server", file, range };
+    return { cause: "unknown-input", reason, nextStep: "Try helm upgrade --dry-run=server", file, range };
   });
 }
 
@@ -105,6 +109,7 @@ function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps
 export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] {
   if (unit.source.kind === "unavailable") return [createUnrenderedGap(unit)];
   return [rendering.refusal ?? [], rendering.leftOut ?? []].flat().map((refusal) => ({
+    cause: gapCauseByRefusalCode[refusal.code],
     reason: refusal.message,
     ...(refusal.shortMessage !== undefined && { shortReason: refusal.shortMessage }),
     nextStep: refusal.nextStep ?? nextStepByRefusalCode[refusal.code],
@@ -113,10 +118,15 @@ export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] 
 }
 
 /** Creates the gap for a unit that is declared but was not rendered. */
-export function createUnrenderedGap({ source, declaredAt, name }: ApplyUnit): Plan["gaps"][number] {
+export function createUnrenderedGap({ source, declaredAt, name }: ApplyUnit): Gap {
   if (source.kind !== "unavailable")
-    return { reason: `the objects that ${name} applies are in other files`, nextStep: openOtherFilesAdvice, ...declaredAt };
-  return { reason: source.reason, nextStep: source.nextStep ?? renderYourselfAdvice, ...declaredAt };
+    return {
+      cause: "other-files",
+      reason: `the objects that ${name} applies are in other files`,
+      nextStep: openOtherFilesAdvice,
+      ...declaredAt,
+    };
+  return { cause: source.cause, reason: source.reason, nextStep: source.nextStep ?? renderYourselfAdvice, ...declaredAt };
 }
 
 const renderYourselfAdvice = "Render it yourself and pipe the result into: kubectl ownership check -f -";

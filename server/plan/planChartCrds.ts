@@ -1,7 +1,9 @@
 /** Plans the CRDs in a chart's `crds/` folders. A CRD that the apply leaves unchanged in the cluster is not listed. */
+
 import { isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
+import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { type ChartCrd, listChartCrds } from "../units/chartCrds.ts";
@@ -34,21 +36,27 @@ export function planChartCrds(
     if (liveAnswer.state === "absent") {
       if (rendering.objects.length > 0) return planCrdCreation(crd);
       return planAsNotChecked({
+        cause: "unknown-input",
         reason: "only a first install creates it, and no object shows whether this is one",
         nextStep: applyCrdsAdvice,
       });
     }
     if ("message" in liveAnswer)
-      return planAsNotChecked({ reason: liveAnswer.message, nextStep: "Check that kubectl can get this object" });
+      return planAsNotChecked({
+        cause: getGapCauseOfRead(liveAnswer),
+        reason: liveAnswer.message,
+        nextStep: "Check that kubectl can get this object",
+      });
     if (!("live" in liveAnswer)) return [];
     const crdWithoutStatus = isMap(crd.value) ? new Map([...crd.value].filter(([key]) => key !== "status")) : crd.value;
     if (appliesExistingCrds && !isSubsetOfLive(crdWithoutStatus, liveAnswer.live.object)) {
       const reason = "Helm 4 applies it over the cluster's different one, which may conflict";
-      return planAsNotChecked({ reason, nextStep: "Try it with kubectl apply --server-side --dry-run=server" });
+      return planAsNotChecked({ cause: "unsupported", reason, nextStep: "Try it with kubectl apply --server-side --dry-run=server" });
     }
     const [dependentObject] = crd.dependents;
     if (dependentObject === undefined) return [];
     return planAsNotChecked({
+      cause: "no-schema",
       reason: `it exists, but does not serve ${dependentObject.apiVersion} for ${formatObjectKey(dependentObject)}`,
       nextStep: applyCrdsAdvice,
     });

@@ -8,7 +8,7 @@ import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
-import type { LocatedFinding } from "../model/session.ts";
+import type { LocatedFinding, SkippedDocument } from "../model/session.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
 import { listSkippedDocuments } from "./skipping.ts";
 import { predictBeforeAfterStates } from "./states.ts";
@@ -82,10 +82,10 @@ export function planFile(
   });
   return {
     objects,
-    gaps: skippedDocuments
-      .filter(({ isApplied }) => isApplied)
-      .map(({ reason, nextStep = pipeManifestAdvice, file, range }) => ({ reason, nextStep, file, range })),
-    leftOut: skippedDocuments.filter(({ isApplied }) => !isApplied),
+    gaps: skippedDocuments.flatMap(({ cause, reason, nextStep = pipeManifestAdvice, file, range }) =>
+      cause === undefined ? [] : { cause, reason, nextStep, file, range },
+    ),
+    leftOut: skippedDocuments.filter(({ cause }) => cause === undefined),
     warnings: file.configWarnings,
     texts: sourceMap.texts,
   };
@@ -102,13 +102,12 @@ const pipeManifestAdvice = "Pipe the final manifest into: kubectl ownership chec
  * Adjusts the outcome of an object that cannot be looked up by name. A hook or an object with a generated name is created on every apply. A
  * name with a placeholder could be any object, so it is not checked.
  */
-function toNamelessObjectOutcome(
-  { notChecked: _, ...outcome }: ObjectOutcome,
-  { reason, isApplied }: { readonly reason: string; readonly isApplied?: boolean },
-): ObjectOutcome {
+function toNamelessObjectOutcome({ notChecked: _, ...outcome }: ObjectOutcome, { reason, cause }: SkippedDocument): ObjectOutcome {
   const unnamedOutcome = { ...outcome, unnamed: reason, notJudged: [] };
   if (outcome.action === "fail") return unnamedOutcome;
-  return isApplied ? { ...unnamedOutcome, notChecked: { reason, nextStep: pipeManifestAdvice } } : { ...unnamedOutcome, action: "create" };
+  return cause
+    ? { ...unnamedOutcome, notChecked: { cause, reason, nextStep: pipeManifestAdvice } }
+    : { ...unnamedOutcome, action: "create" };
 }
 
 function createIdentitySourceMap(context: PlanContext, openFile: OpenFile): SourceMap {

@@ -1,9 +1,10 @@
 /** Why a document, or an object in it, is not checked: one sentence each. */
 
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
-import type { Range } from "../../shared/manifest/model.ts";
+import type { ManifestDocument, Range } from "../../shared/manifest/model.ts";
 import { parsePathRules } from "../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
@@ -35,8 +36,8 @@ export function listSkippedDocuments(
   const isMisconfigured = file.role.kind === "misconfigured";
   const fileReason = problem ?? explainSkippedFileRole(file.role);
   if (fileReason !== undefined && (kind === "objects" || (kind !== "broken" && !isMisconfigured))) {
-    const isApplied = problem !== undefined || ["overlayInput", "kustomization", "template", "unread"].includes(file.role.kind);
-    return [{ range: documentRange, reason: fileReason, broken: isMisconfigured, isApplied }];
+    const cause = problem === undefined ? gapCauseByFileRole[file.role.kind] : "render-failed";
+    return [{ range: documentRange, reason: fileReason, broken: isMisconfigured, cause }];
   }
   const isManifest = file.role.kind === "manifest";
   const refusedDocuments = [
@@ -52,7 +53,7 @@ export function listSkippedDocuments(
         range: documentRange,
         reason: describeSkippedDocument(documentCache, file, yamlDocument),
         broken: isBroken,
-        isApplied: !isBroken && kind !== "other",
+        cause: gapCauseByDocumentKind[kind],
       },
     ];
   }
@@ -63,18 +64,44 @@ export function listSkippedDocuments(
     const isApplied = !isLiveObjectView && Object.values(object.key).some((name = "") => nameContainsPlaceholder(name));
     return reason === undefined
       ? []
-      : [{ range: shiftRange(objectRanges[item] ?? documentRange, yamlDocument.start), reason, broken: false, isApplied }];
+      : [
+          {
+            range: shiftRange(objectRanges[item] ?? documentRange, yamlDocument.start),
+            reason,
+            broken: false,
+            cause: isApplied ? ("unknown-input" as const) : undefined,
+          },
+        ];
   });
   return [...skippedObjects, ...refusedDocuments];
 }
 
+const gapCauseByFileRole: Readonly<Partial<Record<FileRole["kind"], GapCause>>> = {
+  overlayInput: "unknown-applier",
+  kustomization: "unknown-applier",
+  template: "unknown-applier",
+  unread: "invalid-input",
+};
+
+const gapCauseByDocumentKind: Readonly<Partial<Record<ManifestDocument["kind"], GapCause>>> = {
+  template: "unknown-input",
+  encrypted: "encrypted",
+  tooLarge: "too-large",
+};
+
 function describeIncompleteObject(field: string, range: Range): SkippedDocument {
-  return { range, reason: `an object has no ${field}, so it cannot be applied`, nextStep: `Set ${field}`, broken: false, isApplied: true };
+  return {
+    range,
+    reason: `an object has no ${field}, so it cannot be applied`,
+    nextStep: `Set ${field}`,
+    broken: false,
+    cause: "invalid-input",
+  };
 }
 
 function describeNestedList(range: Range): SkippedDocument {
   const reason = "a List contains another List, which kubectl refuses";
-  return { range, reason, nextStep: "Move its items to the outer List", broken: false, isApplied: true };
+  return { range, reason, nextStep: "Move its items to the outer List", broken: false, cause: "invalid-input" };
 }
 
 function isBuiltByKustomize({ role, deployers }: OpenFile): boolean {
@@ -85,7 +112,7 @@ function isBuiltByKustomize({ role, deployers }: OpenFile): boolean {
 
 function describeStray(range: Range): SkippedDocument {
   const reason = "a document lacks apiVersion or kind, so it cannot be applied";
-  return { range, reason, nextStep: "Set both, or remove the --- before it", broken: false, isApplied: true };
+  return { range, reason, nextStep: "Set both, or remove the --- before it", broken: false, cause: "invalid-input" };
 }
 
 /**

@@ -65,7 +65,7 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
   function planAsPlainManifest(): Plan {
     const unit = createFilesUnit([getPlanFileName(file)], getPlanFileName(file).replace(/^.*[\\/]/, ""));
     const reason = builds.getProblem(file);
-    if (reason !== undefined) return assemblePlan(unit, [{ gaps: [{ reason, ...unit.declaredAt }], texts }]);
+    if (reason !== undefined) return assemblePlan(unit, [{ gaps: [{ cause: "render-failed", reason, ...unit.declaredAt }], texts }]);
     return assemblePlan(unit, [planFile(planContext, file, options), planDeletions(planContext, file, texts, options)]);
   }
 

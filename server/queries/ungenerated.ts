@@ -71,8 +71,11 @@ export function createGeneratorDeletionQueries(context: QueryContext): Generator
         if (problem === undefined || liveSource === undefined || policy.notPrunedReason !== undefined) return undefined;
         const subject = `the ${resource.kind}s of ${policy.unit}`;
         if (liveSource.from === "file")
-          return ownedObjects.length > 0 ? undefined : { reason: `none of ${subject} is saved`, nextStep: "Save them too" };
+          return ownedObjects.length > 0
+            ? undefined
+            : { cause: "no-live-object", reason: `none of ${subject} is saved`, nextStep: "Save them too" };
         return {
+          cause: "not-permitted",
           reason: `${subject} could not be listed: ${problem}`,
           nextStep: `Check that kubectl can list ${resource.plural} in ${namespace ?? "all namespaces"}`,
         };
@@ -114,7 +117,8 @@ export function createGeneratorDeletionQueries(context: QueryContext): Generator
       });
       const findCascadingDeletions = () => findCascadedRemovals(live, target, removals, []);
       await readUntilNoNewObjects(() => findCascadingDeletions().keysToRead, fetchLiveObjects);
-      const uncertaintyGap = {
+      const uncertaintyGap: NotCheckedReason = {
+        cause: "unknown-input",
         reason: `${policy.unit} may no longer generate ${formatList(possibleDeletionKeys.map(formatObjectKey))}`,
         nextStep: generator.previewAdvice,
       };

@@ -1,6 +1,8 @@
 /** Types for the rendered output of a kustomization or Helm chart, and its source map. */
+
 import { comparePathElements, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
+import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
@@ -134,6 +136,17 @@ export interface RenderProblem {
   /** Set if the problem does not affect the first install of a release. */
   readonly isUpgradeOnly?: true;
 }
+
+export const gapCauseByRefusalCode: Readonly<Record<RenderProblem["code"], GapCause>> = {
+  remote: "not-fetched",
+  plugin: "unsupported",
+  helm: "unknown-input",
+  outside: "unsupported",
+  tooLarge: "too-large",
+  kubectl: "tool-missing",
+  broken: "invalid-input",
+  failed: "render-failed",
+};
 
 /** An error that carries a `RenderProblem`. Thrown during rendering and caught by `Renderer.render`. */
 export class RenderError extends Error {

@@ -14,6 +14,9 @@ export interface Rule {
   check(snapshot: Snapshot, prediction: Prediction, report: (finding: RuleFinding) => void): void;
 }
 
+/** A rule about a whole unit, which needs no object. Its page in docs/rules is generated from its doc comment too. */
+export type UnitRule = Omit<Rule, "check">;
+
 /**
  * A finding as a rule reports it. The path determines its range; `.kind` means the whole object. An absent field is marked at its nearest
  * ancestor, so rules report absent fields once per ancestor. `certainty` defaults to certain.

@@ -1,5 +1,5 @@
 /** Reports a run whose inputs are all empty. kubectl rejects such an apply, and the usual cause is a command that failed. */
-import type { InputFileText, Plan } from "../model/plan.ts";
+import type { Gap, InputFileText, Plan } from "../model/plan.ts";
 
 /** Whether no input holds more than comments and document separators. */
 export function areAllInputsEmpty(inputs: readonly InputFileText[]): boolean {
@@ -8,6 +8,11 @@ export function areAllInputsEmpty(inputs: readonly InputFileText[]): boolean {
 
 export function withEmptyInputGap(plan: Plan): Plan {
   if (plan.unit.source.kind !== "files") return plan;
-  const gap = { ...plan.unit.declaredAt, reason: "it holds no objects", nextStep: "Check the command that wrote it" };
+  const gap: Gap = {
+    ...plan.unit.declaredAt,
+    cause: "invalid-input",
+    reason: "it holds no objects",
+    nextStep: "Check the command that wrote it",
+  };
   return { ...plan, gaps: [...plan.gaps, gap] };
 }

@@ -24,7 +24,7 @@ export function createConfigErrorPlan(files: WorkspaceFiles, { unit }: UnitSelec
 
 export function createCrashPlan({ unit }: UnitSelection, error: unknown): Plan {
   const { message, nextStep, file, range } = describeUnexpectedError(error, locateFileStart(unit.declaredAt.file));
-  return assemblePlan(unit, [{ gaps: [{ reason: message, nextStep, file, range }] }]);
+  return assemblePlan(unit, [{ gaps: [{ cause: "internal-error", reason: message, nextStep, file, range }] }]);
 }
 
 /** Adds to the plan the explicitly named files that a kustomization does not read, and a gap or note if it renders no objects. */
@@ -43,6 +43,6 @@ export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, 
   // kubectl rejects an empty apply, so that is a gap. For a GitOps controller an empty folder is a common placeholder, so it only gets a
   // note.
   return unit.deployer === undefined && !isUnusedComponent
-    ? { ...plan, leftOut, gaps: [{ ...unit.declaredAt, reason, nextStep: "List its manifests under resources" }] }
+    ? { ...plan, leftOut, gaps: [{ ...unit.declaredAt, cause: "invalid-input", reason, nextStep: "List its manifests under resources" }] }
     : { ...plan, leftOut, notes: [...(plan.notes ?? []), reason] };
 }

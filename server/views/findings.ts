@@ -1,12 +1,12 @@
 /** The findings of a plan that the editor lists. They match the diagnostics that its files have when they are open. */
 import { limitInformationFindings } from "../features/foldFindings.ts";
-import type { Plan, PlannedFinding } from "../model/plan.ts";
+import type { Plan, PlanFinding } from "../model/plan.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 
-export function listFindingsForEditor({ unit, objects }: Plan): readonly PlannedFinding[] {
+export function listFindingsForEditor({ unit, objects, findings: unitFindings }: Plan): readonly PlanFinding[] {
   // If none of an overlay's objects exists, it probably targets another cluster, so its missing namespace is not reported.
   const isForOtherCluster = unit.source.kind !== "files" && objects.every(({ live }) => live?.state === "absent");
-  return objects
-    .flatMap(({ findings }) => limitInformationFindings(findings))
-    .filter(({ code }) => !isForOtherCluster || code !== namespaceMissing.code);
+  return [...unitFindings, ...objects.flatMap(({ findings }) => limitInformationFindings(findings))].filter(
+    ({ code }) => !isForOtherCluster || code !== namespaceMissing.code,
+  );
 }

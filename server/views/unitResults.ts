@@ -67,6 +67,7 @@ function removeSupersededPlanEntries(olderPlan: Plan, newerPlan: Plan): Plan {
   return {
     ...olderPlan,
     objects: olderPlan.objects.filter((entry) => entry.file !== file && !supersededIds.has(getViewObjectId(entry.object))),
+    findings: file === undefined ? [] : olderPlan.findings.filter((finding) => finding.file !== file),
     gaps: olderPlan.gaps.filter(
       (gap) => gap.file !== file && !newerPlan.gaps.some(({ reason }) => reason === gap.reason && file === undefined),
     ),

@@ -1,8 +1,8 @@
 /** The upper levels of the Field Ownership view: units, and their objects with what the apply does to each. */
 import { formatCount, formatObjectKey, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
-import type { Plan, PlanAction, PlannedObject } from "../model/plan.ts";
-import { countActions, formatActionCounts } from "../plan/summary.ts";
+import type { Gap, Plan, PlanAction, PlannedObject } from "../model/plan.ts";
+import { countActions, formatActionCounts, isUnitFailure } from "../plan/summary.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "./identity.ts";
 import type { UnitWithPlans } from "./unitResults.ts";
 
@@ -15,6 +15,7 @@ const labelsByPlanAction: Readonly<Record<PlanAction, string>> = {
   create: "to create",
   notChecked: "not checked",
   unchanged: "unchanged",
+  outOfScope: "out of scope",
 };
 const planActionsByUrgency = Object.keys(labelsByPlanAction) as PlanAction[];
 
@@ -28,6 +29,7 @@ function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans): OwnershipTreeNode
   const countsByAction = countActions(plans);
   const children = sourcedPlans.flatMap(({ plan, uri }) => [
     ...plan.objects.map((plannedObject) => buildObjectNode(plan, plannedObject, uri)),
+    ...buildUnitFailureNodes(plan),
     ...buildNotCheckedNodes(plan),
   ]);
   return {
@@ -61,8 +63,20 @@ function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: stri
   };
 }
 
+function buildUnitFailureNodes(plan: Plan): readonly OwnershipTreeNode[] {
+  return plan.findings.filter(isUnitFailure).map((finding) => ({
+    id: finding.code,
+    kind: "note",
+    label: "Will fail",
+    description: toSanitizedLine(finding.detail),
+    tooltip: toSanitizedLine(finding.message),
+    outcome: "fail",
+    source: toFileLocation(plan, finding),
+  }));
+}
+
 function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
-  const gaps: Plan["gaps"] = [...plan.gaps, ...plan.leftOut.filter(({ broken }) => broken)];
+  const gaps: readonly Omit<Gap, "cause">[] = [...plan.gaps, ...plan.leftOut.filter(({ broken }) => broken)];
   return gaps.map((gap) => ({
     id: "gap",
     kind: "note",

@@ -23,7 +23,7 @@ export interface OwnershipTreeNode {
   readonly label: string;
   readonly description: string;
   readonly tooltip?: string;
-  readonly outcome?: "fail" | "create" | "update" | "replace" | "delete" | "unchanged" | "notChecked";
+  readonly outcome?: "fail" | "create" | "update" | "replace" | "delete" | "unchanged" | "notChecked" | "outOfScope";
   readonly source?: FileLocation;
   readonly target?: PreviewTarget;
   /** For an object node: whether the object exists in the cluster, and so has field managers to list. */

@@ -60,11 +60,11 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     ];
     const release = await installRelease(helm, "deletes", template.join(""), 'replicas: 1\nexistingClaim: ""\nextras: true\n');
     release.writeValues("replicas: 2\nexistingClaim: data\nextras: false\n");
-    const advice = (await release.check()).findings.find(({ object }) => object.name === "rescued")?.advice ?? "";
+    const advice = (await release.check()).findings.find(({ object }) => object?.name === "rescued")?.advice ?? "";
     await release.paste(advice.split("`")[1] ?? "false");
     for (const report of await release.upgrade()) {
       expect(report.units[0]?.summary).toMatchObject({ delete: 3, create: 1, update: 1 });
-      expect(report.findings.find(({ object }) => object.name === "data")).toMatchObject({
+      expect(report.findings.find(({ object }) => object?.name === "data")).toMatchObject({
         severity: "warning",
         message: expect.stringMatching(/^Data loss/),
         file: "prod.yaml",
@@ -141,7 +141,7 @@ test("Helm 3 patches a custom resource only where the chart changed", async () =
   expect(units[0]?.objects.filter(({ action }) => action === "unchanged")).toEqual([]);
   const [report] = await release.upgrade({ needsRelease: true });
   const unsent = report?.findings.filter(({ code }) => code === "unpatched-field");
-  expect(unsent?.map(({ object, path }) => `${object.name} ${path}`)).toEqual(["edited .spec.size", "emptied .spec.color"]);
+  expect(unsent?.map(({ object, path }) => `${object?.name} ${path}`)).toEqual(["edited .spec.size", "emptied .spec.color"]);
 });
 
 test("a first install needs its namespace, or --create-namespace", async () => {

@@ -66,14 +66,14 @@ async function check(files: Files, namespace: string, flags: readonly string[] =
   const { stdout, stderr } = await programsIn(root, cluster, inject("deployers")).run("check", args, { environment, input: input ?? "" });
   const report: JsonReport = JSON.parse(stdout);
   const isOwn = ({ object }: JsonReport["units"][number]["objects"][number] | JsonReport["findings"][number]): boolean =>
-    object.kind === "ConfigMap" && object.name !== "values" && (object.namespace ?? namespace) === namespace;
+    object?.kind === "ConfigMap" && object?.name !== "values" && (object?.namespace ?? namespace) === namespace;
   const objects = report.units.flatMap((unit) => unit.objects).filter(isOwn);
   return {
     certain: report.findings.filter(isOwn).filter(({ certainty }) => certainty.kind === "certain"),
     output: stdout + stderr,
     actions: Object.fromEntries(objects.map(({ object, action }) => [object.name, action])),
     lines: Object.fromEntries(
-      report.findings.filter(isOwn).map(({ object, file, range }) => [object.name, files[file]?.split("\n")[range.start.line - 1]]),
+      report.findings.filter(isOwn).map(({ object, file, range }) => [object?.name, files[file]?.split("\n")[range.start.line - 1]]),
     ),
   };
 }

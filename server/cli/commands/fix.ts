@@ -71,7 +71,7 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
     const problem = await writeRewrite(rewrite);
     if (problem !== undefined) writeFailures.push(`error: cannot write ${planRun.getFileName(rewrite.file)}: ${problem}`);
   }
-  const findings = listFindings(planRun.plans);
+  const findings = listFindings(planRun.plans).filter((finding) => finding.object !== undefined);
   for (const rewrite of nonEmptyRewrites) {
     const fileFindings = findings.filter(({ file }) => file === rewrite.file);
     environment.stdout(printFileRewrite(rewrite, planRun.getFileName(rewrite.file), fileFindings, shouldUseColor(options, environment)));

@@ -66,9 +66,14 @@ function getSortRank({ severity, isDeletion }: CiAnnotation): number {
   return 2 * ["error", "warning", "information"].indexOf(severity) + (isDeletion ? 0 : 1);
 }
 
-function listAnnotationDrafts({ objects, gaps, leftOut, unit }: Plan): readonly AnnotationDraft[] {
+function listAnnotationDrafts({ objects, findings, gaps, leftOut, unit }: Plan): readonly AnnotationDraft[] {
   const brokenDocuments = leftOut.filter((document) => document.broken);
   return [
+    ...findings.flatMap((finding): AnnotationDraft | readonly never[] =>
+      finding.severity === "hint"
+        ? []
+        : { ...finding, severity: finding.severity, message: composeMessageWithCommand(finding), subject: unit.name },
+    ),
     ...objects.flatMap(listObjectAnnotationDrafts),
     ...gaps.map((gap) => toNotCheckedAnnotation(gap, gap, unit.name)),
     ...brokenDocuments.map(
@@ -97,11 +102,13 @@ function listObjectAnnotationDrafts(plannedObject: PlannedObject): readonly Anno
     const message = `${objectName}: ${[verified.summary, ...verified.details].join(" ")}`;
     problems.push({ code: "dry-run", severity: "error", message, subject: objectName, file, range });
   }
-  return notChecked === undefined ? problems : [...problems, toNotCheckedAnnotation(notChecked, plannedObject, objectName)];
+  return notChecked === undefined || action === "outOfScope"
+    ? problems
+    : [...problems, toNotCheckedAnnotation(notChecked, plannedObject, objectName)];
 }
 
 function toNotCheckedAnnotation(
-  { reason, nextStep }: NotCheckedReason,
+  { reason, nextStep }: Omit<NotCheckedReason, "cause">,
   { file, range: { start } }: SourceLocation,
   subject: string,
 ): AnnotationDraft {

@@ -2,10 +2,12 @@
  * Formats a run as a Markdown pull request comment. Text from files and clusters appears only in code spans and blocks, where it cannot
  * become markup or a mention.
  */
+
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { countActions, formatActionCounts } from "../../plan/summary.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
+import { describeFailures } from "../textReport.ts";
 import { type CiAnnotation, listAnnotations, notCheckedCode } from "./annotations.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
 
@@ -47,7 +49,7 @@ function printHeadline({ plans, isComplete }: PlanRun): string {
   const otherActionsText = formatActionCounts({ ...counts, fail: 0 });
   const outcome =
     counts.fail > 0
-      ? `Apply will fail for ${formatCount(counts.fail, "object")}${otherActionsText && `; ${otherActionsText}`}`
+      ? `${describeFailures(plans, (count) => formatCount(count, "object"))}${otherActionsText && `; ${otherActionsText}`}`
       : `Apply plan: ${otherActionsText || "nothing was checked"}`;
   return `### ${outcome}${isComplete ? "" : "; some inputs could not be read"}`;
 }

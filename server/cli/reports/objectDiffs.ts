@@ -39,6 +39,7 @@ const labelByAction: Readonly<Record<Exclude<PlanAction, "unchanged">, string>> 
   delete: "deleted",
   fail: "as requested; the apply will fail",
   notChecked: "uncertain",
+  outOfScope: "uncertain",
 };
 
 function printObjectDiff({ unit }: Plan, plannedObject: PlannedObject, useColor: boolean): ObjectDiff | undefined {

@@ -70,7 +70,7 @@ export function createMaskedSecretFilter({ objects }: SavedCluster): (plan: Plan
       "masked" in answer ? `${stringAt(answer.masked, "kind")}/${stringAt(answer.masked, "metadata", "name")}` : [],
     ),
   );
-  const notChecked = { reason: "Secret values are not saved", nextStep: "Check it against the cluster" };
+  const notChecked = { cause: "no-live-object" as const, reason: "Secret values are not saved", nextStep: "Check it against the cluster" };
   function filterObject(plannedObject: PlannedObject): PlannedObject {
     const { states: _, ...objectWithoutStates } = plannedObject;
     if (plannedObject.live?.state !== "live" || !maskedObjectNames.has(`${plannedObject.object.kind}/${plannedObject.object.name}`))

@@ -35,6 +35,7 @@ export const applicationDiscovery: UnitDiscovery = {
     if (gap === undefined) return declarations;
     const name = stringAt(value, "metadata", "name") ?? "";
     const notCheckedReason = {
+      cause: "unsupported" as const,
       reason: `ApplicationSet ${name} ${gap}`,
       nextStep: "Connect to the cluster that runs Argo CD, so that its Applications are used",
     };

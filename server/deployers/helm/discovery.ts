@@ -36,6 +36,7 @@ export function findChartWithoutRelease(file: string, files: WorkspaceFiles): re
   const name = getRepositoryRelativeName(chart, files.getWorkspaceScope().repositoryRoots);
   const source = {
     kind: "unavailable",
+    cause: "unknown-applier",
     reason: "no release of this chart is known",
     nextStep: "Check it with --helm, or name its release in .field-ownership.yaml",
   } as const;

@@ -15,7 +15,7 @@ export const helmfileDiscovery: UnitDiscovery = {
     if (valueAt(state, "kind") !== undefined) return [];
     const declareUnavailable = (reason: string): DeclaredApply => ({
       ...{ tool: "helmfile", name: path.basename(file), value: state, sources: [], changes: "nothing" },
-      renderBlocker: { reason: `${reason}, and helmfile is never run`, nextStep: helmfileBuildAdvice },
+      renderBlocker: { cause: "unsupported", reason: `${reason}, and helmfile is never run`, nextStep: helmfileBuildAdvice },
     });
     if (state === null) return hasHelmfileName(file) || file.endsWith(".gotmpl") ? [declareUnavailable("this helmfile is a template")] : [];
     const releases = await Promise.all(listAt(state, "releases").map((release) => declareRelease(release, path.dirname(file), repository)));

@@ -58,7 +58,13 @@ const conflict: PlannedFinding = {
 const hint: PlannedFinding = { ...conflict, code: "some-hint", severity: "hint" };
 
 function open(reason: string): PlannedObject {
-  return { ...report(undecided, live), verdict: "undecided", action: "notChecked", notChecked: { reason }, notJudged: [reason] };
+  return {
+    ...report(undecided, live),
+    verdict: "undecided",
+    action: "notChecked",
+    notChecked: { cause: "no-live-object", reason },
+    notJudged: [reason],
+  };
 }
 
 function report(applier: Applier, answer: LiveLookupResult, name = "web"): PlannedObject {
@@ -179,6 +185,7 @@ describe("jsonReport", () => {
         { manager: "team-ui", operation: "Apply", apiVersion: "apps/v1", subresource: "", time: "2026-11-03T08:14:51Z" },
       ],
       certainty: { kind: "serverDecides", reason: "admission" },
+      dataLoss: false,
     };
     const { decided: _, ...as } = decided;
     expect(JSON.parse(JSON.stringify(buildJsonReport(file)))).toEqual({
@@ -205,7 +212,7 @@ describe("jsonReport", () => {
           line: 1,
           objects: Array(2).fill({ object, action: "fail", file: "a.yaml", line: 1 }),
           notChecked: [],
-          summary: { fail: 2, create: 0, update: 0, replace: 0, delete: 0, unchanged: 0, notChecked: 0 },
+          summary: { fail: 2, create: 0, update: 0, replace: 0, delete: 0, unchanged: 0, notChecked: 0, outOfScope: 0 },
         },
       ],
       summary: { files: 1, objects: 2, compared: 1, notJudged: 0, errors: 1, warnings: 0, information: 0, hints: 1 },

@@ -1,0 +1,4 @@
+import type { UnitRule } from "./rule.ts";
+
+/** The rules about a whole unit. `units/unitFindings.ts` holds the checks that report them. */
+export const unitRules: readonly UnitRule[] = [];

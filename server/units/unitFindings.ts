@@ -1,0 +1,36 @@
+/** Findings about a whole unit. Plans and the editor's diagnostics both read them here. */
+import type { FindingStatement, Severity } from "../../shared/ownership/finding.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { SourceLocation } from "../deployers/applyUnit.ts";
+import type { UnitFinding } from "../model/plan.ts";
+import { createFindingUnlessSuppressed } from "../rules/check.ts";
+import type { UnitRule } from "../rules/rule.ts";
+import type { UnitBuild } from "./builds.ts";
+
+/** A unit finding before the user's severities and suppressions are applied. `severity` overrides the rule's default. */
+export interface UnitFindingDraft extends FindingStatement, SourceLocation {
+  readonly rule: UnitRule;
+  readonly severity?: Severity;
+}
+
+/** A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already holds. */
+type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly UnitFindingDraft[];
+
+const unitChecks: readonly UnitCheck[] = [];
+
+export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {
+  return unitChecks
+    .flatMap((check) => check(build, sources))
+    .flatMap((draft) => createUnitFinding(draft, build.file, build.rendering.files.get(draft.file)) ?? []);
+}
+
+/** Applies the user's severities and suppressions to a draft. `text` is that of the draft's file, which may hold an ignore comment. */
+export function createUnitFinding(
+  { rule, file, ...statement }: UnitFindingDraft,
+  { levels, ignores }: Pick<Snapshot, "levels" | "ignores">,
+  text = "",
+): UnitFinding | undefined {
+  const finding = createFindingUnlessSuppressed({ levels, ignores, text }, { ...rule, check: () => undefined }, { ...statement, path: [] });
+  return finding && { ...finding, file, related: [] };
+}

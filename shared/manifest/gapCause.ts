@@ -1,0 +1,39 @@
+/** Why something was not checked. The names are public: JSON reports print them, and users list them to put a cause out of scope. */
+export const gapCauses = [
+  /** The file is encrypted with SOPS or git-crypt. */
+  "encrypted",
+  /** A remote chart, base or repository is not in the cache. */
+  "not-fetched",
+  /** A cached copy was used, because it could not be refreshed. */
+  "stale",
+  /** The cluster refused a request for lack of permission. */
+  "not-permitted",
+  /** The cluster did not answer, or did not accept the credentials. */
+  "unreachable",
+  /** No cluster is connected, or the saved objects lack the object, its managedFields or its values. */
+  "no-live-object",
+  /** The cluster has no schema for the kind, and no CRD was given. */
+  "no-schema",
+  /** It is not known which tool or release applies the file. */
+  "unknown-applier",
+  /** The result depends on something that is known only at apply time, or on a Helm release that was not read. */
+  "unknown-input",
+  /** A plugin, generator or deployer option that is never run or is not modelled. */
+  "unsupported",
+  /** Helm or kustomize is missing, or may not run. */
+  "tool-missing",
+  /** Rendering failed here, but may work in the real deployment. */
+  "render-failed",
+  /** A file cannot be read, or does not hold what the tool needs. */
+  "invalid-input",
+  /** The unit deploys to a different cluster, or from a different source. */
+  "other-target",
+  /** The editor planned only the open file's share of the unit. */
+  "other-files",
+  /** A limit on size or nesting was reached. */
+  "too-large",
+  /** An unexpected exception. */
+  "internal-error",
+] as const;
+
+export type GapCause = (typeof gapCauses)[number];
