@@ -50,15 +50,21 @@ export function registerExplainError(host: FeatureHost): vscode.Disposable {
  * lines.
  */
 function toErrorRows(error: ExplainedError): readonly ErrorRow[] {
-  const { path, manager, summary, advice, sources } = error;
+  const { path, summary, advice, sources } = error;
   const row = {
     error,
     label: escapeUiText(path?.replace(/^\.(?:spec\.template\.spec\.)?/, "") ?? summary),
-    detail: escapeUiText(manager === undefined ? advice : `Owned by ${manager}. ${advice}`),
+    detail: escapeUiText([...describeCause(error), advice].join(". ")),
   };
   if (sources.length === 0) return [{ ...row, description: "no source line found" }];
   return sources.map((source) => {
     const location = `${vscode.workspace.asRelativePath(vscode.Uri.parse(source.uri))}:${source.range.start.line + 1}`;
     return { ...row, source, description: escapeUiText(`${source.isCertain ? "" : "possibly "}${location} · ${source.object}`) };
   });
+}
+
+/** Says what is wrong with the field in a row's label. A row without a field has the whole summary as its label. */
+function describeCause({ path, manager, summary }: ExplainedError): readonly string[] {
+  if (manager !== undefined) return [`Owned by ${manager}`];
+  return path === undefined ? [] : [`It${summary.slice(summary.indexOf(path) + path.length)}`];
 }

@@ -7,8 +7,8 @@ import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { ExplainedError } from "../../shared/protocol/explain.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
 import { isPlatformManager } from "../rules/advice/platforms.ts";
-import { type ErrorSourceMatch, findErrorSourcesInPlan, matchesPartialIdentity } from "./matchSources.ts";
-import { type ApplyError, parseApplyErrors } from "./parseErrors.ts";
+import { chooseSources, type ErrorSourceMatch, findSuspects, matchesPartialIdentity, type Suspect } from "./matchSources.ts";
+import { type ApplyError, parseApplyFailures } from "./parseErrors.ts";
 
 export const noErrorRecognizedMessage =
   "No apply error was recognized in this text. Use the whole error from kubectl, Helm, Flux, Argo CD, Terraform or Pulumi";
@@ -24,20 +24,26 @@ const maxSourcesPerError = 10;
 
 /** Creates an explainer for a tool's output; undefined if no error in it is recognized. */
 export function createErrorExplainer(text: string): ErrorExplainer | undefined {
-  const errors = parseApplyErrors(text).map((error) => ({ error, matches: [] as ErrorSourceMatch[] }));
-  if (errors.length === 0) return undefined;
+  const failures = parseApplyFailures(text).map((failure) => ({ ...failure, suspects: [] as Suspect[] }));
+  if (failures.length === 0) return undefined;
   const forceOption = forceOptionsByPattern.find(([pattern]) => pattern.test(text))?.[1] ?? "--force-conflicts";
   return {
     planOptions: {
       states: true,
       snapshots: true,
       locations: true,
-      detailsFor: ({ object }) => errors.some(({ error }) => matchesPartialIdentity(error.object, object)),
+      detailsFor: ({ object }) => failures.some(({ errors }) => errors.every((error) => matchesPartialIdentity(error.object, object))),
     },
     addPlan(plan) {
-      for (const { error, matches } of errors) matches.push(...findErrorSourcesInPlan(error, plan));
+      for (const failure of failures) failure.suspects.push(...findSuspects(failure, plan));
     },
-    explain: () => errors.map(({ error, matches }) => explainError(error, matches, forceOption)),
+    explain() {
+      const explanations = failures.flatMap((failure) => {
+        const matchesByError = chooseSources(failure, failure.suspects);
+        return failure.errors.map((error, index) => explainError(error, matchesByError[index] ?? [], forceOption));
+      });
+      return [...new Map(explanations.map((explanation) => [JSON.stringify(explanation), explanation])).values()];
+    },
   };
 }
 
@@ -51,17 +57,15 @@ const forceOptionsByPattern: readonly (readonly [RegExp, string])[] = [
 
 function explainError({ object, path, cause }: ApplyError, matches: readonly ErrorSourceMatch[], forceOption: string): ExplainedError {
   const objectName = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
-  const bestRank = Math.max(0, ...new Set(matches.map(({ matchStrength }) => matchStrength)));
-  const bestMatches = matches.filter(({ matchStrength }) => matchStrength === bestRank).slice(0, maxSourcesPerError);
   const { reason, advice } = "manager" in cause ? explainConflict(cause, forceOption) : cause;
-  const subject = [objectName, path ?? ""].filter((part) => part !== "").join(": ");
+  const subject = "isSentence" in cause ? "" : [objectName, path ?? ""].filter((part) => part !== "").join(": ") || "An object";
   return {
     summary: toSanitizedLine(`${subject} ${reason}`.trim()),
     // Prefer the advice of a single matching finding, because that advice was checked against the live object.
-    advice: toSanitizedLine((bestMatches.length === 1 ? bestMatches[0]?.advice : undefined) ?? advice),
+    advice: toSanitizedLine((matches.length === 1 ? matches[0]?.advice : undefined) ?? advice),
     ...(path !== undefined && { path: toSanitizedLine(path) }),
     ...("manager" in cause && { manager: toSanitizedLine(getManagerDisplayName(cause, { aliases: {} })) }),
-    sources: bestMatches.map(({ source }) => source),
+    sources: matches.slice(0, maxSourcesPerError).map(({ source }) => source),
   };
 }
 

@@ -4,13 +4,22 @@
  */
 import { stripVTControlCharacters } from "node:util";
 import type { ManagerIdentity } from "../../shared/apply/model.ts";
-import { type KnownApplyError, knownApplyErrors } from "./refusals.ts";
+import { deploymentFailures } from "./deploymentFailures.ts";
+import type { KnownApplyError } from "./knownError.ts";
+import { objectRefusals } from "./refusals.ts";
 
 export interface ApplyError {
   readonly object: PartialObjectIdentity;
   /** The field path as kubectl prints it: `.spec.containers[name="web"].image`. */
   readonly path: string | undefined;
   readonly cause: ManagerIdentity | KnownApplyError;
+}
+
+/** The errors of one response, which are all about the same object: its field conflicts, or one other error. */
+export interface ApplyFailure {
+  readonly errors: readonly ApplyError[];
+  /** How often the output has this failure. Several objects can fail with the same text if it names none of them. */
+  readonly count: number;
 }
 
 /** The parts of an object's identity that the error text mentions. kubectl's conflict errors mention none. */
@@ -22,11 +31,19 @@ const maxErrors = 200;
 /** How many characters before an error are searched for the name of its object. */
 const objectNameLookbehindLength = 800;
 
-export function parseApplyErrors(output: string): readonly ApplyError[] {
-  const text = stripLogFormatting(output.slice(-maxOutputLength));
-  const uniqueErrors = new Map<string, ApplyError>();
-  for (const error of [...parseConflictErrors(text), ...parseNonConflictErrors(text)]) uniqueErrors.set(JSON.stringify(error), error);
-  return [...uniqueErrors.values()].slice(0, maxErrors);
+export const knownApplyErrors: readonly KnownApplyError[] = [...objectRefusals, ...deploymentFailures];
+
+export function parseApplyFailures(output: string): readonly ApplyFailure[] {
+  const text = stripPatchInputs(stripLogFormatting(output.slice(-maxOutputLength)));
+  const failuresByText = new Map<string, ApplyFailure>();
+  let remainingErrorCount = maxErrors;
+  for (const allErrors of [...parseConflictErrors(text), ...parseNonConflictErrors(text).map((error) => [error])]) {
+    const key = JSON.stringify(allErrors.slice(0, maxErrors));
+    const { errors, count } = failuresByText.get(key) ?? { errors: allErrors.slice(0, remainingErrorCount), count: 0 };
+    if (count === 0) remainingErrorCount -= errors.length;
+    if (errors.length > 0) failuresByText.set(key, { errors, count: count + 1 });
+  }
+  return [...failuresByText.values()];
 }
 
 /** Undoes colours, CI timestamps, Terraform's frame, JSON and logfmt escapes, and line wrapping. */
@@ -34,20 +51,28 @@ function stripLogFormatting(output: string): string {
   const escapes: Readonly<Record<string, string>> = { n: " ", t: " ", r: " ", '"': '"', u0026: "&" };
   return stripVTControlCharacters(output)
     .replace(/^\[?\d{4}-\d\d-\d\dT[\d:.]{8,20}Z\]?/gm, "")
+    .replace(/warning: error calculating patch from openapi.*/g, "")
     .replace(/\\{1,8}(n|t|r|"|u0026)/g, (_, name: string) => escapes[name] ?? "")
     .replace(/[\s\u2502\u2577\u2575]+/g, " ");
 }
 
+/** Removes the three whole objects that kubectl prints between an object's name and the reason why it could not compute its patch. */
+function stripPatchInputs(text: string): string {
+  const [start = "", ...parts] = text.split("creating patch with: original:");
+  return start + parts.map((part) => part.slice(Math.max(0, part.indexOf("} for: ")))).join("");
+}
+
 const pathPattern = String.raw`(?:[^\s"\[\]]|\[[^\[\]]{0,300}\]){1,400}`;
 
-function parseConflictErrors(text: string): readonly ApplyError[] {
+/** Returns the conflicts of each response. */
+function parseConflictErrors(text: string): readonly (readonly ApplyError[])[] {
   const blocks = text.split("Apply failed with ", 10 * maxErrors);
   const headingPattern =
     /conflicts? with "([^"]{0,128})"(?: with subresource "([^"]{1,64})")?(?: using ([\w./-]{1,300}))?(?: at [\dTZ:-]{20})?:/g;
   const fieldPattern = new RegExp(String.raw` (?:- )?(\.${pathPattern})`, "y");
-  return blocks.flatMap((block, index) => {
+  return blocks.map((block, index) => {
     const object = findLastNamedObject(blocks[index - 1]?.slice(-objectNameLookbehindLength) ?? "");
-    return [...block.matchAll(headingPattern)].flatMap(
+    const conflicts = [...block.matchAll(headingPattern)].flatMap(
       ({ 0: headingText, 1: manager = "", 2: subresource = "", 3: apiVersion = "", index: start }) => {
         const cause: ManagerIdentity = { manager, subresource, apiVersion, operation: apiVersion === "" ? "Apply" : "Update" };
         const errors: ApplyError[] = [];
@@ -57,6 +82,7 @@ function parseConflictErrors(text: string): readonly ApplyError[] {
         return errors;
       },
     );
+    return [...new Map(conflicts.map((conflict) => [JSON.stringify(conflict), conflict])).values()];
   });
 }
 
@@ -71,8 +97,13 @@ function parseNonConflictErrors(text: string): readonly ApplyError[] {
       Math.max(0, end - (cause.fieldPathFormat === "validation" ? 20_000 : objectNameLookbehindLength)),
       end,
     );
-    const path = match.groups?.path ?? findErrorFieldPath(cause, precedingText, match[0].length);
-    return { object: cause.isAboutFlags ? {} : findLastNamedObject(precedingText), path: path?.replace(/^\.?/, "."), cause };
+    const { groups = {} } = match;
+    const path = groups.path ?? findErrorFieldPath(cause, precedingText, match[0].length);
+    return {
+      object: cause.isSentence || groups.name !== undefined ? toPartialIdentity(groups) : findLastNamedObject(precedingText),
+      path: path?.replace(/^\.?/, "."),
+      cause: { ...cause, reason: cause.reason.replace(/\{(\w+)\}/g, (_, group: string) => groups[group] ?? "") },
+    };
   });
   // Keep only the first error for each field. Generic refusals are listed last, so a specific one wins.
   const getErrorKey = ({ object, path }: ApplyError): string => JSON.stringify([object.name, object.kind, path]);
@@ -83,7 +114,7 @@ function parseNonConflictErrors(text: string): readonly ApplyError[] {
 function findErrorFieldPath({ fieldPathFormat }: KnownApplyError, text: string, reasonLength: number): string | undefined {
   if (fieldPathFormat === undefined) return undefined;
   const errorTypeMatches = [
-    ...text.matchAll(/: (?:Invalid value|Forbidden|Required value|Unsupported value|Duplicate value|Too long|Not found)/g),
+    ...text.matchAll(/: (?:Invalid value|Forbidden|Required value|Unsupported value|Duplicate value|Too long|Too many|Not found)/g),
   ];
   const end = fieldPathFormat === "schema" ? text.length - reasonLength : errorTypeMatches.at(-1)?.index;
   return end === undefined
@@ -102,6 +133,8 @@ const objectMentionPatterns: readonly RegExp[] = [
   `\\b${kindPattern} "${namePattern}" in namespace "${namespacePattern}" exists`,
   String.raw`\b${kindPattern}/${namespacePattern}/${namePattern} dry-run failed`,
   String.raw`\b${kindPattern}/${namePattern} is part of`,
+  `Kind=${kindPattern}" Name: "${namePattern}", Namespace: "${namespacePattern}"`,
+  `cannot patch "${namePattern}" with kind ${kindPattern}`,
   String.raw`(?:^|[ "])${kindPattern}(?:\.[\w.-]{1,253})? "${namePattern}"(?: is invalid|: the object has been)`,
   `(?:manifest for|reported that) "(?:${namespacePattern}/)?${namePattern}"`,
   `Error: (?:${namespacePattern}/)?${namePattern} failed to run apply`,
@@ -112,9 +145,9 @@ function findLastNamedObject(text: string): PartialObjectIdentity {
   const mentions = objectMentionPatterns.flatMap((pattern) => [...text.matchAll(pattern)]).sort((a, b) => a.index - b.index);
   const lastMention = mentions.at(-1)?.groups;
   const mentionedNamespace = mentions.findLast(({ groups }) => groups?.name === lastMention?.name && groups?.namespace)?.groups?.namespace;
-  return {
-    ...(lastMention?.kind && { kind: lastMention.kind }),
-    ...(mentionedNamespace && { namespace: mentionedNamespace }),
-    ...(lastMention?.name && { name: lastMention.name }),
-  };
+  return toPartialIdentity({ ...lastMention, namespace: mentionedNamespace });
+}
+
+function toPartialIdentity({ kind, namespace, name }: Readonly<Record<string, string | undefined>>): PartialObjectIdentity {
+  return { ...(kind && { kind }), ...(namespace && { namespace }), ...(name && { name }) };
 }

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { knownApplyErrors } from "../../../server/explain/parseErrors.ts";
+import { rules } from "../../../server/rules/rules.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -12,7 +14,7 @@ const conflict =
 
 test("every known error format is explained, also with a CI log's timestamps, colours and line endings", async () => {
   const shapes = readFileSync(path.join(data, "applyErrors.txt"), "utf8").split(/^### /m).slice(1);
-  expect(shapes).toHaveLength(46);
+  expect(shapes).toHaveLength(74);
   const explained: string[] = [];
   for (const [title, ...lines] of shapes.map((shape) => shape.split("\n"))) {
     const { code, stdout } = await cli("explain", { stdin: lines.join("\n") });
@@ -39,6 +41,60 @@ test("an error that names no object is matched by manager and path", async () =>
     "",
   ]);
   expect((await cli("explain -f apps --live live/web.json", { cwd, stdin: conflict })).stdout).toMatch(/possibly at .*api\.yaml:7/);
+});
+
+test("every rule that predicts a failure has an error text that is explained", () => {
+  const explainedCodes = ["apply-conflict", "self-conflict", ...knownApplyErrors.flatMap(({ ruleCodes = [] }) => ruleCodes)];
+  expect(rules.filter(({ code, severity }) => severity === "error" && !explainedCodes.includes(code)).map(({ code }) => code)).toEqual([]);
+});
+
+const settings = (name: string, data: string): string =>
+  `# field-manager: ci\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: shop}\ndata: ${data}\n`;
+
+/** Three ConfigMaps that conflict on `a`. The first also conflicts on `b`. */
+function createConflictingObjects(): string {
+  const managedFields = [
+    { manager: "ops", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {}, "f:b": {} } } },
+  ];
+  const files = ["first", "second", "third"].flatMap((name) => [
+    [`apps/${name}.yaml`, settings(name, name === "first" ? "{a: file, b: file}" : "{a: file, b: live}")],
+    [
+      `live/${name}.json`,
+      JSON.stringify({
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { name, namespace: "shop", managedFields },
+        data: { a: "live", b: "live" },
+      }),
+    ],
+  ]);
+  return folderWith(Object.fromEntries(files)).root;
+}
+
+const oneConflict = 'Apply failed with 1 conflict: conflict with "ops": .data.a\n';
+const twoConflicts = 'Apply failed with 2 conflicts: conflicts with "ops":\n- .data.a\n- .data.b\n';
+
+test.each([
+  ["one object has all the conflicts", twoConflicts, ["at first", "at first"]],
+  ["two objects have exactly this conflict", oneConflict, ["possibly at second", "possibly at third"]],
+  ["every object failed", twoConflicts + oneConflict + oneConflict, ["at first", "at first", "at second", "at third"]],
+  ["no object has all the conflicts", twoConflicts.replace(".data.a", ".data.c"), ["possibly at first"]],
+])("the conflicts of one error are matched together: %s", async (_, stdin, expected) => {
+  const { stdout } = await cli("explain -f apps --live live", { cwd: createConflictingObjects(), stdin });
+  expect([...stdout.matchAll(/^ {2}(.*at) apps.(\w+)/gm)].map(([, word, name]) => `${word} ${name}`)).toEqual(expected);
+});
+
+test("an error about a field that only the live object has leads to the field that excludes it", async () => {
+  const live = liveObject("web", 3) as { spec: object };
+  const strategy = { type: "RollingUpdate", rollingUpdate: { maxSurge: "25%", maxUnavailable: "25%" } };
+  const { root: cwd } = folderWith({
+    "web.yaml": manifest.replace("  replicas: 3\n", "  replicas: 3\n  strategy:\n    type: Recreate\n"),
+    "live/web.json": JSON.stringify({ ...live, spec: { ...live.spec, strategy } }),
+  });
+  const stdin =
+    "The Deployment \"web\" is invalid: spec.strategy.rollingUpdate: Forbidden: may not be specified when strategy `type` is 'Recreate'";
+  const { stdout } = await cli("explain -f web.yaml --live live", { cwd, stdin });
+  expect(stdout).toMatch(/cannot be combined with another field\n {2}at web\.yaml:9 .*\n {2}help: Change both fields in the cluster/);
 });
 
 test("values that an error quotes are not repeated, and names stay text", async () => {

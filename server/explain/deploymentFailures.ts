@@ -1,0 +1,136 @@
+/** The errors that come from the deploy tool or from the state of the cluster, and not from a field of an object. */
+import type { KnownApplyError } from "./knownError.ts";
+
+const missingKind = {
+  reason: "The cluster has no kind {kind} at {version}",
+  advice: "Install its CRD first, or correct apiVersion and kind. A Kubernetes upgrade may have removed this version",
+  ruleCodes: ["unknown-kind"],
+};
+
+const clusterFailures: readonly KnownApplyError[] = [
+  { pattern: /no matches for kind "(?<kind>\w{1,63})" in (?:version|group) "(?<version>[\w./-]{1,300})"/g, ...missingKind },
+  { pattern: /API could not find (?:version "\w{1,63}" of )?(?<version>[\w.-]{1,253})\/(?<kind>\w{1,63}) for requested/g, ...missingKind },
+  {
+    pattern: /namespaces "(?<namespace>[\w-]{1,63})" not found/g,
+    reason: "The namespace {namespace} does not exist",
+    advice: "Create it first, or correct its name. Helm creates it with --create-namespace, and Argo CD with CreateNamespace=true",
+    ruleCodes: ["namespace-missing"],
+  },
+  {
+    pattern: /unable to create new content in namespace (?<namespace>[\w-]{1,63}) because/g,
+    reason: "The namespace {namespace} is being deleted",
+    advice: "Wait until it is gone, then create it again",
+    ruleCodes: ["namespace-terminating"],
+  },
+  {
+    pattern: /failed calling webhook "(?<webhook>[\w.-]{1,253})"/g,
+    reason: "The API server could not call the admission webhook {webhook}",
+    advice: "The manifest is not at fault. Check that the webhook's pods are ready and that its certificate is valid, then apply again",
+  },
+  {
+    pattern: /(?:admission webhook|ValidatingAdmissionPolicy) ["'](?<policy>[\w.-]{1,253})["'](?: with binding '[\w.-]{1,253}')? denied/g,
+    reason: "The admission check {policy} denied the request",
+    advice: "Change the manifest as its message says. Force does not help",
+  },
+  {
+    pattern: /cannot (?<verb>get|list|create|update|patch|delete) resource "(?<resource>[\w./-]{1,253})" in API group/g,
+    reason: "The deploying account may not {verb} {resource}",
+    advice: "Check the context and the namespace, or grant that right with a Role",
+  },
+];
+
+const toolFailures: readonly KnownApplyError[] = [
+  {
+    pattern: /the namespace from the provided object "(?<namespace>[\w-]{1,63})" does not match the namespace "(?<flag>[\w-]{1,63})"/g,
+    reason: "The manifest says namespace {namespace}, and -n says {flag}",
+    advice: "Drop the flag, or make the two agree",
+    ruleCodes: ["namespace-mismatch"],
+  },
+  {
+    pattern: /error converting YAML to JSON|apiVersion not set|kind not set|Object 'Kind' is missing/g,
+    reason: "A document is not valid YAML, or lacks apiVersion or kind",
+    advice: "Open the file that the error names, or run kubectl ownership check on it to get the line",
+    ruleCodes: ["yaml-problem"],
+  },
+  {
+    pattern: /another operation \(install\/upgrade\/rollback\) is in progress/g,
+    reason: "The Helm release is pending: another install, upgrade or rollback is running, or was interrupted",
+    advice:
+      "Wait if one is running. Otherwise find the last deployed revision with helm history, and helm rollback to it. Do not uninstall: that deletes the release's objects",
+  },
+  {
+    pattern: /has no deployed releases/g,
+    reason: "The Helm release has no deployed revision to upgrade",
+    advice: "Check its name and namespace with helm history. If it was never installed, use helm upgrade --install",
+  },
+  {
+    pattern: /cannot re-?use a name that is still in use/g,
+    reason: "A Helm release of this name already exists",
+    advice: "Use helm upgrade --install",
+  },
+  {
+    pattern: /values don't meet the specifications of the schema/g,
+    reason: "The values do not match the chart's values.schema.json",
+    advice: "Correct or remove the values that the error lists",
+    ruleCodes: ["invalid-values"],
+  },
+  {
+    pattern: /(?:(?:execution|parse) error at \(|template: )(?<template>[\w./-]{1,400}:\d{1,6})[:)]/g,
+    reason: "The chart does not render: it stops at {template}",
+    advice: "Set the value that the error asks for, or correct the template",
+  },
+  {
+    pattern: /but missing in charts\/ directory/g,
+    reason: "A dependency of the chart is not downloaded",
+    advice: "Run helm dependency build",
+  },
+  {
+    pattern: /chart requires kubeVersion/g,
+    reason: "The chart does not support this version of Kubernetes",
+    advice: "Use a version of the chart whose kubeVersion includes the cluster's",
+  },
+  {
+    pattern: /may not add resource with an already registered id/g,
+    reason: "The kustomization has the same object twice",
+    advice: "List it once, and change it with a patch",
+    ruleCodes: ["same-object-twice"],
+  },
+  {
+    pattern:
+      /evalsymlink failure on|unable to find one of 'kustomization|no resource matches strategic merge patch|no matches for Id |kustomization path not found|app path does not exist/g,
+    reason: "The kustomization does not build: a file, folder or patch target is missing",
+    advice: "Correct the entry that the error names, or run kubectl ownership check on it to get the line",
+  },
+  {
+    pattern: /operation does not apply: doc is missing (?:path|key)/g,
+    reason: "A JSON patch, or an ignore rule of a Flux Kustomization, names a field that the manifest lacks",
+    advice: "Write the field into the manifest, or correct the path",
+    ruleCodes: ["ignored-field"],
+  },
+  {
+    pattern: /forceConflicts enabled when serverSideApply disabled/g,
+    reason: "Helm's --force-conflicts needs server-side apply",
+    advice: "Use --server-side=true --force-conflicts together",
+  },
+  {
+    pattern: /cannot use server-side apply and force replace together/g,
+    reason: "Helm's --force-replace does not work with server-side apply",
+    advice: "To overwrite conflicting fields, use --force-conflicts instead",
+  },
+];
+
+export const deploymentFailures: readonly KnownApplyError[] = [
+  {
+    pattern: /exists and cannot be imported into the current release/g,
+    reason: "already exists and is not part of this Helm release",
+    advice: "Rename it in the chart, or adopt it with --take-ownership once no other release deploys it",
+    ruleCodes: ["release-ownership"],
+  },
+  {
+    pattern: /is part of applications /g,
+    reason: "is deployed by two Argo CD Applications",
+    advice: "Deploy it from one only. Make sure that the other does not prune it",
+    ruleCodes: ["shared-object"],
+  },
+  ...[...clusterFailures, ...toolFailures].map((error): KnownApplyError => ({ ...error, isSentence: true })),
+];

@@ -1,0 +1,14 @@
+/** An error text, other than a field conflict, that the Explain Apply Error command recognizes. */
+export interface KnownApplyError {
+  /** Its groups `kind`, `namespace`, `name` and `path` say what the error is about. No group may capture a value, which could be secret. */
+  readonly pattern: RegExp;
+  /** Where the field path appears: right before the match, or at the start of a "PATH: Invalid value: …" error. */
+  readonly fieldPathFormat?: "schema" | "validation";
+  /** Set if `reason` is a whole sentence. Objects that the text mentions before the match are then ignored. */
+  readonly isSentence?: true;
+  /** Follows the object's name and the field path. `{group}` stands for a group of the pattern. */
+  readonly reason: string;
+  readonly advice: string;
+  /** The rules that predict this error. Their findings supply the source line, and advice that fits the live object. */
+  readonly ruleCodes?: readonly string[];
+}
