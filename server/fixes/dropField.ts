@@ -1,6 +1,4 @@
-import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
-import { findDefaultOfLiveField } from "../../shared/ownership/defaults.ts";
 import { keepsLiveValueIfOmitted } from "../../shared/ownership/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
@@ -8,7 +6,8 @@ import { type ContestedField, type FieldConflict, findContestedField } from "../
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findRemainingOwners, isRequiredField } from "../../shared/ownership/withoutField.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
-import type { Fix } from "./fix.ts";
+import type { Fix, FixProposal } from "./fix.ts";
+import { findResetPrevention, getInitialReplicas, mayKeepWritingField, withoutManifestField } from "./leaveField.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
@@ -21,7 +20,9 @@ export const dropField: Fix = {
   findingCodes: ["apply-conflict", "takes-over", "replaces-list"],
   propose({ snapshot, path }) {
     const contestedField = findContestedField(snapshot, path);
-    if (contestedField === undefined || !canLeaveFieldToOtherManager(snapshot, contestedField.conflict)) return [];
+    if (contestedField === undefined) return [];
+    if (!canLeaveFieldToOtherManager(snapshot, contestedField.conflict))
+      return proposeRemovalAfterCommand(snapshot, contestedField.conflict);
     const isSetOnEveryCluster = isFilledByClusterIfOmitted(snapshot, path, contestedField.conflict.managers);
     const initialReplicas = isSetOnEveryCluster ? undefined : getInitialReplicas(snapshot, contestedField.conflict);
     const isResetByHelm3 = initialReplicas !== undefined && snapshot.applier.decided && snapshot.applier.with === "helm3";
@@ -44,12 +45,25 @@ export const dropField: Fix = {
   },
 };
 
+/** Never preferred: "Fix all" and saving would make the edit without the command, and the next apply would reset the field. */
+function proposeRemovalAfterCommand(snapshot: Snapshot, conflict: FieldConflict): FixProposal | readonly [] {
+  const { path } = conflict;
+  const prevention = mayKeepWritingField(snapshot, conflict) ? findResetPrevention(snapshot, path) : undefined;
+  if (prevention === undefined || isRequiredField(snapshot.object, path)) return [];
+  return {
+    title: fitFieldIntoTitle(path, (name) => `Remove ${name} and copy the command to run first`),
+    fieldRemovals: [{ path }],
+    copies: prevention.command.line,
+    afterCommand: () => withoutManifestField(prevention.snapshot, path),
+  };
+}
+
 /**
  * Whether an active manager keeps the field in the live object and the manifest stays valid without it. A client-side apply removes a field
  * it sent before, even if another manager now owns it. Helm 3 always does so, which is acceptable only for replicas, because the autoscaler
  * restores them.
  */
-export function canLeaveFieldToOtherManager(snapshot: Snapshot, conflict: FieldConflict): boolean {
+function canLeaveFieldToOtherManager(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { applier } = snapshot;
   const isPatch = applier.decided && applier.with !== "server-side";
   if (
@@ -62,13 +76,6 @@ export function canLeaveFieldToOtherManager(snapshot: Snapshot, conflict: FieldC
   return (
     entriesKeepingField.some((owner) => findKnownManager(owner)?.kind !== "nobody") && !isRequiredField(snapshot.object, conflict.path)
   );
-}
-
-/** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
-function getInitialReplicas(snapshot: Snapshot, { path, managers }: FieldConflict): string | undefined {
-  if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
-  const initialReplicas = findDefaultOfLiveField(snapshot, path);
-  return typeof initialReplicas === "string" ? undefined : formatShortValue(initialReplicas.value);
 }
 
 /** A remark for the title, such as "5 stays". If every apply forces the field, the live value may not be the other manager's. */

@@ -143,7 +143,8 @@ export function toCodeAction(
     kind: CodeActionKind.QuickFix,
     diagnostics: diagnostics.filter((diagnostic) => resolvedDiagnosticKeys.has(getDiagnosticKey(diagnostic))),
     isPreferred: fix.preferred,
-    ...(fix.copies === undefined ? toCodeActionEdit(document, fix, supportsVersionedEdits) : toCopyCommand(fix.title, fix.copies)),
+    ...(fix.edits.length > 0 && toCodeActionEdit(document, fix, supportsVersionedEdits)),
+    ...(fix.copies !== undefined && toCopyCommand(fix.title, fix.copies)),
   };
 }
 

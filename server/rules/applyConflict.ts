@@ -158,7 +158,7 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
   if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
     return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
   if (!areAllAutomaticWriters(managers) || !keepsLiveValueIfOmitted(snapshot, conflict)) return undefined;
-  if (!isList(live) && !isMap(live)) return adviseFieldRemoval(`: ${formatShortValue(live ?? null, 40)} stays`);
+  if (!isList(live) && !isMap(live)) return adviseFieldRemoval(` to keep ${formatShortValue(live ?? null, 40)}`);
   const noun = isList(live) ? "list" : "map";
   return adviseFieldRemoval(
     `: the cluster keeps it. Forcing drops that until ${formatOwnerNames(snapshot, managers)} adds it back`,

@@ -2,10 +2,11 @@ import { fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { findRemovalsIfManifestComplete } from "../../shared/ownership/conditionalRemovals.ts";
 import { describeRemovals, findDroppedExceptRekeyed, type RemovedField } from "../../shared/ownership/droppedFields.ts";
+import type { Advice } from "../../shared/ownership/finding.ts";
 import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatShortValue, pluralize } from "../../shared/ownership/words.ts";
-import { describeLastAppliedEdit } from "./advice/lastApplied.ts";
+import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./advice/lastApplied.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -59,7 +60,7 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
     path: group[0].path,
     verdict: "changes",
     detail: `${formatList(describeRemovals(snapshot, group))}: ${reason}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
-    advice: adviseOnFieldRemoval(snapshot, group),
+    ...adviseOnFieldRemoval(snapshot, group),
     managers: group.flatMap(({ others }) => others),
     ...(fieldsWithUnknownDefault.length > 0 && {
       certainty: { kind: "serverDecides", reason: `the default of ${formatFieldPaths(fieldsWithUnknownDefault)} is not known` },
@@ -72,17 +73,22 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
  * Advises how to stop a client-side apply from resetting a field that the file leaves to others. Helm's stored release cannot be edited, so
  * with Helm the reset happens once.
  */
-function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): string | undefined {
+function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): Advice {
   const { applier } = snapshot;
   const [{ path, live, becomes, others }] = group;
-  if (!group.some(isRiskyFieldRemoval)) return undefined;
+  if (!group.some(isRiskyFieldRemoval)) return {};
   const pronoun = pluralize(group.length, "it", "them");
   const restoreAdvice = `To keep ${pronoun}, add ${pronoun} to the file`;
   if (applier.decided && applier.with === "replace")
-    return `${restoreAdvice}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}`;
-  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1) return restoreAdvice;
-  if (applier.with === "client-side") return `To keep ${formatShortValue(live, 40)}, first ${describeLastAppliedEdit(snapshot, path)}`;
-  return others.length === 0 ? restoreAdvice : "This happens once, so upgrade at a quiet time";
+    return { advice: `${restoreAdvice}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}` };
+  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1)
+    return { advice: restoreAdvice };
+  if (applier.with === "client-side")
+    return {
+      advice: `To keep ${formatShortValue(live, 40)}, first ${lastAppliedRemovalInstruction}`,
+      command: buildLastAppliedRemoval(snapshot, path),
+    };
+  return { advice: others.length === 0 ? restoreAdvice : "This happens once, so upgrade at a quiet time" };
 }
 
 function isRiskyFieldRemoval({ path, becomes, others }: RemovedField): boolean {

@@ -4,7 +4,7 @@ import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { adviseFieldRemoval } from "../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { lastAppliedPinsResourceVersion, patchClearsResourceVersion } from "../../shared/ownership/stateRefusals.ts";
-import { describeLastAppliedEdit } from "./advice/lastApplied.ts";
+import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./advice/lastApplied.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -27,7 +27,8 @@ export const staleResourceVersion: Rule = {
         path,
         verdict: "fails",
         detail: "the last apply sent a resourceVersion, so this one clears it, and this kind can't be updated without one",
-        advice: `First ${describeLastAppliedEdit(snapshot, path)}`,
+        advice: `First ${lastAppliedRemovalInstruction}`,
+        command: buildLastAppliedRemoval(snapshot, path),
       });
     }
     const manifestVersion = stringAt(object.value, "metadata", "resourceVersion") ?? "";
@@ -43,7 +44,9 @@ export const staleResourceVersion: Rule = {
       path,
       verdict: "failsEvenForced",
       detail: "resourceVersion is out of date",
-      ...adviseFieldRemoval(lastAppliedPinsResourceVersion(snapshot) ? `, and ${describeLastAppliedEdit(snapshot, path)}` : ""),
+      ...(lastAppliedPinsResourceVersion(snapshot)
+        ? { ...adviseFieldRemoval(`, and ${lastAppliedRemovalInstruction}`), command: buildLastAppliedRemoval(snapshot, path) }
+        : adviseFieldRemoval()),
     });
   },
 };

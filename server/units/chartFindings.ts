@@ -98,7 +98,7 @@ function adviseOnHardCodedField(
 }
 
 /** Helm's own post-renderers are not advised: they are not modelled, so the finding would stay. */
-function describeHowToPatchChart({ unit }: UnitBuild, { chartEntry }: RenderedObject): string | undefined {
+export function describeHowToPatchChart({ unit }: UnitBuild, { chartEntry }: RenderedObject): string | undefined {
   if (chartEntry !== undefined) return "with a patch in the kustomization";
   return unit.tool === "flux" ? "with a patch in postRenderers of the HelmRelease" : undefined;
 }

@@ -21,7 +21,7 @@ import { type FieldSource, findFieldSource, gapCauseByRefusalCode, hasFieldSetIn
 import { invalidValues } from "../rules/invalidValues.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 import type { UnitBuild } from "./builds.ts";
-import { isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
+import { describeHowToPatchChart, isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
 
 /** Returns the build's findings that originate in this file. */
 export function listFindingsFromFile(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly LocatedFinding[] {
@@ -39,7 +39,7 @@ export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild
     const object = build.rendering.objects[index];
     const hasValuesErrors = index === 0 && build.rendering.errors !== undefined;
     const showsObjectFindings = (path: string): boolean =>
-      hasFieldSetInFile(object, path) || locateObjectSource(build, index).file === path;
+      hasFieldSetInFile(object, path) || locateObjectSource(build, index).file === path || isPrintedByTemplate(object, file);
     if (
       object === undefined ||
       !(hasValuesErrors || [file.path ?? [], build.unopenedProjectConfigPath ?? []].flat().some(showsObjectFindings))
@@ -49,10 +49,16 @@ export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild
       if (finding.code === namespaceMissing.code && areAllObjectsAbsent(analysis, build)) return [];
       const { file: path, related, ...locatedFinding } = mapFindingToSource(analysis, build, finding);
       const type = analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
-      const rangeInFile = path === file.path ? locatedFinding.range : type && locateDeletedField(file, object, finding.path, type);
+      const templateRange = path === file.path ? undefined : type && locateTemplateLine(file, object, finding.path, type);
+      const rangeInFile =
+        path === file.path ? locatedFinding.range : (templateRange ?? (type && locateDeletedField(file, object, finding.path, type)));
       const range = rangeInFile ?? (path === build.unopenedProjectConfigPath ? locateFileAnchorKey(file) : undefined);
       if (range === undefined) return [];
-      const notes = [...(rangeInFile === undefined ? listChartLineNotes(build) : []), ...related.map((note) => toLocatedNote(build, note))];
+      const relatedLines = templateRange ? [{ message: "the value is set here", file: path, range: locatedFinding.range }] : related;
+      const notes = [
+        ...(rangeInFile === undefined ? listChartLineNotes(build) : []),
+        ...relatedLines.map((note) => toLocatedNote(build, note)),
+      ];
       return [
         {
           renderedFinding: finding,
@@ -61,6 +67,16 @@ export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild
       ];
     });
   });
+}
+
+function isPrintedByTemplate(object: RenderedObject | undefined, { role, path }: OpenFile): boolean {
+  return role.kind === "template" && [...(object?.sources.values() ?? [])].some(({ writtenBy }) => writtenBy?.file === path);
+}
+
+/** If this file is the template that prints a field whose value is set elsewhere, returns the field's key in it. */
+function locateTemplateLine({ role, path }: OpenFile, object: RenderedObject, fieldPath: FieldPath, type: SchemaType): Range | undefined {
+  const line = role.kind === "template" ? findFieldSource(object, fieldPath, type)?.writtenBy : undefined;
+  return line !== undefined && line.file === path ? toLocation(line).range : undefined;
 }
 
 /**
@@ -92,7 +108,7 @@ export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, fin
   const notes = [...(source ? describeSourceOutsideUnit(build, source) : []), ...describeOtherUnitsUsingFile(build, file)];
   const templateSource = source && !isInFileOutsideUnit(build, source) ? source.writtenBy : undefined;
   const wording = source && {
-    ...adaptRemovalAdvice(finding, object, source),
+    ...adaptRemovalAdvice(build, finding, object, source),
     ...rewordChartFinding(build, object, source, snapshot, finding),
   };
   const templateVerb = source && isHardCodedInChart(build, object, source) ? "sets" : "uses";
@@ -239,9 +255,20 @@ function describeOtherUnitsUsingFile(build: UnitBuild, file: string): readonly s
  * Adapts advice to remove a field if its source is a patch, a values file or the line that names a remote source, where deleting the line
  * would not remove just that field.
  */
-function adaptRemovalAdvice({ removalResult }: Advice, object: RenderedObject, source: FieldSource): Advice {
+function adaptRemovalAdvice(build: UnitBuild, { removalResult }: Advice, object: RenderedObject, source: FieldSource): Advice {
   if (removalResult === undefined || isInFileDeclaringObject(object, source)) return {};
-  return { advice: source.isMerged ? `Write null instead${removalResult}` : `Stop rendering the field${removalResult}` };
+  return { advice: `${source.isMerged ? "Write null instead" : describeFieldRemoval(build, object, source)}${removalResult}` };
+}
+
+function describeFieldRemoval(build: UnitBuild, object: RenderedObject, { file, key, writtenBy }: FieldSource): string {
+  // An entry of `replicas` is applied after the patches of its kustomization.
+  if (key !== undefined && writtenBy === undefined && build.rendering.files.get(file)?.slice(key.start, key.end) === "count")
+    return "Remove this entry and patch the field out";
+  if (build.release === undefined && object.chartEntry === undefined)
+    return writtenBy === undefined ? "Remove the field with a patch" : "Remove the field where it is used";
+  if (object.sources.get("")?.isDeclaration !== true) return "Remove the field from the template";
+  const patchMethod = describeHowToPatchChart(build, object);
+  return patchMethod === undefined ? "If a chart value switches the field off, set it" : `Remove the field ${patchMethod}`;
 }
 
 /**

@@ -35,7 +35,11 @@ export function dropFields(object: ManifestObject, paths: readonly FieldPath[], 
 }
 
 /** Computes the edits for all removals together, including parents that they jointly empty. */
-export function computeRemovalEdits(object: ManifestObject, removals: readonly FieldRemoval[], type: SchemaType): FieldRemovalResult {
+export function computeRemovalEdits(
+  object: Pick<ManifestObject, "source">,
+  removals: readonly FieldRemoval[],
+  type: SchemaType,
+): FieldRemovalResult {
   const { root, text } = object.source;
   const removedEntries = new RemovedEntryTracker();
   const refusedRemovals: { readonly path: FieldPath; readonly reason: string }[] = [];

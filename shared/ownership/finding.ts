@@ -44,7 +44,7 @@ export interface FindingStatement {
   /** The apply, or the obvious way to make it succeed, destroys stored data. The verdict `losesData` implies this. */
   readonly dataLoss?: boolean | undefined;
   /**
-   * The end of the advice that states the result of removing the field, such as ": 5 stays". Set only if the advice is to remove the field;
+   * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is to remove the field;
    * it is kept separately because a patch removes a field in another way.
    */
   readonly removalResult?: string | undefined;
@@ -80,7 +80,7 @@ export function composeMessageWithCommand({ message, command }: Pick<Finding, "m
   return command === undefined ? message : `${message}. ${describeAdvisedCommand(command)}`;
 }
 
-/** Builds the advice to remove a field, such as "Remove the line: 5 stays". */
+/** Builds the advice to remove a field, such as "Remove the line to keep 5". */
 export function adviseFieldRemoval(result = "", removalTarget = "the line"): Advice {
   return { advice: `Remove ${removalTarget}${result}`, removalResult: result };
 }

@@ -20,7 +20,7 @@ test('"kubectl apply edit-last-applied" leaves replicas to the autoscaler', asyn
   await apply(given);
   await scale(given);
   expect(await adviceFor(given)).toContain("Remove the line, but first drop it from the last-applied annotation");
-  expect(await adviceFor(left)).toContain("To keep 5, first drop it from the last-applied annotation with kubectl apply edit-last-applied");
+  expect(await adviceFor(left)).toContain("To keep 5, first drop it from the last-applied annotation");
 
   const environment = { KUBE_EDITOR: "sed -i '/replicas:/d'" };
   await must("kubectl", ["apply", "edit-last-applied", "deployment/edited-last"], { environment });
@@ -39,7 +39,7 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
   };
   await release(given);
   await scale(given);
-  expect(await adviceFor(given)).toContain("Remove the line and it decides, after one reset to the default");
+  expect(await adviceFor(given)).toContain("Remove the line to leave it to the autoscaler, after one reset to the default");
   write("left.yaml", left);
   write("released.yaml", await must("helm3", ["get", "manifest", "released"]));
   expect((await run("check", ["-f", "left.yaml"])).stderr).toContain("may also cut replicas from 5 to 1, the default: Deployment released");

@@ -137,7 +137,7 @@ test.each([
   {
     release: "queue",
     manager: "kube-controller-manager",
-    advice: 'Remove the field with a patch in the kustomization: "other" stays',
+    advice: 'Remove the field with a patch in the kustomization to keep "other"',
     patches: formatPatches({ op: "remove", path: "/data/mode" }),
   },
 ])("an entry of helmCharts is patched after a write by $manager", { timeout }, async ({ release, manager, advice, patches }) => {

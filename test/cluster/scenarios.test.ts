@@ -123,7 +123,7 @@ describe.each(scenarios)("$title", (scenario) => {
     expect(await kubectlApply(cluster, fixed, manager)).toMatchObject({ code: 0 });
     const [live, applied] = [before ?? "", (await readLive(cluster, text)) ?? ""];
     for (const { path, diagnostic } of shown.conflicts) {
-      const [, stays] = /Remove the line: (.+) stays$/.exec(String(diagnostic.message)) ?? [];
+      const [, stays] = /Remove the line to keep (.+)$/.exec(String(diagnostic.message)) ?? [];
       if (stays === undefined) continue;
       promisesTried++;
       expect(JSON.stringify(at(JSON.parse(applied), path.slice(1).split(".")))).toBe(stays);

@@ -5,8 +5,9 @@ import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRequiredField } from "../../../shared/ownership/withoutField.ts";
+import { formatOwnerNames } from "../../../shared/ownership/words.ts";
 import { areAllAutomaticWriters } from "../applyConflict.ts";
-import { describeLastAppliedEdit } from "./lastApplied.ts";
+import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./lastApplied.ts";
 import { advisePlatformOptOut } from "./platforms.ts";
 
 /** Advice for an apply that overwrites another manager's field without a conflict. */
@@ -27,7 +28,7 @@ export function adviseOnOverwrite(snapshot: Snapshot, conflict: FieldConflict): 
 function adviseLeavingToController(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
   const { applier, object } = snapshot;
   const { path, managers, sent } = conflict;
-  const outcomeClause = managers.length === 1 ? " and it decides" : " and they decide";
+  const outcomeClause = ` to leave it to ${formatOwnerNames(snapshot, managers)}`;
   // A non-empty list or map must stay in the file, or a new cluster would lack its items.
   const hasContent = isList(sent) ? sent.length > 0 : isMap(sent) && sent.size > 0;
   const isRemovable = !hasContent && !isRequiredField(object, path);
@@ -36,5 +37,6 @@ function adviseLeavingToController(snapshot: Snapshot, conflict: FieldConflict):
   if (ignoreFieldAdvice !== undefined) return { advice: ignoreFieldAdvice };
   if (!isRemovable || !applier.decided) return undefined;
   if (applier.with === "helm3") return adviseFieldRemoval(`${outcomeClause}, after one reset to the default`);
-  return applier.with === "client-side" ? adviseFieldRemoval(`, but first ${describeLastAppliedEdit(snapshot, path)}`) : undefined;
+  if (applier.with !== "client-side") return undefined;
+  return { ...adviseFieldRemoval(`, but first ${lastAppliedRemovalInstruction}`), command: buildLastAppliedRemoval(snapshot, path) };
 }

@@ -3,14 +3,14 @@ import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, listAt, stringAt, stringsAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { findKeyPathAtOffset } from "../../../shared/manifest/keyPaths.ts";
 import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
-import type { YamlNode } from "../../../shared/yaml/node.ts";
+import type { RenderedUnit } from "../../catalog/renderings.ts";
 import { toControllerObject } from "../../deployers/deployer.ts";
 import { findDeployer } from "../../deployers/registry.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import { locateValue } from "../../render/locatedValues.ts";
 import type { RenderedObject } from "../../render/model.ts";
-import type { UnitBuild } from "../builds.ts";
 
 /** Where a release's values are written: a file, a document in it, and the keys within that. */
 export interface ChartValuesLocation {
@@ -21,7 +21,7 @@ export interface ChartValuesLocation {
 
 /** Like `locateReleaseValues`, for the entry of a kustomization's `helmCharts` that renders an object. */
 export function locateHelmChartsEntryValues(
-  { rendering: { files } }: UnitBuild,
+  { rendering: { files } }: RenderedUnit,
   { chartEntry }: RenderedObject,
 ): ChartValuesLocation | undefined {
   if (chartEntry === undefined || chartEntry.isFetched) return undefined;
@@ -47,7 +47,7 @@ export function locateHelmChartsEntryValues(
 }
 
 /** Locates the user's values with the highest precedence, or where to add values if the release has none yet. */
-export function locateReleaseValues(build: UnitBuild, release: Release): ChartValuesLocation | undefined {
+export function locateReleaseValues(build: RenderedUnit, release: Release): ChartValuesLocation | undefined {
   const { files } = build.rendering;
   const locate = (values: ValuesSource): ChartValuesLocation | undefined => locateValuesSource(values, files);
   const userValuesLocation = release.values.map(locate).findLast((location) => location !== undefined);
@@ -69,15 +69,7 @@ function locateValuesSource(values: ValuesSource, files: ReadonlyMap<string, str
   return hasValuesShape ? { file, offset: section.start, keys } : undefined;
 }
 
-/** Returns the key path to the map that starts at an offset, or to the scalar that contains the offset. */
-function findKeyPathAtOffset(node: YamlNode, offset: number): KeyPath {
-  if (!("entries" in node) || node.start >= offset) return [];
-  const index = node.entries.findLastIndex(({ value }) => value.start <= offset && offset <= value.end);
-  const entry = node.entries[index];
-  return entry === undefined ? [] : [node.kind === "map" ? (entry.name ?? "") : index, ...findKeyPathAtOffset(entry.value, offset)];
-}
-
-function locateValuesInDeployer({ unit: { declaredAt }, rendering }: UnitBuild): ChartValuesLocation | undefined {
+function locateValuesInDeployer({ unit: { declaredAt }, rendering }: RenderedUnit): ChartValuesLocation | undefined {
   const section = parseYamlDocumentAt(rendering.files.get(declaredAt.file) ?? "", declaredAt.range.start);
   // An ApplicationSet has no deployer, and so no place for values: its template is shared with other Applications.
   const keys = section && findDeployer({ controller: toControllerObject(section.value) })?.findHelmValuesKeyPath?.(section.value);

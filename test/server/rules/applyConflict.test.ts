@@ -99,7 +99,7 @@ metadata:
   ^^^^^^^^^^^^^ error server-set-field 💡
 spec:
   replicas: 3
-  ^^^^^^^^ error apply-conflict 💡 Remove the line: 5 stays
+  ^^^^^^^^ error apply-conflict 💡 Remove the line to keep 5
   paused: "no"
   ^^^^^^ error wrong-type
   template:

@@ -10,7 +10,7 @@ describe("taken by force", () => {
 kind: Deployment
 spec:
   replicas: 3
-  ^^^^^^^^ warning takes-over 💡 Each apply will cut replicas from 5 to 3 until the autoscaler raises it again. Remove the line and it decides
+  ^^^^^^^^ warning takes-over 💡 Each apply will cut replicas from 5 to 3 until the autoscaler raises it again. Remove the line to leave it to the autoscaler
 //- live age=3h
 spec:
   replicas: 5        # @kube-controller-manager=Update/scale
@@ -18,7 +18,7 @@ spec:
 
   test.each([
     ["kubectl-edit=Update", "undo a change … kubectl edit: data.mode"],
-    ["cert-manager-cainjector=Update", "until cert-manager writes it again … Remove the line and it decides"],
+    ["cert-manager-cainjector=Update", "until cert-manager writes it again … Remove the line to leave it to cert-manager"],
     ["other", 'which "other" set'],
     ["argocd-controller", "until Argo CD writes it again"],
     ["operator=Update", 'which "operator" set'],
@@ -117,11 +117,15 @@ spec:
   const cut = "Each apply will cut replicas from 5 to 3 until the autoscaler raises it again";
 
   test("replicas in last-applied: the advice is to edit that first", () =>
-    checkDiagnostics(fixture("with=client-side", `${cut}. Remove the line, but first … kubectl apply edit-last-applied`, ',"replicas":3')));
+    checkDiagnostics(
+      fixture("with=client-side", `💡 ${cut}. Remove the line, but first drop it from the last-applied annotation`, ',"replicas":3'),
+    ));
   test("replicas not in last-applied: the line can be removed", () =>
-    checkDiagnostics(fixture("with=client-side", `💡 ${cut}. Remove the line and it decides`, "")));
+    checkDiagnostics(fixture("with=client-side", `💡 ${cut}. Remove the line to leave it to the autoscaler`, "")));
   test("Helm 3: the advice warns of one reset to the default", () =>
-    checkDiagnostics(fixture("with=helm3", `💡 ${cut}. Remove the line and it decides, after one reset to the default`, "")));
+    checkDiagnostics(
+      fixture("with=helm3", `💡 ${cut}. Remove the line to leave it to the autoscaler, after one reset to the default`, ""),
+    ));
 });
 
 describe("no finding", () => {

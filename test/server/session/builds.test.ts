@@ -65,7 +65,7 @@ test("a finding is located at the value's source, in the base or the overlay", a
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
   expect(await told(it, base, deployment)).toEqual([
-    "replicas: Apply of overlays/prod will fail: the autoscaler sets replicas (live 5, file 3). Remove the line: 5 stays",
+    "replicas: Apply of overlays/prod will fail: the autoscaler sets replicas (live 5, file 3). Remove the line to keep 5",
   ]);
   expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([
     'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0"). Use the live value, or overwrite it with --force-conflicts',
@@ -264,7 +264,7 @@ test("where several overlays use a file, each has its verdict until one is chose
   );
   chosen.open(base, deployment);
   expect(await told(chosen, base, deployment)).toEqual([
-    "replicas: Apply of overlays/staging will fail: the autoscaler sets replicas (live 5, file 3). Remove the line: 5 stays. This file also serves overlays/prod",
+    "replicas: Apply of overlays/staging will fail: the autoscaler sets replicas (live 5, file 3). Remove the line to keep 5. This file also serves overlays/prod",
   ]);
 });
 
@@ -339,7 +339,7 @@ spec:
   it.open("apps/web.yaml", text);
   it.open("flux/settings.yaml", settingsFile);
   const message =
-    "replicas: Apply of apps will fail: the autoscaler sets replicas (live 5, file 3). Stop rendering the field: 5 stays. Set in settings.yaml, line 6";
+    "replicas: Apply of apps will fail: the autoscaler sets replicas (live 5, file 3). Remove the field where it is used to keep 5. Set in settings.yaml, line 6";
   await it.session.waitForLiveReads("apps/web.yaml");
   expect(await told(it, "apps/web.yaml", text)).toContain(message);
   expect(await told(it, "flux/settings.yaml", settingsFile)).toEqual([]);

@@ -102,13 +102,14 @@ test("findings, hovers and fixes are located at the value or the template line",
   it.open(web, template);
   it.open("shop/values.yaml", values);
   expect(await told(it, environment, prod)).toEqual([
-    '"replicas": Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Stop rendering the field: 5 stays',
+    '"replicas": Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5',
   ]);
   expect((await it.session.getDiagnostics(environment))[0]?.related).toEqual([
     { message: "the template uses it here", range: rangeOf(template, "replicas"), uri: web },
   ]);
   expect(await told(it, web, template)).toEqual([
     "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",
+    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   expect(await told(it, "shop/values.yaml", values)).toEqual([]);
 
@@ -140,7 +141,7 @@ test("diagnostics refresh when a release is configured or removed", async () => 
   const named = asksAgain();
   write("paths:\n- {path: shop/**, release: store}\n");
   await named;
-  expect(await told(it, web, template)).toHaveLength(1);
+  expect(await told(it, web, template)).toHaveLength(2);
   const unnamed = asksAgain();
   write("paths: []\n");
   await unnamed;
@@ -169,15 +170,19 @@ test("an Argo CD Application defines the release, and live objects select betwee
   it.open(web, template);
   expect(await told(it, web, template)).toEqual([
     "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",
+    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4). Remove the field from the template to keep 5",
   ]);
   const text = files["apps/store.yaml"];
   it.open("apps/store.yaml", text);
   expect(await told(it, "apps/store.yaml", text)).toEqual([
-    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4). Stop rendering the field: 5 stays",
+    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4). Remove the field from the template to keep 5",
   ]);
   const two = startSession({ ...files, "apps/other.yaml": application("other", "values.yaml") }, { settings });
   two.open(web, template);
-  expect(await told(two, web, template)).toEqual([expect.stringMatching(/Apply of store will fail: .* also serves other$/)]);
+  expect(await told(two, web, template)).toEqual([
+    expect.stringMatching(/Apply of store will fail: .* also serves other$/),
+    expect.stringMatching(/^replicas: /),
+  ]);
 });
 
 const helmRelease = (rest: string): string => `apiVersion: helm.toolkit.fluxcd.io/v2
@@ -197,10 +202,11 @@ test("a Flux HelmRelease defines the release, with inline values or a ConfigMap"
   it.open("apps/store.yaml", text);
   it.open(web, template);
   expect(await told(it, "apps/store.yaml", text)).toEqual([
-    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Stop rendering the field: 5 stays",
+    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   expect(await told(it, web, template)).toEqual([
     "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). Use the live value, or overwrite it with --server-side=true --force-conflicts",
+    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   it.open("apps/common.yaml", common);
   expect(await it.session.hoverAt(web, template.indexOf("dnsPolicy"))).toBeDefined();
@@ -216,7 +222,10 @@ test.each([
   const it = startSession(files, { settings });
   it.open(web, template);
   it.open("shop/values.yaml", values);
-  expect(await told(it, web, template)).toEqual([expect.stringMatching(/^minReadySeconds: Apply of store will fail: /)]);
+  expect(await told(it, web, template)).toEqual([
+    expect.stringMatching(/^minReadySeconds: Apply of store will fail: /),
+    expect.stringMatching(/^replicas: /),
+  ]);
   expect(await it.session.getDiagnostics("shop/values.yaml")).toMatchObject([{ message: expect.stringMatching(aboutValue) }]);
 });
 

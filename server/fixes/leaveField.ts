@@ -1,0 +1,91 @@
+/** Decides whether a field can be left to the manager that writes it, and what the first apply without the field does. */
+import { lastAppliedPath } from "../../shared/apply/lastApplied.ts";
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import { printJson } from "../../shared/fieldpath/json.ts";
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../shared/fieldpath/printPath.ts";
+import { isList, isMap } from "../../shared/fieldpath/value.ts";
+import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
+import { withValueAtKeyPath } from "../../shared/manifest/setValue.ts";
+import { findDefaultOfLiveField } from "../../shared/ownership/defaults.ts";
+import { predictObjectAfterApply } from "../../shared/ownership/droppedFields.ts";
+import type { AdvisedCommand } from "../../shared/ownership/finding.ts";
+import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
+import { findKnownManager } from "../../shared/ownership/managers.ts";
+import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
+import { type FieldConflict, withoutFields } from "../../shared/ownership/predict.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { formatShortValue } from "../../shared/ownership/words.ts";
+import { valueAtPath } from "../../shared/typed/atPath.ts";
+import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
+import { areAllAutomaticWriters } from "../rules/applyConflict.ts";
+import { replaceLiveObject } from "./simulate.ts";
+
+/** A field of the manifest, with the other managers that own it. */
+export type OwnedField = Pick<FieldConflict, "path" | "managers">;
+
+/**
+ * Whether the managers will write the field again, so that the manifest should not have it. A list or map with content counts only if
+ * every cluster fills it in, since a new cluster would lack its items otherwise.
+ */
+export function keepsWritingField(snapshot: Snapshot, { path, managers }: OwnedField): boolean {
+  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
+  return managers.length > 0 && areAllAutomaticWriters(managers) && !hasContent(snapshot, path);
+}
+
+/** Like `keepsWritingField`, but also true for an operator or a program that is not known. */
+export function mayKeepWritingField(snapshot: Snapshot, field: OwnedField): boolean {
+  const { path, managers } = field;
+  const arePrograms = managers.every(
+    (owner) => areAllAutomaticWriters([owner]) || (findKnownManager(owner)?.kind ?? "program") === "program",
+  );
+  return keepsWritingField(snapshot, field) || (managers.length > 0 && arePrograms && !hasContent(snapshot, path));
+}
+
+function hasContent({ object, kind }: Snapshot, path: FieldPath): boolean {
+  const value = valueAtPath(object.value, path, kind.type);
+  return isList(value) ? value.length > 0 : isMap(value) && value.size > 0;
+}
+
+/** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
+export function getInitialReplicas(snapshot: Snapshot, { path, managers }: OwnedField): string | undefined {
+  if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
+  const initialReplicas = findDefaultOfLiveField(snapshot, path);
+  return typeof initialReplicas === "string" ? undefined : formatShortValue(initialReplicas.value);
+}
+
+export function withoutManifestField(snapshot: Snapshot, path: FieldPath): Snapshot {
+  const { object, kind } = snapshot;
+  return { ...snapshot, object: { ...object, value: withoutFields(object.value, [path], kind.type) } };
+}
+
+/** Whether applying the snapshot leaves the live value of a field as it is. */
+export function keepsLiveValue(snapshot: Snapshot, path: FieldPath): boolean {
+  const [liveValue, valueAfterApply] = [getUpToDateLiveObject(snapshot.live), predictObjectAfterApply(snapshot)].map((object) =>
+    valueAtPath(object, path, snapshot.kind.type),
+  );
+  return liveValue !== undefined && valueAfterApply !== undefined && equalValues(liveValue, valueAfterApply);
+}
+
+/** A command to run before the first apply without a field, and the snapshot after it has run. */
+export interface ResetPrevention {
+  readonly command: AdvisedCommand;
+  readonly snapshot: Snapshot;
+}
+
+/**
+ * Finds the command that stops plain `kubectl apply` from deleting a field that it sent before. A deployer gets none, because it may
+ * apply the old manifest again between the command and the commit.
+ */
+export function findResetPrevention(snapshot: Snapshot, path: FieldPath): ResetPrevention | undefined {
+  const { applier, live, kind, policy } = snapshot;
+  if (!applier.decided || applier.with !== "client-side" || policy !== undefined || live.state !== "live") return undefined;
+  const lastApplied = readLastAppliedObject(live.live);
+  const annotationKeys = toKeyPath(live.live.object, lastAppliedPath, kind.type);
+  if (lastApplied === undefined || annotationKeys === undefined || valueAtPath(lastApplied, path, kind.type) === undefined)
+    return undefined;
+  const annotation = `${printJson(withoutFields(lastApplied, [path], kind.type))}\n`;
+  const snapshotAfter = replaceLiveObject(snapshot, { object: withValueAtKeyPath(live.live.object, annotationKeys, annotation) });
+  const command = buildLastAppliedRemoval(snapshot, path);
+  return command && keepsLiveValue(withoutManifestField(snapshotAfter, path), path) ? { command, snapshot: snapshotAfter } : undefined;
+}
