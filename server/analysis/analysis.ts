@@ -16,7 +16,6 @@ import { createLruCache } from "../common/lruCache.ts";
 import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../documents/unfinished.ts";
-import { describeObjectStatus, type ObjectApplyStatus } from "../features/objectStatus.ts";
 import type { ObjectOutcome } from "../model/plan.ts";
 import { checkSnapshot } from "../rules/check.ts";
 import { sameObjectTwice } from "../rules/sameObjectTwice.ts";
@@ -30,7 +29,6 @@ import {
   isSameApplySetIds,
   type ObjectLocation,
 } from "./applySet.ts";
-import { explainUncompared } from "./hooks.ts";
 import { reportLateNamespace } from "./lateNamespace.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
@@ -47,8 +45,6 @@ export interface DocumentAnalysis {
   readonly findings: readonly DocumentFinding[];
   /** Each object's outcome, by its index in the document; undefined for a saved live object. */
   readonly outcomes: readonly (ObjectOutcome | undefined)[];
-  /** The display status of each object, by index; undefined while the document is only partly parsed. */
-  readonly statuses: readonly (ObjectApplyStatus | undefined)[];
   /** True if none of the document's objects exist in the cluster. */
   readonly isAbsent: boolean;
 }
@@ -219,17 +215,12 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
       return validFindings.map((finding) => toDocumentFinding(finding, file, objectIndex, facts[objectIndex]?.duplicate));
     });
     for (const snapshot of objectSnapshots) if (snapshot !== undefined) logNotChecked(file, snapshot);
-    const fullyParsedSnapshots = objectSnapshots.map((snapshot) => (gaps === undefined ? snapshot : undefined));
-    const statuses = listObjects(file, document).map(({ summary }, objectIndex) => {
-      const snapshot = explainUncompared(options.live, file, summary) === undefined ? fullyParsedSnapshots[objectIndex] : undefined;
-      return snapshot && describeObjectStatus(snapshot);
-    });
     const isAbsent = objectSnapshots.every((snapshot) => snapshot?.live.state === "absent");
     const indexesWithErrors = new Set(findings.filter(({ finding }) => finding.severity === "error").map(({ objectIndex }) => objectIndex));
     const outcomes = objectSnapshots.map(
       (snapshot, objectIndex) => snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
     );
-    const documentAnalysis = { findings, outcomes, statuses, isAbsent };
+    const documentAnalysis = { findings, outcomes, isAbsent };
     snapshotCache.set(documentAnalysis, objectSnapshots);
     return documentAnalysis;
   }

@@ -1,22 +1,27 @@
 /** What an apply does to one object, in a form small enough to keep for every object after its snapshot is dropped. */
 
-import { difference, intersection, isEmpty } from "../../shared/fieldpath/set.ts";
+import { difference, intersection, isEmpty, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
-import { describeRemovals, findPossibleHelm3ReplicaResets } from "../../shared/ownership/droppedFields.ts";
+import { measureChangeExtent } from "../../shared/ownership/changedFields.ts";
+import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../shared/ownership/droppedFields.ts";
+import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import {
   type FinalApplyOutcome,
   findOutdatedCrdCaveat,
   getFinalApplyOutcome,
   isRecreatedByDeployer,
+  listRefusedFields,
 } from "../../shared/ownership/outcome.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../shared/ownership/owners.ts";
-import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { predict } from "../../shared/ownership/predict.ts";
+import type { LiveLookupResult, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInputs.ts";
 import { unknownLastReleaseCaveat } from "../../shared/ownership/unpatchedFields.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
+import { describeApplierOfObject } from "../features/applierText.ts";
 import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../live/releases.ts";
-import type { LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
+import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { doesAnyRuleReportFailure } from "../rules/check.ts";
 import { listRefusedRedefinitions } from "../rules/sameObjectTwice.ts";
 
@@ -39,7 +44,11 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     action,
     ...(action === "fail" && !hasError && doesAnyRuleReportFailure(snapshot) && { isFailureWaived: true }),
     verdict,
+    ...measureExtent(snapshot, action),
+    caveats: action === "fail" || action === "notChecked" ? [] : listCaveats(snapshot, action, possibleReset),
     applier,
+    appliedBy: describeApplierOfObject(snapshot),
+    canMigrate: live.state === "live" && isAppliedClientSide(live.live),
     live: toLiveStatus(live),
     readableRelease,
     ...(readableRelease && { otherWrites: classifyNonHelmWrites(snapshot) }),
@@ -47,9 +56,55 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],
-    ...(action === "notChecked" && { notChecked: explainNotChecked(snapshot, outcome.uncertain) }),
+    ...(action === "notChecked" && { notChecked: isFullyParsed ? explainNotChecked(snapshot, outcome.uncertain) : unparsedReason }),
     ...(release && { release: { ...release, ...(possibleReset !== undefined && { mayReset: possibleReset }) } }),
   };
+}
+
+const unparsedReason: NotCheckedReason = { cause: "invalid-input", reason: "its text does not parse", nextStep: "Correct its syntax" };
+const noExtent: ApplyExtent = { conflicts: 0, errors: 0, fields: 0 };
+
+function measureExtent(snapshot: Snapshot, action: PlanAction): Pick<ObjectOutcome, "extent" | "restartsPods"> {
+  if (action === "fail") {
+    const errors = getFinalApplyOutcome(snapshot).verdict === "refused" ? listRefusedFields(snapshot).length : 0;
+    return { extent: { ...noExtent, errors, conflicts: predict(snapshot).conflicts.length } };
+  }
+  // If the manifest is only part of the object, skip the count: fields declared elsewhere would wrongly count as removed.
+  const change = action !== "update" || isPartialManifest(snapshot) ? undefined : measureChangeExtent(snapshot);
+  return change === undefined
+    ? { extent: noExtent }
+    : { extent: { ...noExtent, fields: change.fields }, ...(change.rollsOut && { restartsPods: true }) };
+}
+
+const readReleaseAdvice = "Read it with --read-release, or from the status bar";
+
+function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: string | undefined): readonly NotCheckedReason[] {
+  const caveats: NotCheckedReason[] = [];
+  const { kind, live, object } = snapshot;
+  if (possibleReset !== undefined)
+    caveats.push({
+      cause: "unknown-input",
+      reason: `Helm 3 may also ${possibleReset}, if its last release set them`,
+      nextStep: readReleaseAdvice,
+    });
+  // Without a schema, a conflict inside a list goes unnoticed. That takes a changed object on which another manager owns list items.
+  if (action === "update" && kind.schemaSource === "deduced" && live.state === "live" && hasForeignListItems(snapshot, live.live))
+    caveats.push({
+      cause: "no-schema",
+      reason: `its lists may conflict: no schema found for ${object.kind}`,
+      nextStep: "Provide its CustomResourceDefinition",
+    });
+  return caveats;
+}
+
+function hasForeignListItems(snapshot: Snapshot, { managedFields }: LiveObject): boolean {
+  const ownEntry = findAppliersManagedFieldsEntry(snapshot);
+  return managedFields.some(
+    (entry) =>
+      entry !== ownEntry &&
+      entry.subresource !== "status" &&
+      [...iteratePaths(entry.fields)].some((path) => path.some(({ kind }) => kind !== "field")),
+  );
 }
 
 function classifyNonHelmWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"] {
@@ -64,7 +119,8 @@ function classifyNonHelmWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"]
 }
 
 function toLiveStatus(answer: LiveLookupResult): LiveStatus {
-  return "live" in answer ? { state: answer.state, source: answer.source } : answer;
+  if (!("live" in answer)) return answer;
+  return { state: answer.state, source: answer.source, ...(answer.state === "live" && answer.stale && { stale: answer.stale }) };
 }
 
 function choosePlanAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): PlanAction {
@@ -98,8 +154,7 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
       reason,
       nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works`,
     };
-  if (reason === unknownLastReleaseCaveat)
-    return { cause: "unknown-input", reason, nextStep: "Read it with --read-release, or from the status bar" };
+  if (reason === unknownLastReleaseCaveat) return { cause: "unknown-input", reason, nextStep: readReleaseAdvice };
   if (!applier.decided) return { cause: "unknown-applier", reason, nextStep: "Name the field manager that applies it" };
   if (policy?.unmodelled?.[0] !== undefined)
     return { cause: "unsupported", reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };

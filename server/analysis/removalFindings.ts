@@ -52,8 +52,8 @@ export interface RemovalFindings {
   /** Lists the findings that belong in `originPath` and that `listFindingsIn` omits for `file`, relocated to the top of `file`. */
   listRelocatedFindings(originPath: string, file: OpenFile, appliedFile: OpenFile): readonly LocatedFinding[];
   hoverAt(file: OpenFile, appliedFile: OpenFile, offset: number): LocatedHover | undefined;
-  /** The number of deleted objects, and a sentence that describes them. */
-  summarizeDeletions(appliedFile: OpenFile): { readonly count: number; readonly reason: string } | undefined;
+  /** A sentence on the objects that the apply deletes, if there are any. */
+  describeDeletions(appliedFile: OpenFile): string | undefined;
 }
 
 export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
@@ -122,11 +122,9 @@ export function createRemovalFindings(
         fixLinksOffset: offset,
       };
     },
-    summarizeDeletions(appliedFile) {
+    describeDeletions(appliedFile) {
       const deletions = getRemovals(appliedFile).filter(({ notPrunedReason }) => notPrunedReason === undefined);
-      return deletions.length === 0
-        ? undefined
-        : { count: deletions.length, reason: composeFindingHeadline(describePrunedObjects(deletions, undefined)) };
+      return deletions.length === 0 ? undefined : composeFindingHeadline(describePrunedObjects(deletions, undefined));
     },
   };
 }

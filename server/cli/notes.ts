@@ -3,7 +3,7 @@
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { describeLikelyApplier, formatObjectKey } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
-import { describeApplier } from "../features/objectStatus.ts";
+import { describeApplier } from "../features/applierText.ts";
 import type { LiveStatus, Plan } from "../model/plan.ts";
 import { listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import type { PlanRun } from "./model.ts";
@@ -21,7 +21,6 @@ export function listStderrNotes({ plans, getFileName }: PlanRun, savedLivePath: 
         live.state === "live" ? noteInferredManager(formatObjectKey(object), applier) : [],
       ),
     ),
-    ...groupNotes(sentObjects.flatMap(noteUnreadRelease)),
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
     ...groupNotes(sentObjects.flatMap(({ object, live }) => noteMissingLiveObject(formatObjectKey(object), live, savedLivePath))),
     ...groupNotes(plans.flatMap((plan) => noteSkippedDocuments(plan, getFileName))),
@@ -62,17 +61,6 @@ function noteInferredManager(subject: string, applier: Applier): StderrNote[] {
       text: (subjectText) => `not checked: ${subjectText}; name the tool that applies it with --field-manager=NAME (${reason})`,
     },
   ];
-}
-
-/** Helm removes fields based on its last release, which the live object doesn't reveal. */
-function noteUnreadRelease({ object, release }: SentObject): StderrNote[] {
-  if (release === undefined || release.isKnown) return [];
-  const { mayReset } = release;
-  const format = (subjectText: string): string =>
-    mayReset === undefined
-      ? `removed fields are estimated: ${subjectText}; for exact results, pass --read-release or --released FILE`
-      : `may also ${mayReset}: ${subjectText}; Helm 3 does so if its last release set them. To find out, pass --read-release or --released FILE`;
-  return [{ group: mayReset ?? "release", subject: formatObjectKey(object), text: format }];
 }
 
 /** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */

@@ -7,7 +7,7 @@ import { findMostCommonString, formatCount, formatObjectKey } from "../../shared
 import { groupBy } from "../common/groupBy.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../model/plan.ts";
-import { countActions, formatActionCounts, listFindings, listReasonsNotChecked, listSentObjects, willUnitFail } from "../plan/summary.ts";
+import { formatActionCounts, listFindings, listReasonsNotChecked, listSentObjects, summarize, willUnitFail } from "../plan/summary.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";
@@ -98,7 +98,7 @@ export function summarizeRun(run: PlanRun): string {
 /** Says "no findings" only if there are objects, none fails and all were checked. */
 function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { files, errors, warnings, information } = countRunTotals(run);
-  const counts = countActions(run.plans);
+  const { counts, isConclusive } = summarize(run.plans);
   const objectCount = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
   const outcome = formatActionCounts({ ...counts, fail: 0 }) + formatNotCheckedReasons(run.plans);
   const findingsText = [
@@ -116,14 +116,14 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
       describeFailures(run.plans, (count) => (objectCount === 1 ? "" : `${count} of ${objectCount} objects`)),
       joinNonEmpty("; ", findingsText, outcome),
     );
-  const noFindingsText = objectCount > 0 && counts.notChecked === 0 && run.isComplete ? "no findings" : "";
+  const noFindingsText = isConclusive && run.isComplete ? "no findings" : "";
   return `${formatCount(objectCount, "object")} in ${formatCount(files, "file")}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
 }
 
 /** Says what fails: "Apply will fail for 1 of 3 apply units and 2 of 14 objects". `formatObjects` words the number of failing objects. */
 export function describeFailures(plans: readonly Plan[], formatObjects: (count: number) => string): string {
   const unitCount = plans.filter(willUnitFail).length;
-  const objectCount = countActions(plans).fail - unitCount;
+  const objectCount = summarize(plans).counts.fail - unitCount;
   if (unitCount === 1 && plans.length === 1) return "Apply will fail";
   const subjects = [unitCount > 0 && `${unitCount} of ${plans.length} apply units`, objectCount > 0 && formatObjects(objectCount)].filter(
     Boolean,

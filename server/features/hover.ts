@@ -31,8 +31,8 @@ import {
 } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { findExistingPathPrefix, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
+import { describeApplierOfObject } from "./applierText.ts";
 import { escapeMarkdown, formatCode } from "./markdown.ts";
-import { describeObjectStatus } from "./objectStatus.ts";
 import {
   describeCoOwners,
   describeFieldCountsByOwner,
@@ -59,6 +59,8 @@ export interface HoverRequest {
   readonly readAt?: number | undefined;
   /** False if deleting the hovered line would not remove the field, as in a patch or a values file. */
   readonly isLineRemovable?: boolean;
+  /** States what the plan says of the object. Called only for a hover on the whole object. */
+  readonly describeVerdict?: () => string | undefined;
 }
 
 /** The maximum number of hover lines, excluding the line of links. */
@@ -160,14 +162,13 @@ function findHoverRange(object: ManifestObject, type: SchemaType, hoveredField: 
 }
 
 /** Describes the whole object: the apply's effect, field counts per owner, and where and when it was read. */
-function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now, readAt }: HoverRequest): string[] {
+function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now, readAt, describeVerdict }: HoverRequest): string[] {
   const { live, namespaceProblem } = snapshot;
-  const { sentence, state, reason, appliedBy } = describeObjectStatus(snapshot);
+  const appliedBy = describeApplierOfObject(snapshot);
   const appliedByNote = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
-  const verdict = findings.length > 0 || sentence === undefined ? [] : [sentence];
-  if (state === "notChecked" && reason !== undefined) verdict.push(reason);
+  const verdict = findings.length > 0 ? [] : [describeVerdict?.() ?? []].flat();
   if (live.state === "absent" && namespaceProblem === undefined) {
-    return [...verdict.slice(0, 1), [describeMissingLiveObject(snapshot), ...appliedByNote].join(" · ")].map(escapeMarkdown);
+    return [...verdict, [describeMissingLiveObject(snapshot), ...appliedByNote].join(" · ")].map(escapeMarkdown);
   }
   if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
   const verdictLine =

@@ -11,7 +11,15 @@ import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { FinalApplyOutcome } from "../../shared/ownership/outcome.ts";
-import type { Applier, KindInfo, LiveLookupResult, LiveSource, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type {
+  Applier,
+  KindInfo,
+  LiveLookupResult,
+  LiveSource,
+  ManagerNameSettings,
+  RefreshFailure,
+  Snapshot,
+} from "../../shared/ownership/snapshot.ts";
 import type { DryRunVerification } from "../../shared/ownership/verification.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
@@ -78,7 +86,16 @@ export interface ObjectOutcome {
   readonly isFailureWaived?: true;
   /** Why the object was not checked. Present if and only if `action` is `notChecked` or `outOfScope`. */
   readonly notChecked?: NotCheckedReason;
+  readonly extent: ApplyExtent;
+  /** Whether the update changes the pod template. */
+  readonly restartsPods?: true;
+  /** What may make the result differ from `action`, although that was predicted. Each becomes a gap of the plan. */
+  readonly caveats: readonly NotCheckedReason[];
   readonly applier: Applier;
+  /** Who applies the object and how, such as "server-side as team-cd" or "by Argo CD, on a manual sync". */
+  readonly appliedBy: string | undefined;
+  /** Whether the object was applied client-side, and so can be migrated to server-side apply. */
+  readonly canMigrate: boolean;
   readonly live: LiveStatus;
   readonly schemaSource: KindInfo["schemaSource"];
   /** The predicted result of the apply; undefined if there is no live state to compare the manifest with. */
@@ -101,10 +118,19 @@ export interface ObjectOutcome {
   readonly unnamed?: string;
 }
 
-/** A `LiveAnswer` without the object. */
+/** How much of an object, or of several, an apply changes or fails on. */
+export interface ApplyExtent {
+  readonly conflicts: number;
+  /** The invalid fields, which make the apply fail regardless of conflicts. */
+  readonly errors: number;
+  /** The fields that an update changes; 0 if they cannot be counted. */
+  readonly fields: number;
+}
+
+/** A `LiveLookupResult` without the object. */
 export type LiveStatus =
   | Exclude<LiveLookupResult, { readonly live: unknown }>
-  | { readonly state: "live" | "ownersUnknown"; readonly source: LiveSource };
+  | { readonly state: "live" | "ownersUnknown"; readonly source: LiveSource; readonly stale?: RefreshFailure };
 
 export interface HelmReleaseStatus extends HelmRelease {
   /** Whether the manifest of the release's last revision was read. */
@@ -211,6 +237,8 @@ export interface FileRewrite {
 
 /** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */
 export interface PlanOptions {
+  /** False leaves the findings of objects out, for callers that only summarize the plan. */
+  readonly objectFindings?: false;
   readonly states?: boolean;
   readonly fixes?: boolean;
   readonly snapshots?: boolean;

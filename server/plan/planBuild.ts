@@ -40,7 +40,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
     ...fragment,
     objects: [...planChartCrds(context, build, fragment.objects ?? [], options), ...(fragment.objects ?? [])],
     findings: listUnitFindings(context.sources, build),
-    notes: [...(build.rendering.notes ?? []), ...storedValuesReport.notes],
+    notes: [...(build.rendering.notes ?? []), ...storedValuesReport.notes, ...(fragment.notes ?? [])],
     gaps: [
       ...(fragment.gaps ?? []),
       ...renderGaps,

@@ -41,13 +41,14 @@ export function planRemovedObjects(
   options: PlanOptions,
 ): readonly PlannedObject[] {
   const cascadedRemovals = new Set(removals.cascadedWithoutDataLoss);
+  const hasFindings = options.objectFindings !== false;
   const filesByPath = new Map(
-    [...new Set(removals.objects.map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
+    [...new Set(hasFindings ? removals.objects.map(({ file }) => file) : [])].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
   );
   return [...removals.objects.toSorted(compareByDataLoss), ...removals.cascadedWithoutDataLoss].map((removal): PlannedObject => {
     const { key, live, notPrunedReason, file, successor, causeValue } = removal;
     const finding =
-      successor === undefined && !cascadedRemovals.has(removal)
+      hasFindings && successor === undefined && !cascadedRemovals.has(removal)
         ? createRemovalFinding(filesByPath.get(file) ?? appliedFile, removal)
         : undefined;
     const findings = finding === undefined ? [] : [{ ...finding, file, related: [], causeValue }];

@@ -1,13 +1,15 @@
 /** Plans the objects of an analyzed file. A source map says where they are written: for a plain manifest, in the file itself. */
+
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { formatObjectKey } from "../../shared/ownership/words.ts";
 import { explainUncompared } from "../analysis/hooks.ts";
 import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import type { ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
+import type { Gap, ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { LocatedFinding, SkippedDocument } from "../model/session.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
 import { listSkippedDocuments } from "./skipping.ts";
@@ -61,7 +63,7 @@ export function planFile(
   const analyzedDocuments = analysis.getFileAnalysis(file);
   const objects: PlannedObject[] = [];
   const skippedDocuments = file.parts.flatMap((yamlDocument, document) => {
-    const findings = locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
+    const findings = options.objectFindings === false ? [] : locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
     const skipReasons = listSkippedDocuments(sources, file, yamlDocument, undefined);
     const skipReasonsByOffset = new Map(skipReasons.map((skipReason) => [skipReason.range.start, skipReason]));
     const attachedReasons = new Set<unknown>();
@@ -82,14 +84,32 @@ export function planFile(
   });
   return {
     objects,
-    gaps: skippedDocuments.flatMap(({ cause, reason, nextStep = pipeManifestAdvice, file, range }) =>
-      cause === undefined ? [] : { cause, reason, nextStep, file, range },
-    ),
+    gaps: [
+      ...skippedDocuments.flatMap(({ cause, reason, nextStep = pipeManifestAdvice, file, range }) =>
+        cause === undefined ? [] : { cause, reason, nextStep, file, range },
+      ),
+      ...objects.flatMap(listCaveatGaps),
+    ],
+    notes: objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live") ? [estimatedRemovalsNote] : [],
     leftOut: skippedDocuments.filter(({ cause }) => cause === undefined),
     warnings: file.configWarnings,
     texts: sourceMap.texts,
   };
 }
+
+function listCaveatGaps({ caveats = [], object, file, range }: PlannedObject): readonly Gap[] {
+  return caveats.map((caveat) => ({
+    ...caveat,
+    reason: `${formatObjectKey(object)}: ${caveat.reason}`,
+    kinds: [object.kind],
+    file,
+    range,
+  }));
+}
+
+/** Helm 3 removes fields based on its last release, which the live object doesn't reveal. */
+export const estimatedRemovalsNote =
+  "removed fields are estimated, since Helm's last release was not read. Read it with --read-release, or from the status bar";
 
 /** Marks an outcome as failed because the server rejected the dry run, which overrides the prediction. */
 function toRefusedOutcome({ notChecked: _, ...outcome }: ObjectOutcome): ObjectOutcome {

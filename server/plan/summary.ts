@@ -1,10 +1,10 @@
-/** Counts and lists over plans. Every report and view uses these functions, so that they all show the same numbers. */
-import type { Gap, ObjectOutcome, Plan, PlanAction, PlanFinding, PlannedObject, UnitFinding } from "../model/plan.ts";
+/** Summaries, counts and lists over plans. Every report and view uses these functions, so that they all give the same answer. */
+import type { ApplyExtent, Gap, ObjectOutcome, Plan, PlanAction, PlanFinding, PlannedObject, UnitFinding } from "../model/plan.ts";
 
 export type ActionCounts = Readonly<Record<PlanAction, number>>;
 
 /** The label of each action, in the order in which a summary lists them. */
-const actionLabels: Readonly<Record<PlanAction, string>> = {
+export const actionLabels: Readonly<Record<PlanAction, string>> = {
   fail: "will fail",
   create: "to create",
   update: "to update",
@@ -14,6 +14,38 @@ const actionLabels: Readonly<Record<PlanAction, string>> = {
   notChecked: "not checked",
   outOfScope: "out of scope",
 };
+
+/** The result of one or more plans. */
+export interface Summary {
+  /** The most urgent action. `unchanged` is the all-clear: at least one object, none that changes or fails, and no gap. */
+  readonly outcome: PlanAction;
+  readonly counts: ActionCounts;
+  /** The sum over the objects that fail or are updated. */
+  readonly extent: ApplyExtent;
+  /** Whether the absence of findings means anything: something was checked, nothing fails, and there is no gap. */
+  readonly isConclusive: boolean;
+}
+
+const actionsByUrgency: readonly PlanAction[] = ["fail", "delete", "replace", "update", "create", "notChecked", "unchanged", "outOfScope"];
+
+/** The only source of a tick, of "no change" and of "no findings". */
+export function summarize(plans: readonly Plan[]): Summary {
+  const counts = countActions(plans);
+  const outcome = actionsByUrgency.find((action) => counts[action] > 0) ?? "notChecked";
+  const extent = { conflicts: 0, errors: 0, fields: 0 };
+  for (const { objects } of plans)
+    for (const object of objects) {
+      extent.conflicts += object.extent?.conflicts ?? 0;
+      extent.errors += object.extent?.errors ?? 0;
+      extent.fields += object.extent?.fields ?? 0;
+    }
+  return { outcome, counts, extent, isConclusive: counts.notChecked === 0 && !["fail", "notChecked", "outOfScope"].includes(outcome) };
+}
+
+/** Sorts failures first and unchanged objects last. */
+export function rankByUrgency(action: PlanAction): number {
+  return actionsByUrgency.indexOf(action);
+}
 
 /** Counts the objects per action. Gaps and documents that do not parse count as not checked, and a failing unit as one failure. */
 export function countActions(plans: readonly Plan[]): ActionCounts {

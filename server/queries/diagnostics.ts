@@ -1,10 +1,12 @@
 /** The findings shown in an open file. */
+
 import { parsePathRules } from "../../shared/manifest/pathRules.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { listBuilds } from "../units/fileUnits.ts";
 import { listChartLineNotes, listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
@@ -78,8 +80,5 @@ export function listShownFindings({ analysis, builds, sources: { pruning } }: Qu
   const build = builds.getBuild(file);
   const ownFindings =
     build === undefined ? [...listObjectFindings(analysis, file), ...pruning.listFindingsIn(file, file)] : listBuildFindings(build);
-  return [
-    ...ownFindings,
-    ...[...builds.listCandidateBuilds(file), ...builds.listBuildsConfiguredBy(file)].flatMap((otherBuild) => listBuildFindings(otherBuild)),
-  ];
+  return [...ownFindings, ...listBuilds(builds.listUnits(file), "candidate", "configures").flatMap(listBuildFindings)];
 }

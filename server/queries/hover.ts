@@ -8,18 +8,20 @@ import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../documents/unfinished.ts";
-import { buildHover, buildLiveObjectHover, type Hover } from "../features/hover.ts";
+import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../features/hover.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
 import { listHoverLinkFixes } from "../fixes/fixes.ts";
 import { usesEmbeddedManagedFields } from "../live/dumps.ts";
 import type { DryRunReport, LocatedFix, LocatedHover, Session } from "../model/session.ts";
 import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
+import { describeObjectVerdict } from "../plan/verdicts.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { findUnitProblem, listBuilds } from "../units/fileUnits.ts";
 import { adaptHoverToSource, buildOverriddenValueHover, findRenderedFieldAt } from "../units/sourceHover.ts";
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import { isRenderedPosition, type QueryContext } from "./context.ts";
 import { listFixesForUnitSource } from "./fixes.ts";
+import { outlineFileUnits } from "./plans.ts";
 
 /** The longest that a hover waits for a live object. */
 const hoverWaitMs = 250;
@@ -55,7 +57,8 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
       }
       if (openFiles.get(uri) !== file || file.version !== version) return undefined;
       const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
-      const hover = buildObjectHover(analysis, sources, object, position.offset, isLineRemovable, findUnitProblem(builds.listUnits(file)));
+      const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object) };
+      const hover = buildObjectHover(analysis, sources, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
       if (build !== undefined && hover !== undefined && isRenderedPosition(position))
         return adaptHoverToSource(
           hover,
@@ -100,13 +103,22 @@ function findDeletedObjectsHover(
   return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
 }
 
+/** States the result for an object of the file or of one of its builds. */
+function describeVerdictOf(context: QueryContext, file: OpenFile, object: LocatedObject): string | undefined {
+  const units = outlineFileUnits(context, file);
+  const unit = units.find(({ build }) => (build?.file ?? file) === object.file);
+  const planned = unit?.plan.objects.find((candidate) => candidate.object === object.summary.key);
+  const otherPlans = units.flatMap((other) => (other === unit || other.relation === "candidate" ? [] : other.plan));
+  return unit && planned && describeObjectVerdict(planned, [unit.plan, ...otherPlans]);
+}
+
 /** Builds the hover for an offset in an object. `problem` is the reason why the object's rendered form is unknown, if it is. */
 function buildObjectHover(
   analysis: FileAnalyzer,
   sources: SnapshotDependencies,
   object: LocatedObject,
   offset: number,
-  isLineRemovable: boolean,
+  request: Pick<HoverRequest, "isLineRemovable" | "describeVerdict">,
   problem?: string,
 ): LocatedHover | undefined {
   const { file, yamlDocument, objectIndex, summary } = object;
@@ -123,7 +135,7 @@ function buildObjectHover(
       hasUnparsedRanges(yamlDocument) ? withoutPrediction(snapshot) : snapshot,
       documentOffset,
       objectFindings.map(({ finding }) => finding),
-      { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key), isLineRemovable },
+      { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key), ...request },
     );
     const locatedHover = locateHover(yamlDocument, hover);
     const [firstFinding] = hover?.findings ?? [];

@@ -1,32 +1,129 @@
-/** The code lenses of an open file: above each object, one verdict per overlay that may apply it, or else one lens for the whole unit. */
-import type { OpenFile } from "../documents/openFile.ts";
+/**
+ * The code lenses of an open file: a verdict above each object that the apply affects, one for all unchanged objects, and one for each
+ * release, kustomization and unchecked unit.
+ */
+import { formatCount } from "../../shared/ownership/words.ts";
+import { shiftRange } from "../analysis/locations.ts";
+import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
+import type { Plan, PlannedObject } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
-import type { UnitBuild } from "../units/builds.ts";
+import { formatActionCounts, summarize } from "../plan/summary.ts";
+import { describeObjectVerdict, describeSummary, getUnitName } from "../plan/verdicts.ts";
+import { isOwnUnit } from "../units/fileUnits.ts";
 import { listDocumentsFromFile, mapLensesToSourceFile } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
-import type { UnitStatuses } from "./unitStatus.ts";
+import { outlineFileUnits, type PlannedFileUnit } from "./plans.ts";
 
-export function listLenses(
-  { builds, verifications, sources }: QueryContext,
-  statuses: UnitStatuses,
+export function listLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
+  const units = outlineFileUnits(context, file);
+  const unitLenses = units.flatMap((unit) => createUnitLens(file, unit, units) ?? []);
+  const objectLenses = units.filter(isOwnUnit).flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
+  if (unitLenses.length + objectLenses.length > 0) return [...unitLenses, ...objectLenses];
+  // A patch or a generator's input has no object to put a lens on.
+  return units.flatMap(({ plan, build, relation }) => (relation === "applies" && build && !build.release && createPreviewLens(plan)) || []);
+}
+
+function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly PlannedFileUnit[]): LocatedLens | undefined {
+  const { plan, build, relation } = unit;
+  const { id, name, declaredAt, declaration } = plan.unit;
+  const isDeclaredHere = declaredAt.file === file.path && (declaration !== undefined || file.role.kind === "rules");
+  const start = isDeclaredHere ? declaredAt.range.start : 0;
+  const lens = { range: { start, end: start }, opens: "preview", unit: id } as const;
+  if (build?.release !== undefined) {
+    if (plan.objects.some(({ live }) => live?.state === "pending")) return undefined;
+    const isAmbiguous = units.filter((other) => other.build?.release !== undefined && other.plan.unit.name === name).length > 1;
+    const target = isAmbiguous ? ` in ${[build.release.rules?.context, build.release.namespace].filter(Boolean).join("/")}` : "";
+    return { ...lens, title: formatReleaseTitle(plan, name + target) };
+  }
+  if (isOwnUnit(unit)) return relation === "applies" && build && file.role.kind === "kustomization" ? createPreviewLens(plan) : undefined;
+  // Without this lens, the verdict on a HelmRelease or Application would be taken for that on its unit.
+  if (!isDeclaredHere || !units[0]?.plan.objects.some(hasLiveState)) return undefined;
+  const summary = summarize([plan]);
+  const reason = summary.outcome === "notChecked" && plan.objects.length === 0 ? plan.gaps[0] : undefined;
+  return { ...lens, title: `${name}: ${describeSummary(summary)}${reason ? ` (${reason.shortReason ?? reason.reason})` : ""}` };
+}
+
+function createPreviewLens(plan: Plan): LocatedLens | undefined {
+  const summary = summarize([plan]);
+  if (summary.outcome === "notChecked" && summary.counts.unchanged === 0) return undefined;
+  return {
+    range: { start: 0, end: 0 },
+    title: `Preview ${plan.unit.name}: ${describeSummary(summary)}`,
+    opens: "preview",
+    unit: plan.unit.id,
+  };
+}
+
+/** Formats the title of a release's lens, such as "Upgrade of shop will fail: 4 conflicts". */
+function formatReleaseTitle(plan: Plan, name: string): string {
+  const summary = summarize([plan]);
+  const { outcome, counts, extent } = summary;
+  const isFirstInstall = counts.create > 0 && counts.create === plan.objects.length;
+  const subject = `${plan.unit.tool === "argo" ? "Sync" : isFirstInstall ? "Install" : "Upgrade"} of ${name}`;
+  if (outcome === "unchanged" || outcome === "notChecked") return `${subject}: ${describeSummary(summary)}`;
+  if (outcome !== "fail") return `${subject}: ${formatActionCounts({ ...counts, unchanged: 0 })}`;
+  const errorCount = extent.errors + extent.conflicts;
+  return `${subject} will fail${errorCount === 0 ? "" : `: ${formatCount(errorCount, extent.errors === 0 ? "conflict" : "error")}`}`;
+}
+
+/** Whether the cluster or a saved file has answered for an object. Until then the status bar speaks for the whole file. */
+function hasLiveState({ live }: PlannedObject): boolean {
+  return live?.state === "live" || live?.state === "absent" || live?.state === "ownersUnknown";
+}
+
+const lastLensesByFile = new WeakMap<OpenFile, readonly (readonly LocatedLens[])[]>();
+
+function listObjectLenses(
+  { verifications, sources }: QueryContext,
   file: OpenFile,
+  { plan, build, relation }: PlannedFileUnit,
+  units: readonly PlannedFileUnit[],
+  hasUnitLens: boolean,
 ): readonly LocatedLens[] {
-  function listObjectLenses(build: UnitBuild): readonly LocatedLens[] {
-    // A values file sets fields of many objects, and has one lens for the whole release instead.
-    if (build.release !== undefined && file.role.kind !== "template") return [];
-    const lenses = verifications.listLenses(build.file, listDocumentsFromFile(build, file), build.name);
-    return mapLensesToSourceFile(sources.documentCache, build, file, lenses).map((lens) => ({ ...lens, unit: build.unit.id }));
+  // A values file sets fields of many objects, and has one lens for the whole release instead.
+  if (build?.release !== undefined && file.role.kind !== "template") return [];
+  const appliedFile = build?.file ?? file;
+  const plans = [plan, ...units.flatMap((unit) => (isOwnUnit(unit) ? [] : unit.plan))];
+  const plannedByKey = new Map(plan.objects.map((planned) => [planned.object, planned]));
+  const entries = verifications
+    .listComparedObjects(appliedFile, build && listDocumentsFromFile(build, file))
+    .flatMap((object): ObjectEntry | readonly never[] => {
+      const planned = plannedByKey.get(object.summary.key);
+      return planned !== undefined && (planned.action === "fail" || hasLiveState(planned)) ? { object, planned } : [];
+    });
+  const affectedEntries = entries.filter(({ object, planned }) => planned.action !== "unchanged" || verifications.hasStarted(object));
+  const previousLenses = lastLensesByFile.get(appliedFile) ?? [];
+  // A temporarily invalid document keeps its lenses, so that lines don't jump while the user types.
+  const keptLenses = appliedFile.parts.map(({ lastValidParse, summary }, index) =>
+    lastValidParse != null || summary?.kind === "broken" ? (previousLenses[index] ?? []) : undefined,
+  );
+  const needsNoSummary = hasUnitLens || affectedEntries.length > 0 || keptLenses.some((lenses) => lenses?.length);
+  const shownEntries = needsNoSummary ? affectedEntries : entries.slice(0, 1);
+
+  function createLenses({ object, planned }: ObjectEntry): readonly LocatedLens[] {
+    const lens: LocatedLens = {
+      range: object.range,
+      object: object.summary.key,
+      title: describeObjectVerdict(planned, plans, getUnitName(plan)),
+      opens: planned.notChecked === undefined ? "preview" : "menu",
+      ...(build && { unit: build.unit.id }),
+    };
+    // A dry run requires the user to choose one overlay, and a hook is not applied.
+    const dryRunLens = relation === "applies" && planned.unnamed === undefined ? verifications.describeLens(object) : undefined;
+    return dryRunLens === undefined ? [lens] : [lens, { ...lens, ...dryRunLens }];
   }
 
-  const build = builds.getBuild(file);
-  if (build === undefined) {
-    const overlays = statuses.listOverlayStatuses(file);
-    if (overlays.length === 0) return verifications.listLenses(file);
-    // Omit the dry-run lenses, since a dry run requires the user to choose one overlay.
-    return overlays.flatMap((overlay) => listObjectLenses(overlay.build).filter(({ opens }) => opens === "preview" || opens === "menu"));
-  }
-  const lenses = listObjectLenses(build);
-  const verdict = lenses.length === 0 || file.role.kind === "kustomization" ? statuses.getApplyVerdict(file) : undefined;
-  if (verdict === undefined || build.release !== undefined) return lenses;
-  return [{ range: { start: 0, end: 0 }, title: `Preview ${build.name}: ${verdict}`, opens: "preview", unit: build.unit.id }, ...lenses];
+  const lensesPerDocument = appliedFile.parts.map(
+    (document, index) => keptLenses[index] ?? shownEntries.filter(({ object }) => object.yamlDocument === document).flatMap(createLenses),
+  );
+  lastLensesByFile.set(appliedFile, lensesPerDocument);
+  const lenses = appliedFile.parts.flatMap(({ start }, index) =>
+    (lensesPerDocument[index] ?? []).map((lens) => ({ ...lens, range: shiftRange(lens.range, start) })),
+  );
+  return build === undefined ? lenses : mapLensesToSourceFile(sources.documentCache, build, file, lenses);
+}
+
+interface ObjectEntry {
+  readonly object: LocatedObject;
+  readonly planned: PlannedObject;
 }

@@ -5,15 +5,15 @@
 
 import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
-import { createFilesUnit } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import type { DryRunReport, Plan, PlanOptions } from "../model/plan.ts";
+import type { DryRunReport, Gap, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { createUnrenderedGap, listOmittedObjectGaps, listRenderGaps, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
 import { isUnitSaved, listFixesForUnitSource } from "./fixes.ts";
 import { planFileRewrites } from "./rewrites.ts";
@@ -52,39 +52,52 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
   };
 }
 
-/** Plans an up-to-date file: first its own unit, or one unit per candidate overlay, then the units that the file declares. */
+/** One of an open file's units, with its plan. */
+export interface PlannedFileUnit extends FileUnit {
+  readonly plan: Plan;
+}
+
+/** Plans an up-to-date file: first its own unit, or one unit per candidate overlay, then the units that it configures or declares. */
 export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}, isSaved = false): readonly Plan[] {
+  return planFileUnits(context, file, options, isSaved).map(({ plan }) => plan);
+}
+
+/** Like `planOpenFile`, but cheap enough for each keystroke, since no finding of an object is located. */
+export function outlineFileUnits(context: QueryContext, file: OpenFile): readonly PlannedFileUnit[] {
+  return planFileUnits(context, file, { objectFindings: false }, false);
+}
+
+function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptions, isSaved: boolean): readonly PlannedFileUnit[] {
   const { builds } = context;
   const planContext = createPlanContext(context, isSaved);
   const texts = new Map([[getPlanFileName(file), file.text]]);
-  const planUnitBuild = (build: UnitBuild): Plan => ({
-    ...assemblePlan(build.unit, planBuildWithDeletions(planContext, build, options)),
-    isPartial: builds.isPartial(build.file),
+  const listedUnits = builds.listUnits(file);
+  const plainManifest: FileUnit = { relation: "applies", unit: createSingleFileUnit(getPlanFileName(file)) };
+  const units = listedUnits.some(isOwnUnit) ? listedUnits : [plainManifest, ...listedUnits];
+  const indexGaps = units.flatMap(({ relation, unit }): Gap | readonly never[] => {
+    if (relation !== "unindexed") return [];
+    const gap = createUnrenderedGap(unit);
+    return { ...gap, reason: `${unit.name}: ${gap.reason}`, isOutsideOpenFile: true };
   });
 
-  function planAsPlainManifest(): Plan {
-    const unit = createFilesUnit([getPlanFileName(file)], getPlanFileName(file).replace(/^.*[\\/]/, ""));
-    const reason = builds.getProblem(file);
-    if (reason !== undefined) return assemblePlan(unit, [{ gaps: [{ cause: "render-failed", reason, ...unit.declaredAt }], texts }]);
-    return assemblePlan(unit, [planFile(planContext, file, options), planDeletions(planContext, file, texts, options)]);
+  function listFragments({ unit, relation, build, failed, problem }: FileUnit): readonly PlanFragment[] {
+    if (build !== undefined) return planBuildWithDeletions(planContext, build, options);
+    if (failed !== undefined)
+      return [{ gaps: [...listRenderGaps(failed), ...listOmittedObjectGaps(failed)], texts: failed.rendering.files }, { texts }];
+    if (problem !== undefined) return [{ gaps: [{ cause: "unknown-applier", reason: problem, ...unit.declaredAt }], texts }];
+    if (relation === "declares") return [{ gaps: [createUnrenderedGap(unit)], texts }];
+    return [planFile(planContext, file, options), planDeletions(planContext, file, texts, options)];
   }
 
-  const ownPlans = [builds.getBuild(file) ?? builds.listCandidateBuilds(file)].flat().map(planUnitBuild);
-  const unrenderedUnitPlans = builds
-    .listUnrenderedUnits(file)
-    .map((unrenderedUnit) =>
-      assemblePlan(unrenderedUnit.unit, [
-        { gaps: [...listRenderGaps(unrenderedUnit), ...listOmittedObjectGaps(unrenderedUnit)], texts: unrenderedUnit.rendering.files },
-        { texts },
-      ]),
-    );
-  const plans = [
-    ...(ownPlans.length > 0 ? ownPlans : [planAsPlainManifest()]),
-    ...builds.listBuildsConfiguredBy(file).map(planUnitBuild),
-    ...unrenderedUnitPlans,
-  ];
-  const unrenderedUnits = builds.listDeclaredUnits(file).filter(({ id }) => !plans.some(({ unit }) => unit.id === id));
-  return [...plans, ...unrenderedUnits.map((unit) => assemblePlan(unit, [{ gaps: [createUnrenderedGap(unit)], texts }]))];
+  return units.flatMap((fileUnit): PlannedFileUnit | readonly never[] => {
+    const { unit, relation, build, failed } = fileUnit;
+    if (relation === "unindexed") return [];
+    const fragments = listFragments(fileUnit);
+    // An overlay that changes the file may be among what the index left out.
+    const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
+    const plan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
+    return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };
+  });
 }
 
 function planBuildWithDeletions(planContext: PlanContext, build: UnitBuild, options: PlanOptions): readonly PlanFragment[] {

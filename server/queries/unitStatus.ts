@@ -1,140 +1,166 @@
-/** The status of everything that is applied with an open file: its unit, or each overlay that may apply it. */
+/** The status of everything that is applied with an open file: its unit or each overlay that may apply it, and what it configures. */
 
+import path from "node:path";
 import type { StatusBarState, StatusIcon } from "../../shared/messages.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import { countActions, listReasonsNotChecked } from "../plan/summary.ts";
-import type { UnitBuild } from "../units/builds.ts";
-import { listBuilds } from "../units/fileUnits.ts";
+import { isLiveDumpWithoutFindings } from "../live/dumps.ts";
+import { estimatedRemovalsNote } from "../plan/planFile.ts";
+import { formatNotChecked, listSkippedDocuments } from "../plan/skipping.ts";
+import { summarize } from "../plan/summary.ts";
+import { getUnitName, prefixUnitName } from "../plan/verdicts.ts";
+import { findUnitProblem, isOwnUnit } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
-import { planOpenFile } from "./plans.ts";
-import { needsHelmReleaseChoice, releaseNeededStatus } from "./releaseStatus.ts";
-import type { FileStatus, StatusBarItems } from "./statusItem.ts";
+import { outlineFileUnits, type PlannedFileUnit } from "./plans.ts";
+import { describePlanStatus, type PlanStatus } from "./statusItem.ts";
 
-export interface UnitStatuses {
-  getStatus(file: OpenFile): StatusBarState | undefined;
-  /** Returns the file's verdict, such as "2 apply conflicts"; undefined if nothing was checked. */
-  getApplyVerdict(file: OpenFile): string | undefined;
-  /** Lists the status of each candidate overlay, most urgent first, for a file whose overlay has not been chosen. */
-  listOverlayStatuses(file: OpenFile): readonly OverlayStatus[];
-}
-
-interface OverlayStatus extends FileStatus {
-  readonly build: UnitBuild;
+interface UnitStatus extends PlanStatus, PlannedFileUnit {
+  /** The text, prefixed with the unit's name. */
+  readonly label: string;
 }
 
 const iconsByUrgency: readonly StatusIcon[] = ["fails", "question", "changes", "unreachable", "notConnected", "information", "unchanged"];
 const maxOverlaysInText = 2;
 
-export function createUnitStatuses(context: QueryContext, statusItems: StatusBarItems): UnitStatuses {
-  const { builds } = context;
-
-  const listOverlayStatuses = (file: OpenFile): readonly OverlayStatus[] =>
-    listStatusesByUrgency(listBuilds(builds.listUnits(file), "candidate"));
-
-  function listStatusesByUrgency(unitBuilds: readonly UnitBuild[]): readonly OverlayStatus[] {
-    const overlays = unitBuilds.flatMap((build) => {
-      const status = statusItems.getStatus(build.file);
-      return status === undefined ? [] : { ...status, build };
-    });
-    return overlays.sort((a, b) => iconsByUrgency.indexOf(a.icon) - iconsByUrgency.indexOf(b.icon));
-  }
-
-  function computeStatus(file: OpenFile): FileStatus | undefined {
-    const status = mergeConfiguredUnitStatuses(
-      computeOwnUnitStatus(file),
-      listStatusesByUrgency(listBuilds(builds.listUnits(file), "configures")),
-    );
-    const configuresUnits = builds.listUnits(file).some(({ relation }) => relation === "configures" || relation === "declares");
-    // Looking for gaps assembles a plan, which must not happen on each keystroke in a plain file, so it is limited to these cases.
-    return status?.icon === "unchanged" || (status?.icon === "changes" && configuresUnits) ? addNotCheckedToStatus(status, file) : status;
-  }
-
-  function computeOwnUnitStatus(file: OpenFile): FileStatus | undefined {
-    const build = builds.getBuild(file);
-    const status =
-      combineOverlayStatuses(listOverlayStatuses(file), builds.listOverlayPaths(file).length) ?? statusItems.getStatus(build?.file ?? file);
-    if (status?.icon === "unchanged") return status;
-    // Prefix the unit's name, since the counts cover the whole unit and not only this file.
-    return build && status?.verdict !== undefined ? { ...status, text: toSanitizedLine(`${build.name}: ${status.text}`) } : status;
-  }
-
-  /** Adds what was not checked to a status. The "unchanged" check mark is shown only if everything was checked. */
-  function addNotCheckedToStatus(status: FileStatus, file: OpenFile): FileStatus {
-    const plans = planOpenFile(context, file);
-    const { notChecked, fail } = countActions(plans);
-    if (fail > 0 && status.icon === "unchanged") return { ...status, icon: "fails", text: "apply will fail", verdict: "apply will fail" };
-    if (notChecked === 0) return status;
-    const [reason = "a document does not parse"] = listReasonsNotChecked(plans);
-    const tooltip = `${status.tooltip}\nNot checked: ${toSanitizedLine(reason)}`;
-    if (status.icon === "changes") return { ...status, text: `${status.text} · ${notChecked} not checked`, tooltip };
-    const verdict = `${notChecked} not checked, no other change`;
-    return { ...status, icon: "information", verdict, text: verdict, tooltip };
-  }
-
+export function describeFileStatus(context: QueryContext, file: OpenFile): StatusBarState | undefined {
+  if (needsHelmReleaseChoice(context, file)) return releaseNeededStatus;
+  const units = outlineFileUnits(context, file);
+  const fileStatus = combineUnitStatuses(context, file, units);
+  if (fileStatus === undefined) return undefined;
+  const { icon, text, tooltip, canMove, verdict } = fileStatus;
+  const isIndexIncomplete = verdict !== undefined && context.builds.listUnits(file).some(({ relation }) => relation === "unindexed");
+  const notes = context.builds.getBuild(file)?.release === undefined ? [] : units.flatMap(({ plan }) => plan.notes ?? []);
+  // The tooltip has its own words for the unread release.
+  const note = notes.find((text) => text !== estimatedRemovalsNote);
   return {
-    listOverlayStatuses,
-    getApplyVerdict: (file) => computeStatus(file)?.verdict,
-    getStatus(file) {
-      if (needsHelmReleaseChoice(context, file)) return releaseNeededStatus;
-      const fileStatus = computeStatus(file);
-      if (fileStatus === undefined) return undefined;
-      const { verdict: _, ...status } = addIncompleteIndexWarning(
-        fileStatus,
-        builds.listUnits(file).find(({ relation }) => relation === "unindexed")?.unit,
-      );
-      const [note] = builds.getBuild(file)?.release === undefined ? [] : planOpenFile(context, file).flatMap(({ notes = [] }) => notes);
-      return note === undefined ? status : { ...status, tooltip: `${status.tooltip}\nNote: ${toSanitizedLine(note)}` };
-    },
+    icon,
+    text: isIndexIncomplete ? `${text} · overlays may be missing` : text,
+    tooltip: note === undefined ? tooltip : `${tooltip}\nNote: ${toSanitizedLine(note)}`,
+    ...(canMove && { canMove }),
   };
 }
 
-/** Qualifies a verdict while the index is incomplete, since an overlay or a deployer that changes the file may be unknown. */
-function addIncompleteIndexWarning(status: FileStatus, unindexedUnit: ApplyUnit | undefined): FileStatus {
-  const hasVerdict = status.verdict !== undefined || status.icon === "unchanged" || status.icon === "changes";
-  if (unindexedUnit?.source.kind !== "unavailable" || !hasVerdict) return status;
-  return {
-    ...status,
-    icon: status.icon === "unchanged" ? "information" : status.icon,
-    text: `${status.text} · overlays may be missing`,
-    tooltip: `${status.tooltip}\n${toSanitizedLine(`${unindexedUnit.name}: ${unindexedUnit.source.reason}`)}`,
-  };
+/** Whether this is a chart's file, or looks like a values file, and no release is known for it. */
+export function needsHelmReleaseChoice({ builds, sources }: QueryContext, file: OpenFile): boolean {
+  if (builds.isBuildSource(file)) return false;
+  if (["chart", "values", "template"].includes(file.role.kind)) return true;
+  const hasValuesFileName = /values[\w.-]{0,100}\.ya?ml$/.test(path.basename(file.path ?? ""));
+  return (
+    hasValuesFileName &&
+    file.role.kind === "manifest" &&
+    file.parts.every((yamlDocument) => sources.documentCache.summary(yamlDocument).kind === "other")
+  );
 }
 
-/**
- * Shows the status of the units that a HelmRelease or Application configures in preference to that of the resource itself. `units` is
- * sorted most urgent first.
- */
-function mergeConfiguredUnitStatuses(ownStatus: FileStatus | undefined, units: readonly OverlayStatus[]): FileStatus | undefined {
-  const affectedUnits = units.filter(({ icon }) => icon === "fails" || icon === "changes");
-  const [mostUrgentUnit, ...otherUnits] = affectedUnits;
-  if (mostUrgentUnit === undefined || ownStatus?.icon === "fails" || (ownStatus?.icon === "question" && mostUrgentUnit.icon !== "fails"))
+const releaseNeededStatus: StatusBarState = {
+  icon: "information",
+  text: "chart: name its release",
+  tooltip: "Not checked yet: click to choose the Helm release, which is saved in .field-ownership.yaml",
+};
+
+/** Lists the status of each unit, most urgent first. */
+export function listUnitStatuses(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): readonly UnitStatus[] {
+  const statuses = units.map((unit) => {
+    const status = describePlanStatus([unit.plan], context.sources.pruning.describeDeletions(unit.build?.file ?? file));
+    return { ...unit, ...status, label: toSanitizedLine(prefixUnitName(getUnitName(unit.plan), status.text)) };
+  });
+  return statuses.sort((a, b) => iconsByUrgency.indexOf(a.icon) - iconsByUrgency.indexOf(b.icon));
+}
+
+function combineUnitStatuses(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): PlanStatus | undefined {
+  const [ownUnits, otherUnits] = [units.filter(isOwnUnit), units.filter((unit) => !isOwnUnit(unit))];
+  const otherStatuses = listUnitStatuses(context, file, otherUnits);
+  const affectedUnits = otherStatuses.filter(({ icon }) => icon === "fails" || icon === "changes");
+  const ownStatus =
+    ownUnits.length > 1
+      ? combineOverlayStatuses(context, file, ownUnits, otherStatuses)
+      : describeOwnUnit(context, file, [
+          ...ownUnits,
+          ...otherUnits.filter(({ plan }) => !affectedUnits.some((unit) => unit.plan === plan)),
+        ]);
+  // What a HelmRelease or Application does to its unit matters more than the change to the resource itself.
+  const [urgentUnit, ...furtherUnits] = affectedUnits;
+  if (urgentUnit === undefined || ownStatus?.icon === "fails" || (ownStatus?.icon === "question" && urgentUnit.icon !== "fails"))
     return ownStatus;
-  const formatLabel = ({ build, text }: OverlayStatus): string => toSanitizedLine(`${build.name}: ${text}`);
+  const { notChecked } = summarize(units.flatMap(({ plan }) => (plan === urgentUnit.plan ? [] : plan))).counts;
+  const extras = [furtherUnits.length > 0 ? `${furtherUnits.length} more` : [], notChecked > 0 ? `${notChecked} not checked` : []];
   return {
     ...ownStatus,
-    icon: mostUrgentUnit.icon,
-    verdict: mostUrgentUnit.verdict ?? mostUrgentUnit.text,
-    text: otherUnits.length === 0 ? formatLabel(mostUrgentUnit) : `${formatLabel(mostUrgentUnit)} · ${otherUnits.length} more`,
-    tooltip: otherUnits.length === 0 ? mostUrgentUnit.tooltip : affectedUnits.map(formatLabel).join("\n"),
+    ...urgentUnit,
+    text: [urgentUnit.label, ...extras.flat()].join(" · "),
+    tooltip: furtherUnits.length === 0 ? urgentUnit.tooltip : affectedUnits.map(({ label }) => label).join("\n"),
   };
 }
 
-/** Combines the overlays' statuses into one. `overlayCount` includes overlays that could not be rendered. */
-function combineOverlayStatuses(overlays: readonly OverlayStatus[], overlayCount: number): FileStatus | undefined {
-  const [mostUrgentOverlay] = overlays;
-  if (mostUrgentOverlay === undefined || overlays.every(({ verdict }) => verdict === undefined)) return undefined;
-  const overlayLabels = overlays.slice(0, maxOverlaysInText).map(({ build, verdict = "not checked" }) => `${build.name}: ${verdict}`);
-  const unrenderedCount = overlayCount - overlays.length;
+/** The status of the unit that applies the file. `units` starts with it, and goes on with those that can only withhold a tick. */
+function describeOwnUnit(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): PlanStatus | undefined {
+  const [ownUnit] = units;
+  if (ownUnit === undefined) return undefined;
+  const { plan, build } = ownUnit;
+  if (plan.objects.length === 0 && summarize([plan]).outcome !== "fail") {
+    const skipStatus = explainSkippedFile(context, build?.file ?? file);
+    // Most YAML files have nothing to do with Kubernetes, and get no status.
+    if (skipStatus !== undefined || (build === undefined && units.length === 1)) return skipStatus;
+  }
+  const plans = units.map((unit) => unit.plan);
+  const status = describePlanStatus(plans, context.sources.pruning.describeDeletions(build?.file ?? file));
+  if (status.icon === "unchanged" || status.verdict === undefined) return status;
+  // The counts cover the whole unit and not only this file.
+  return { ...status, text: toSanitizedLine(prefixUnitName(getUnitName(plan), status.text)) };
+}
+
+function combineOverlayStatuses(
+  context: QueryContext,
+  file: OpenFile,
+  candidates: readonly PlannedFileUnit[],
+  otherStatuses: readonly UnitStatus[],
+): PlanStatus | undefined {
+  const overlays = listUnitStatuses(context, file, candidates);
+  if (overlays.every(({ verdict }) => verdict === undefined)) return explainSkippedFile(context, file);
+  const statuses = [...overlays, ...otherStatuses.filter(({ plan }) => summarize([plan]).outcome === "notChecked")];
+  const labels = statuses.slice(0, maxOverlaysInText).map(({ plan, verdict = "not checked" }) => `${plan.unit.name}: ${verdict}`);
+  const text = toSanitizedLine(
+    [...labels, ...(statuses.length > labels.length ? [`${statuses.length - labels.length} more`] : [])].join(" · "),
+  );
   return {
-    icon: mostUrgentOverlay.icon === "unchanged" && unrenderedCount > 0 ? "information" : mostUrgentOverlay.icon,
-    text: toSanitizedLine(
-      [...overlayLabels, ...(overlayCount > overlayLabels.length ? [`${overlayCount - overlayLabels.length} more`] : [])].join(" · "),
-    ),
-    tooltip: [
-      ...overlays.map(({ build, text }) => toSanitizedLine(`${build.name}: ${text}`)),
-      ...(unrenderedCount > 0 ? [`${unrenderedCount} more: not checked`] : []),
-    ].join("\n"),
+    icon: iconsByUrgency.find((icon) => statuses.some((status) => status.icon === icon)) ?? "information",
+    text,
+    verdict: text,
+    tooltip: statuses.map(({ label }) => label).join("\n"),
   };
 }
+
+/** Explains why a file that looks like Kubernetes manifests is not checked. */
+function explainSkippedFile({ sources: { documentCache, live }, builds }: QueryContext, file: OpenFile): StatusBarState | undefined {
+  const problem = findUnitProblem(builds.listUnits(file));
+  const needsOverlayChoice = problem !== undefined && builds.listOverlayPaths(file).length > 1;
+  for (const yamlDocument of file.parts) {
+    const { kind, objects } = documentCache.summary(yamlDocument);
+    if (kind === "other" || kind === "empty") continue;
+    if (kind === "objects" && objects.some((object) => isLiveDumpWithoutFindings(live, file, object)))
+      return { icon: "information", text: "live object", tooltip: "A live object: hovers show who set its fields" };
+    const [skippedDocument] = listSkippedDocuments({ documentCache, live }, file, yamlDocument, problem);
+    if (needsOverlayChoice && skippedDocument !== undefined)
+      return { icon: "question", text: "choose an overlay", tooltip: toSanitizedLine(formatNotChecked(skippedDocument.reason)) };
+    if (skippedDocument === undefined || !yamlDocument.text.includes("apiVersion")) continue;
+    const isConfigBroken = file.role.kind === "misconfigured";
+    const isChartTemplate = file.role.kind === "template";
+    const text = isConfigBroken
+      ? ".field-ownership.yaml is broken"
+      : kind === "objects" || isChartTemplate
+        ? "not checked"
+        : labelByDocumentKind[kind];
+    return { icon: isConfigBroken ? "fails" : "information", text, tooltip: toSanitizedLine(formatNotChecked(skippedDocument.reason)) };
+  }
+  // A values file contains no objects, so the loop above cannot report why it was not rendered.
+  const isUnexplained = problem !== undefined && file.role.kind !== "kustomization";
+  return isUnexplained ? { icon: "information", text: "not checked", tooltip: toSanitizedLine(formatNotChecked(problem)) } : undefined;
+}
+
+/** Short labels for the status bar. */
+const labelByDocumentKind = {
+  template: "template: render first",
+  encrypted: "encrypted",
+  broken: "does not parse",
+  tooLarge: "too large to check",
+} as const;

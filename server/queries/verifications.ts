@@ -1,5 +1,5 @@
 /**
- * Provides each object's code lenses (apply summary and dry-run check) and runs the dry runs.
+ * Runs dry runs, and keeps their results for the lenses, hovers and plans.
  * Invariant: a result is shown only while the text, live object and applier are unchanged.
  */
 import type { Value } from "../../shared/fieldpath/value.ts";
@@ -12,20 +12,22 @@ import type { Applier, DryRunOutcome, Snapshot } from "../../shared/ownership/sn
 import { type DryRunVerification, verifyPrediction } from "../../shared/ownership/verification.ts";
 import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext } from "../../shared/ownership/words.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
-import { shiftRange } from "../analysis/locations.ts";
 import type { Cluster, ClusterTarget, ObjectKey, TargetDescription } from "../cluster/ports.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { describeVerdict, type ObjectApplyStatus } from "../features/objectStatus.ts";
 import { describeDryRunVerification } from "../features/verificationText.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { DryRunProposal, DryRunReport, LocatedLens } from "../model/session.ts";
 
 export interface DryRuns {
-  /** Lists a file's code lenses. `yamlDocuments` restricts the result to those documents. */
-  listLenses(file: OpenFile, yamlDocuments?: readonly YamlDocument[], unitName?: string): readonly LocatedLens[];
+  /** Lists the objects that can get a dry run and a lens. `yamlDocuments` restricts the result to those documents. */
+  listComparedObjects(file: OpenFile, yamlDocuments?: readonly YamlDocument[]): readonly LocatedObject[];
+  /** The lens that starts an object's dry run or shows its result; undefined if none can be sent. */
+  describeLens(object: LocatedObject): Pick<LocatedLens, "title" | "opens"> | undefined;
+  /** Whether a dry run of the object is in flight or has a valid result. */
+  hasStarted(object: LocatedObject): boolean;
   propose(object: LocatedObject): Promise<DryRunProposal>;
   /** Returns the dry-run result if it is still valid. */
   getReport(object: LocatedObject): DryRunReport | undefined;
@@ -58,7 +60,6 @@ interface CachedDryRun {
 
 export function createDryRuns({ analysis, live, cluster, isHeld, maxDryRunsPerFile, onChange }: DryRunsOptions): DryRuns {
   const dryRunCache = new WeakMap<YamlDocument, Map<number, CachedDryRun>>();
-  const lastLensesByFile = new WeakMap<OpenFile, readonly (readonly LocatedLens[])[]>();
   const abortController = new AbortController();
 
   function getDependencies(object: LocatedObject): CachedDryRun["dependencies"] {
@@ -66,7 +67,6 @@ export function createDryRuns({ analysis, live, cluster, isHeld, maxDryRunsPerFi
     return [live.stored(object.file.target, object.summary.key), snapshot?.applier, snapshot?.namespaceProblem];
   }
 
-  /** Lists the file's objects that are compared with a live object. */
   function listComparedObjects(file: OpenFile, yamlDocuments = file.parts): readonly LocatedObject[] {
     const objects = yamlDocuments.flatMap((yamlDocument) =>
       yamlDocument.lastValidParse == null ? analysis.listObjects(file, yamlDocument) : [],
@@ -134,37 +134,10 @@ export function createDryRuns({ analysis, live, cluster, isHeld, maxDryRunsPerFi
     return reportPromise;
   }
 
-  /** A temporarily invalid document keeps its lenses, so that lines don't jump while the user types. */
-  function listLenses(file: OpenFile, yamlDocuments = file.parts, unitName?: string): readonly LocatedLens[] {
-    const objects = listComparedObjects(file, yamlDocuments);
-    const previousLenses = lastLensesByFile.get(file) ?? [];
-    const analyzedDocuments = analysis.getFileAnalysis(file);
-    const lensesPerDocument = file.parts.map((yamlDocument, index) => {
-      if (yamlDocument.lastValidParse != null || yamlDocument.summary?.kind === "broken") return previousLenses[index] ?? [];
-      return objects
-        .filter((object) => object.yamlDocument === yamlDocument)
-        .flatMap((object) => createLenses(object, analyzedDocuments[index]?.statuses[object.objectIndex], unitName));
-    });
-    lastLensesByFile.set(file, lensesPerDocument);
-    return file.parts.flatMap(({ start }, index) =>
-      (lensesPerDocument[index] ?? []).map((lens) => ({ ...lens, range: shiftRange(lens.range, start) })),
-    );
-  }
-
-  function createLenses(object: LocatedObject, status: ObjectApplyStatus | undefined, unitName?: string): readonly LocatedLens[] {
-    const title = status && describeVerdict(status, unitName);
-    if (title === undefined) return [];
-    const verdictLens: LocatedLens = {
-      range: object.range,
-      object: object.summary.key,
-      title,
-      opens: status?.effect === undefined ? "menu" : "preview",
-    };
-    return canDryRun(object) ? [verdictLens, { ...verdictLens, ...describeDryRunLens(getCachedDryRun(object)) }] : [verdictLens];
-  }
-
   return {
-    listLenses,
+    listComparedObjects,
+    describeLens: (object) => (canDryRun(object) ? describeDryRunLens(getCachedDryRun(object)) : undefined),
+    hasStarted: (object) => getCachedDryRun(object) !== undefined,
     getReport: (object) => getCachedDryRun(object)?.report,
     async propose(object) {
       const subject = getDryRunInput(object);

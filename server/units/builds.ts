@@ -15,16 +15,11 @@ import { hasFieldSetInFile, type RenderedObject, type Rendering } from "../rende
 import { applyEditToRendering } from "../render/typing.ts";
 import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, serializeRendering } from "./buildFiles.ts";
 import { chooseOverlayByCluster } from "./chooseOverlay.ts";
-import { areSameUnits, createSingleFileUnit, type FileUnit, findUnitProblem, isOwnUnit, listBuilds, type UnitBuild } from "./fileUnits.ts";
+import { areSameUnits, createSingleFileUnit, type FileUnit, isOwnUnit, listBuilds, type UnitBuild } from "./fileUnits.ts";
 
 export type { UnitBuild };
 
 export interface UnitBuilds {
-  getProblem(file: OpenFile): string | undefined;
-  listCandidateBuilds(file: OpenFile): readonly UnitBuild[];
-  listBuildsConfiguredBy(file: OpenFile): readonly UnitBuild[];
-  listUnrenderedUnits(file: OpenFile): readonly RenderedUnit[];
-  listDeclaredUnits(file: OpenFile): readonly ApplyUnit[];
   /** The file's units, its own first. A plain manifest has none of its own. */
   listUnits(file: OpenFile): readonly FileUnit[];
   /** The build of the unit that `applies` the file. */
@@ -193,11 +188,6 @@ export function createBuilds(
   }
 
   return {
-    getProblem: (file) => findUnitProblem(listUnits(file)),
-    listCandidateBuilds: (file) => listBuilds(listUnits(file), "candidate"),
-    listBuildsConfiguredBy: (file) => listBuilds(listUnits(file), "configures"),
-    listUnrenderedUnits: (file) => listUnits(file).flatMap(({ relation, failed }) => (relation === "configures" && failed) || []),
-    listDeclaredUnits: ({ uri }) => declaredUnitsByUri.get(uri) ?? [],
     listUnits,
     getBuild: (file) => listBuilds(listUnits(file), "applies")[0],
     listOverlayPaths: (file) => overlayPathsByPath.get(file.path ?? "") ?? noPaths,

@@ -35,8 +35,8 @@ export interface RenderedFieldPosition {
   readonly range: Range;
   /** True if this line declares the field, so that deleting the line removes the field. */
   readonly isInDeclaringFile: boolean;
-  /** True if this line only names the chart or remote base that has the object. */
-  readonly isDeclaration: boolean;
+  /** True if the line does not tell which object is meant: it names a chart or remote base, or renames the objects of an overlay. */
+  readonly needsObjectName: boolean;
   /** True if a finding at this position already names the overlay. */
   readonly hasFinding: boolean;
 }
@@ -80,7 +80,7 @@ export function findRenderedFieldAt(
       offset: part.start,
       range: { start: offset, end: offset },
       isInDeclaringFile: false,
-      isDeclaration: false,
+      needsObjectName: false,
       hasFinding: false,
     };
   const location = findFieldLocations(
@@ -93,7 +93,9 @@ export function findRenderedFieldAt(
     offset: part.start + (location?.key?.start ?? location?.value.start ?? 0),
     range: innermostField.sourceRange,
     isInDeclaringFile: isInFileDeclaringObject(renderedObject, innermostField.source),
-    isDeclaration: innermostField.source.file === file.path && innermostField.source.isDeclaration === true,
+    needsObjectName:
+      (innermostField.source.file === file.path && innermostField.source.isDeclaration === true) ||
+      (file.role.kind === "kustomization" && /^(\/metadata\/name(space)?)?$/.test(innermostField.pointer)),
     hasFinding: documentsWithFindings.has(innermostField.index),
   };
 }
@@ -108,12 +110,13 @@ export function isFileEmbeddedAsValue({ rendering }: UnitBuild, { path = "" }: O
 /** Adapts a build's hover to the source file. `fixes`: the fixes for findings at that position. */
 export function adaptHoverToSource(
   renderedHover: LocatedHover,
-  { object, range, isDeclaration, hasFinding }: RenderedFieldPosition,
+  { object, range, needsObjectName, hasFinding }: RenderedFieldPosition,
   { name }: UnitBuild,
   fixes: LocatedHover["fixes"],
 ): LocatedHover {
   const { key } = object.summary;
-  const markdown = `${isDeclaration ? escapeMarkdown(`${key.kind} ${key.name}: `) : ""}${renderedHover.markdown}`;
+  const objectName = escapeMarkdown(`${key.kind} ${key.name}`);
+  const markdown = `${needsObjectName && !renderedHover.markdown.startsWith(objectName) ? `${objectName}: ` : ""}${renderedHover.markdown}`;
   return {
     ...renderedHover,
     markdown: hasFinding ? markdown : `${markdown} · in ${escapeMarkdown(name)}`,

@@ -6,10 +6,10 @@ import { formatCount, formatList, toSanitizedLine } from "../../shared/ownership
 import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../shared/protocol/preview.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import { composeDiff } from "../features/diffDocuments.ts";
-import { describeObjectStatus, describeVerdict } from "../features/objectStatus.ts";
 import type { ObjectBeforeAndAfter } from "../features/stateDiff.ts";
 import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import { countActions, formatActionCounts } from "../plan/summary.ts";
+import { describeObjectVerdict, getPlaceName, getUnitName } from "../plan/verdicts.ts";
 import { applyConflict } from "../rules/applyConflict.ts";
 import { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation } from "./identity.ts";
 
@@ -52,7 +52,9 @@ export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams)
   if (firstObject === undefined) return explainEmptyPreview(plans, target.object !== undefined);
   const unitNames = [...new Set(plans.map(({ unit }) => unit.name))].join(", ");
   const overview = target.object === undefined ? summarizeUnitActions(plans, unitNames, selectedObjects.length) : [];
-  const diffs = selectedObjects.map((previewedObject) => buildObjectDiff(previewedObject, previewedObject === firstObject ? overview : []));
+  const diffs = selectedObjects.map((previewedObject) =>
+    buildObjectDiff(previewedObject, plans, previewedObject === firstObject ? overview : []),
+  );
   return { title: toSanitizedLine(target.object === undefined ? unitNames : formatObjectTitle(firstObject.planned)), target, diffs };
 }
 
@@ -82,11 +84,15 @@ function formatObjectTitle({ object }: PlannedObject): string {
   return toSanitizedLine(`${object.kind} ${object.name}`);
 }
 
-function buildObjectDiff({ id, plan, planned }: PreviewedObject, overview: readonly string[]): ObjectDiff {
+function buildObjectDiff({ id, plan, planned }: PreviewedObject, plans: readonly Plan[], overview: readonly string[]): ObjectDiff {
   const findings = planned.findings.filter(({ severity }) => severity === "error" || severity === "warning").slice(0, maxProblemsPerDiff);
-  const status = planned.snapshot && describeObjectStatus(planned.snapshot);
-  const unitName = plan.unit.source.kind === "files" ? undefined : plan.unit.name;
-  const verdictText = describeAction(planned) ?? (status && describeVerdict(status, unitName)) ?? "Apply would change nothing";
+  const unitName = getUnitName(plan);
+  const isLoss = planned.action === "delete" || planned.action === "replace";
+  // The overview names the unit of an object that comes or goes.
+  const isUnitNamed = !isLoss && planned.action !== "create" && planned.notChecked === undefined;
+  const relatedPlans = plan.isPartial ? [plan] : [plan, ...plans.filter((otherPlan) => otherPlan !== plan)];
+  const verdictText = `${isLoss ? "⚠ " : ""}${describeObjectVerdict(planned, relatedPlans, isUnitNamed ? unitName : undefined)}`;
+  const place = getPlaceName(planned);
   const { states, caption } = chooseDiffRightSide(planned);
   const { verified } = planned;
   // A CRD from a chart's crds/ is planned without a live state.
@@ -99,7 +105,7 @@ function buildObjectDiff({ id, plan, planned }: PreviewedObject, overview: reado
         ? []
         : [...splitServerMessage(verified.summary), ...(verified.object === undefined ? verified.details : [])]),
     ],
-    captions: [`${isAbsent ? "Does not exist yet" : "Live"}${status?.place ? ` (${status.place})` : ""}`, caption],
+    captions: [`${isAbsent ? "Does not exist yet" : "Live"}${place ? ` (${place})` : ""}`, caption],
     comments: findings.map((finding) => ({ path: finding.path, text: formatFindingAsDiffComment(finding, planned) })),
   });
   const problems = findings.map(
@@ -133,14 +139,6 @@ function formatFindingAsDiffComment(finding: PlannedFinding, { states }: Planned
   if (finding.code !== applyConflict.code || finding.managers.length === 0 || states?.after === undefined)
     return `${finding.severity === "error" ? "✖ Error:" : "⚠"} ${composeShortHeadline(finding)}`;
   return `✖ Conflict with ${formatList([...new Set(finding.managers.map((manager) => getManagerDisplayName(manager, states.names)))])}`;
-}
-
-/** Describes a create, delete, replace or unchecked object. Returns undefined for other actions, which use the code lens's wording. */
-function describeAction({ action, notChecked }: PlannedObject): string | undefined {
-  if (notChecked !== undefined) return `Not checked: ${notChecked.reason}`;
-  if (action === "create") return "Apply would create it";
-  if (action === "delete") return "⚠ Apply would delete it";
-  return action === "replace" ? "⚠ Apply would delete it and create it again" : undefined;
 }
 
 function chooseDiffRightSide({ action, verdict, verified, states: plannedStates }: PlannedObject): {

@@ -1,23 +1,10 @@
 /** The upper levels of the Field Ownership view: units, and their objects with what the apply does to each. */
 import { formatCount, formatObjectKey, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
-import type { Gap, Plan, PlanAction, PlannedObject } from "../model/plan.ts";
-import { countActions, formatActionCounts, isUnitFailure } from "../plan/summary.ts";
+import type { Gap, Plan, PlannedObject } from "../model/plan.ts";
+import { actionLabels, formatActionCounts, isUnitFailure, rankByUrgency, summarize } from "../plan/summary.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "./identity.ts";
 import type { UnitWithPlans } from "./unitResults.ts";
-
-/** The label of each plan action, most urgent first. A unit is "unchanged" only if all of it was checked. */
-const labelsByPlanAction: Readonly<Record<PlanAction, string>> = {
-  fail: "will fail",
-  delete: "to delete",
-  replace: "to replace",
-  update: "to update",
-  create: "to create",
-  notChecked: "not checked",
-  unchanged: "unchanged",
-  outOfScope: "out of scope",
-};
-const planActionsByUrgency = Object.keys(labelsByPlanAction) as PlanAction[];
 
 export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {
   const unitNodes = results.map(buildUnitNode).filter(({ children = [] }) => children.length > 0);
@@ -26,7 +13,7 @@ export function buildUnitTree(results: readonly UnitWithPlans[]): readonly Owner
 
 function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans): OwnershipTreeNode {
   const plans = sourcedPlans.map(({ plan }) => plan);
-  const countsByAction = countActions(plans);
+  const { counts, outcome } = summarize(plans);
   const children = sourcedPlans.flatMap(({ plan, uri }) => [
     ...plan.objects.map((plannedObject) => buildObjectNode(plan, plannedObject, uri)),
     ...buildUnitFailureNodes(plan),
@@ -36,8 +23,8 @@ function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans): OwnershipTreeNode
     id: unit.id,
     kind: "unit",
     label: toSanitizedLine(unit.name),
-    description: formatActionCounts(countsByAction) + (plans.every(({ isPartial }) => isPartial) ? " (open files only)" : ""),
-    outcome: planActionsByUrgency.find((outcome) => countsByAction[outcome] > 0) ?? "notChecked",
+    description: formatActionCounts(counts) + (plans.every(({ isPartial }) => isPartial) ? " (open files only)" : ""),
+    outcome,
     target: { uri: sourcedPlans[0]?.uri ?? toUri(unit.declaredAt.file), unit: unit.id },
     children: sortNodesByUrgency(children),
   };
@@ -48,7 +35,7 @@ function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: stri
   const id = getViewObjectId(object);
   const errors = findings.filter(({ severity }) => severity === "error");
   const source = toFileLocation(plan, errors[0] ?? plannedObject);
-  const outcomeText = labelsByPlanAction[action] + (errors.length === 0 ? "" : ` (${formatCount(errors.length, "error")})`);
+  const outcomeText = actionLabels[action] + (errors.length === 0 ? "" : ` (${formatCount(errors.length, "error")})`);
   const details = [notChecked?.reason ?? [], notChecked?.nextStep ?? [], errors.slice(0, 5).map(({ message }) => message)].flat();
   return {
     id,
@@ -89,6 +76,6 @@ function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
 }
 
 function sortNodesByUrgency(nodes: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
-  const getUrgencyRank = ({ outcome = "unchanged" }: OwnershipTreeNode): number => planActionsByUrgency.indexOf(outcome);
+  const getUrgencyRank = ({ outcome = "notChecked" }: OwnershipTreeNode): number => rankByUrgency(outcome);
   return makeIdsUnique(nodes).toSorted((a, b) => getUrgencyRank(a) - getUrgencyRank(b));
 }

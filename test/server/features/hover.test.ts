@@ -2,6 +2,7 @@
  * test/data/hovers.txt holds whole hovers, each below its fixture and the diagnostics that the editor prints above it (`> …`);
  * `vitest run test/server/features/hover -u` updates them.
  */
+
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
@@ -9,13 +10,18 @@ import { buildHover, buildLiveObjectHover } from "../../../server/features/hover
 import { checkSnapshot } from "../../../server/rules/check.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
+import { describeSnapshotVerdict } from "../../support/plans.ts";
 
 function linesOf(source: string, change: (given: Snapshot) => Snapshot = (given) => given): readonly string[] {
   const { snapshots, cursor = 0 } = readFixture(source);
   const [given] = snapshots;
   if (given === undefined) return [];
   const seen = change(given);
-  return buildHover(seen, cursor, checkSnapshot(seen))?.markdown.split("  \n") ?? [];
+  return (
+    buildHover(seen, cursor, checkSnapshot(seen), { ...seen, describeVerdict: () => describeSnapshotVerdict(seen) })?.markdown.split(
+      "  \n",
+    ) ?? []
+  );
 }
 
 /** What the editor prints above our hover: the messages of the findings under the cursor. */

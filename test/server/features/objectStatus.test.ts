@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
-import { describeObjectStatus } from "../../../server/features/objectStatus.ts";
+import { describePlanStatus } from "../../../server/queries/statusItem.ts";
+import type { StatusIcon } from "../../../shared/messages.ts";
 import type { Applier, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
+import { describeSnapshotVerdict, planSnapshot } from "../../support/plans.ts";
 import { applier } from "../../support/snapshots.ts";
 
 const [base] = readFixture(`
@@ -29,55 +31,75 @@ const mayBeAnother: Applier = { ...asks, ask: false, evidence: "the live object 
 const exempt: Applier = { ...asks, ask: false, isExempt: true, evidence: "Flux ignores it (ssa: Ignore)" };
 const clientSide = { ...applier("kubectl-client-side-apply"), with: "client-side", force: null } as Applier;
 
-test.each<[string, LiveLookupResult | undefined, Applier, object]>([
-  ["a conflict", undefined, applier("ci"), { state: "fails", sentence: "Apply will fail (1 apply conflict)", count: 1, place: "prod" }],
+const notConnected = { context: "prod", server: "https://prod.test", executes: undefined, identity: "" };
+const ci = applier("ci");
+
+test.each<[string, LiveLookupResult | undefined, Applier, StatusIcon, string, string | undefined]>([
+  ["a conflict", undefined, ci, "fails", "1 apply conflict · prod", "Apply will fail (1 apply conflict)"],
   [
     "a forced takeover",
     undefined,
-    { ...applier("ci"), force: true } as Applier,
-    { state: "changes", sentence: "Apply would change 2 fields", count: 2, appliedBy: "server-side as ci, with force" },
+    { ...ci, force: true } as Applier,
+    "changes",
+    "2 fields would change · prod",
+    "Apply would change 2 fields",
   ],
-  ["a well-known tool", undefined, { ...applier("kustomize-controller"), force: true } as Applier, { appliedBy: "by Flux" }],
+  ["a client-side apply", undefined, clientSide, "changes", "3 fields would change · prod", "Apply would change 3 fields"],
   [
-    "a client-side apply",
+    "an unknown applier",
     undefined,
-    clientSide,
-    { state: "changes", sentence: "Apply would change 3 fields", appliedBy: "client-side by kubectl" },
+    asks,
+    "question",
+    "choose which tool applies this file",
+    "Not checked: choose which tool applies this file",
   ],
-  ["an unknown applier", undefined, asks, { state: "asks", sentence: "Not checked: choose which tool applies this file" }],
   [
     "ignored by its deployer",
     undefined,
     exempt,
-    { state: "unchanged", sentence: "Apply would change nothing: Flux ignores it (ssa: Ignore)" },
+    "unchanged",
+    "no change · prod",
+    "Apply would change nothing: Flux ignores it (ssa: Ignore)",
   ],
-  ["the live object may be unrelated", undefined, mayBeAnother, { state: "notChecked", reason: mayBeAnother.evidence }],
-  ["an absent object", { state: "absent", source }, applier("ci"), { state: "creates", sentence: "Apply would create it" }],
-  ["no read permission", { state: "denied", source, message }, applier("ci"), { state: "unreachable", text: "no access to prod" }],
-  ["signed out", { state: "signedOut", source, message }, applier("ci"), { state: "unreachable", text: "signed out of prod" }],
-  ["unreachable", { state: "unreachable", source, message }, applier("ci"), { text: "prod unreachable", reason: message }],
-  ["slow", { state: "slow", source, message }, applier("ci"), { state: "unreachable", text: "prod doesn't answer" }],
+  [
+    "the live object may be unrelated",
+    undefined,
+    mayBeAnother,
+    "information",
+    "not checked · prod",
+    `Not checked: ${mayBeAnother.evidence}`,
+  ],
+  ["an absent object", { state: "absent", source }, ci, "changes", "1 to create · prod", "Apply would create it"],
+  ["no read permission", { state: "denied", source, message }, ci, "unreachable", "no access to prod", undefined],
+  ["signed out", { state: "signedOut", source, message }, ci, "unreachable", "signed out of prod", undefined],
+  ["unreachable", { state: "unreachable", source, message }, ci, "unreachable", "prod unreachable", undefined],
+  ["slow", { state: "slow", source, message }, ci, "unreachable", "prod doesn't answer", undefined],
   [
     "a stale object",
     { ...base.live, readAt: base.now - 180_000, stale: { state: "unreachable", message } },
-    applier("ci"),
-    { state: "unreachable", sentence: "Not checked: prod unreachable", reason: `last read 3 minutes ago: ${message}` },
+    ci,
+    "unreachable",
+    "prod unreachable",
+    `Not checked: stale, read 3 minutes ago: ${message}`,
   ],
-  [
-    "an object that cannot be applied",
-    { state: "ownersNotTracked", source, message },
-    applier("ci"),
-    { state: "notChecked", reason: message },
-  ],
-  ["saved without managedFields", { ...base.live, state: "ownersUnknown" }, applier("ci"), { state: "notChecked" }],
-  ["a pending request", { state: "pending" }, applier("ci"), { state: "reading", sentence: undefined }],
-  ["no kubeconfig", { state: "off", message }, applier("ci"), { state: "notConnected", reason: message }],
-  [
-    "not connected",
-    { state: "off", message, connect: { context: "prod", server: "https://prod.test", executes: undefined, identity: "" } },
-    applier("ci"),
-    { state: "notConnected", text: "not connected · prod" },
-  ],
-])("%s", (_, live, who, expected) => {
-  expect(describeObjectStatus({ ...base, applier: who, live: live ?? base.live })).toMatchObject(expected);
+  ["an object that cannot be applied", { state: "ownersNotTracked", source, message }, ci, "information", "not checked · prod", undefined],
+  ["saved without managedFields", { ...base.live, state: "ownersUnknown" }, ci, "information", "not checked · prod", undefined],
+  ["a pending request", { state: "pending" }, ci, "information", "reading the live object", undefined],
+  ["no kubeconfig", { state: "off", message }, ci, "notConnected", "not checked", undefined],
+  ["not connected", { state: "off", message, connect: notConnected }, ci, "notConnected", "not connected · prod", undefined],
+])("%s", (_, live, who, icon, text, verdict) => {
+  const snapshot = { ...base, applier: who, live: live ?? base.live };
+  expect(describePlanStatus([planSnapshot(snapshot)])).toMatchObject({ icon, text });
+  expect(describeSnapshotVerdict(snapshot)).toEqual(verdict ?? expect.stringMatching(/^Not checked: /));
+});
+
+test.each<[Applier, LiveLookupResult | undefined, string]>([
+  [{ ...ci, force: true } as Applier, undefined, "Applied server-side as ci, with force"],
+  [{ ...applier("kustomize-controller"), force: true } as Applier, undefined, "Applied by Flux"],
+  [clientSide, undefined, "Applied client-side by kubectl"],
+  [mayBeAnother, undefined, mayBeAnother.evidence],
+  [ci, { state: "unreachable", source, message }, message],
+  [ci, { state: "off", message }, message],
+])("the tooltip names the applier, or why nothing was checked: %#", (who, live, line) => {
+  expect(describePlanStatus([planSnapshot({ ...base, applier: who, live: live ?? base.live })]).tooltip.split("\n")).toContain(line);
 });

@@ -78,7 +78,7 @@ test("a base of several overlays shows the verdict of each", async () => {
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
     "Apply of prod will fail (1 apply conflict)",
-    "Apply of dev would change nothing",
+    "dev: No change to this file's objects",
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
   expect(await request(previewApplyRequest, lenses?.[1]?.command?.arguments?.[0])).toMatchObject({

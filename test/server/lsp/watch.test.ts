@@ -74,7 +74,7 @@ test("a watch event is shown at once, and an irrelevant one triggers no refresh"
   watch.write(event("DELETED", later(1011, 3)));
   await editor.until(
     async () => editor.statuses.get(uri)?.text ?? "",
-    (text) => text.startsWith("1 new object"),
+    (text) => text.startsWith("1 to create"),
   );
 });
 

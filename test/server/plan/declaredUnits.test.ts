@@ -80,7 +80,7 @@ describe("chart deletions", () => {
   ])("are planned under %s", async (_, text, live, changes) => {
     const { root, plans, status } = await openDeployer(text, live, changes);
     expect(namesOf(plans, "delete")).toEqual(["old"]);
-    expect(status).toMatchObject({ icon: "changes", text: expect.stringContaining("shop: 1 object would be deleted") });
+    expect(status).toMatchObject({ icon: "changes", text: expect.stringContaining("shop: 1 to delete") });
     expect(namesOf((await check(root)).units, "delete")).toEqual(["old"]);
   });
 
@@ -115,7 +115,7 @@ test("a chart that cannot be rendered gives its reason", async () => {
   vi.stubEnv("PATH", "");
   const { gaps, status } = await openDeployer(`${helmRelease}  interval: 1m\n`, byFlux("web"), {}, helmRelease);
   expect(gaps).toMatchObject([{ reason: expect.stringContaining("helm was not found"), nextStep: expect.stringContaining("program") }]);
-  expect(status?.text).toMatch(/would change.* · 1 not checked$/);
+  expect(status?.text).toMatch(/would change, 1 not checked · /);
 });
 
 test("the objects that a Flux Kustomization's file does not affect are a gap until the workspace is checked", async () => {

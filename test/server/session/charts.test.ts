@@ -311,7 +311,7 @@ test("the status of a first install counts the chart's CRDs, as the lens does", 
   open(environment, prod);
   await session.waitForLiveReads(environment);
   expect(await session.getLenses(environment)).toMatchObject([{ title: "Install of store: 2 to create" }]);
-  expect((await session.getStatus(environment))?.text).toBe("store: 2 new objects · test");
+  expect((await session.getStatus(environment))?.text).toBe("store: 2 to create · test");
 });
 
 test("the hover of a HelmRelease's value does not advise removing its line", async () => {

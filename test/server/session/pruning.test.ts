@@ -96,7 +96,7 @@ test.each<[string, Tree, readonly string[]]>([
   for (const [name, text] of texts) it.open(name, text);
   expect((await Promise.all(texts.map(([name, text]) => told(it, name, text)))).flat()).toEqual(expected);
   const isDeleted = expected.some((one) => one.endsWith("warning"));
-  expect((await it.session.getStatus(web))?.text.includes("1 object would be deleted")).toBe(isDeleted);
+  expect((await it.session.getStatus(web))?.text.includes("1 to delete")).toBe(isDeleted);
   it.session.dispose();
 });
 

@@ -58,7 +58,7 @@ test.each<[string, readonly string[], object]>([
     },
   ],
   ["changes", [configMap("there", '{a: "2"}'), configMap("there2")], { icon: "changes", text: "1 field would change · test" }],
-  ["all are new", [configMap("new"), configMap("newer")], { icon: "changes", text: "2 new objects · test" }],
+  ["all are new", [configMap("new"), configMap("newer")], { icon: "changes", text: "2 to create · test" }],
   [
     "a shared failure is shown once",
     [configMap("lost1"), configMap("lost2")],
@@ -170,7 +170,7 @@ test.each([
   const waitForRefresh = (): Promise<unknown> => new Promise((resolve) => session.onRefresh(resolve));
   const incompleteStatus = {
     icon: "information",
-    text: "no change · test · overlays may be missing",
+    text: "1 unchanged, 1 not checked · test · overlays may be missing",
     tooltip: expect.stringContaining(`${name}: this file is too large to index`),
   };
   expect(await session.getStatus("a.yaml")).toMatchObject(incompleteStatus);

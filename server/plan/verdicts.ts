@@ -1,0 +1,97 @@
+/** The sentences that state a plan's result in the status bar, the lenses, the hovers and the preview. */
+import { formatCount, formatList } from "../../shared/ownership/words.ts";
+import type { ApplyExtent, Plan, PlannedObject } from "../model/plan.ts";
+import { formatActionCounts, rankByUrgency, type Summary, summarize } from "./summary.ts";
+
+/** States a summary in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
+export function describeSummary({ outcome, counts, extent }: Summary): string {
+  if (outcome === "fail") return extent.conflicts === 0 ? "apply will fail" : listFailureCounts(extent).join(" and ");
+  const withoutUnchanged = { ...counts, unchanged: 0 };
+  if (outcome === "unchanged") return joinWithCommas("no change", formatActionCounts(withoutUnchanged));
+  if (outcome === "notChecked") return counts.unchanged === 0 ? "not checked" : formatActionCounts(counts);
+  if (outcome !== "update" || counts.create > 0 || extent.fields === 0) return formatActionCounts(withoutUnchanged);
+  return joinWithCommas(`${formatCount(extent.fields, "field")} would change`, formatActionCounts({ ...withoutUnchanged, update: 0 }));
+}
+
+function joinWithCommas(...texts: readonly string[]): string {
+  return texts.filter((text) => text !== "").join(", ");
+}
+
+function listFailureCounts({ errors, conflicts }: ApplyExtent): readonly string[] {
+  return [errors > 0 ? formatCount(errors, "error") : [], conflicts > 0 ? formatCount(conflicts, "apply conflict") : []].flat();
+}
+
+/** The name by which sentences refer to a plan's unit; undefined for plain manifests. */
+export function getUnitName({ unit }: Plan): string | undefined {
+  return unit.source.kind === "files" ? undefined : unit.name;
+}
+
+/** Prefixes a text with a unit's name, if it has one. */
+export function prefixUnitName(unitName: string | undefined, text: string): string {
+  return unitName === undefined ? text : `${unitName}: ${text}`;
+}
+
+/**
+ * States what the apply does to one object, such as "Apply of overlays/prod would change 2 fields". `plans` starts with the object's own
+ * plan, followed by those that a reader may take the sentence for, such as the release of a HelmRelease.
+ */
+export function describeObjectVerdict(planned: PlannedObject, plans: readonly Plan[], unitName?: string): string {
+  const { action, extent } = planned;
+  const subject = unitName === undefined ? "Apply" : `Apply of ${unitName}`;
+  switch (action) {
+    case "fail": {
+      const counts = extent === undefined ? [] : listFailureCounts(extent);
+      return `${subject} will fail${counts.length === 0 ? "" : ` (${formatList(counts)})`}`;
+    }
+    case "create":
+      return `${subject} would create it`;
+    case "delete":
+      return `${subject} would delete it`;
+    case "replace":
+      return `${subject} would delete it and create it again`;
+    case "update":
+      if (extent === undefined || extent.fields === 0) return `${subject} would change it`;
+      return `${subject} would change ${formatCount(extent.fields, "field")}${planned.restartsPods ? " and restart pods" : ""}`;
+    case "unchanged":
+      return describeUnchangedObject(planned, plans, subject, unitName);
+    case "notChecked":
+      return prefixUnitName(unitName, `Not checked: ${needsApplierChoice(planned) ? applierQuestion : explainUncheckedObject(planned)}`);
+    case "outOfScope":
+      return prefixUnitName(unitName, `Out of scope: ${explainUncheckedObject(planned)}`);
+  }
+}
+
+/** Says that an apply changes nothing only if that holds for all of `plans`. Otherwise it names the object, and gives their result. */
+function describeUnchangedObject({ object, applier }: PlannedObject, plans: readonly Plan[], subject: string, unitName?: string): string {
+  const exemption = applier?.decided === false && applier.isExempt ? `: ${applier.evidence}` : "";
+  const [urgentPlan] = sortPlansByUrgency(plans).filter((plan) => plan === plans[0] || summarize([plan]).outcome !== "outOfScope");
+  const summary = summarize(urgentPlan === undefined ? [] : [urgentPlan]);
+  const statement = `${object.kind} ${object.name} is unchanged${exemption}`;
+  if (urgentPlan === undefined) return statement;
+  if (summary.outcome !== "unchanged") return `${statement} · ${prefixUnitName(getUnitName(urgentPlan), describeSummary(summary))}`;
+  if (plans[0]?.isPartial) return prefixUnitName(unitName, `No change to this file's objects${exemption}`);
+  return `${subject} would change nothing${exemption}`;
+}
+
+function sortPlansByUrgency(plans: readonly Plan[]): readonly Plan[] {
+  const rankedPlans = plans.map((plan) => ({ plan, rank: rankByUrgency(summarize([plan]).outcome) }));
+  return rankedPlans.sort((a, b) => a.rank - b.rank).map(({ plan }) => plan);
+}
+
+export const applierQuestion = "choose which tool applies this file";
+
+/** Whether the object can be checked as soon as the user says which tool applies it. */
+export function needsApplierChoice({ action, notChecked, applier }: PlannedObject): boolean {
+  return action === "notChecked" && notChecked?.cause === "unknown-applier" && applier?.decided === false && applier.ask;
+}
+
+/** The reason why an object was not checked. For an unknown applier, the evidence tells the user more than the reason does. */
+export function explainUncheckedObject({ notChecked, applier }: PlannedObject): string | undefined {
+  return (notChecked?.cause === "unknown-applier" && applier?.decided === false && applier.evidence) || notChecked?.reason;
+}
+
+/** The kubeconfig context or saved file that an object is compared with. */
+export function getPlaceName({ live }: PlannedObject): string | undefined {
+  if (live === undefined || !("source" in live)) return undefined;
+  return live.source.from === "file" ? live.source.file : live.source.context;
+}

@@ -1,0 +1,178 @@
+/** The menu of the status bar item. */
+import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow } from "../../shared/messages.ts";
+import { composeShortHeadline } from "../../shared/ownership/finding.ts";
+import { getApplyMethod, mayApplyManifests } from "../../shared/ownership/managers.ts";
+import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { describeLiveSource, describeNamespaceOrigin, toSanitizedLine } from "../../shared/ownership/words.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
+import type { ClusterTarget } from "../cluster/ports.ts";
+import { isComparedWithLive } from "../documents/documentCache.ts";
+import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
+import { describeApplier } from "../features/applierText.ts";
+import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
+import { findHelmReleaseOfObject } from "../live/releases.ts";
+import type { LiveStatus, Plan } from "../model/plan.ts";
+import type { LocatedStatusMenu } from "../model/session.ts";
+import { needsApplierChoice } from "../plan/verdicts.ts";
+import { listBuilds } from "../units/fileUnits.ts";
+import { listFindingsForEditor } from "../views/findings.ts";
+import { toFileLocation } from "../views/identity.ts";
+import type { QueryContext } from "./context.ts";
+import { outlineFileUnits, planOpenFile } from "./plans.ts";
+import { describeFileStatus, listUnitStatuses, needsHelmReleaseChoice } from "./unitStatus.ts";
+
+export async function buildStatusMenu(context: QueryContext, file: OpenFile, offset: number): Promise<LocatedStatusMenu> {
+  const { builds, clusters, files } = context;
+  const [build, plans] = [builds.getBuild(file), planOpenFile(context, file)];
+  const [candidate] = listBuilds(builds.listUnits(file), "candidate");
+  const appliedFile = build?.file ?? file;
+  const snapshot = chooseMenuSnapshot(
+    context,
+    appliedFile,
+    plans,
+    candidate ? undefined : context.findObjectPositionAt(file, offset)?.object,
+  );
+  const icon = describeFileStatus(context, file)?.icon;
+  const { target, path } = appliedFile;
+  const rules = path === undefined ? undefined : files.getRules(path);
+  const { live } = snapshot ?? {};
+  const readableRelease = snapshot && findHelmReleaseOfObject(snapshot);
+  const release = readableRelease && { name: readableRelease.name, namespace: readableRelease.namespace, isKnown: readableRelease.isKnown };
+  const isFresh = live?.state === "absent" || (live?.state === "live" && live.stale === undefined);
+  // A shared base or a values file may have no object of its own, but its findings still come from a comparison.
+  const comparedLive = live ?? plans.flatMap(({ objects }) => objects).find((object) => object.live !== undefined)?.live;
+  return {
+    ...(icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
+    ...((icon === "unreachable" || icon === "notConnected") && { opensAt: "comparedWith" }),
+    ...(candidate && builds.listOverlayPaths(file).length > 1 && { opensAt: "overlay" }),
+    ...(needsHelmReleaseChoice(context, file) && { opensAt: "release" }),
+    ...(rules && { ruleFile: rules.file }),
+    ...(build && { partOf: build.path }),
+    ...(snapshot && { appliedBy: buildAppliedByRow(snapshot, appliedFile.text, rules) }),
+    ...(release && live?.state === "live" && live.source.from === "cluster" && { release }),
+    ...listOverlayChoices(context, file),
+    ...listStatusMenuErrors(plans),
+    comparedWith: {
+      text: toSanitizedLine(describeComparisonTarget(comparedLive, snapshot !== undefined)),
+      ...findKubeContext(comparedLive),
+      contexts: await clusters.listContexts(target),
+      insteadOf: target.insteadOf ?? target.context ?? "",
+      isChosen: target.insteadOf !== undefined,
+      ...(snapshot && omitsNamespace(snapshot) && { namespace: buildNamespaceRow(snapshot, target, rules) }),
+    },
+    canCheck: isFresh && live.source.from === "cluster" && snapshot?.applier.decided === true && snapshot.applier.with === "server-side",
+    hasLive: live?.state === "live" || live?.state === "ownersUnknown",
+    canMove: live?.state === "live" && isAppliedClientSide(live.live),
+    canConnect: comparedLive?.state === "off" && comparedLive.connect !== undefined,
+  };
+}
+
+/** Picks the object whose applier the user must choose, else the one at the cursor, else the first. */
+function chooseMenuSnapshot(
+  { analysis }: QueryContext,
+  file: OpenFile,
+  [plan]: readonly Plan[],
+  objectAtCursor: LocatedObject | undefined,
+): Snapshot | undefined {
+  const comparedObjects = listObjects(analysis, file).filter(({ summary }) => isComparedWithLive(summary, file.role));
+  const undecidedKey = plan?.objects.find(needsApplierChoice)?.object;
+  const chosenObject = comparedObjects.find(({ summary }) => summary.key === undecidedKey) ?? objectAtCursor ?? comparedObjects[0];
+  return chosenObject && analysis.getSnapshot(chosenObject);
+}
+
+function listOverlayChoices(context: QueryContext, file: OpenFile): Pick<LocatedStatusMenu, "overlays"> {
+  const { builds } = context;
+  const candidates = outlineFileUnits(context, file).filter(({ relation }) => relation === "candidate");
+  const statuses = listUnitStatuses(context, file, candidates);
+  const overlays = builds.listOverlayPaths(file).map((path) => {
+    const status = statuses.find(({ build }) => build?.chosen === path);
+    return { path, isNow: path === builds.getBuild(file)?.chosen, ...(status && { would: status.text }) };
+  });
+  return overlays.length > 1 ? { overlays } : {};
+}
+
+/** The most errors that the status bar menu lists. The Problems panel shows all of them. */
+const maxMenuErrors = 20;
+
+function listStatusMenuErrors(plans: readonly Plan[]): Pick<LocatedStatusMenu, "errors" | "errorCount"> {
+  const allErrors = plans.flatMap((plan) =>
+    listFindingsForEditor(plan)
+      .filter(({ severity }) => severity === "error")
+      .map((finding) => ({ plan, finding })),
+  );
+  const errors = allErrors.slice(0, maxMenuErrors).map(({ plan, finding }) => {
+    const { uri, range } = toFileLocation(plan, finding);
+    const unitPrefix = plans.length > 1 ? `${plan.unit.name}: ` : "";
+    return { message: toSanitizedLine(unitPrefix + composeShortHeadline(finding)), uri, position: range.start };
+  });
+  return { errors, errorCount: allErrors.length };
+}
+
+/** Returns the text that follows "Applied by". */
+function describeAppliedBy(applier: Parameters<typeof describeApplier>[0]): string {
+  return describeApplier(applier).replace(/^by /, "");
+}
+
+function buildAppliedByRow(
+  { applier, live }: Snapshot,
+  text: string,
+  rules: ResolvedProjectConfig | undefined,
+): NonNullable<LocatedStatusMenu["appliedBy"]> {
+  const commentOffset = text.search(/^#[ \t]*field-manager:/m);
+  return {
+    text: toSanitizedLine(applier.decided ? describeAppliedBy(applier) : applier.isExempt ? "nobody" : "not known"),
+    evidence: toSanitizedLine(applier.evidence),
+    choices: listApplierChoices(live),
+    isSetByProjectConfig: rules?.manager !== undefined,
+    comment: commentOffset < 0 ? undefined : commentOffset,
+  };
+}
+
+/** Whether a namespaced object omits its namespace, so that the user can choose one. */
+function omitsNamespace({ object, kind }: Snapshot): boolean {
+  return kind.namespaced && object.namespace === undefined;
+}
+
+function buildNamespaceRow(
+  { live }: Snapshot,
+  { namespace }: ClusterTarget,
+  rules: ResolvedProjectConfig | undefined,
+): NonNullable<ClusterMenuRow["namespace"]> {
+  const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
+  const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${describeNamespaceOrigin(source)})`;
+  return { name: source?.namespace ?? namespace ?? "", text: toSanitizedLine(text), isSetByProjectConfig: rules?.namespace !== undefined };
+}
+
+/** Lists candidate appliers: the object's field managers, most fields first, then kubectl. */
+function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
+  const entries =
+    live.state === "live"
+      ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApplyManifests(manager))
+      : [];
+  const liveManagerChoices = entries.map(({ manager, operation }): ApplierChoice => {
+    const applyWith = operation === "Apply" ? "server-side" : getApplyMethod(manager);
+    return { manager, applyWith, text: toSanitizedLine(describeAppliedBy({ manager, with: applyWith })), detail: "seen on the object" };
+  });
+  const kubectlChoices: readonly ApplierChoice[] = [
+    { manager: "kubectl", applyWith: "server-side", text: "server-side as kubectl", detail: "kubectl apply --server-side" },
+    { manager: "kubectl-client-side-apply", applyWith: "client-side", text: "client-side by kubectl", detail: "kubectl apply" },
+  ];
+  const choices = [...liveManagerChoices, ...kubectlChoices];
+  return choices.filter((choice, index) => choices.findIndex(({ text }) => text === choice.text) === index);
+}
+
+function findKubeContext(live: LiveStatus | undefined): Pick<ClusterMenuRow, "context"> {
+  if (live?.state === "off" && live.connect !== undefined) return { context: live.connect.context };
+  return live !== undefined && "source" in live && live.source.from === "cluster" ? { context: live.source.context } : {};
+}
+
+/** Names the cluster or saved file. The namespace is left out if the file's overlays may each have their own. */
+function describeComparisonTarget(live: LiveStatus | undefined, hasOneNamespace: boolean): string {
+  if (live?.state === "off" && live.connect !== undefined) return `${live.connect.context} (not connected)`;
+  if (live === undefined || !("source" in live)) return "no cluster yet";
+  if (live.source.from === "file") return describeLiveSource(live.source);
+  const { context, namespace, namespaceAssumed } = live.source;
+  if (namespace === undefined || !hasOneNamespace) return context;
+  return `${context} / ${namespace}${namespaceAssumed ? ` (${describeNamespaceOrigin(live.source)})` : ""}`;
+}

@@ -1,0 +1,21 @@
+/** Plans as tests read them. */
+import { summarizeOutcome } from "../../server/analysis/objectOutcome.ts";
+import { createFilesUnit } from "../../server/deployers/applyUnit.ts";
+import type { Plan } from "../../server/model/plan.ts";
+import { assemblePlan } from "../../server/plan/fragment.ts";
+import { describeObjectVerdict } from "../../server/plan/verdicts.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+
+/** The plan of a file that holds only this snapshot's object. */
+export function planSnapshot(snapshot: Snapshot): Plan {
+  const unit = createFilesUnit(["manifest.yaml"], "manifest.yaml");
+  const { apiVersion, kind, namespace, name = "" } = snapshot.object;
+  const object = { apiVersion, kind, namespace, name };
+  return assemblePlan(unit, [{ objects: [{ ...summarizeOutcome(snapshot, true, false), ...unit.declaredAt, object, findings: [] }] }]);
+}
+
+/** What the lens and the hover say of a snapshot's object. */
+export function describeSnapshotVerdict(snapshot: Snapshot): string | undefined {
+  const plan = planSnapshot(snapshot);
+  return plan.objects.map((planned) => describeObjectVerdict(planned, [plan]))[0];
+}
