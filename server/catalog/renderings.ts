@@ -1,8 +1,10 @@
 /** Rendered units, and the editor's queries about them. */
+import type { Value } from "../../shared/fieldpath/value.ts";
 import type { HelmCapabilities, HelmRelease } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { FileRole } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
+import type { LookupRequest } from "../render/helm/lookups.ts";
 import type { Release } from "../render/helm/release.ts";
 import { readKustomizationTree } from "../render/kustomize/layers.ts";
 import { canRenderWithoutRemotes } from "../render/kustomize/renderer.ts";
@@ -16,6 +18,8 @@ export interface ChartClusterLookup {
   findNamespace(unit: ApplyUnit, release: string): Promise<string | undefined>;
   /** Whether the release exists; undefined if that is unknown. */
   hasRelease(unit: ApplyUnit, release: HelmRelease): Promise<boolean | undefined>;
+  /** Answers a `lookup` of the release's chart; see `LookupReader`. */
+  readLookup(unit: ApplyUnit, release: HelmRelease, request: LookupRequest): Promise<Value | undefined>;
 }
 
 export interface ChartClusterLookupConsumer {

@@ -79,6 +79,7 @@ export function createUnitRenderer(
           ...buildRenderOptions(unit, context),
           isHelmCommand: isHelmCliRelease && unit.tool === "helm",
           hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
+          readLookup: async (lookup) => getChartTargets()?.readLookup(unit, release, lookup),
           top: rootFolder ?? findRepositoryRoot(path.dirname(entryFile)),
         }),
       };

@@ -169,6 +169,10 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       const clientResult = getClient(target);
       return "problem" in clientResult ? undefined : clientResult.value.client.releaseExistence.exists(release, signal);
     },
+    async listReleaseRevisions(target, release, signal) {
+      const clientResult = getClient(target);
+      return "problem" in clientResult ? undefined : clientResult.value.client.releaseExistence.listRevisions(release, signal);
+    },
     async readStoredRelease(target, release, signal) {
       const clientResult = getClient(target);
       if ("problem" in clientResult) return clientResult;

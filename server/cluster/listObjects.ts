@@ -1,6 +1,6 @@
 /** Lists all objects of a custom resource, such as Argo CD's Applications. */
 import { isMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { isValidPathSegment } from "./apiPaths.ts";
+import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import type { ListableCustomResource, ObjectList } from "./ports.ts";
 
@@ -9,7 +9,7 @@ const [pageSize, maxPages] = [100, 50];
 /** Lists a resource's objects in `namespace`, or else in all namespaces. A partial list is a failure. */
 export async function listObjects(
   connection: Pick<ApiServerConnection, "get">,
-  { apiVersion, kind, plural }: ListableCustomResource,
+  { apiVersion, kind, plural, isWhole }: ListableCustomResource,
   namespace: string | undefined,
   signal: AbortSignal,
 ): Promise<ObjectList> {
@@ -19,7 +19,7 @@ export async function listObjects(
   let continueToken = "";
   for (let page = 0; page < maxPages; page++) {
     const response = await connection.get(
-      `/apis/${apiVersion}/${namespacePrefix}${plural}?limit=${pageSize}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`,
+      `${toGroupVersionPath(apiVersion)}/${namespacePrefix}${plural}?limit=${pageSize}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`,
       signal,
     );
     if (response.state === "notFound" && page === 0) return { objects };
@@ -30,10 +30,10 @@ export async function listObjects(
       const trimmedMetadata = new Map([...(isMap(metadata) ? metadata : [])].filter(([name]) => name !== "managedFields"));
       objects.push(
         new Map([
+          ...(isWhole ? item : [["spec", item.get("spec") ?? null] as const]),
           ["apiVersion", apiVersion],
           ["kind", kind],
           ["metadata", trimmedMetadata],
-          ["spec", item.get("spec") ?? null],
         ]),
       );
     }

@@ -143,6 +143,13 @@ export interface DiscoveredRelease extends HelmRelease {
   readonly chart: string | undefined;
 }
 
+/** One revision of a release, from the labels of its Secret. */
+export interface ReleaseRevision {
+  readonly number: number;
+  /** Helm's status, such as "deployed" or "pending-upgrade". */
+  readonly status: string;
+}
+
 /** The last deployed release, including Secret values, or an error with advice. */
 export type StoredReleaseResult = StoredRelease | { readonly problem: string };
 
@@ -175,6 +182,8 @@ export interface ListableCustomResource {
   readonly kind: string;
   readonly plural: string;
   readonly usualNamespace: string;
+  /** Asks for whole objects, apart from managedFields, instead of their metadata and spec. */
+  readonly isWhole?: true;
 }
 
 /** The complete list of a resource's objects, or why it could not be read. */
@@ -219,6 +228,8 @@ export interface Cluster {
   ): Promise<ReleaseObjects>;
   /** Whether a Helm release exists, found by listing metadata only; undefined if that is unknown. */
   hasRelease(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
+  /** Lists a Helm release's revisions, oldest first, by listing metadata only; undefined if its Secrets cannot be listed. */
+  listReleaseRevisions(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<readonly ReleaseRevision[] | undefined>;
   /** Reads a Helm release from its Secret in `release.namespace`. Call only at the user's request. */
   readStoredRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<StoredReleaseResult>;
   /** Lists the metadata and spec of a resource's objects in `namespace`, or else in all. A resource that is not served has none. */

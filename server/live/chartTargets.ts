@@ -10,12 +10,13 @@ import type { ClusterTarget, HelmCapabilities, HelmRelease, StoredReleaseResult 
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { TargetResolver } from "../documents/targets.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
+import { readLookup } from "./chartLookups.ts";
 import type { ClusterAccess } from "./clusters.ts";
 import { belongsToRelease } from "./inventories.ts";
 import { describeRelease } from "./releases.ts";
 
 interface ChartTargetsOptions {
-  readonly files: Pick<WorkspaceFiles, "getRules" | "findSavedMentioning">;
+  readonly files: Pick<WorkspaceFiles, "getRules" | "findSavedMentioning" | "findSavedLiveObject">;
   readonly targets: Pick<TargetResolver, "resolve">;
   readonly clusters: Pick<ClusterAccess, "loadAllowed">;
   /** The values of `--kube-version` and `--api-versions`. As in Helm, `--api-versions` adds to the detected versions. */
@@ -86,6 +87,16 @@ export function createChartTargets({
       const savedObjects = target.insteadOf === undefined ? files.findSavedMentioning(releaseNameAnnotation) : [];
       if (savedObjects.some((object) => belongsToRelease({ name, namespace }, object))) return true;
       return (await loadCluster())?.hasRelease(target, { name, namespace }, AbortSignal.timeout(capabilitiesTimeoutMs));
+    },
+    async readLookup(unit, release, request) {
+      const { target, loadCluster } = resolveTarget(unit);
+      return readLookup(request, {
+        findSaved: (query) => (target.insteadOf === undefined ? files.findSavedLiveObject(query) : undefined),
+        cluster: await loadCluster(),
+        target,
+        releaseNamespace: release.namespace,
+        signal: AbortSignal.timeout(capabilitiesTimeoutMs),
+      });
     },
     async prefetchRelease(unit, name, signal) {
       const { target, loadCluster } = resolveTarget(unit);

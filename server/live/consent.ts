@@ -130,6 +130,10 @@ export function createConsent({ connected: initialIdentities, onTargetQueried, .
         const { target } = checkConsent(cluster, requestedTarget);
         return target && cluster.hasRelease(target, release, signal);
       },
+      async listReleaseRevisions(requestedTarget, release, signal) {
+        const { target } = checkConsent(cluster, requestedTarget);
+        return target && cluster.listReleaseRevisions(target, release, signal);
+      },
       async readStoredRelease(requestedTarget, release, signal) {
         const { target, refusal } = checkConsent(cluster, requestedTarget);
         return target === undefined ? { problem: refusal.message } : cluster.readStoredRelease(target, release, signal);

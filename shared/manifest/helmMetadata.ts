@@ -36,3 +36,11 @@ export function findOwningHelmRelease(object: Value): HelmReleaseRef | undefined
 export function isHelmManager(manager: string): boolean {
   return /helm/i.test(manager);
 }
+
+/** Reads the revisions, oldest first, from the labels of a release's Secrets. */
+export function toReleaseRevisions(secrets: readonly Value[]): readonly { readonly number: number; readonly status: string }[] {
+  const getLabel = (secret: Value, name: string): string => stringAt(secret, "metadata", "labels", name) ?? "";
+  return secrets
+    .map((secret) => ({ number: Number.parseInt(getLabel(secret, "version"), 10) || 0, status: getLabel(secret, "status") }))
+    .sort((a, b) => a.number - b.number);
+}

@@ -1,6 +1,6 @@
 /** Helm refuses to add an existing object to a release unless it carries that release's metadata. Counterpart in Go: `checkOwnership`. */
 import { stringAt } from "../fieldpath/value.ts";
-import { isHelmManager, managedByLabel, releaseNameAnnotation, releaseNamespaceAnnotation } from "../manifest/helmMetadata.ts";
+import { managedByLabel, releaseNameAnnotation, releaseNamespaceAnnotation } from "../manifest/helmMetadata.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 
 export interface HelmReleaseMetadataEntry {
@@ -29,15 +29,12 @@ export function listHelmReleaseMetadata({ policy, live }: Snapshot): readonly He
 export function findHelmOwnershipMismatches(snapshot: Snapshot): readonly HelmReleaseMetadataEntry[] {
   const { applier, policy, live, isInLastRelease } = snapshot;
   if (!applier.decided || policy?.release?.skipsOwnershipCheck !== false || !("live" in live)) return [];
-  const { object, managedFields } = live.live;
+  const { object } = live.live;
   const mismatchedMetadata = listHelmReleaseMetadata(snapshot).filter(
     ({ section, key, value }) => stringAt(object, "metadata", section, key) !== value,
   );
-  const belongsToOtherRelease = mismatchedMetadata.some(
-    ({ section, key }) => section === "annotations" && stringAt(object, "metadata", section, key) !== undefined,
-  );
-  // Helm checks only objects that are new to the release. If the last release is unknown, a managedFields entry from Helm shows that the
-  // object is not new.
-  const isAlreadyInRelease = isInLastRelease ?? (!belongsToOtherRelease && managedFields.some(({ manager }) => isHelmManager(manager)));
+  // Helm checks only objects that are new to the release. If the last release is unknown, the annotations tell: Helm sets them on every
+  // object of a release. A `helm` field manager proves nothing, since Helm also writes hooks and `crds/`.
+  const isAlreadyInRelease = isInLastRelease ?? mismatchedMetadata.every(({ section }) => section === "labels");
   return isAlreadyInRelease ? [] : mismatchedMetadata;
 }

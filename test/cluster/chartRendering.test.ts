@@ -197,7 +197,7 @@ data:
     const project = createHelmProject(cluster, helm, "values-reused");
     project.write(
       "chart/templates/login.yaml",
-      'apiVersion: v1\nkind: Secret\nmetadata:\n  name: login\nstringData:\n  seen: "{{ empty (lookup "v1" "Namespace" "" "default") }}"\n',
+      'apiVersion: v1\nkind: Secret\nmetadata:\n  name: login\nstringData:\n  seen: "{{ empty (lookup "v1" "Secret" "default" "a") }}"\n',
     );
     await project.helm(install);
     expect((await project.check(release)).actions["Secret login"]).toBe("notChecked");
@@ -211,14 +211,14 @@ data:
     await project.kubectl('patch configmap/kept -p {"data":{"color":"red"}}');
     expect(await project.check(release)).toMatchObject({
       code: 0,
-      actions: { "ConfigMap kept": "notChecked", "Deployment web": "unchanged" },
+      actions: { "ConfigMap kept": "unchanged", "Deployment web": "unchanged" },
     });
     await project.helm("upgrade shop chart");
   });
 
   test("an object conditional on a lookup does not hide other deletions", async () => {
     const project = createHelmProject(cluster, helm, "values-reused");
-    const condition = '{{ if or .Release.IsInstall (lookup "v1" "ConfigMap" .Release.Namespace "kept") }}';
+    const condition = '{{ if or .Release.IsInstall (lookup "v1" "Secret" .Release.Namespace "") }}';
     project.write("chart/templates/kept.yaml", `${condition}\n${configMap("kept", "a: b")}{{ end }}`);
     project.write("chart/templates/other.yaml", configMap("other", "a: b"));
     await project.helm(install);

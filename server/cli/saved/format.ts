@@ -9,6 +9,7 @@ import type {
   ListFailure,
   ObjectReadResult,
   ReleaseObjects,
+  ReleaseRevision,
 } from "../../cluster/ports.ts";
 
 export interface SavedCluster {
@@ -24,6 +25,8 @@ export interface SavedCluster {
   readonly releases: Map<string, ReleaseObjects>;
   /** Whether each release exists, if that was known. Absent in older files. */
   readonly releaseExistence?: Map<string, boolean>;
+  /** The revisions of each release whose Secrets could be listed. Absent in older files. */
+  readonly releaseRevisions?: Map<string, readonly ReleaseRevision[]>;
   /** The complete lists, keyed by `toListId`. */
   readonly lists: Map<string, readonly Value[]>;
   /** Absent in older files, which hold an empty list instead of a failure. */
@@ -78,6 +81,6 @@ export function toRequestId(...parts: readonly string[]): string {
   return parts.join(" ");
 }
 
-export function toListId({ apiVersion, kind }: ListableCustomResource, namespace: string | undefined): string {
-  return toRequestId(apiVersion, kind, ...(namespace === undefined ? [] : [namespace]));
+export function toListId({ apiVersion, kind, isWhole }: ListableCustomResource, namespace: string | undefined): string {
+  return toRequestId(...(isWhole ? ["whole"] : []), apiVersion, kind, ...(namespace === undefined ? [] : [namespace]));
 }

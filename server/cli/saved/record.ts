@@ -26,6 +26,7 @@ export function createClusterResponseRecorder(namespace: string | undefined): Cl
     kinds: new Map(),
     releases: new Map(),
     releaseExistence: new Map(),
+    releaseRevisions: new Map(),
     lists: new Map(),
     listFailures: new Map(),
   };
@@ -78,6 +79,11 @@ export function createClusterResponseRecorder(namespace: string | undefined): Cl
       const exists = await cluster.hasRelease(target, release, signal);
       if (exists !== undefined) saved.releaseExistence.set(toRequestId(release.namespace, release.name), exists);
       return exists;
+    },
+    async listReleaseRevisions(target, release, signal) {
+      const revisions = await cluster.listReleaseRevisions(target, release, signal);
+      if (revisions !== undefined) saved.releaseRevisions.set(toRequestId(release.namespace, release.name), revisions);
+      return revisions;
     },
     async listObjects(target, resource, listedNamespace, signal) {
       const list = await cluster.listObjects(target, resource, listedNamespace, signal);

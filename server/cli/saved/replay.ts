@@ -30,6 +30,7 @@ export function createReplayCluster(savedCluster: SavedCluster, file: string): C
     findReleaseObjects: async (_target, { namespace, name }) =>
       savedCluster.releases.get(toRequestId(namespace, name)) ?? { problem: notSavedMessage },
     hasRelease: async (_target, { namespace, name }) => savedCluster.releaseExistence?.get(toRequestId(namespace, name)),
+    listReleaseRevisions: async (_target, { namespace, name }) => savedCluster.releaseRevisions?.get(toRequestId(namespace, name)),
     listObjects: async (_target, resource, namespace) => findSavedList(savedCluster, resource, namespace) ?? { problem: notSavedMessage },
     findKindByName: async () => undefined,
     listHelmReleases: async () => [],
@@ -50,7 +51,7 @@ function findSavedList(
   const id = toListId(resource, namespace);
   const savedObjects = lists.get(id);
   const savedList = savedObjects === undefined ? listFailures?.get(id) : { objects: savedObjects };
-  if (savedList !== undefined) return savedList;
+  if (savedList !== undefined || resource.isWhole) return savedList;
   if (namespace === undefined)
     return {
       objects: items.filter((item) => stringAt(item, "apiVersion") === resource.apiVersion && stringAt(item, "kind") === resource.kind),

@@ -5,6 +5,7 @@ import { type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplat
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import { describeHelmFailure, toHelmRenderError } from "./failures.ts";
 import { separateHooks } from "./hooks.ts";
+import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
 import type { DeclarationLocation } from "./release.ts";
@@ -49,6 +50,7 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
   const probedObjects = maskSecretStoredValues(markUnknownFields(objects, probe, inputs), inputs.layers);
   const { declaredAt } = inputs.chart;
   const objectsWithTemplate = probedObjects.map((object, index) => ({ ...object, template: objects[index]?.template ?? "" }));
+  const guard = await findLookupGuard(inputs, probe.taintedInputs, { ...renderedOutput, objects: objectsWithTemplate }, runHelm);
   return {
     ...renderedOutput,
     objects: objectsWithTemplate,
@@ -56,8 +58,17 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
       ...renderedOutput.leftOut,
       ...unparsableTemplates.map((template) => createRenderGap(declaredAt, `the output of ${template} cannot be parsed`)),
       ...listConditionalObjectGaps(inputs, probe.taintedInputs, objectsWithTemplate),
+      ...(guard === undefined || renderedOutput.leftOut.length > 0 ? [] : [createLookupGuardGap(inputs, guard)]),
     ],
   };
+}
+
+function createLookupGuardGap({ chart }: HelmInputs, { template, action }: LookupGuard): RenderProblem {
+  const [[scope], file] = [findChartScopesOfFile(chart, template), chart.files.get(template)];
+  const range = { start: action.start, end: action.end };
+  const location = file === undefined || scope?.isReadOnly ? (scope ?? chart).declaredAt : { file: file.file, range };
+  const reason = `Helm may fail: a check in ${template.slice(scope?.folder.length)} depends on a lookup that was not answered`;
+  return { ...createRenderGap(location, reason), kinds: [] };
 }
 
 /** The template edits for the first run of Helm. `ReleaseManifest.edits` has more only if that run fails. */

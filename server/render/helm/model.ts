@@ -15,6 +15,14 @@ export interface HelmInputs {
   readonly templates: ChartFiles;
   readonly layers: readonly ValuesLayer[];
   readonly capabilities: HelmCapabilities;
+  readonly lookups?: AnsweredLookups | undefined;
+}
+
+/** The edits that make `lookup` calls return their answers, and the actions in which no other `lookup` remains. */
+export interface AnsweredLookups {
+  readonly edits: TemplateEdits;
+  /** Each as `OFFSET TEMPLATE`. */
+  readonly actions: ReadonlySet<string>;
 }
 
 /** Text replacements in a chart's templates. Each has the file's name within the chart, and offsets into the original text. */

@@ -11,6 +11,7 @@ import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, l
 import { type ChartFile, createChartReader, getChartFileText } from "./chartFiles.ts";
 import { dependsOnOperation } from "./inputTexts.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
+import { type LookupReader, type LookupResolution, resolveLookups } from "./lookups.ts";
 import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "./manifest.ts";
 import type { HelmInputs, HelmRunner } from "./model.ts";
 import type { Release } from "./release.ts";
@@ -26,6 +27,8 @@ export interface ChartOptions extends RenderContext, Pick<ChartLoadOptions, "isH
   readonly trusted: boolean;
   /** Finds out whether the release exists. It is rendered as an upgrade unless the answer is false. */
   readonly hasRelease?: () => Promise<boolean | undefined>;
+  /** Answers the chart's `lookup` calls. Without it, their results are unknown. */
+  readonly readLookup?: LookupReader;
 }
 
 const maxCachedReleases = 64;
@@ -35,12 +38,27 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
   const fetchedChartCache: ChartLoadOptions["fetchedChartCache"] = createLruCache(maxFetchedCharts);
   const manifestCache = createLruCache<string, CachedResult<ReleaseManifest>>(maxCachedReleases);
   const traceCache = createLruCache<string, CachedResult<readonly RenderedObject[]>>(maxCachedReleases);
+  const lookupCache = createLruCache<string, { readonly digest: string; readonly resolution: LookupResolution }>(maxCachedReleases);
 
-  async function renderLoadedChart(inputs: HelmInputs, options: ChartOptions): Promise<Omit<Rendering, "files">> {
-    const { release, chart, layers } = inputs;
-    const run: HelmRunner = (changes) => runHelm(inputs, changes, options);
+  async function addLookups(inputs: HelmInputs, key: string, digest: string, options: ChartOptions): Promise<HelmInputs> {
+    if (options.readLookup === undefined) return inputs;
+    const cached = lookupCache.get(key);
+    const previous = cached?.digest === digest ? cached.resolution : undefined;
+    const resolution = await resolveLookups(inputs, options.readLookup, (...args) => runHelm(...args, options), previous);
+    if (resolution !== undefined) lookupCache.set(key, { digest, resolution });
+    return { ...inputs, lookups: resolution?.lookups };
+  }
+
+  async function renderLoadedChart(offlineInputs: HelmInputs, options: ChartOptions): Promise<Omit<Rendering, "files">> {
+    const { release, chart, layers } = offlineInputs;
     const key = JSON.stringify([chart.location, release.namespace, release.name, layers.map(({ file }) => file)]);
-    const digest = hashHelmInputs(inputs);
+    const offlineDigest = hashHelmInputs(offlineInputs);
+    const inputs = await addLookups(offlineInputs, key, offlineDigest, options);
+    const digest = createHash("sha256")
+      .update(offlineDigest)
+      .update(JSON.stringify(inputs.lookups?.edits ?? []))
+      .digest("base64");
+    const run: HelmRunner = (changes) => runHelm(inputs, changes, options);
     const manifestPromise = getOrComputeByDigest(manifestCache, key, digest, () => renderManifest(inputs, run));
     const objectsPromise =
       options.trace === "objects"

@@ -52,7 +52,8 @@ function createHelmInputFiles(
   inputs: HelmInputs,
   { edits = [], values, validatesSchema }: HelmRunChanges,
 ): ReadonlyMap<string, string | Buffer> {
-  const editsByFile = groupBy([...hideUnservedApiVersions(inputs), ...edits], ({ name }) => name);
+  // Of overlapping edits the first wins, so an answered `lookup` is not replaced by a stub or a trap.
+  const editsByFile = groupBy([...(inputs.lookups?.edits ?? []), ...hideUnservedApiVersions(inputs), ...edits], ({ name }) => name);
   const copies = new Map<string, string | Buffer>();
   for (const [name, file] of inputs.chart.files) {
     const fileEdits = editsByFile.get(name);

@@ -27,7 +27,7 @@ export interface UnknownChartInput {
   readonly bodies: readonly TaintedTemplateBody[];
 }
 
-const lookupCallPattern = /(?<![\w.$])lookup\b/g;
+export const lookupCallPattern: RegExp = /(?<![\w.$])lookup\b/g;
 const failCallPattern = /(?<![\w.$])fail\b/g;
 
 export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInput[] {
@@ -52,9 +52,11 @@ export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInpu
 
   function addInputIfUsed(pattern: RegExp, input: Omit<UnknownChartInput, "bodies">): void {
     const matches = (text: string): boolean => text.search(pattern) >= 0;
+    const isUsedIn: TemplateActionPredicate = (action, name) =>
+      matches(action.code) && !(input.kind === "lookup" && inputs.lookups?.actions.has(`${action.start} ${name}`));
     const templatedValuePaths = findValuesWithTemplateCode(inputs, matches);
-    const isUsed = [...templates.values()].some(
-      (file) => matches(getChartFileText(file)) && listTemplateActions(file).some(({ code }) => matches(code)),
+    const isUsed = [...templates].some(
+      ([name, file]) => matches(getChartFileText(file)) && listTemplateActions(file).some((action) => isUsedIn(action, name)),
     );
     if (!isUsed && templatedValuePaths.length === 0) return;
     const readsTemplatedValue = createReadsValuesPredicate((keys) =>
@@ -64,7 +66,7 @@ export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInpu
       ...input,
       bodies: analyzeTaint(
         templates,
-        (action, name) => matches(action.code) || (templatedValuePaths.length > 0 && readsTemplatedValue(action, name)),
+        (action, name) => isUsedIn(action, name) || (templatedValuePaths.length > 0 && readsTemplatedValue(action, name)),
         isConditionFalse,
       ),
     });

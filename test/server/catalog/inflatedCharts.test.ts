@@ -25,6 +25,7 @@ test.each([
     findCapabilities: async () => ({ kubeVersion: "v1.31.0", apiVersions: ["example.org/v1"] }),
     findNamespace: async () => undefined,
     hasRelease: async () => undefined,
+    readLookup: async () => undefined,
   });
   const [rendered] = await Promise.all(it.using("app/kustomization.yaml").map((unit) => it.catalog.render(unit, { trace: "objects" })));
   expect(rendered?.rendering.objects.map(({ value }) => stringAt(value, "data", "flags"))).toEqual([flags]);

@@ -1,0 +1,54 @@
+/** Finds a `fail` or `required` that depends on an unanswered `lookup`. The real upgrade may stop there, although the chart renders here. */
+import { findTemplate } from "./chart.ts";
+import type { ReleaseManifest } from "./manifest.ts";
+import type { HelmInputs, HelmRunner } from "./model.ts";
+import type { TaintedTemplateBody } from "./taint.ts";
+import { replaceInAction, type TemplateAction } from "./templateSyntax.ts";
+import { lookupCallPattern, type UnknownChartInput } from "./unknownInputs.ts";
+
+export interface LookupGuard {
+  /** The template's name in the chart. */
+  readonly template: string;
+  readonly action: TemplateAction;
+}
+
+export async function findLookupGuard(
+  inputs: HelmInputs,
+  taintedInputs: readonly UnknownChartInput[],
+  { objects, edits }: Pick<ReleaseManifest, "objects" | "edits">,
+  runHelm: HelmRunner,
+): Promise<LookupGuard | undefined> {
+  const bodies = taintedInputs.find(({ kind }) => kind === "lookup")?.bodies ?? [];
+  // A demand for an existing password is judged by the keys of the live Secret instead.
+  const passwordTemplates = new Set(
+    objects
+      .filter(({ unknownInputs }) => unknownInputs?.some(({ requiredSecretKeys }) => requiredSecretKeys !== undefined))
+      .map(({ template }) => findTemplate(inputs.chart, template)?.name),
+  );
+  const passwordBodies = listWithIncludes(bodies.filter(({ name, isTopLevel }) => isTopLevel && passwordTemplates.has(name)));
+  const guards = bodies.flatMap((body) => {
+    const action = passwordBodies.has(body) ? undefined : [...body.actions].find(mayStopRendering);
+    return action === undefined ? [] : { body, template: body.name, action };
+  });
+  if (guards.length === 0) return undefined;
+  const trapEdits = [...listWithIncludes(guards.map(({ body }) => body))].flatMap(({ name, actions }) =>
+    [...actions].flatMap((action) => replaceInAction(action, lookupCallPattern, "fail").map((edit) => ({ name, ...edit }))),
+  );
+  // Without edits, the `lookup` is in a value that the template passes to `tpl`.
+  if (trapEdits.length === 0) return guards[0];
+  const result = await runHelm({ edits: [...trapEdits, ...edits] });
+  if ("output" in result) return undefined;
+  return guards.findLast(({ template }) => result.stderr.includes(`/${template}:`)) ?? guards[0];
+}
+
+/** `required` counts only if it may test the result of the `lookup`. A missing value fails here as well. */
+function mayStopRendering({ code }: TemplateAction): boolean {
+  if (/(?<![\w.$])fail\b/.test(code)) return true;
+  return /(?<![\w.$])required\b/.test(code) && /\blookup\b|\$\w/.test(code) && !code.includes(".Values.");
+}
+
+function listWithIncludes(bodies: readonly TaintedTemplateBody[]): ReadonlySet<TaintedTemplateBody> {
+  const reachedBodies = new Set(bodies);
+  for (const body of reachedBodies) for (const includedBody of body.includedTemplates) reachedBodies.add(includedBody);
+  return reachedBodies;
+}
