@@ -45,7 +45,10 @@ export function findCascadedRemovals(
       const object = answer && getUpToDateLiveObject(answer);
       if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind") incompleteOwners.add(ownerName);
       if (object === undefined || answer === undefined || !("source" in answer)) continue;
-      if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !cascade.deletesObject(object)) continue;
+      if (stringAt(object, "metadata", "deletionTimestamp") !== undefined) continue;
+      const isDeleted = cascade.deletesObject(object);
+      if (isDeleted === undefined) incompleteOwners.add(ownerName);
+      if (!isDeleted) continue;
       seenIds.add(toIdentityKey(key));
       deletions.push({
         ...cascade.policy,

@@ -52,12 +52,13 @@ export interface MigrationAdvice {
 }
 
 export interface CascadingDeletion {
-  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "keepsManualAnnotation">;
+  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "preventPruneAdvice">;
   /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
   readonly managedObjectKeys: readonly ObjectKey[] | undefined;
   /** Set if the objects are deleted even when another apply unit has taken them over. */
   readonly ignoresTracking?: true;
-  deletesObject(liveObject: Value): boolean;
+  /** Undefined if the live object does not show whether it is deleted. */
+  deletesObject(liveObject: Value): boolean | undefined;
 }
 
 export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value">;

@@ -1,12 +1,12 @@
 /** Finds another unit that applies the same object, by the tracking labels and annotations of all deployers. */
 import { getEntryTime } from "../../shared/ownership/applierEvidence.ts";
-import type { LiveObject } from "../../shared/ownership/snapshot.ts";
+import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { type Deployer, type DeployerConfig, isSameTrackingOwner } from "./deployer.ts";
 import { helmCliDeployer } from "./helm/command.ts";
 import { deployers, findDeployer } from "./registry.ts";
 
 /** Names the other unit, such as "Application shop"; undefined if no other unit tracks the object. */
-export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject): string | undefined {
+export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject): Snapshot["sharedWith"] {
   const [unitDeployer, unitIdentity] = [findDeployer(config), config.controller ?? config.release];
   if (unitDeployer === undefined || unitIdentity === undefined) return undefined;
   // Flux's helm-controller and the helm command may act on one and the same release.
@@ -25,7 +25,9 @@ export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject):
         ? !isSameTrackingOwner(tracker, unitIdentity)
         : !(isHelm && isOwnRelease) && findLastWriteTime(deployer, live) > findLastWriteTime(unitDeployer, live);
     const namespacePrefix = tracker.name === unitIdentity.name && tracker.namespace !== undefined ? `${tracker.namespace}/` : "";
-    if (isOtherUnit) return `${deployer.kind ?? "release"} ${namespacePrefix}${tracker.name}`;
+    if (!isOtherUnit) continue;
+    const { keepAnnotation } = deployer.getPrunePolicy({}, null);
+    return { name: `${deployer.kind ?? "release"} ${namespacePrefix}${tracker.name}`, keepAnnotation };
   }
   return undefined;
 }

@@ -8,7 +8,7 @@ import type { Rule } from "./rule.ts";
 /**
  * The live object is being deleted. Anything you apply is lost when its last finalizer is removed, and new finalizers are rejected.
  *
- * What to do: wait until the object is gone, then apply.
+ * What to do: wait until the object is gone, then apply. A claim that comes back is empty, so retain its volume first.
  */
 export const beingDeleted: Rule = {
   code: "being-deleted",
@@ -20,11 +20,14 @@ export const beingDeleted: Rule = {
     if (deletionTimestamp === undefined) return;
     const finalizers = stringsAt(liveObject, "metadata", "finalizers");
     const waitNote = finalizers.length === 0 ? "" : `, waits for ${formatList(finalizers)}`;
+    const volume = snapshot.object.kind === "PersistentVolumeClaim" && stringAt(liveObject, "spec", "volumeName");
     report({
       path: fieldPath("kind"),
       verdict: "reverted",
       detail: `this object is being deleted (asked for ${formatAge(deletionTimestamp, now)}${waitNote})`,
-      advice: "Wait until it is gone, then apply",
+      advice: volume
+        ? `To keep its data, set persistentVolumeReclaimPolicy: Retain on the volume ${volume} before its pods stop`
+        : "Wait until it is gone, then apply",
     });
     for (const { name, path } of findFinalizersAddedWhileDeleting(snapshot)) {
       report({

@@ -8,11 +8,11 @@ import {
   listCrdVersions,
   type MergeStrategyChange,
 } from "../../shared/ownership/crdMerging.ts";
-import type { FindingStatement } from "../../shared/ownership/finding.ts";
+import type { Advice, FindingStatement } from "../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findRemovedStoredVersions } from "../../shared/ownership/stateRefusals.ts";
 import { formatList, pluralize } from "../../shared/ownership/words.ts";
-import { formatKubectlPipeline } from "./advice/tool.ts";
+import { buildKubectlPipeline } from "./advice/tool.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -96,7 +96,7 @@ function describeRemovedVersions(snapshot: Snapshot, group: string, removedVersi
   const removedStoredVersions = findRemovedStoredVersions(snapshot);
   if (removedStoredVersions.length > 0) {
     const detail = `${formatList(removedStoredVersions)} can't be removed while status.storedVersions lists ${pluralize(removedStoredVersions.length, "it", "them")}`;
-    return { severity: "error", verdict: "fails", detail, advice: adviseStorageMigration(snapshot, removedStoredVersions) };
+    return { severity: "error", verdict: "fails", detail, ...adviseStorageMigration(snapshot, removedStoredVersions) };
   }
   const pronoun = pluralize(removedVersions.length, "it", "them");
   return {
@@ -110,21 +110,26 @@ function describeRemovedVersions(snapshot: Snapshot, group: string, removedVersi
  * Advises how to migrate stored objects off the removed versions. Rewriting an object stores it at the current storage version, so that
  * version must not be among them.
  */
-function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonly string[]): string {
+function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonly string[]): Advice {
   const liveCrd = getUpToDateLiveObject(snapshot.live);
   const versions = valueAt(liveCrd, "spec", "versions");
   const storageVersion = stringAt(isList(versions) ? versions.find((version) => valueAt(version, "storage") === true) : undefined, "name");
   if (storageVersion === undefined || removedVersionNames.includes(storageVersion))
-    return `Keep ${formatList(removedVersionNames)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`;
-  const rewriteCommand = formatKubectlPipeline(snapshot, () => [
+    return {
+      advice: `Keep ${formatList(removedVersionNames)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`,
+    };
+  const rewriteCommand = buildKubectlPipeline(snapshot, "migrate the stored objects", () => [
     ["get", snapshot.object.name ?? "", "-A", "-ojson"],
     ["replace", "-f-"],
   ]);
   const patch = JSON.stringify({ status: { storedVersions: [storageVersion] } });
-  const updateStatusCommand = formatKubectlPipeline(snapshot, (resource) => [
+  const updateStatusCommand = buildKubectlPipeline(snapshot, "update status.storedVersions", (resource) => [
     ["patch", resource, "--subresource=status", "--type=merge", "-p", patch],
   ]);
-  return `First rewrite the stored objects with ${rewriteCommand ?? "kubectl replace"}, then update the list with ${updateStatusCommand ?? "kubectl patch"}`;
+  return {
+    advice: "First rewrite the stored objects, then update status.storedVersions",
+    command: rewriteCommand && updateStatusCommand && { ...rewriteCommand, line: `${rewriteCommand.line} && ${updateStatusCommand.line}` },
+  };
 }
 
 function describeUnservedVersion(groupVersion: string): FindingStatement {

@@ -1,6 +1,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { findImmutableFieldChanges } from "../../shared/ownership/immutable.ts";
 import { isRecreatedByDeployer } from "../../shared/ownership/outcome.ts";
+import { describeDataLostByRecreation } from "./advice/dataLoss.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -22,8 +23,9 @@ export const deployerOption: Rule = {
     for (const warning of policy?.warnings ?? []) report({ path, ...warning });
     // If an immutable field changes, the immutable-field rule reports the recreation instead.
     if (!isRecreatedByDeployer(snapshot) || findImmutableFieldChanges(snapshot).length > 0) return;
-    const detail = `delete the object and create it again: ${policy?.recreation?.because}`;
-    const finding = { path, verdict: "changesRepeatedly", detail } as const;
+    const lostData = describeDataLostByRecreation(snapshot);
+    const detail = `delete the object${lostData ?? ""} and create it again: ${policy?.recreation?.because}`;
+    const finding = { path, verdict: lostData === undefined ? "changesRepeatedly" : "losesData", detail } as const;
     report(
       object.kind === "Job"
         ? { ...finding, severity: "information" }

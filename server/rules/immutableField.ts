@@ -8,6 +8,7 @@ import { hasUnmodelledDeployerOptions } from "../../shared/ownership/outcome.ts"
 import { getSchemaErrorCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount, formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
+import { describeDataLostByRecreation } from "./advice/dataLoss.ts";
 import { adviseOnImmutableChange, findNewSelectorLabel } from "./advice/immutable.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
@@ -21,10 +22,11 @@ import type { Rule, RuleFinding } from "./rule.ts";
  *
  * The severity is only information where an annotation tells the deployer to delete the object and create it again:
  * `kustomize.toolkit.fluxcd.io/force: enabled` for Flux, `argocd.argoproj.io/sync-options: Force=true,Replace=true` for Argo CD, which also
- * recreates a binding whose `roleRef` changes. It is a warning where that depends on the version of the controller.
+ * recreates a binding whose `roleRef` changes. It is a warning where that loses data, or depends on the version of the controller.
  *
  * What to do: write the live value, or recreate the object as the message says. `kubectl delete --cascade=orphan` keeps the pods of a
- * workload running. Never delete a claim, a volume or a CRD for this.
+ * workload running. Never delete a claim, a volume or a CRD for this. After a claim template is renamed or removed, a recreated
+ * StatefulSet no longer mounts the old claims: the finding then says "Data loss" and gives no command.
  */
 export const immutableField: Rule = {
   code: "immutable-field",
@@ -49,12 +51,15 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
   const { recreation } = snapshot.policy ?? {};
   const reason = describeImmutableChange(snapshot, change);
   if (recreation === undefined) {
-    const failure = { detail: reason, advice: adviseOnImmutableChange(snapshot, change) };
+    const failure = { detail: reason, ...adviseOnImmutableChange(snapshot, change) };
     return hasUnmodelledDeployerOptions(snapshot)
       ? { ...failure, verdict: "mayFail", severity: "warning" }
       : { ...failure, verdict: "fails" };
   }
-  const detail = `delete the object and create it again: ${reason}. ${recreation.because}`;
+  const lostData = describeDataLostByRecreation(snapshot);
+  const detail = `delete the object${lostData ?? ""} and create it again: ${reason}. ${recreation.because}`;
+  if (lostData !== undefined)
+    return { verdict: "losesData", detail, severity: "warning", advice: "Keep the live value, or back up the data first" };
   if (!recreation.dependsOnDeployerVersion) return { verdict: "changes", detail, severity: "information" };
   return { verdict: "changes", detail, severity: "warning", advice: "If your version fails instead, delete the object first" };
 }

@@ -4,7 +4,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { findAnnotationSizeError, getClientSideToolName, getServerSideOptionName } from "../../shared/ownership/clientSideApply.ts";
 import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
-import { formatKubectlPipeline } from "./advice/tool.ts";
+import { buildKubectlPipeline } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -74,12 +74,15 @@ export const unreadableLastApplied: Rule = {
     const { applier, live } = snapshot;
     if (!applier.decided || applier.with !== "client-side" || live.state !== "live" || live.stale !== undefined) return;
     if (parseLastApplied(live.live.object).problem === undefined) return;
-    const command = formatKubectlPipeline(snapshot, (resource) => [["annotate", resource, `${lastAppliedAnnotation}-`]]);
+    const command = buildKubectlPipeline(snapshot, "remove the annotation", (resource) => [
+      ["annotate", resource, `${lastAppliedAnnotation}-`],
+    ]);
     report({
       path: fieldPath("kind"),
       verdict: "fails",
       detail: "the last-applied annotation in the cluster can't be read",
-      advice: `Remove it first with ${command ?? "kubectl annotate"}`,
+      advice: "Remove it first with kubectl annotate",
+      command,
     });
   },
 };

@@ -10,7 +10,7 @@ import type { Rule } from "./rule.ts";
  * applies anything. An object belongs to a release if it has the label `app.kubernetes.io/managed-by: Helm` and the annotations
  * `meta.helm.sh/release-name` and `meta.helm.sh/release-namespace`. Flux skips this check unless `disableTakeOwnership` is set.
  *
- * What to do: adopt the object with the commands in the message, or pass `--take-ownership` to Helm (3.17 or newer) and to the check. If
+ * What to do: adopt the object with the finding's command, or pass `--take-ownership` to Helm (3.17 or newer) and to the check. If
  * another release has the object, rename it in one of them. To move it instead, annotate it with `helm.sh/resource-policy: keep` and remove
  * it from the other release first, which would delete it otherwise.
  *
@@ -28,14 +28,17 @@ export const releaseOwnership: Rule = {
       otherRelease === undefined
         ? `exists and is not part of release ${policy?.release?.name}`
         : `belongs to release ${otherRelease.name} in namespace ${otherRelease.namespace}`;
-    const command = buildReleaseAdoptionCommand({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, errors);
-    const adoptionAdvice = `${policy?.advice?.takeOwnership}${command === undefined ? "" : `, or adopt it with \`${command}\``}`;
-    report({
+    const line = buildReleaseAdoptionCommand({ ...live, namespace: stringAt(live.live.object, "metadata", "namespace") }, errors);
+    const adoptionAdvice = `${policy?.advice?.takeOwnership}, or adopt it by setting Helm's label and annotations`;
+    const finding = {
       path: fieldPath("kind"),
       verdict: "fails",
       detail: `${object.kind} ${object.name} ${ownershipText} (invalid ownership metadata)`,
-      advice: otherRelease === undefined ? adoptionAdvice : `Rename it, unless it is to move to this release. ${adoptionAdvice}`,
-    });
+    } as const;
+    const command =
+      line === undefined ? undefined : { line, purpose: "adopt it into this release", lacksContext: live.source.from === "file" };
+    const moveAdvice = `Rename it. To move it here instead, first upgrade release ${otherRelease?.name} with "helm.sh/resource-policy: keep" on the object, then without the object, or that release will delete it`;
+    report({ ...finding, command, advice: otherRelease === undefined ? adoptionAdvice : `${moveAdvice}. ${adoptionAdvice}` });
   },
 };
 

@@ -1,16 +1,17 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { PrunedObject } from "../../shared/ownership/applyPolicy.ts";
-import type { Finding, FindingStatement } from "../../shared/ownership/finding.ts";
+import type { AdvisedCommand, Finding, FindingStatement } from "../../shared/ownership/finding.ts";
 import { composeKubectlCommand, formatResourceArgument } from "../../shared/ownership/kubectlCommands.ts";
 import { decodeLiveObject, type LiveSource } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, pluralize } from "../../shared/ownership/words.ts";
+import { describeDataLostByDeletion, findAbandonedClaims } from "./advice/dataLoss.ts";
 import type { Rule } from "./rule.ts";
 
 /**
  * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with `prune`. Changing
  * the name or namespace has the same effect: the old one is deleted, and the new one starts empty. Where the old one stays, this is
- * information. The message starts with "Data loss" for claims, volumes, Namespaces and CRDs.
+ * information. The message starts with "Data loss" for claims, volumes, Namespaces and CRDs, and for a renamed StatefulSet with claims.
  *
  * A Flux `Kustomization` or `HelmRelease`, or an Argo CD `Application` or `ApplicationSet`, may take along all that it deployed. The plan lists
  * those objects too, and each that holds data gets a finding of its own.
@@ -23,14 +24,21 @@ import type { Rule } from "./rule.ts";
  * or Secret that only gets another hash is not reported.
  *
  * What to do: usually that is intended. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
- * Otherwise put it back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it
+ * That protects it from an upgrade only: an uninstall reads the annotation from the release, so suspend a `HelmRelease` before you remove it.
+ * With a `Kustomization` or `Application`, put the object back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it
  * once that has been applied.
  */
 export const removesObject: Rule = {
   code: "removes-object",
   severity: "warning",
-  check({ replaces = [], live }, _prediction, report) {
-    if (replaces.length > 0) report(describePrunedObjects(replaces, "source" in live ? live.source : undefined));
+  check({ replaces = [], live, object }, _prediction, report) {
+    if (replaces.length === 0) return;
+    const finding = describePrunedObjects(replaces, "source" in live ? live.source : undefined);
+    const [abandonedClaims] = replaces.flatMap((replaced) => findAbandonedClaims(replaced.live, object.value) ?? []);
+    if (abandonedClaims === undefined || finding.verdict === "keeps") return report(finding);
+    // Keeping the old StatefulSet would not bring its data to the new one.
+    const detail = `${finding.detail}, and ${abandonedClaims.consequence}`;
+    report({ ...finding, verdict: "losesData", detail, advice: abandonedClaims.advice, command: undefined });
   },
 };
 
@@ -53,7 +61,8 @@ export function describePrunedObjects(
     };
   }
   const deletedNames = deletedObjects.map(
-    (object) => `${formatObjectName(object)}${describeDataLoss(object) ?? (object.cascades ? " with what it deployed" : "")}`,
+    (object) =>
+      `${formatObjectName(object)}${describeDataLostByDeletion(object.live) ?? (object.cascades ? " with what it deployed" : "")}`,
   );
   const { unit, cause: otherCause } = deletedObjects.find((object) => object.cause === undefined) ?? firstDeletedObject;
   const cause = otherCause ?? `${pluralize(deletedNames.length, "it is", "they are")} no longer part of ${unit}`;
@@ -62,14 +71,15 @@ export function describePrunedObjects(
     severity: "warning",
     verdict: deletionLosesData(firstDeletedObject) ? "losesData" : "changes",
     detail: `delete ${formatList(deletedNames)}: ${cause}`,
-    advice: adviseOnKeepingObject(firstDeletedObject, deletedObjects.length === 1 ? source : undefined),
+    advice: adviseOnKeepingObject(firstDeletedObject),
+    command: source !== undefined && deletedObjects.length === 1 ? buildKeepCommand(firstDeletedObject, source) : undefined,
   };
 }
 
 /** The hover text for a removed object, which no longer has a manifest. */
 export function explainPrunedObject(object: PrunedObject): readonly string[] {
   if (object.notPrunedReason !== undefined) return [`It stays in the cluster, and ${object.tool} no longer updates it`];
-  return [`${object.tool} deletes it once it applies these files`, adviseOnKeepingObject(object, undefined)];
+  return [`${object.tool} deletes it once it applies these files`, adviseOnKeepingObject(object)];
 }
 
 /** A comparator that puts objects whose deletion loses data first. */
@@ -78,16 +88,21 @@ export function compareByDataLoss(a: PrunedObject, b: PrunedObject): number {
 }
 
 export function deletionLosesData(object: PrunedObject): boolean {
-  return describeDataLoss(object) !== undefined;
+  return describeDataLostByDeletion(object.live) !== undefined;
 }
 
-function adviseOnKeepingObject(object: PrunedObject, source: LiveSource | undefined): string {
-  const { live, tool, keepAnnotation, keepsManualAnnotation, preventPruneAdvice } = object;
+function adviseOnKeepingObject({ tool, keepAnnotation, keepsManualAnnotation, preventPruneAdvice }: PrunedObject): string {
   if (preventPruneAdvice !== undefined) return preventPruneAdvice;
-  if (!keepsManualAnnotation) return `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`;
+  return keepsManualAnnotation
+    ? `To keep it, first annotate the live object with "${keepAnnotation}"`
+    : `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`;
+}
+
+function buildKeepCommand({ live, keepAnnotation, keepsManualAnnotation }: PrunedObject, source: LiveSource): AdvisedCommand | undefined {
+  if (!keepsManualAnnotation) return undefined;
   const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLiveObject(live) }), keepAnnotation.replace(": ", "=")];
-  const command = source && composeKubectlCommand({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
-  return `To keep it, first ${command === undefined ? `annotate the live object with "${keepAnnotation}"` : `run \`${command.trimEnd()}\``}`;
+  const line = composeKubectlCommand({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
+  return line === undefined ? undefined : { line, purpose: "annotate the live object", lacksContext: source.from === "file" };
 }
 
 function formatObjectName({ live }: PrunedObject): string {
@@ -95,22 +110,4 @@ function formatObjectName({ live }: PrunedObject): string {
     stringAt(live, ...keys),
   );
   return formatObjectKey({ kind, namespace, name });
-}
-
-/** Describes the data that is lost when the object is deleted; undefined if none is. */
-function describeDataLoss({ live }: PrunedObject): string | undefined {
-  switch (stringAt(live, "kind")) {
-    case "PersistentVolumeClaim":
-      return " (its data may go too)";
-    case "PersistentVolume":
-      return stringAt(live, "spec", "persistentVolumeReclaimPolicy") === "Delete" ? " with its storage" : undefined;
-    case "StatefulSet":
-      return stringAt(live, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted") === "Delete" ? " with its claims" : undefined;
-    case "Namespace":
-      return " with all that is in it";
-    case "CustomResourceDefinition":
-      return " with all objects of its kind";
-    default:
-      return undefined;
-  }
 }

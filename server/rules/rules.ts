@@ -18,6 +18,7 @@ import { invalidValues } from "./invalidValues.ts";
 import { keepsField } from "./keepsField.ts";
 import { annotationTooLarge, secretInAnnotation, unreadableLastApplied } from "./lastAppliedAnnotation.ts";
 import { leftBehind } from "./leftBehind.ts";
+import { losesClaims } from "./losesClaims.ts";
 import { lostItem } from "./lostItem.ts";
 import { missingMergeKey } from "./missingMergeKey.ts";
 import { movedItem } from "./movedItem.ts";
@@ -81,6 +82,7 @@ export const rules: readonly Rule[] = [
   replacesList,
   writeOnlyField,
   removesObject,
+  losesClaims,
   deployerOption,
   removesField,
   keepsField,

@@ -9,8 +9,8 @@ import type { Rule, RuleFinding } from "./rule.ts";
  *
  * The other unit is known from the live object's tracking labels and annotations, or because it is checked in the same run.
  *
- * What to do: keep the object in only one of them. If you are moving it, protect it from pruning in the old one first. If the other one
- * serves another environment, you are comparing with the wrong cluster.
+ * What to do: protect the object from pruning in both, apply both, and only then take it out of one. With Helm, the annotation must be in the
+ * chart: an uninstall ignores one on the live object. If the other unit serves another environment, you are comparing with the wrong cluster.
  */
 export const sharedObject: Rule = {
   code: "shared-object",
@@ -18,7 +18,12 @@ export const sharedObject: Rule = {
   check(snapshot, _prediction, report) {
     const { sharedWith, live, applier, object } = snapshot;
     if (sharedWith === undefined || !applier.decided || getUpToDateLiveObject(live) === undefined) return;
-    if (findHelmOwnershipMismatches(snapshot).length === 0) report(describeDoublyAppliedObject(object.kind, sharedWith));
+    if (findHelmOwnershipMismatches(snapshot).length > 0) return;
+    const { name, keepAnnotation } = sharedWith;
+    report({
+      ...describeDoublyAppliedObject(object.kind, name),
+      advice: `To keep it only here, add "${keepAnnotation}" to it in both, apply both, then take it out of the other's files. Don't uninstall or delete ${name} for this`,
+    });
   },
 };
 
@@ -27,6 +32,6 @@ export function describeDoublyAppliedObject(kind: string, otherUnit: string): Pi
     path: fieldPath("kind"),
     verdict: "note",
     detail: `This ${kind} is also applied by ${otherUnit}, which may overwrite or delete it`,
-    advice: "Keep it in only one of them",
+    advice: "Before you apply, take it out of the files of one of them",
   };
 }

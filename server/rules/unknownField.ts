@@ -33,10 +33,9 @@ export const unknownField: Rule = {
         path,
         verdict: isDroppedByServer ? "note" : "fails",
         detail: `${isDroppedByServer ? `${getClientSideToolName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describeUnknownField(snapshot, path)}${describeSchemaSource(snapshot)}`,
-        advice:
-          suggestion === undefined
-            ? (adviseApplyingChartCrds(snapshot) ?? "Check its indentation, or remove it")
-            : `Did you mean ${suggestion}?`,
+        ...(suggestion === undefined
+          ? (adviseApplyingChartCrds(snapshot) ?? { advice: "Check its indentation, or remove it" })
+          : { advice: `Did you mean ${suggestion}?` }),
         ...getSchemaErrorCertainty(snapshot),
         ...(isDroppedByServer && { severity: "warning" }),
       });

@@ -19,7 +19,7 @@ export const unknownKind: Rule = {
       path: fieldPath("kind"),
       verdict: "fails",
       detail: `context ${live.source.context} has no kind ${object.kind} at ${object.apiVersion}`,
-      advice: adviseApplyingChartCrds(snapshot) ?? "Install its CRD first, or correct apiVersion and kind",
+      ...(adviseApplyingChartCrds(snapshot) ?? { advice: "Install its CRD first, or correct apiVersion and kind" }),
     });
   },
 };

@@ -3,7 +3,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isServerSideOrUnknownApplier } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, getServerSideFailureVerdict } from "../../shared/ownership/words.ts";
-import { formatKubectlPipeline } from "./advice/tool.ts";
+import { buildKubectlPipeline } from "./advice/tool.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -31,7 +31,10 @@ export const unreadableOwners: Rule = {
         path,
         verdict: getServerSideFailureVerdict(snapshot),
         detail: `forced or not, the server can't read ${problems.length} of its managedFields entries (${firstProblem})`,
-        advice: `Reset managedFields with ${formatKubectlPipeline(snapshot, (resource) => [["patch", resource, "--type=merge", "-p", resetManagedFieldsPatch]]) ?? "kubectl patch"}`,
+        advice: "Reset managedFields with kubectl patch",
+        command: buildKubectlPipeline(snapshot, "reset managedFields", (resource) => [
+          ["patch", resource, "--type=merge", "-p", resetManagedFieldsPatch],
+        ]),
       });
     } else if (unservedEntry !== undefined) {
       const { apiVersion } = unservedEntry;

@@ -34,8 +34,8 @@ export interface Snapshot {
   readonly released?: Value;
   /** Whether the last Helm release contains the object; undefined if that release is unknown. */
   readonly isInLastRelease?: boolean | undefined;
-  /** Another unit that applies the same object: "Application shop". */
-  readonly sharedWith?: string | undefined;
+  /** Another unit that applies the same object: "Application shop", with the annotation that stops it from deleting the object. */
+  readonly sharedWith?: { readonly name: string; readonly keepAnnotation: string } | undefined;
   /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
   readonly namespaceProblem?: "missing" | "terminating";
   /** The namespace from a flag such as `kubectl apply -n`. An object in a different namespace is rejected. */

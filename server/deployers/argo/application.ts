@@ -167,7 +167,13 @@ function checkFailOnSharedResource(request: ApplyRequest): readonly FindingState
   const tracker = findTrackingApplication(live.object, request);
   if (tracker === undefined || isSameTrackingOwner(tracker, controller)) return [];
   const detail = `FailOnSharedResource=true is set, and Application ${tracker.name} tracks this object`;
-  return [{ verdict: "mayFail", detail, advice: "Keep the object in only one of them" }];
+  return [
+    {
+      verdict: "mayFail",
+      detail,
+      advice: `Add "${syncOptionsKey}: Prune=false" to it in ${tracker.name}, sync that, then take it out of its files`,
+    },
+  ];
 }
 
 function hasAutomatedSync({ controller }: DeployerConfig): boolean {

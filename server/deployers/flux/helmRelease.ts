@@ -6,6 +6,7 @@ import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
 import type { ApplyMethod } from "../../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type CascadingDeletion, type Deployer, describeController } from "../deployer.ts";
 import { findLastHelmApplyMethod, readHelmResourcePolicy } from "../helm/command.ts";
+import { isDeletedByUninstall } from "../helm/uninstall.ts";
 import { isKind } from "../locatedFields.ts";
 import {
   createOwnerLabels,
@@ -43,14 +44,16 @@ export const fluxHelmRelease: Deployer = {
 function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   if (!isKind(owner, apiGroup, "HelmRelease") || valueAt(owner, "spec", "suspend") === true) return undefined;
   return {
-    policy: { tool: "Flux", ...readHelmResourcePolicy(null) },
+    policy: { tool: "Flux", keepAnnotation: readHelmResourcePolicy(null).keepAnnotation, preventPruneAdvice: preventUninstallAdvice },
     managedObjectKeys: readSameClusterInventory(owner),
     ignoresTracking: true,
     // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not deleted.
-    deletesObject: (liveObject) =>
-      readReleaseAnnotations(liveObject) !== undefined && readHelmResourcePolicy(liveObject).notPrunedReason === undefined,
+    deletesObject: (liveObject) => readReleaseAnnotations(liveObject) !== undefined && isDeletedByUninstall(liveObject),
   };
 }
+
+const preventUninstallAdvice =
+  'To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. "helm.sh/resource-policy: keep" helps only if the release renders it, by values or postRenderers';
 
 function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
   const spec = valueAt(request.controller?.value, "spec");

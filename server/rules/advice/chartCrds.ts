@@ -1,9 +1,20 @@
+import type { Advice } from "../../../shared/ownership/finding.ts";
+import { composeKubectlCommand } from "../../../shared/ownership/kubectlCommands.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 
 /** Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. */
-export function adviseApplyingChartCrds({ renderFacts, kind, live }: Snapshot): string | undefined {
+export function adviseApplyingChartCrds({ renderFacts, kind, live }: Snapshot): Advice | undefined {
   const crdUpgradePolicy = renderFacts?.crdOnUpgrade;
   if (crdUpgradePolicy === undefined || crdUpgradePolicy === "replace" || (kind.schemaSource !== "server" && live.state !== "noSuchKind"))
     return undefined;
-  return "Helm does not upgrade the chart's crds/, so apply them first: `helm show crds CHART | kubectl apply --server-side --force-conflicts -f -`";
+  const source = "source" in live ? live.source : undefined;
+  const apply =
+    source && composeKubectlCommand({ source, namespace: undefined }, ["apply", "--server-side", "--force-conflicts", "-f", "-"]);
+  return {
+    advice: "Helm does not upgrade the chart's crds/, so apply them first",
+    command:
+      apply === undefined
+        ? undefined
+        : { line: `helm show crds CHART | ${apply}`, purpose: "apply the CRDs (fill in CHART)", lacksContext: source?.from === "file" },
+  };
 }
