@@ -22,13 +22,10 @@ async function findProblems(manifest: string) {
 
 async function runAdvice(manifest: string, code: string): Promise<void> {
   const problems = await findProblems(manifest);
-  expect(problems).toMatchObject([{ code, advice: expect.stringContaining("`kubectl ") }]);
+  expect(problems).toMatchObject([{ code, command: { line: expect.stringMatching(/^kubectl /) } }]);
   const environment = { HOME: cluster.folder, PATH: `${dirname(cluster.kubectlPath)}${delimiter}${process.env.PATH}` };
-  for (const [, command = ""] of problems[0]?.advice?.matchAll(/`([^`]+)`/g) ?? [])
-    expect(await runProgram("sh", ["-c", command], { environment, folder: cluster.folder }), command).toMatchObject({
-      code: 0,
-      stderr: "",
-    });
+  const line = problems[0]?.command?.line ?? "";
+  expect(await runProgram("sh", ["-c", line], { environment, folder: cluster.folder }), line).toMatchObject({ code: 0, stderr: "" });
 }
 
 async function expectCure(manifest: string, code: string, failure: string): Promise<void> {

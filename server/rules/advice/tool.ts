@@ -34,9 +34,3 @@ export function buildKubectlPipeline(
   if (resource.startsWith("-") || commands.includes(undefined) || /`|\s\s/.test(line)) return undefined;
   return { line, purpose, lacksContext: live.source.from === "file" };
 }
-
-/** Formats a pipeline for use inside a sentence. */
-export function formatKubectlPipeline(snapshot: Snapshot, buildArgs: (resource: string) => readonly KubectlArgs[]): string | undefined {
-  const command = buildKubectlPipeline(snapshot, "", buildArgs);
-  return command && `\`${command.line}\`${command.lacksContext ? " against its cluster" : ""}`;
-}

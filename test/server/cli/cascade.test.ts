@@ -93,15 +93,36 @@ test("an object that moves into the pruning unit stays", async () => {
 
 test("a HelmRelease is uninstalled", async () => {
   const annotations = { "meta.helm.sh/release-name": "db", "meta.helm.sh/release-namespace": "shop" };
+  const keptBy = (manager: string) => ({
+    annotations: { ...annotations, "helm.sh/resource-policy": "keep" },
+    managedFields: [
+      {
+        manager,
+        operation: "Update",
+        apiVersion: "v1",
+        fieldsType: "FieldsV1",
+        fieldsV1: { "f:metadata": { "f:annotations": { "f:helm.sh/resource-policy": {} } } },
+      },
+    ],
+  });
   const members = [
     create("v1", "Service", "service", { annotations }),
-    create("v1", "Secret", "kept", { annotations: { ...annotations, "helm.sh/resource-policy": "keep" } }),
+    create("v1", "Secret", "kept", keptBy("helm-controller")),
     create("apiextensions.k8s.io/v1", "CustomResourceDefinition", "crd"),
   ];
   const release = (rest: object) => create("helm.toolkit.fluxcd.io/v2", "HelmRelease", "db", trackedBy("root"), rest);
   expect(await check(release({ status: listInventory(members) }), members)).toMatchObject({ deleted: ["db", "service"], gaps: [] });
   expect(await check(release({}), members)).toMatchObject({ deleted: ["db"], gaps: [expect.stringContaining("HelmRelease shop/db")] });
   expect(await check(release({ spec: { suspend: true } }), members)).toMatchObject({ deleted: ["db"], gaps: [] });
+
+  const checkClaim = (metadata: object) => {
+    const claims = [create("v1", "PersistentVolumeClaim", "data", metadata)];
+    return check(release({ status: listInventory(claims) }), claims);
+  };
+  const annotatedInCluster = await checkClaim(keptBy("kubectl-annotate"));
+  expect(annotatedInCluster.deleted).toEqual(["data", "db"]);
+  expect(annotatedInCluster.messages[0]).toMatch(/^Data loss: .*suspend: true/);
+  expect((await checkClaim({ ...keptBy(""), managedFields: undefined })).gaps).toHaveLength(1);
 });
 
 test.each([

@@ -1,14 +1,12 @@
 /** Advice that depends on the tool, the kind or the platform. `checkDiagnostics` asserts that every error and warning has some. */
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../server/rules/check.ts";
+import { composeAdviceWithCommand } from "../../../shared/ownership/finding.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 function adviceFor(options: string, manifest: string, live: string): string {
   const { snapshots } = readFixture(`//- manifest ${options}\n${manifest}\n//- live\n${live}\n`);
-  return snapshots
-    .flatMap(checkSnapshot)
-    .map(({ advice }) => advice)
-    .join("\n");
+  return snapshots.flatMap(checkSnapshot).map(composeAdviceWithCommand).join("\n");
 }
 
 test.each([
@@ -42,5 +40,5 @@ test.each([
 test("a name that would end the quoted command gets no command", () => {
   const name = 'metadata: {name: "a`id`"}\n';
   const advice = adviceFor("manager=ci", `kind: StorageClass\n${name}provisioner: b`, `${name}provisioner: a # @setup`);
-  expect(advice).toContain("run kubectl delete and apply again");
+  expect(advice).toMatch(/delete it and apply again$/);
 });

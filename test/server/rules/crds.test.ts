@@ -157,7 +157,7 @@ describe("CRD changes that affect existing managedFields", () => {
   test("a stored version is removed", () =>
     against(
       definition([{}], {
-        versions: "error crd-ownership-change Apply will fail: v1beta1 … storedVersions … kubectl replace … --subresource=status",
+        versions: "error crd-ownership-change Apply will fail: v1beta1 … storedVersions … rewrite the stored objects",
       }),
       live([{}, { name: "v1beta1" }], "status: {storedVersions: [v1beta1, v1]}\n"),
     ));
