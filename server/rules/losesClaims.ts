@@ -34,7 +34,7 @@ export function findScaleDownDeletingClaims(snapshot: Snapshot): RuleFinding | u
   const { result, uncertain } = predict(snapshot);
   if (result === undefined || uncertain.length > 0 || !deletesClaims(result.object, "whenScaled")) return undefined;
   const liveObject = getUpToDateLiveObject(snapshot.live);
-  const [before, after] = [liveObject && readReplicas(liveObject), readReplicas(result.object)];
+  const [before, after] = [liveObject === undefined ? undefined : readReplicas(liveObject), readReplicas(result.object)];
   if (before === undefined || after === undefined || after >= before) return undefined;
   return {
     path: fieldPath("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled"),
