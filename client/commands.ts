@@ -18,6 +18,7 @@ import { createBeforeAfterView } from "./comparison.ts";
 import type { ConnectionStore } from "./connections.ts";
 import { isSyncedWithServer } from "./documents.ts";
 import { explainWrite } from "./explainWrite.ts";
+import type { FetchConsent } from "./fetchConsent.ts";
 import type { LiveObjectViewer } from "./liveObjects.ts";
 import { showStatusMenu } from "./menu.ts";
 import { createMigrationPreviews } from "./migration.ts";
@@ -28,13 +29,14 @@ import type { LanguageServerProxy } from "./server.ts";
 export interface CommandOptions {
   readonly log: vscode.LogOutputChannel;
   readonly connections: ConnectionStore;
+  readonly fetchConsent: FetchConsent;
   readonly liveObjects: LiveObjectViewer;
   readonly diffView: DiffView;
   /** Returns the language server, or undefined until the first manifest is opened and starts it. */
   readonly getServer: () => LanguageServerProxy | undefined;
 }
 
-export function registerCommands({ log, connections, liveObjects, diffView, getServer }: CommandOptions): vscode.Disposable {
+export function registerCommands({ log, connections, fetchConsent, liveObjects, diffView, getServer }: CommandOptions): vscode.Disposable {
   const { registerCommand } = vscode.commands;
   const confirmedClusters = new Set<string>();
   const comparison = createBeforeAfterView(diffView);
@@ -60,7 +62,9 @@ export function registerCommands({ log, connections, liveObjects, diffView, getS
     registerCommand(previewMigrationCommand, previewMigration),
     registerCommand("fieldOwnership.explainWrite", () => explainWrite(getServer(), getParamsAtCursor(), comparison)),
     registerCommand(dryRunCommand, (lens?: DocumentPositionParams) => tryDryRun(getServer(), confirmedClusters, lens)),
-    registerCommand(showStatusMenuCommand, (lens?: DocumentPositionParams) => openStatusMenu(getServer(), connections, lens)),
+    registerCommand(showStatusMenuCommand, (lens?: DocumentPositionParams) =>
+      openStatusMenu(getServer(), { connections, fetchConsent }, lens),
+    ),
     registerCommand(refreshCommand, () => getServer()?.refresh()),
     registerCommand("fieldOwnership.showLog", () => log.show()),
     registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(getServer(), params)),
@@ -70,12 +74,12 @@ export function registerCommands({ log, connections, liveObjects, diffView, getS
 
 async function openStatusMenu(
   server: LanguageServerProxy | undefined,
-  connections: ConnectionStore,
+  consents: Pick<CommandOptions, "connections" | "fetchConsent">,
   lensLocation: DocumentPositionParams | undefined,
 ): Promise<void> {
   const location = lensLocation ?? getParamsAtCursor();
   if (location === undefined || server === undefined) return void promptToOpenManifest();
-  await showStatusMenu({ server, connections, location });
+  await showStatusMenu({ server, ...consents, location });
 }
 
 /** "Connect to Cluster": shows which programs, files and hosts are involved before connecting. */

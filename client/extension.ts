@@ -31,8 +31,8 @@ export function activate(context: vscode.ExtensionContext): void {
     "id" in params || "position" in params ? server?.getLiveObject(params) : server?.request(treeNodeLiveObjectRequest, params),
   );
   const diffView = createDiffView();
-  const commands = registerCommands({ log, connections, liveObjects, diffView, getServer: () => server });
   const fetchConsent = registerFetchConsent(context.workspaceState);
+  const commands = registerCommands({ log, connections, fetchConsent, liveObjects, diffView, getServer: () => server });
   context.subscriptions.push(log, fetchConsent, connections, liveObjects, diffView, commands, registerSample(context));
 
   const answersChangedEmitter = new vscode.EventEmitter<void>();

@@ -3,8 +3,11 @@ import * as vscode from "vscode";
 
 export interface FetchConsent extends vscode.Disposable {
   onHostNeeded(host: string): void;
+  /** The hosts that a check needed and that the user has not allowed. */
+  listPendingHosts(): readonly string[];
 }
 
+export const allowFetchingCommand = "fieldOwnership.allowFetching";
 const allowedHostsSetting = "fieldOwnership.fetch.allowedHosts";
 const askedHostsKey = "askedFetchHosts";
 /** A check reports the hosts it needs one at a time. This delay collects them into a single prompt. */
@@ -20,9 +23,7 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
   const markHostsAsked = (hosts: readonly string[]): Thenable<void> =>
     workspaceState.update(askedHostsKey, [...new Set([...listAskedHosts(), ...hosts])]);
 
-  /**
-   * Prompts for the pending hosts, unless this workspace has already asked about all of them. They can then still be allowed by command.
-   */
+  /** Prompts for the pending hosts, unless this workspace has already asked about all of them. The status menu keeps offering them. */
   async function promptForNewHosts(): Promise<void> {
     const hosts = listPendingHosts();
     if (hosts.every((host) => listAskedHosts().includes(host))) return;
@@ -34,26 +35,28 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
     if (answer === "Choose Hosts…") await pickHostsToAllow();
   }
 
+  /** Lets the user tick the hosts to allow, among those that are needed and those that are allowed already. */
   async function pickHostsToAllow(): Promise<void> {
-    const hosts = await pickHosts(
-      listPendingHosts(),
-      "Download charts and bases from these hosts",
-      "No open file needs a download from a new host.",
-    );
-    if (hosts.length > 0) await saveAllowedHosts([...listAllowedHosts(), ...hosts]);
+    const offeredHosts = [...listPendingHosts(), ...listAllowedHosts()];
+    const title = "Download charts and bases from the ticked hosts, in all trusted workspaces";
+    const hosts = await pickHosts(offeredHosts, title, "No open file needs a download, and no host is allowed.");
+    if (hosts === undefined) return;
+    await markHostsAsked(offeredHosts);
+    await saveAllowedHosts(hosts);
   }
 
   async function pickHostsToRevoke(): Promise<void> {
-    const hosts = await pickHosts(listAllowedHosts(), "Stop downloading from these hosts", "No host is allowed.");
+    const hosts = (await pickHosts(listAllowedHosts(), "Stop downloading from these hosts", "No host is allowed.")) ?? [];
     await markHostsAsked(hosts);
     if (hosts.length > 0) await saveAllowedHosts(listAllowedHosts().filter((host) => !hosts.includes(host)));
   }
 
   const commands = vscode.Disposable.from(
-    vscode.commands.registerCommand("fieldOwnership.allowFetching", pickHostsToAllow),
+    vscode.commands.registerCommand(allowFetchingCommand, pickHostsToAllow),
     vscode.commands.registerCommand("fieldOwnership.revokeFetching", pickHostsToRevoke),
   );
   return {
+    listPendingHosts,
     onHostNeeded(host) {
       neededHosts.add(host);
       clearTimeout(timer);
@@ -66,16 +69,15 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
   };
 }
 
-async function pickHosts(hosts: readonly string[], title: string, emptyMessage: string): Promise<readonly string[]> {
-  if (hosts.length === 0) {
-    void vscode.window.showInformationMessage(emptyMessage);
-    return [];
-  }
+/** Returns the ticked hosts; undefined if the user cancels or there are none to offer. */
+async function pickHosts(hosts: readonly string[], title: string, emptyMessage: string): Promise<readonly string[] | undefined> {
+  if (hosts.length === 0) return void vscode.window.showInformationMessage(emptyMessage);
+  const allowedHosts = listAllowedHosts();
   const pickedItems = await vscode.window.showQuickPick(
-    hosts.map((label) => ({ label, picked: true })),
-    { title, canPickMany: true },
+    hosts.map((label) => ({ label, description: allowedHosts.includes(label) ? "allowed" : "not allowed yet", picked: true })),
+    { title, placeHolder: "Downloads use your helm and git logins", canPickMany: true },
   );
-  return pickedItems?.map(({ label }) => label) ?? [];
+  return pickedItems?.map(({ label }) => label);
 }
 
 function listAllowedHosts(): readonly string[] {

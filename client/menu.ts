@@ -20,6 +20,8 @@ import {
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import type { ConnectionStore } from "./connections.ts";
+import { allowFetchingCommand, type FetchConsent } from "./fetchConsent.ts";
+import { openByNameCommand } from "./liveObjects.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
 import { saveInProjectConfig } from "./projectConfig.ts";
 import { createSeparator, pickAndRun, type QuickPickRow } from "./quickPick.ts";
@@ -29,6 +31,7 @@ import type { LanguageServerProxy } from "./server.ts";
 export interface StatusMenuOptions {
   readonly server: LanguageServerProxy;
   readonly connections: ConnectionStore;
+  readonly fetchConsent: FetchConsent;
   /** The document, and the cursor or the object that the menu was opened for. */
   readonly location: DocumentPositionParams;
 }
@@ -38,7 +41,8 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
   const menu = await options.server.getStatusMenu(options.location);
   if (menu === null) return void promptToOpenManifest();
   const releaseSetup = await createHelmReleasePicker(options.server, options.location, menu.ruleFile, menu.opensAt === "release");
-  if (menu.opensAt === "release" && (await releaseSetup?.saveReleaseIfUnique())) return;
+  const onlyReleaseRow = menu.opensAt === "release" ? await releaseSetup?.offerOnlyRelease() : undefined;
+  const fetchRow = createFetchRow(options.fetchConsent.listPendingHosts());
   const { appliedBy, comparedWith } = menu;
   const errorRows = menu.errors.map(({ message, uri, position }): QuickPickRow => {
     const description = escapeUiText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
@@ -68,7 +72,8 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
   };
   const chartRow: QuickPickRow | undefined = releaseSetup && {
     label: "Release",
-    description: menu.partOf === undefined ? "not set: name it to have this chart checked" : "set: the chart is checked with its values",
+    description:
+      menu.partOf === undefined ? "choose the Helm release to check this chart against" : "choose another Helm release or values file",
     run: releaseSetup.chooseRelease,
   };
   const lastReleaseRow: QuickPickRow | undefined = menu.release && {
@@ -76,10 +81,17 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
     description: escapeUiText(`${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`),
     run: () => readHelmRelease(options, menu.release?.name ?? ""),
   };
-  const rowsByTopic = { appliedBy: applierRow, comparedWith: connectRow ?? clusterRow, overlay: overlayRow, release: chartRow };
+  const rowsByTopic = {
+    appliedBy: applierRow,
+    comparedWith: connectRow ?? clusterRow,
+    overlay: overlayRow,
+    release: onlyReleaseRow ?? chartRow,
+  };
   const rows = [
     ...(errorRows.length === 0 ? [] : [createSeparator(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errorRows]),
     createSeparator("This file"),
+    ...(fetchRow === undefined ? [] : [fetchRow]),
+    ...(onlyReleaseRow === undefined ? [] : [onlyReleaseRow]),
     ...(overlayRow === undefined ? [] : [overlayRow]),
     ...(chartRow === undefined ? [] : [chartRow]),
     ...(applierRow === undefined ? [] : [applierRow]),
@@ -94,6 +106,16 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
     rows,
     menu.opensAt && rowsByTopic[menu.opensAt],
   );
+}
+
+/** Repeats the question about downloads, whose notification is easy to miss. */
+function createFetchRow(hosts: readonly string[]): QuickPickRow | undefined {
+  if (hosts.length === 0) return undefined;
+  return {
+    label: "Allow fetching…",
+    description: escapeUiText(`charts and bases from ${hosts.join(", ")} are not checked until then`),
+    run: () => vscode.commands.executeCommand(allowFetchingCommand),
+  };
 }
 
 function listActionRows(
@@ -113,6 +135,8 @@ function listActionRows(
     createRow("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: location.uri }),
     ...(canCheck ? [createRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)] : []),
     ...(hasLive ? [createRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)] : []),
+    createRow("Open another live object…", openByNameCommand, "by kind and name"),
+    ...(hasLive ? [createRow("Explain a write…", "fieldOwnership.explainWrite", "what a patch or a controller would do to it")] : []),
     ...(canMove
       ? [createRow("Preview the migration to server-side apply…", previewMigrationCommand, "which fields would be removed", location)]
       : []),

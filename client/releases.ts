@@ -9,8 +9,8 @@ import { pickAndRun, type QuickPickRow } from "./quickPick.ts";
 import type { LanguageServerProxy } from "./server.ts";
 
 export interface HelmReleasePicker {
-  /** If the cluster has exactly one release of the chart, saves it in the project config. Returns whether it did. */
-  saveReleaseIfUnique(): Promise<boolean>;
+  /** If the cluster has exactly one release of the chart, returns a menu row that saves it in the project config. */
+  offerOnlyRelease(): Promise<QuickPickRow | undefined>;
   chooseRelease(): Promise<void>;
 }
 
@@ -22,7 +22,8 @@ interface LocalChart {
 type ReleaseChoice = Extract<StatusMenuChoice, { readonly release: string }>;
 
 const maxValuesFiles = 200;
-const releasePromptTitle = "Which Helm release is this?";
+const savedNote = "saved in .field-ownership.yaml";
+const releasePromptTitle = `Which Helm release is this? (${savedNote})`;
 
 /** Prepares the release picker. Returns undefined unless the file is in a chart or is a values file. */
 export async function createHelmReleasePicker(
@@ -61,7 +62,7 @@ export async function createHelmReleasePicker(
         run: () => saveLocalChartRelease(chart, choice, valuesFile),
       }),
     );
-    await pickAndRun("With which values is it installed?", [
+    await pickAndRun(`With which values is it installed? (${savedNote})`, [
       { label: "Only the chart's own", run: () => saveLocalChartRelease(chart, choice, undefined) },
       ...rows,
     ]);
@@ -107,17 +108,17 @@ export async function createHelmReleasePicker(
 
   return {
     chooseRelease,
-    async saveReleaseIfUnique() {
+    async offerOnlyRelease() {
       // If the config already names a release, an additional values file is probably meant for another cluster.
-      if (chart === undefined || (isValuesOverride && (await readTextIfExists(configUri))?.includes("release:"))) return false;
+      if (chart === undefined || (isValuesOverride && (await readTextIfExists(configUri))?.includes("release:"))) return undefined;
       const [firstRelease, secondRelease] = (await listReleases()).chartReleases;
-      if (firstRelease === undefined || secondRelease !== undefined) return false;
-      await saveLocalChartRelease(
-        chart,
-        { release: firstRelease.name, namespace: firstRelease.namespace },
-        isValuesOverride ? file : undefined,
-      );
-      return true;
+      if (firstRelease === undefined || secondRelease !== undefined) return undefined;
+      const { name, namespace } = firstRelease;
+      return {
+        label: escapeUiText(`Use the release ${name}`),
+        description: escapeUiText(`namespace ${namespace} · ${savedNote}`),
+        run: () => saveLocalChartRelease(chart, { release: name, namespace }, isValuesOverride ? file : undefined),
+      };
     },
   };
 }
@@ -126,7 +127,7 @@ export async function createHelmReleasePicker(
 async function askForChartSource(chartLabel: string | undefined): Promise<Pick<ReleaseChoice, "chart" | "version"> | undefined> {
   const { name = "NAME", version } = parseChartLabel(chartLabel);
   const chart = await vscode.window.showInputBox({
-    title: "Where does its chart come from?",
+    title: `Where does its chart come from? (${savedNote})`,
     prompt: "REPO/NAME as in helm install, an oci:// address, or ./FOLDER in this workspace",
     value: `REPO/${name}`,
     valueSelection: [0, "REPO".length],

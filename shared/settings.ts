@@ -113,7 +113,7 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
     restricted: true,
     scope: "application",
     description:
-      'Hosts from which trusted workspaces may download charts and kustomize bases, such as `ghcr.io`. "Allow Fetching" and "Revoke Fetching" edit this list.',
+      'Hosts from which trusted workspaces may download charts and kustomize bases, such as `ghcr.io`. "Allow or Revoke Fetching…" edits this list.',
   },
   "fetch.mirrors": {
     default: {},

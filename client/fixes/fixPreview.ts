@@ -87,16 +87,13 @@ export function createFixPreviews(): FixPreviews {
   return { open, dispose: () => subscriptions.dispose() };
 }
 
-/** Applies edits through the file's editor, so that read-only files are respected. */
+/** Applies edits through the file's editor, so that read-only files are respected. Like every fix, it leaves saving to the user. */
 async function applyEditsToFile(document: vscode.TextDocument, { edits, version }: PreviewFixesParams): Promise<void> {
-  // Don't save a file that already has unsaved changes by the user.
-  const wasSaved = !document.isDirty && !document.isUntitled;
   const editor = await vscode.window.showTextDocument(document);
   await editor.edit((builder) => {
     for (const { range, newText } of edits) builder.replace(toEditorRange(range), newText);
   });
   if (document.version === version) void notify("This file is read-only.");
-  else if (wasSaved) await document.save();
 }
 
 /** Returns the document if it hasn't changed since the edits were computed. */

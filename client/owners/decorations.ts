@@ -7,18 +7,18 @@ import { isSyncedWithServer } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { notify } from "../plainText.ts";
 import type { ManagerColorLookup } from "./colors.ts";
+import { buildOwnerColumn, type OwnerColumn } from "./column.ts";
 
 const debounceMs = 150;
 /** Lines decorated above and below the viewport, so that scrolling does not shift the text. */
 const marginLines = 200;
-const columnWidth = 18;
 
 export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerColorLookup): vscode.Disposable {
   const { createTextEditorDecorationType } = vscode.window;
   const noteDecoration = createTextEditorDecorationType({
     after: { color: new vscode.ThemeColor("editorCodeLens.foreground"), margin: "0 0 0 3ch", fontStyle: "italic" },
   });
-  const columnDecoration = createTextEditorDecorationType({ before: { width: `${columnWidth + 2}ch` } });
+  const columnDecoration = createTextEditorDecorationType({});
   const highlightDecoration = createTextEditorDecorationType({
     isWholeLine: true,
     backgroundColor: new vscode.ThemeColor("editor.wordHighlightBackground"),
@@ -45,9 +45,10 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     );
     const ownersByLine = new Map(isColumnVisible ? owners.map((lineOwners) => [lineOwners.line, lineOwners]) : []);
     const columnLines = ownersByLine.size === 0 ? [] : Array.from({ length: lastLine - firstLine + 1 }, (_, index) => firstLine + index);
+    const column = buildOwnerColumn([...ownersByLine.values()], editor.visibleRanges[0]?.start.line ?? 0);
     editor.setDecorations(
       columnDecoration,
-      columnLines.map((line) => toOwnerColumnCell(line, ownersByLine.get(line), getColor)),
+      columnLines.map((line) => toOwnerColumnCell(line, ownersByLine.get(line), column, getColor)),
     );
     const selectedManager = ownersByLine.get(cursorLine)?.others[0];
     const highlightedLines = selectedManager === undefined ? [] : owners.filter(({ others }) => others.includes(selectedManager));
@@ -98,16 +99,18 @@ function toInlineOwnerNote(document: vscode.TextDocument, { line, note }: LineOw
 }
 
 /** Lines without a manager get an empty cell, which keeps the text aligned. */
-function toOwnerColumnCell(line: number, owners: LineOwners | undefined, getColor: ManagerColorLookup): vscode.DecorationOptions {
+function toOwnerColumnCell(
+  line: number,
+  owners: LineOwners | undefined,
+  { width, labelsByLine }: OwnerColumn,
+  getColor: ManagerColorLookup,
+): vscode.DecorationOptions {
   const otherManager = owners?.others[0];
-  const contentText = owners === undefined ? "\u00a0" : `▎${formatManagerNames(owners)}`;
-  const before = { contentText, color: getColor(otherManager), fontWeight: otherManager === undefined ? "normal" : "bold" };
+  const before = {
+    contentText: owners === undefined ? "\u00a0" : `▎${labelsByLine.get(line) ?? ""}`,
+    width: `${width + 3}ch`,
+    color: getColor(otherManager),
+    fontWeight: otherManager === undefined ? "normal" : "bold",
+  };
   return { range: new vscode.Range(line, 0, line, 0), renderOptions: { before } };
-}
-
-function formatManagerNames({ others, isOwn }: LineOwners): string {
-  const [firstManager = "", ...moreManagers] = [...others, ...(isOwn ? ["this file"] : [])];
-  const countSuffix = moreManagers.length === 0 ? "" : ` +${moreManagers.length}`;
-  const availableWidth = columnWidth - countSuffix.length;
-  return (firstManager.length <= availableWidth ? firstManager : `${firstManager.slice(0, availableWidth - 1)}…`) + countSuffix;
 }

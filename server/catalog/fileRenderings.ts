@@ -3,6 +3,7 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
+import { formatList } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
@@ -22,7 +23,7 @@ type TextsByPath = ReadonlyMap<string, string>;
 const maxCandidateUnits = 10;
 /** Opening a `.field-ownership.yaml` renders at most this many releases. The others show their findings in their values files. */
 const maxListedReleases = 50;
-const chooseOverlayHint = 'choose one with "overlay" in .field-ownership.yaml';
+const chooseOverlayHint = 'Choose one in the status bar, or set "overlay" in .field-ownership.yaml';
 
 export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFinder, catalog: UnitCatalog): OpenFileUnitQueries {
   const getRenderCache = memoize((_openTexts: TextsByPath) => new Map<string, Promise<RenderedUnit>>());
@@ -98,7 +99,7 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
       return firstUnit.rendering.refusal ? { problem: firstUnit.rendering.refusal.message, folders, candidates: [firstUnit] } : firstUnit;
     const problem =
       folders.length > 1
-        ? `it is part of ${folders.map(getRelativeName).join(", ")}: ${chooseOverlayHint}`
+        ? `${folders.length} overlays use this file (${formatList(folders.map(getRelativeName))}). ${chooseOverlayHint}`
         : `it is part of ${units.map(getDisplayName).join(", ")}`;
     return { problem, folders, candidates: unitsWithFile };
   }

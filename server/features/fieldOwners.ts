@@ -1,6 +1,6 @@
 /** Lists the fields of a live object with their field managers, for blame views. */
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
-import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { describeMergeStrategy } from "../../shared/ownership/owners.ts";
@@ -19,6 +19,11 @@ export interface OwnedField {
 interface ObjectWithManagedFields {
   readonly object: Value;
   readonly managedFields: readonly ManagedFieldsEntry[];
+}
+
+/** For a path in a Secret's `stringData`, returns the path in `data` at which the server stores it. */
+export function findStoredSecretPath(kind: string, path: FieldPath): FieldPath | undefined {
+  return kind === "Secret" && isAtOrBelow(path, fieldPath("stringData")) ? [field("data"), ...path.slice(1)] : undefined;
 }
 
 /** The fields at or below `root`, in the object's order. */

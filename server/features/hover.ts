@@ -9,7 +9,7 @@ import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { fieldPathAtOffset, findAliasUsesAt, findFieldLocations, type PathAtOffset } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
-import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { describeValueChange } from "../../shared/ownership/changeText.ts";
 import { compareLiveValueWithDefault } from "../../shared/ownership/defaults.ts";
 import { keepsLiveValueIfOmitted } from "../../shared/ownership/droppedFields.ts";
@@ -18,6 +18,7 @@ import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { findOutdatedCrdCaveat } from "../../shared/ownership/outcome.ts";
 import { describeMergeStrategy, findAtomicAncestor, findFieldOwners } from "../../shared/ownership/owners.ts";
 import { findContestedField, predict } from "../../shared/ownership/predict.ts";
+import { mergeStringDataIntoData, renameStringDataToData } from "../../shared/ownership/secrets.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import {
   capitalize,
@@ -32,6 +33,7 @@ import {
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { findExistingPathPrefix, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { describeApplierOfObject } from "./applierText.ts";
+import { findStoredSecretPath } from "./fieldOwners.ts";
 import { escapeMarkdown, formatCode } from "./markdown.ts";
 import {
   describeCoOwners,
@@ -208,6 +210,14 @@ function describeField(
   const { kind, live } = snapshot;
   if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
   const isReported = findings.length > 0;
+  const dataPath = findStoredSecretPath(snapshot.object.kind, path);
+  if (dataPath !== undefined) {
+    const effectLines = isReported ? [] : describeStringDataEffect(snapshot, live.live, path, dataPath);
+    const isStored = valueAtPath(live.live.object, dataPath, kind.type) !== undefined;
+    const managedFields = live.live.managedFields.map((entry) => ({ ...entry, fields: renameStringDataToData(entry.fields) }));
+    const ownerLines = isStored ? describeFieldOwners({ ...snapshot, live: { ...live.live, managedFields }, now }, dataPath) : [];
+    return [...describeStaleObject(snapshot), ...effectLines, ...ownerLines];
+  }
   const effectLines = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
   const liveValue = valueAtPath(live.live.object, findAtomicAncestor(kind.type, path) ?? path, kind.type);
   if (liveValue === undefined) return [...describeStaleObject(snapshot), ...effectLines];
@@ -217,7 +227,7 @@ function describeField(
     const coOwnerLines = isAtomicValue(kind.type, path, liveValue) ? describeCoOwners(managedObject, path, liveValue) : undefined;
     return [...describeStaleObject(snapshot), ...(coOwnerLines ?? describeFieldOwners(managedObject, path))];
   }
-  const [firstOwnerLine = "", ...otherOwnerLines] = describeFieldOwners(managedObject, path, isReported);
+  const [firstOwnerLine = "", ...otherOwnerLines] = describeFieldOwners(managedObject, path);
   const isRemovalExplained = findings.some(({ removalResult }) => removalResult !== undefined);
   const ignoredField = findIgnoredField(snapshot, path);
   const ignoredNote = isReported && ignoredField?.isApplied ? [escapeMarkdown(ignoredField.because)] : [];
@@ -229,6 +239,16 @@ function describeField(
     ...(isRemovalExplained || !isLineRemovable ? [] : describeRemovalEffect(snapshot, path, liveValue)),
     ...otherOwnerLines,
   ];
+}
+
+/** Describes the apply's effect on a key of `stringData`, which the server stores at `dataPath`; empty if it is unchanged. */
+function describeStringDataEffect(snapshot: Snapshot, live: LiveObject, path: FieldPath, dataPath: FieldPath): string[] {
+  const { object, kind } = snapshot;
+  const liveValue = valueAtPath(live.object, dataPath, kind.type);
+  if (liveValue === undefined) return ["Not in the cluster yet"];
+  if (hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
+  const sentValue = valueAtPath(mergeStringDataIntoData(object.value), dataPath, kind.type);
+  return sentValue === undefined || isMap(sentValue) || equalValues(liveValue, sentValue) ? [] : ["The cluster has another value"];
 }
 
 function isUnownedDefault(snapshot: Snapshot, path: FieldPath): boolean {

@@ -22,10 +22,8 @@ export interface OwnerDescriptionContext extends Pick<Snapshot, "applier" | "nam
   readonly kind: Pick<KindInfo, "type" | "schemaSource">;
 }
 
-/**
- * Describes a field's owners. If `isOwnerNamedByFinding`, a finding already names the first owner, so only that owner's managedFields entry is shown.
- */
-export function describeFieldOwners(subject: OwnerDescriptionContext, path: FieldPath, isOwnerNamedByFinding = false): string[] {
+/** Describes a field's owners, the most recent writer first. */
+export function describeFieldOwners(subject: OwnerDescriptionContext, path: FieldPath): string[] {
   const { live, kind } = subject;
   if (live.managedFields.length === 0) return [describeMissingManagedFields(live)];
   const { applierEntries, otherOwners, atomicNote } = groupOwners(subject, path);
@@ -44,8 +42,8 @@ export function describeFieldOwners(subject: OwnerDescriptionContext, path: Fiel
   ];
   const entryText = formatManagedFieldsEntry(latestOwner, subject, atomicNote);
   return [
-    isOwnerNamedByFinding || includesManagerName(subject, latestOwner)
-      ? entryText
+    includesManagerName(subject, latestOwner)
+      ? `Set by ${entryText}`
       : `Set by ${formatOwnerName(subject, latestOwner.entry)} · ${entryText}`,
     ...(coOwners.length > 0 ? [`Also set by ${formatList(coOwners)}`] : []),
   ];

@@ -1,13 +1,13 @@
 /** Builds the inline annotation for one line of a manifest: the field's managers, and a note if other managers set it. */
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
-import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { findAtomicAncestor, isEntryOfApplier } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatShortValue, pluralize, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
-import { listFieldOwners } from "./fieldOwners.ts";
+import { findStoredSecretPath, listFieldOwners } from "./fieldOwners.ts";
 
 const maxNoteLength = 60;
 
@@ -18,8 +18,7 @@ const maxNoteLength = 60;
 export function describeLineOwners(snapshot: Snapshot, manifestPath: FieldPath, isMultilineValue: boolean): FieldOwners | undefined {
   const { live, kind, object, names } = snapshot;
   if (live.state !== "live") return undefined;
-  const isStringData = object.kind === "Secret" && isAtOrBelow(manifestPath, fieldPath("stringData"));
-  const path = isStringData ? [field("data"), ...manifestPath.slice(1)] : (findAtomicAncestor(kind.type, manifestPath) ?? manifestPath);
+  const path = findStoredSecretPath(object.kind, manifestPath) ?? findAtomicAncestor(kind.type, manifestPath) ?? manifestPath;
   const entries = new Set<ManagedFieldsEntry>();
   let value: Value | undefined;
   for (const ownedField of listFieldOwners(live.live, kind.type, path)) {

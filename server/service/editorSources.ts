@@ -70,7 +70,7 @@ export function createEditorRemoteSources({
       signal: controller.signal,
       onConsentNeeded(host) {
         onConsentNeeded(host);
-        return `Run "Field Ownership: Allow Fetching", or add ${host} to the setting fieldOwnership.fetch.allowedHosts`;
+        return `Click the status bar and allow fetching, or add ${host} to the setting fieldOwnership.fetch.allowedHosts`;
       },
     });
     return { resolver, controller };

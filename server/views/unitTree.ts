@@ -4,6 +4,7 @@ import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 import type { Gap, Plan, PlannedObject } from "../model/plan.ts";
 import { actionLabels, formatActionCounts, isUnitFailure, rankByUrgency, summarize } from "../plan/summary.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "./identity.ts";
+import { toEditorNextStep } from "./nextStep.ts";
 import type { UnitWithPlans } from "./unitResults.ts";
 
 export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {
@@ -36,7 +37,11 @@ function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: stri
   const errors = findings.filter(({ severity }) => severity === "error");
   const source = toFileLocation(plan, errors[0] ?? plannedObject);
   const outcomeText = actionLabels[action] + (errors.length === 0 ? "" : ` (${formatCount(errors.length, "error")})`);
-  const details = [notChecked?.reason ?? [], notChecked?.nextStep ?? [], errors.slice(0, 5).map(({ message }) => message)].flat();
+  const details = [
+    notChecked?.reason ?? [],
+    toEditorNextStep(notChecked?.nextStep) ?? [],
+    errors.slice(0, 5).map(({ message }) => message),
+  ].flat();
   return {
     id,
     kind: "object",
@@ -69,7 +74,7 @@ function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
     kind: "note",
     label: "Not checked",
     description: toSanitizedLine(gap.reason),
-    tooltip: [gap.reason, gap.nextStep ?? []].flat().map(toSanitizedLine).join("\n"),
+    tooltip: [gap.reason, toEditorNextStep(gap.nextStep) ?? []].flat().map(toSanitizedLine).join("\n"),
     outcome: "notChecked",
     source: toFileLocation(plan, gap),
   }));

@@ -63,7 +63,7 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
   } as never;
   const log = { info: () => undefined, show: () => undefined } as never;
   const liveObjects = createLiveObjectViewer(async () => ({ problem: name }));
-  registerCommands({ log, connections, liveObjects, diffView: {} as never, getServer: () => server });
+  registerCommands({ log, connections, fetchConsent: {} as never, liveObjects, diffView: {} as never, getServer: () => server });
   for (const _ of [...answers]) await commands.get("fieldOwnership.connect")?.(params);
   await commands.get("fieldOwnership.disconnect")?.(params);
   for (const _ of [...plans]) await commands.get("fieldOwnership.verify")?.(params);

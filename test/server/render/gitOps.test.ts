@@ -164,7 +164,7 @@ test("the overlay rule selects one of two Kustomizations for a folder by its fil
     "clusters/test/ks.yaml": flux("  targetNamespace: test\n"),
   };
   expect(await applied("apps/shop/web.yaml", tree)).toBe(
-    'it is part of clusters/prod/ks.yaml, clusters/test/ks.yaml: choose one with "overlay" in .field-ownership.yaml',
+    '2 overlays use this file (clusters/prod/ks.yaml and clusters/test/ks.yaml). Choose one in the status bar, or set "overlay" in .field-ownership.yaml',
   );
   const rules = "paths: [{path: '**', overlay: clusters/test}]\n";
   expect(await applied("apps/shop/web.yaml", { ...tree, ".field-ownership.yaml": rules })).toMatchObject([

@@ -245,7 +245,10 @@ test("where several overlays use a file, each has its verdict until one is chose
     ["prod", "staging"].map((name) => expect.stringContaining(`Apply of overlays/${name} will fail`)),
   );
   expect(await open.session.getSkipped(base)).toMatchObject([
-    { reason: 'it is part of overlays/prod, overlays/staging: choose one with "overlay" in .field-ownership.yaml' },
+    {
+      reason:
+        '2 overlays use this file (overlays/prod and overlays/staging). Choose one in the status bar, or set "overlay" in .field-ownership.yaml',
+    },
   ]);
   expect(await open.session.getStatus(base)).toMatchObject({
     icon: "fails",
