@@ -88,6 +88,8 @@ function etcdArguments(port: number, peerPort: number): string[] {
 function apiserverArguments(port: number, etcdPort: number): string[] {
   return [
     ...["--etcd-servers", `http://127.0.0.1:${etcdPort}`, "--secure-port", `${port}`, "--bind-address", "127.0.0.1"],
+    // Without this address the server looks for a default route, which a network namespace with only loopback lacks.
+    ...["--advertise-address", "127.0.0.1"],
     ...["--cert-dir", "certs", "--service-cluster-ip-range", "10.0.0.0/20", "--token-auth-file", "tokens.csv"],
     ...["--authorization-mode", "RBAC", "--service-account-issuer", "https://127.0.0.1"],
     ...["--service-account-key-file", "sa.key", "--service-account-signing-key-file", "sa.key"],
