@@ -173,6 +173,7 @@ export function createApplierResolver(
           decided: false,
           ask: false,
           candidates: [],
+          isForOtherCluster: true,
           evidence: `${describeController(deployer)} applies another folder in this cluster`,
         };
       const applierFromEntries = inferFromManagedFields(file, summary);

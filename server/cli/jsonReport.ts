@@ -28,6 +28,8 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
   readonly objects: readonly (JsonLocation & Partial<NotCheckedReason> & { readonly object: ObjectKey; readonly action: PlanAction })[];
   /** Effects of the apply beyond `objects` that were not checked. */
   readonly notChecked: readonly (JsonLocation & NotCheckedReason)[];
+  /** Assumptions that the result rests on. Absent if there are none. */
+  readonly notes?: readonly string[];
   readonly summary: ActionCounts;
 }
 
@@ -122,6 +124,7 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
       ...toJsonLocation(run, plan, plannedObject),
       ...plannedObject.notChecked,
     })),
+    ...(plan.notes?.length ? { notes: plan.notes } : {}),
     notChecked: plan.gaps.map(({ file, range, shortReason: _, ...gapExplanation }) => ({
       ...toJsonLocation(run, plan, { file, range }),
       ...gapExplanation,

@@ -4,16 +4,21 @@ import {
   type CodeLens,
   type Connection,
   type Diagnostic,
+  DiagnosticSeverity,
   type DocumentDiagnosticReport,
   DocumentDiagnosticReportKind,
+  Range,
 } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { type StatusBarParams, statusNotification } from "../../shared/messages.ts";
+import { type StatusBarParams, type StatusBarState, statusNotification } from "../../shared/messages.ts";
 import { composeMessageWithCommand } from "../../shared/ownership/finding.ts";
+import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import { limitInformationFindings } from "../features/foldFindings.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
+import { describeUnexpectedError } from "../render/refusals.ts";
 import type { ClientAbilities } from "./abilities.ts";
-import { toCodeLens, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
+import { createConnectionLog } from "./log.ts";
+import { diagnosticSource, toCodeLens, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
 
 export interface EditorResultPublisher {
   show(session: Session, uri: string): Promise<void>;
@@ -38,8 +43,22 @@ export function createEditorResultPublisher(
   const lastReportsByUri = new Map<string, { readonly resultId: string; readonly text: string }>();
   const lensJsonByUri = new Map<string, string>();
   let lastResultId = 0;
+  const log = createConnectionLog(connection);
 
-  async function computeDiagnostics(session: Session, uri: string): Promise<Diagnostic[]> {
+  /** Logs an exception and words it as a gap. An empty or outdated result would pass for an all-clear. */
+  function reportCrash(error: unknown): string {
+    log("error", formatStackWithoutMessage(error));
+    const { message } = describeUnexpectedError(error, { file: "", range: { start: 0, end: 0 } });
+    return `Not checked: ${message}. Run "Field Ownership: Show Log" for details`;
+  }
+
+  function computeDiagnostics(session: Session, uri: string): Promise<Diagnostic[]> {
+    return listDiagnostics(session, uri).catch((error: unknown) => [
+      { range: Range.create(0, 0, 0, 0), severity: DiagnosticSeverity.Warning, source: diagnosticSource, message: reportCrash(error) },
+    ]);
+  }
+
+  async function listDiagnostics(session: Session, uri: string): Promise<Diagnostic[]> {
     const [findings, problems] = [await session.getDiagnostics(uri), await session.getRulesProblems(uri)];
     const document = documents.get(uri);
     if (document === undefined) return [];
@@ -65,7 +84,9 @@ export function createEditorResultPublisher(
   }
 
   async function sendStatus(session: Session, uri: string): Promise<void> {
-    const status = await session.getStatus(uri);
+    const status = await session
+      .getStatus(uri)
+      .catch((error: unknown): StatusBarState => ({ icon: "information", text: "not checked", tooltip: reportCrash(error) }));
     if (!documents.has(uri)) return;
     const params: StatusBarParams = status === undefined ? { uri } : { uri, status };
     const statusJson = JSON.stringify(params);

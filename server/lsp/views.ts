@@ -9,6 +9,7 @@ import {
   applyUnitTreeRequest,
   checkWorkspaceRequest,
   fieldManagerTreeRequest,
+  type OwnershipTreeNode,
   treeNodeLiveObjectRequest,
   unitProblemsRequest,
 } from "../../shared/protocol/units.ts";
@@ -22,6 +23,14 @@ import type { UnitTreeHandlers } from "./units.ts";
 type ViewHandlers = ExplainHandlers & PreviewHandlers & UnitTreeHandlers & Pick<PlanStore, "invalidate">;
 
 const requestFailedResult = { problem: 'The request failed. Run "Field Ownership: Show Log" for details' };
+/** Stands in for a tree that could not be built, which would otherwise look as if there was nothing to report. */
+const requestFailedNode: OwnershipTreeNode = {
+  id: "gap",
+  kind: "note",
+  label: "Not checked",
+  description: requestFailedResult.problem,
+  outcome: "notChecked",
+};
 
 export function registerViewHandlers(context: LspHandlerContext): { filesChanged(files: readonly string[]): Promise<void> } {
   let viewsPromise: Promise<ViewHandlers> | undefined;
@@ -41,7 +50,7 @@ export function registerViewHandlers(context: LspHandlerContext): { filesChanged
   routeRequest(chooseResolutionRequest, requestFailedResult, (views, params) => views.applyChosenResolution(params));
   routeRequest(explainErrorRequest, requestFailedResult, (views, { text, uris }, token) => views.explainError(text, uris, token));
   routeRequest(liveObjectByNameRequest, requestFailedResult, (views, params) => views.openLiveObjectByName(params));
-  routeRequest(applyUnitTreeRequest, [], (views, params) => views.listUnits(params));
+  routeRequest(applyUnitTreeRequest, [requestFailedNode], (views, params) => views.listUnits(params));
   routeRequest(fieldManagerTreeRequest, [], (views, params) => views.listManagers(params));
   routeRequest(unitProblemsRequest, [], (views, params) => views.listProblems(params));
   routeRequest(treeNodeLiveObjectRequest, requestFailedResult, (views, params) => views.printLiveObject(params));

@@ -15,6 +15,7 @@ import { listSnapshotsPerApplier } from "../../shared/ownership/possibleAppliers
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { softenFindingForUnknownInputs } from "../../shared/ownership/unknownInputs.ts";
+import { applyFails } from "./applyFails.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 import { rules } from "./rules.ts";
 
@@ -24,36 +25,55 @@ import { rules } from "./rules.ts";
 export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
   if (snapshot.document.kind !== "objects") return [];
   const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
-  return [...findingsByField.values()].sort((a, b) => a.range.start - b.range.start);
+  const findings = [...findingsByField.values()];
+  return [...findings, ...reportUnexplainedFailure(snapshot, findings)].sort((a, b) => a.range.start - b.range.start);
 });
+
+const specificRules = rules.filter((rule) => rule !== applyFails);
+
+/** Gives a predicted failure a finding if it has none, unless the user has suppressed the one that explains it. */
+function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Finding[]): readonly Finding[] {
+  if (findings.some(reportsFailure)) return [];
+  const failures = [...runRules(snapshot, [applyFails]).values()];
+  if (failures.length === 0) return [];
+  const snapshotsPerApplier = listSnapshotsPerApplier(snapshot);
+  const isSuppressed =
+    snapshotsPerApplier.length === 0
+      ? doesAnyRuleReportFailure(snapshot)
+      : !snapshotsPerApplier.every((applierSnapshot) => checkSnapshot(applierSnapshot).some(reportsFailure));
+  return isSuppressed ? [] : failures;
+}
+
+function reportsFailure({ severity, verdict }: Pick<RuleFinding, "severity" | "verdict">): boolean {
+  return severity === "error" || verdict === "fails" || verdict === "failsServerSide";
+}
 
 /** Whether any rule reports an error or predicts that the apply fails, regardless of the user's severities and suppressions. */
 export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
   const ruleFindings: RuleFinding[] = [];
-  for (const rule of rules)
+  for (const rule of specificRules)
     rule.check(snapshot, predict(snapshot), (ruleFinding) =>
       ruleFindings.push({ ...(rule.severity === "error" && { severity: "error" }), ...ruleFinding }),
     );
-  return (
-    ruleFindings.some(({ severity, verdict }) => severity === "error" || verdict === "fails" || verdict === "failsServerSide") ||
-    listSnapshotsPerApplier(snapshot).some(doesAnyRuleReportFailure)
-  );
+  return ruleFindings.some(reportsFailure) || listSnapshotsPerApplier(snapshot).some(doesAnyRuleReportFailure);
 }
 
 /** If the field manager is undecided, returns the findings that all candidate managers have in common. */
 function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [string, Finding])[] {
-  const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map(runRules);
+  const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map((applierSnapshot) =>
+    runRules(applierSnapshot),
+  );
   return [...firstApplierFindings].filter(([key, { code, verdict }]) =>
     otherApplierFindings.every((otherFindings) => otherFindings.get(key)?.code === code && otherFindings.get(key)?.verdict === verdict),
   );
 }
 
 /** Runs the enabled rules. The findings are keyed by field, so that each field keeps only one. */
-function runRules(snapshot: Snapshot): ReadonlyMap<string, Finding> {
+function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRules): ReadonlyMap<string, Finding> {
   const prediction = predict(snapshot);
   const findingsByField = new Map<string, Finding>();
   const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
-  for (const rule of rules) {
+  for (const rule of rulesToRun) {
     const { code } = rule;
     if ((snapshot.levels[code] ?? rule.severity) === "off") continue;
     rule.check(snapshot, prediction, (ruleFinding) => {

@@ -1,4 +1,5 @@
 import { applyConflict } from "./applyConflict.ts";
+import { applyFails } from "./applyFails.ts";
 import { beingDeleted } from "./beingDeleted.ts";
 import { contestedField } from "./contestedField.ts";
 import { controlledObject } from "./controlledObject.ts";
@@ -112,4 +113,5 @@ export const rules: readonly Rule[] = [
   firstApply,
   generateName,
   whoApplies,
+  applyFails,
 ];

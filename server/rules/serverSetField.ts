@@ -13,7 +13,7 @@ import type { Rule } from "./rule.ts";
 /**
  * Only the server sets this field. An export from a cluster has left it here.
  *
- * `managedFields` and the `uid` of a different object are errors, because server-side apply rejects them. `creationTimestamp: null` in a
+ * `managedFields` and the `uid` of a different or missing object are errors, because server-side apply rejects them. `creationTimestamp: null` in a
  * pod template, as generators write it, is a warning: it counts as set, so another manager that applies the same text conflicts. The other
  * fields are hints, because the server ignores them.
  *
@@ -44,6 +44,12 @@ export const serverSetField: Rule = {
       reportField(fieldPath("metadata", "uid"), "error", {
         verdict: "fails",
         detail: "uid belongs to another object",
+        ...adviseFieldRemoval(),
+      });
+    else if (uid && live.state === "absent" && prediction.verdict === "refused" && isServerSideOrUnknownApplier(snapshot))
+      reportField(fieldPath("metadata", "uid"), "error", {
+        verdict: "fails",
+        detail: "uid belongs to an object that does not exist here",
         ...adviseFieldRemoval(),
       });
     for (const name of ["creationTimestamp", "generation", "selfLink"]) {

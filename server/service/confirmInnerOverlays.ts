@@ -1,9 +1,11 @@
 /** Drops the included overlays that turn out to be bases, since a base that is checked alone gives false errors. */
+
 import { isAppliedAlone, replacesIncluders } from "../catalog/innerUnits.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Rendering } from "../render/model.ts";
+import { describeUnexpectedError } from "../render/refusals.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
@@ -27,10 +29,19 @@ export async function confirmInnerOverlays(planner: Planner, selections: readonl
   }
 
   const confirmedSelections: UnitSelection[] = [];
-  // A crash while rendering must not end the run: the includers report it when they are planned.
-  const keepIfUnit = async (selection: UnitSelection): Promise<readonly UnitSelection[]> =>
-    (await isUnit(selection).catch(() => false)) ? [selection] : [];
+  const keepIfUnit = (selection: UnitSelection): Promise<readonly UnitSelection[]> =>
+    isUnit(selection).then(
+      (isConfirmed) => (isConfirmed ? [selection] : []),
+      (error: unknown) => [toUndecidedSelection(selection, error)],
+    );
   for await (const keptSelections of mapConcurrently(selections, maxOverlaysAtOnce, keepIfUnit))
     confirmedSelections.push(...keptSelections);
   return confirmedSelections;
+}
+
+/** Turns an overlay into a gap if checking it threw. Dropping it could hide a failure, and planning a base alone gives false errors. */
+function toUndecidedSelection({ unit }: UnitSelection, error: unknown): UnitSelection {
+  const { message, nextStep } = describeUnexpectedError(error, unit.declaredAt);
+  const source = { kind: "unavailable", cause: "internal-error", reason: message, nextStep } as const;
+  return { unit: { ...unit, source }, inputs: [], isWhole: true };
 }

@@ -26,7 +26,7 @@ export async function narrowByCluster(planner: Planner, allSelections: readonly 
       candidatePlans.map(({ plan: { unit, objects } }) => ({
         deployer: unit.deployer,
         live: objects.flatMap(({ snapshot }) => snapshot?.live ?? []),
-        isOtherCluster: objects.every(({ action }) => action === "notChecked"),
+        isOtherCluster: objects.some(({ applier }) => applier?.decided === false && applier.isForOtherCluster),
       })),
     );
     if (chosenIndex === undefined) continue;

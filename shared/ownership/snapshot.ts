@@ -208,6 +208,8 @@ export type Applier =
       readonly candidates: readonly { readonly manager: string; readonly fields: number }[];
       /** The deployer is configured to skip this object; `evidence` names the setting. */
       readonly isExempt?: true;
+      /** The deployer that applies the file is meant for another cluster. */
+      readonly isForOtherCluster?: true;
       /** The kubectl command that created the object, if nobody has applied it since: "kubectl create". */
       readonly createdBy?: string;
       /** The tools that may be the applier. A finding is reported only if it holds for all of them. */

@@ -66,7 +66,7 @@ function getSortRank({ severity, isDeletion }: CiAnnotation): number {
   return 2 * ["error", "warning", "information"].indexOf(severity) + (isDeletion ? 0 : 1);
 }
 
-function listAnnotationDrafts({ objects, findings, gaps, leftOut, unit }: Plan): readonly AnnotationDraft[] {
+function listAnnotationDrafts({ objects, findings, gaps, leftOut, notes = [], unit }: Plan): readonly AnnotationDraft[] {
   const brokenDocuments = leftOut.filter((document) => document.broken);
   return [
     ...findings.flatMap((finding): AnnotationDraft | readonly never[] =>
@@ -76,6 +76,15 @@ function listAnnotationDrafts({ objects, findings, gaps, leftOut, unit }: Plan):
     ),
     ...objects.flatMap(listObjectAnnotationDrafts),
     ...gaps.map((gap) => toNotCheckedAnnotation(gap, gap, unit.name)),
+    ...notes.map(
+      (note): AnnotationDraft => ({
+        ...unit.declaredAt,
+        code: "note",
+        severity: "information",
+        message: `${unit.name}: ${note}`,
+        subject: note,
+      }),
+    ),
     ...brokenDocuments.map(
       (document): AnnotationDraft => ({ ...toNotCheckedAnnotation(document, document, "A document"), severity: "error" }),
     ),

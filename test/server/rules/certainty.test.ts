@@ -118,6 +118,7 @@ const situations: readonly Situation[] = [
     speak: [
       ...ofOthers,
       ...ofTracking,
+      "apply-fails",
       "deployer-option",
       // For these kinds the text alone decides, or a table that lists them.
       ...["crd-list-type", "generate-name", "immutable-field", "injected-placeholder", "same-object-twice", "server-set-field"],

@@ -67,8 +67,12 @@ data:
 ${live('uid: "22222222"\nresourceVersion: "5000"')}`.replace("uid: 11111111", 'uid: "11111111"'),
     ));
 
-  test.each(["denied", "absent"])("without a live object only the text is checked: %s", (state) =>
+  test.each([
+    ["denied", []],
+    ["absent", ["error .metadata.uid"]],
+  ])("without a live object the text is checked, and an absent one has no uid: %s", (state, uidFindings) =>
     expect(found(`//- manifest\n${exported}//- live state=${state}\n`)).toEqual([
+      ...uidFindings,
       "hint .metadata.creationTimestamp",
       "error .metadata.managedFields",
     ]),
