@@ -82,6 +82,10 @@ func collect(t reflect.Type, into *fields) {
 			continue
 		}
 		visit(field.Type)
+		// An untagged field belongs to a union, such as JSONSchemaPropsOrArray, which writes its own JSON.
+		if name == "" {
+			continue
+		}
 		mayOmit := strings.Contains(options, "omitempty") || strings.Contains(options, "omitzero")
 		switch field.Type.Kind() {
 		case reflect.Bool, reflect.String, reflect.Int, reflect.Int32, reflect.Int64, reflect.Uint32, reflect.Float64, reflect.Uint8, reflect.Uint16, reflect.Uint64:
