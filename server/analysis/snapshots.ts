@@ -29,6 +29,7 @@ import type { HelmReleaseStore } from "../live/releases.ts";
 import type { ApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
 import { explainUncompared } from "./hooks.ts";
+import { withLiteralTexts } from "./literalTexts.ts";
 import type { PruneAnalyzer } from "./pruning.ts";
 
 export interface SnapshotDependencies {
@@ -206,7 +207,7 @@ export function buildSnapshot(
     object:
       renderFacts?.unsetVariables !== undefined || hasDeployerVariables(sources, file, manifestObject)
         ? { ...manifestObject, substituted: true }
-        : manifestObject,
+        : withLiteralTexts(manifestObject, effectiveAnswer, rendered === "as deployed" && renderFacts?.unknownInputs === undefined),
     kind: kinds.getKindInfo(target, manifestObject.apiVersion, manifestObject.kind),
     live: effectiveAnswer,
     applier,

@@ -66,6 +66,8 @@ export interface ManifestObject {
   readonly hasMaskedValues?: boolean;
   /** Whether Flux substitutes `${VAR}` throughout the object. */
   readonly substituted?: boolean;
+  /** The texts that are sent as written, even if they look like placeholders. */
+  readonly literalTexts?: ReadonlySet<string> | "all";
 }
 
 /** Applier settings declared in manifest comments. */

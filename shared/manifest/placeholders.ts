@@ -1,6 +1,7 @@
 /**
  * Detects placeholders that are substituted before the apply, so that the sent value is unknown. Only likely substitutions count:
- * `$(POD_IP)` is Kubernetes syntax, and `${HOME}` in a script or `<html>` in a page is literal text.
+ * `$(POD_IP)` is Kubernetes syntax, and `${HOME}` in a script, `<html>` in a page and `Logging__LogLevel__Default` are literal text.
+ * So is any text that reached the cluster unchanged, or that a known deployer sends as it is.
  * Invariant: reads the source text, because the object's value has Secrets masked, and takes linear time even on hostile input.
  */
 import { equalValues } from "../fieldpath/compare.ts";
@@ -15,7 +16,7 @@ import type { ManifestObject } from "./model.ts";
 /** Whether a placeholder occurs at or below a path, or in one of its keys. */
 export function hasPlaceholderAtOrBelow(object: ManifestObject, path: FieldPath, type: SchemaType): boolean {
   if (!mayHavePlaceholder(object.source)) return false;
-  if (pathHasPlaceholderKey(path)) return true;
+  if (pathHasPlaceholderKey(object, path)) return true;
   if (path.length === 0) return containsPlaceholder(object);
   return findFieldOccurrences(object.source.root, path, type).some(({ entry }) => nodeContainsPlaceholder(object, entry.value, entry.name));
 }
@@ -23,7 +24,7 @@ export function hasPlaceholderAtOrBelow(object: ManifestObject, path: FieldPath,
 /** Whether the value has a placeholder that could resolve to the live value, so that no difference can be reported. */
 export function mayResolveToLiveValue(object: ManifestObject, path: FieldPath, type: SchemaType, liveValue: Value | undefined): boolean {
   if (!hasPlaceholderAtOrBelow(object, path, type)) return false;
-  if (object.hasMaskedValues === true || pathHasPlaceholderKey(path)) return true;
+  if (object.hasMaskedValues === true || pathHasPlaceholderKey(object, path)) return true;
   const sentValue = valueAtPath(object.value, path, type);
   return sentValue === undefined || (liveValue !== undefined && canSubstitutionYieldLiveValue(sentValue, liveValue));
 }
@@ -38,18 +39,14 @@ export function containsPlaceholder(object: ManifestObject): boolean {
  * characters, so an opening delimiter or template braces are enough.
  */
 export function nameContainsPlaceholder(text: string): boolean {
-  return (
-    ["${", "$(", "{{"].some((opening) => text.includes(opening)) || hasDelimitedText(text, "<", ">") || hasDelimitedText(text, "__", "__")
-  );
+  if (["${", "$(", "{{"].some((opening) => text.includes(opening))) return true;
+  if (text.includes("<") && text.lastIndexOf(">") > text.indexOf("<") + 1) return true;
+  // Between two words, `__` separates the levels of a setting. A token for sed is a word of its own, as in `web-__ENV__`.
+  return text.includes("__") && text.split(/\W/).some((word) => /^__[A-Za-z]\w*__$/.test(word));
 }
 
-function hasDelimitedText(text: string, opening: string, closing: string): boolean {
-  const start = text.indexOf(opening);
-  return start >= 0 && text.lastIndexOf(closing) > start + opening.length;
-}
-
-/** A value that is exactly `${VAR}`, `<VAR>` or `__VAR__`, to be replaced by envsubst, sed or hand. */
-const wholeValuePlaceholderPattern = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A-Za-z]\w*__)$/;
+/** A value that is exactly `${VAR}`, `<VAR>` or `__VAR__`, to be replaced by envsubst, sed or hand. Prometheus' `__name__` is none. */
+const wholeValuePlaceholderPattern = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A-Z]\w*__)$/;
 /** Template expressions specific to Helm. */
 const helmExpressionPattern = /\{\{-?[ \t]*(?:\$?\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|(?:include|template|tpl)[ \t])/;
 const variablePattern = /\$\{\w[^{}]*\}/;
@@ -60,9 +57,26 @@ const escapableVariablePattern = /\$?\$\{\w[^{}]*\}/g;
  * Whether a string value has a placeholder. An embedded `${VAR}` counts only if Flux substitutes variables in the object, or in an `image`
  * field, where it cannot be literal.
  */
-function stringHasPlaceholder({ substituted }: ManifestObject, text: string, fieldName: string | undefined): boolean {
-  if (wholeValuePlaceholderPattern.test(text.trim()) || hasHelmExpression(text)) return true;
-  return (substituted === true || fieldName === "image") && variablePattern.test(text);
+function stringHasPlaceholder(object: ManifestObject, text: string, fieldName: string | undefined): boolean {
+  const looksLikePlaceholder =
+    wholeValuePlaceholderPattern.test(text.trim()) ||
+    hasHelmExpression(text) ||
+    ((object.substituted === true || fieldName === "image") && variablePattern.test(text));
+  return looksLikePlaceholder && !isKnownLiteral(object, text);
+}
+
+function isKnownLiteral({ literalTexts }: ManifestObject, text: string): boolean {
+  return literalTexts === "all" || literalTexts?.has(text) === true;
+}
+
+/** Lists the keys and strings of objects that were applied, as evidence that nothing substitutes them. */
+export function collectTexts(values: readonly Value[], texts: Set<string> = new Set()): ReadonlySet<string> {
+  for (const value of values) {
+    if (typeof value === "string") texts.add(value);
+    else if (isList(value)) collectTexts(value, texts);
+    else if (isMap(value)) collectTexts([...value].flat(), texts);
+  }
+  return texts;
 }
 
 /**
@@ -84,14 +98,15 @@ function nodeContainsPlaceholder(object: ManifestObject, node: YamlNode, fieldNa
 }
 
 /** Whether a map key or merge key on the path is a placeholder, which makes the field's identity unknown. */
-function pathHasPlaceholderKey(path: FieldPath): boolean {
+function pathHasPlaceholderKey(object: ManifestObject, path: FieldPath): boolean {
+  const isPlaceholderName = (name: Value): boolean =>
+    typeof name === "string" && nameContainsPlaceholder(name) && !isKnownLiteral(object, name);
+  const isPlaceholder = (text: Value): boolean =>
+    typeof text === "string" && wholeValuePlaceholderPattern.test(text) && !isKnownLiteral(object, text);
   return path.some((element) => {
-    if (element.kind === "field") return wholeValuePlaceholderPattern.test(element.name);
-    if (element.kind === "value") return typeof element.value === "string" && wholeValuePlaceholderPattern.test(element.value);
-    return (
-      element.kind === "key" &&
-      element.keys.some(({ name, value }) => name === "name" && typeof value === "string" && nameContainsPlaceholder(value))
-    );
+    if (element.kind === "field") return isPlaceholder(element.name);
+    if (element.kind === "value") return isPlaceholder(element.value);
+    return element.kind === "key" && element.keys.some(({ name, value }) => name === "name" && isPlaceholderName(value));
   });
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow, mayResolveToLiveValue, nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { expectLinearGrowth } from "../../support/cpuTime.ts";
 import { bundledType, objectIn } from "./support.ts";
 
@@ -26,10 +26,26 @@ describe("literal text", () => {
     "a < b",
     "$x",
     "the __init__ file",
+    "__name__",
     "{{ $value }}",
     "'{{request.object.metadata.name}}'",
     "|\n    {{ .Values.a }}\n    b",
   ])("%s", (text) => expect(hasPlaceholderAtOrBelow(inData(text.startsWith("{{") ? `'${text}'` : text), at, configMap)).toBe(false));
+});
+
+test.each([
+  ["Logging__LogLevel__Default", false],
+  ["AIRFLOW__CORE__EXECUTOR", false],
+  ["GITEA__server__ROOT_URL", false],
+  ["web-__ENV__", true],
+  ["__NAME__", true],
+])("the name %s has a placeholder: %s", (name, expected) => expect(nameContainsPlaceholder(name)).toBe(expected));
+
+test("text that is known to be sent as written is no placeholder", () => {
+  const object = inData("<none>");
+  expect(hasPlaceholderAtOrBelow({ ...object, literalTexts: new Set(["<other>"]) }, at, configMap)).toBe(true);
+  expect(hasPlaceholderAtOrBelow({ ...object, literalTexts: new Set(["<none>"]) }, at, configMap)).toBe(false);
+  expect(hasPlaceholderAtOrBelow({ ...object, literalTexts: "all" }, at, configMap)).toBe(false);
 });
 
 const web = (text: string) => objectIn(`apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n${text}\n`);
