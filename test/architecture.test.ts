@@ -119,6 +119,14 @@ test("only server/deployers imports from the folders of Flux, Argo CD and helmfi
   expect(outsideImports.filter((entry) => entry !== "server/cli/subject.ts imports server/deployers/helmfile/discovery.ts")).toEqual([]);
 });
 
+test("rules reach source text only through writtenText.ts, which withholds Secret values", () => {
+  // The runner reads the text for positions and ignore comments, and quotes none of it.
+  const rules = sources.filter((file) => file.startsWith("server/rules/") && file !== "server/rules/check.ts");
+  const sourceAccess =
+    /\b(?:object|document)\??\.(?:source|text)\b|\b(?:object|document): \{[^}]*\b(?:source|text)\b|\bsource\.(?:text|root)\b|\b(?:scalarAt|nodeAt)\b|shared\/yaml\//;
+  expect(rules.filter((file) => sourceAccess.test(readFileSync(path.join(root, file), "utf8")))).toEqual([]);
+});
+
 test("there are no import cycles, type imports included", () => {
   const imports = new Map(sources.map((file) => [file, importsOf(file).filter((imported) => sources.includes(imported))]));
   // A file that imports none of the remaining files cannot be part of a cycle.

@@ -1,7 +1,7 @@
 /** Rules about the YAML text itself. They do not depend on the live object. */
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { fieldPathAtOffset } from "../../shared/manifest/locate.ts";
-import type { ManifestDocument, ManifestObject, ManifestProblem } from "../../shared/manifest/model.ts";
+import type { ManifestDocument, ManifestProblem } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
@@ -54,25 +54,22 @@ export const textAfterDocumentEnd: Rule = {
 /** Lists the YAML problems with this code that lie in the snapshot's object, in text order. */
 function listYamlProblemFindings(snapshot: Snapshot, code: ManifestProblem["code"]): readonly RuleFinding[] {
   const { document, object, kind } = snapshot;
-  const problems = (groupProblemsByObject(document).get(object.source.root) ?? []).filter((problem) => problem.code === code);
+  const problems = (groupProblemsByObject(document).get(object.range.start) ?? []).filter((problem) => problem.code === code);
   return problems.map(({ message, range }) => {
     const { path, ordinal } = fieldPathAtOffset(object, range.start, kind.type) ?? { path: [], ordinal: 0 };
     return { path, ordinal, range, verdict: code === "bad-object" ? "fails" : "note", detail: message };
   });
 }
 
-/**
- * Groups a document's problems by the YAML root node of the object that contains them, falling back to the first object. Copies of an
- * object share its root node.
- */
+/** Groups a document's problems by the offset of the object that contains them, falling back to the first object. */
 const groupProblemsByObject = memoize(({ objects, problems }: ManifestDocument) => {
-  const problemsByRoot = new Map<ManifestObject["source"]["root"], ManifestProblem[]>();
+  const problemsByStart = new Map<number, ManifestProblem[]>();
   for (const problem of problems) {
     const object = objects.find(({ range }) => range.start <= problem.range.start && problem.range.start <= range.end) ?? objects[0];
     if (object === undefined) continue;
-    const objectProblems = problemsByRoot.get(object.source.root);
-    if (objectProblems === undefined) problemsByRoot.set(object.source.root, [problem]);
+    const objectProblems = problemsByStart.get(object.range.start);
+    if (objectProblems === undefined) problemsByStart.set(object.range.start, [problem]);
     else objectProblems.push(problem);
   }
-  return problemsByRoot;
+  return problemsByStart;
 });

@@ -1,7 +1,7 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { findMetadataTypeError } from "../../shared/manifest/kubectlValues.ts";
-import { scalarAt } from "../../shared/manifest/locate.ts";
+import { hasSecretValues, readWrittenScalar } from "../../shared/manifest/writtenText.ts";
 import type { FindingStatement } from "../../shared/ownership/finding.ts";
 import { describeSchemaSource, findValidationErrors, getSchemaErrorCertainty } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -43,8 +43,8 @@ function describeUnparsableValue({ object, kind }: Snapshot, path: FieldPath): F
   const typeName = typeAtPath(kind.type, path)?.type.named ?? "";
   const expectedFormat = [...formatDescriptionsByType].find(([type]) => typeName.endsWith(type))?.[1] ?? "a time like 2026-01-31T15:04:05Z";
   const suggestion = typeof value === "string" && typeName.endsWith("Quantity") ? suggestQuantity(value) : undefined;
-  const actualValueClause = object.hasMaskedValues ? "" : `, not ${formatShortValue(value, 40)}`;
-  const advice = suggestion === undefined || object.hasMaskedValues ? "Write it in that form" : `Did you mean ${suggestion}?`;
+  const actualValueClause = hasSecretValues(object) ? "" : `, not ${formatShortValue(value, 40)}`;
+  const advice = suggestion === undefined || hasSecretValues(object) ? "Write it in that form" : `Did you mean ${suggestion}?`;
   return { verdict: "fails", detail: `${formatShortFieldPath(path)} must be ${expectedFormat}${actualValueClause}`, advice };
 }
 
@@ -81,21 +81,28 @@ function describeExpectedType({ kind, object }: Pick<Snapshot, "kind" | "object"
 function describeActualValue({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type) ?? null;
   if (isList(value) || isMap(value)) return `not ${typeDescriptions[isList(value) ? "list" : "map"]}`;
-  if (object.kind === "Secret" || object.hasMaskedValues) return `not ${describeScalarType(value)}`;
+  if (hasSecretValues(object)) return `not ${describeScalarType(value)}`;
   if (typeof value === "string") return `not the text ${formatShortValue(value, 40)}`;
-  const sourceText = scalarAt(object, path, kind.type)?.node.text;
+  const sourceText = readWrittenScalar(object, path, kind.type);
   return sourceText === undefined || sourceText === String(value)
     ? `not ${formatShortValue(value)}`
     : `and kubectl reads ${sourceText} as ${formatShortValue(value)}`;
 }
 
 function adviseOnWrongType({ object, kind }: Snapshot, path: FieldPath): string {
-  const sourceText = scalarAt(object, path, kind.type)?.node.text;
+  const value = valueAtPath(object.value, path, kind.type);
   const expectedType = describeExpectedType({ object, kind }, path);
-  if (sourceText === undefined || expectedType === typeDescriptions.list || expectedType === typeDescriptions.map)
+  if (
+    value === undefined ||
+    isList(value) ||
+    isMap(value) ||
+    expectedType === typeDescriptions.list ||
+    expectedType === typeDescriptions.map
+  )
     return "Check its dashes and indentation";
   if (expectedType !== typeDescriptions.string) return `Write ${expectedType}, without quotes`;
-  return object.kind === "Secret" || object.hasMaskedValues ? "Quote it" : `Write ${JSON.stringify(sourceText)}`;
+  const sourceText = readWrittenScalar(object, path, kind.type);
+  return sourceText === undefined ? "Quote it" : `Write ${JSON.stringify(sourceText)}`;
 }
 
 function describeScalarType(value: Value): string {

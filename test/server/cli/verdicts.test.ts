@@ -36,3 +36,19 @@ test("a failure that the user ignores exits with 0", async () => {
   );
   expect(await cli(check, { cwd })).toMatchObject({ code: 0 });
 });
+
+test("a name with double underscores conflicts like any other", async () => {
+  const run = await cli(`${check} --server-side --field-manager ci`, { cwd: copyVerdictCase("double-underscore-env") });
+  expect(run).toMatchObject({ code: 1, stdout: expect.stringMatching(/Logging__LogLevel__Default.*\[apply-conflict\]/) });
+});
+
+test("the diff of a CRD has only the added property", async () => {
+  const { stdout } = await cli("diff -f manifest.yaml --server-side --live live.yaml", { cwd: copyVerdictCase("crd-diff-empty-key") });
+  expect(stdout.match(/^[+-] .*/gm)?.map((line) => line.replace(/ +/, ""))).toEqual(["+owner:", "+type: string"]);
+});
+
+test("a hint does not quote a value of an embedded Secret", async () => {
+  const run = await cli(`${check} --field-manager ci --server-side -o json`, { cwd: copyVerdictCase("nested-secret-in-hint") });
+  expect(run.code).toBe(0);
+  expect(run.stdout + run.stderr).not.toMatch(/0731642|yaml-1.1-value/);
+});
