@@ -129,16 +129,21 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
   if (applier.with !== "helm3") return readLastAppliedObject(live.live);
   if (released !== undefined) return asMap(getSentObject({ ...snapshot, object: { ...object, value: released } }));
   const helmEntry = findAppliersManagedFieldsEntry(snapshot);
-  if (helmEntry === undefined) return undefined;
+  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
+  const liveValue = withoutManagedFields(live.live.object);
+  // Another Helm client made the release. A custom resource's patch is computed from the last manifest alone, so it cannot be left out.
+  if (helmEntry === undefined)
+    return isBuiltIn
+      ? undefined
+      : estimateLastSentManifest(asMap(getSentObject(snapshot)), { found: new Map(), recorded: asMap(liveValue), live: asMap(liveValue) });
   const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
     (path) =>
       isMetadataAddedByManager(getTrackingLabelManager(applier), path) ||
       wasSentEmpty(snapshot, path) ||
       compareLiveValueWithDefault(snapshot, path) === "other",
   );
-  const liveValue = withoutManagedFields(live.live.object);
   const likelySentValues = asMap(extractItems(liveValue, fieldSetFromPaths(likelySentPaths), kind.type, true));
-  if (findBundledKind(object.apiVersion, object.kind) !== undefined) return likelySentValues;
+  if (isBuiltIn) return likelySentValues;
   const helmOwnedValues = asMap(extractItems(liveValue, leaves(helmEntry.fields), kind.type, true));
   return estimateLastSentManifest(asMap(getSentObject(snapshot)), {
     found: likelySentValues,
