@@ -42,16 +42,13 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
   ];
   const invalidInManifest = allInvalidFields.filter((invalidField) => isCausedByManifest(snapshot, invalidField));
   if (invalidInManifest.length === 0) return [];
-  // If the live object has the same violation, the server evidently allows it. Missing fields are not reported for a new object, because
-  // the manifest may be a fragment, as in a tutorial.
+  // If the live object has the same violation, the server evidently allows it.
   const namesInvalidInLive =
     liveObject === undefined
       ? []
       : [...walkInvalidFields({ ...root, value: liveObject, live: undefined }, isCustomKind)].map(getPathWithoutIndexes);
   const isAllowed = (invalidField: InvalidField): boolean =>
-    liveObject === undefined
-      ? ["missing", "noneOf", "unnamedPort"].includes(invalidField.problem.kind)
-      : namesInvalidInLive.some((name) => getPathWithoutIndexes(invalidField).startsWith(name));
+    namesInvalidInLive.some((name) => getPathWithoutIndexes(invalidField).startsWith(name));
   // Fields of the wrong type were stripped from the object validated here, so do not report them as missing.
   const refusedPaths = predict(snapshot).verdict === "refused" ? listRefusedPaths(snapshot).map(widenMergeKeyToListItem) : [];
   const isRefused = ({ path }: InvalidField): boolean =>

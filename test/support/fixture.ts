@@ -20,6 +20,7 @@
  *
  * A `^^^` marker is followed by the parts of the message under test: owners, paths, values. Whole messages are in the examples of test/data,
  * which `vitest -u` updates, so that rewording touches few tests. `$0` is the cursor.
+ * Without a `live` section the manifest is a fragment of a new object, which may lack required fields; with `state=absent` it is complete.
  * In YAML, a missing apiVersion, kind (of the live object), metadata.name or metadata.namespace gets a default.
  */
 
@@ -81,7 +82,8 @@ export function readFixture(source: string): Fixture {
     const kind = kindOf(object.apiVersion, object.kind, type);
     const answer = liveAnswer(sections.get("live"), object.kind, object.apiVersion, kind.type);
     const live = afterWatching(answer, sections.get("watched"), object.kind, object.apiVersion, kind.type);
-    const as = applierOf(manifest.options, object.value, live, kind);
+    const named = applierOf(manifest.options, object.value, live, kind);
+    const as = named.decided && !sections.has("live") ? { ...named, partial: true } : named;
     const before = sections.get("before");
     const deployer = sections.get("deployer");
     const [unset, ...keys] = sections.get("unset")?.text.trim().split(" ") ?? [];
