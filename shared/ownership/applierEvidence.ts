@@ -21,7 +21,7 @@ import {
 } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "./deployers.ts";
-import { isBackupTool, kubectlClientSideManager, mayApplyManifests, writesWholeObjects } from "./managers.ts";
+import { isBackupTool, isPlatformManager, kubectlClientSideManager, mayApplyManifests, writesWholeObjects } from "./managers.ts";
 import { computeAppliedLeafFields, readLastAppliedObject } from "./owners.ts";
 import { renameStringDataToData } from "./secrets.ts";
 import type { KindInfo, LiveObject } from "./snapshot.ts";
@@ -84,6 +84,8 @@ export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenc
     lastAppliedOwner: lastAppliedEntry && mayApplyManifests(lastAppliedEntry.manager) ? lastAppliedEntry.manager : kubectlClientSideManager,
     creatorEntry: lastApplied === undefined ? findCreatorEntry(overlaps) : undefined,
     backupToolManager: overlaps.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
+    platformManager: overlaps.find(({ entry, fractionOfManifest }) => isPlatformManager(entry.manager) && fractionOfManifest >= 0.5)?.entry
+      .manager,
     managerFieldCounts: countFieldsByManager(possibleAppliers),
     hasClientSideEntry: lastAppliedEntry !== undefined,
     hasHelmTrackingLabels: candidates.some((candidate) => candidate.hasHelmLabels),
@@ -136,6 +138,8 @@ export interface ApplierEvidence {
   readonly creatorEntry: EntryOverlap | undefined;
   /** The backup tool that restored the object, if any. A restore discards earlier managedFields entries. */
   readonly backupToolManager: string | undefined;
+  /** The add-on manager or operator that set most of the manifest's fields, if any. */
+  readonly platformManager: string | undefined;
   /** An Update entry owns the last-applied annotation. After a migration to server-side apply none does. */
   readonly hasClientSideEntry: boolean;
   readonly hasHelmTrackingLabels: boolean;

@@ -109,16 +109,14 @@ function inferApplierFromSharedFields(evidence: ApplierEvidence): Applier | unde
  * objects in the folder.
  */
 function inferFromSoleToolOrFolder(evidence: ApplierEvidence, folderMajority: MajorityApplier | undefined): Applier {
-  const { creatorEntry, backupToolManager, manifestLeafCount } = evidence;
+  const { creatorEntry, backupToolManager, platformManager, manifestLeafCount } = evidence;
   const tools = creatorEntry === undefined ? listPastAppliers(evidence) : [];
   const [firstTool, secondTool] = tools;
   if (firstTool !== undefined && secondTool === undefined) return firstTool;
   if (folderMajority?.isClearMajority) return inferFromFolderMajority(folderMajority);
   if (manifestLeafCount === 0) return createUndecidedApplier("the file says no more than the object's name", evidence);
-  const reason =
-    backupToolManager === undefined
-      ? "no manager set enough of its fields"
-      : `"${backupToolManager}" restored the object, which hides who does`;
+  const ownerReason = platformManager === undefined ? "no manager set enough of its fields" : `"${platformManager}" set most of its fields`;
+  const reason = backupToolManager === undefined ? ownerReason : `"${backupToolManager}" restored the object, which hides who does`;
   const kubectlAppliers = [
     createDecidedApplier(kubectlManager, "server-side", reason),
     createDecidedApplier(kubectlClientSideManager, "client-side", reason),

@@ -2,7 +2,7 @@
  * The table of known field managers: which tool each is, whether and how it applies manifests, and whether it reverts changes to its
  * fields. Programs choose their own names, so each row describes typical behaviour.
  * Invariant: an unlisted name is shown verbatim and may be an applier. The only guesses from a name are that "autoscaler" and "injector"
- * identify such tools, and that controllers and backup tools apply no manifests.
+ * identify such tools, and that controllers, operators and backup tools apply no manifests.
  */
 import type { ManagerIdentity } from "../apply/model.ts";
 import type { ApplyMethod, ManagerNameSettings } from "./snapshot.ts";
@@ -43,6 +43,11 @@ export function mayApplyManifests(manager: string): boolean {
 export function isManualClient(manager: string): boolean {
   const kind = findManagerProfileForApply(manager)?.kind;
   return (kind === "hand" || kind === "library") && !mayApplyManifests(manager);
+}
+
+/** Whether the manager is a cloud's add-on manager or an operator, which writes objects from its own configuration. */
+export function isPlatformManager(manager: string): boolean {
+  return findManagerProfileForApply(manager)?.kind === "platform";
 }
 
 /** Whether the manager writes whole objects instead of editing fields. */
@@ -101,6 +106,7 @@ const traitsByManagerKind = {
   release: { applies: true, reverts: "maybe" },
   autoscaler: { applies: false, reverts: "yes" },
   controller: { applies: false, reverts: "yes" },
+  platform: { applies: false, reverts: "maybe" },
   injector: { applies: false, reverts: "yes" },
   nobody: { applies: false, reverts: "no" },
 } as const;
@@ -169,6 +175,8 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
   { name: "configsync", kind: "deployer", displayName: "Config Sync", alwaysForcesConflicts: true },
   { name: "flux", kind: "release", displayName: "the flux command" },
   { name: "kapp-server-side-fieldmanager", kind: "release", displayName: "kapp" },
+  // The Operator SDK runs Helm releases under this name.
+  { name: "helm-operator", kind: "program" },
   { name: "helm", kind: "release", displayName: "Helm", forceConflictsOption: helmForceConflictsOption },
   { name: "Terraform", kind: "release", displayName: "Terraform", forceConflictsOption: terraformForceConflictsOption },
   { name: "terraform-*", kind: "release", displayName: "Terraform", forceConflictsOption: terraformForceConflictsOption },
@@ -210,7 +218,7 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
   // Ansible uses this field manager name for its client-side applies.
   { name: "OpenAPI-Generator", kind: "program", displayName: scriptDisplayName },
   { name: "rancher", kind: "program", displayName: "Rancher" },
-  { name: "manager", kind: "program", displayName: 'the operator "*"' },
+  { name: "manager", kind: "platform", displayName: 'the operator "*"' },
 
   { name: "gkebackup", kind: "nobody", displayName: restoreDisplayName, restoresBackups: true },
   { name: "velero*", kind: "nobody", displayName: restoreDisplayName, restoresBackups: true },
@@ -222,6 +230,10 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
   { name: "rollouts-controller", kind: "controller", displayName: "Argo Rollouts" },
   { name: "openshift.io/*", kind: "controller", displayName: "OpenShift" },
   { name: "*controller", kind: "controller" },
+  // The add-on managers of EKS, AKS, GKE, k3s and OpenShift, and operators by their usual names.
+  ...["eks", "aks", "gke-*", "deploy@*", "*addon-manager*", "olm", "catalog", "*operator*", "*Operator*", "*controller-manager"].map(
+    (name): ManagerProfile => ({ name, kind: "platform" }),
+  ),
 ];
 
 /**

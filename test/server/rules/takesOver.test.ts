@@ -21,7 +21,7 @@ spec:
     ["cert-manager-cainjector=Update", "until cert-manager writes it again … Remove the line to leave it to cert-manager"],
     ["other", 'which "other" set'],
     ["argocd-controller", "until Argo CD writes it again"],
-    ["operator=Update", 'which "operator" set'],
+    ["tuner=Update", 'which "tuner" set'],
   ])("from %s", (owner, words) =>
     checkDiagnostics(`
 //- manifest force=on
@@ -57,7 +57,7 @@ spec:
   size: 3
 //- live
 spec:
-  size: 5          # @operator=Update
+  size: 5          # @tuner=Update
 `).snapshots.flatMap(checkSnapshot);
     expect(finding).toMatchObject({ code: "takes-over", certainty: { kind: "serverDecides" } });
   });
@@ -75,7 +75,7 @@ data:
 data:
   mode: slow       # @${owner}
 `);
-  expect(offered("operator=Update")).toEqual(["drop-field"]);
+  expect(offered("tuner=Update")).toEqual(["drop-field"]);
   expect(offered("kubectl-edit=Update")).toEqual(["drop-field"]);
 });
 

@@ -1,19 +1,19 @@
 import { test } from "vitest";
 import { checkDiagnostics } from "../../support/check.ts";
 
-test("asks for the applier of an object created by an operator", () =>
+test("asks for the applier of an object created by an unknown program", () =>
   checkDiagnostics(`
 //- manifest manager=auto
 kind: ConfigMap
-^^^^ information who-applies 💡 "operator" … 2 fields
+^^^^ information who-applies 💡 "provisioner" … 2 fields
 data:
   a: one
   b: two
   c: three
 //- live
 data:
-  a: one         # @operator=Update
-  b: two         # @operator=Update
+  a: one         # @provisioner=Update
+  b: two         # @provisioner=Update
   c: other     # @kubectl-edit=Update
 `));
 
@@ -95,7 +95,7 @@ kind: ConfigMap
 data: [
 //- live
 data:
-  a: one   # @operator=Update
+  a: one   # @provisioner=Update
 `));
 
 test("does not ask about a stale live object", () =>
@@ -107,6 +107,33 @@ data:
   b: new
 //- live state=stale context=prod
 data:
-  a: one   # @operator=Update
-  b: one   # @operator=Update
+  a: one   # @provisioner=Update
+  b: one   # @provisioner=Update
+`));
+
+test.each(["eks", "cluster-version-operator", "deploy@node-1"])("%s is not taken for the user, and may revert the edit", (manager) =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+^^^^ warning controlled-object An edit may be reverted: "${manager}" manages this ConfigMap and sets data.b
+^^^^ information who-applies 💡 "${manager}" set most of its fields
+data:
+  a: one
+  b: edited
+//- live
+data:
+  a: one         # @${manager}
+  b: two         # @${manager}
+`),
+);
+
+test("a user who applies under an operator's name gets no warning", () =>
+  checkDiagnostics(`
+//- manifest manager=release-operator
+kind: ConfigMap
+data:
+  a: edited
+//- live
+data:
+  a: one         # @release-operator
 `));
