@@ -2,6 +2,7 @@
  * Renders apply units. A unit's deployer object is taken from the rendering of its parent unit, which is rendered once for all its
  * children.
  */
+
 import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
@@ -19,9 +20,11 @@ import { createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import { RenderError } from "../render/model.ts";
-import { describeUnexpectedError, throwRenderError } from "../render/refusals.ts";
+import { describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
+import { recordStaleSources } from "../sources/staleSources.ts";
 import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
+import { confirmFailures } from "./confirmFailures.ts";
 import type { ChartClusterLookup, RenderedUnit } from "./renderings.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 import { getUnitEntryFile, toChartSource, withDeclaration } from "./units.ts";
@@ -33,6 +36,13 @@ export type RenderUnit = (unit: ApplyUnit, context: RenderContext) => Promise<Re
 interface RenderOutcome extends RenderingWithRelease {
   /** The unit, with its deployer object as built. */
   readonly unit: ApplyUnit;
+}
+
+/** What a deployer reports while it renders a unit. */
+interface RenderRecord {
+  /** The texts of the files that it read. */
+  readonly texts: Map<string, string>;
+  isSourceUncertain: boolean;
 }
 
 /**
@@ -90,8 +100,9 @@ export function createUnitRenderer(
     unit: ApplyUnit,
     writtenDeclaration: ApplyDeclaration,
     context: RenderContext,
-    texts: Map<string, string>,
+    record: RenderRecord,
   ): Promise<RenderOutcome> {
+    const { texts } = record;
     const { file, objectKey: key, range } = writtenDeclaration;
     const runCache = getRunCache(context.open ?? context);
     const ancestors = await Promise.all(
@@ -104,6 +115,9 @@ export function createUnitRenderer(
     const createWorkspace = (workspaceUnit: ApplyUnit): UnitWorkspace =>
       createUnitWorkspace({
         ...{ files, file, repository, context, ancestorUnits: ancestors, texts, notes, parse: reader.parse },
+        markSourceUncertain: () => {
+          record.isSourceUncertain = true;
+        },
         renderChart: bindChartRenderer(workspaceUnit, context, repository.top),
         buildKustomization: ({ folder, top }, overrides, generated) =>
           kustomizeRenderer.render(folder, {
@@ -139,7 +153,8 @@ export function createUnitRenderer(
     if (parentRendering !== undefined) {
       const builtObject = listRenderedDeployerObjects(parentRendering).find(isDeclaringObject);
       const refusal = parentRendering.refusal ?? (builtObject === undefined ? parentRendering.leftOut?.[0] : undefined);
-      if (refusal !== undefined) throwRenderError(refusal);
+      // The parent's own plan reports its failure.
+      if (refusal !== undefined) throwRenderError(withoutCertainty(refusal));
       if (builtObject !== undefined) recordSourceTexts(builtObject.object, parentRendering, texts);
       return renderFromDeployerObject(builtObject?.locate());
     }
@@ -160,10 +175,10 @@ export function createUnitRenderer(
     return renderFromDeployerObject(patchedObject.locate());
   }
 
-  async function renderUnitSource(unit: ApplyUnit, context: RenderContext, texts: Map<string, string>): Promise<RenderOutcome> {
+  async function renderUnitSource(unit: ApplyUnit, context: RenderContext, record: RenderRecord): Promise<RenderOutcome> {
     const { source, declaration } = unit;
     throwIfUnavailable(unit);
-    if (declaration !== undefined) return renderDeclaredUnit(unit, declaration, context, texts);
+    if (declaration !== undefined) return renderDeclaredUnit(unit, declaration, context, record);
     if (source.kind === "chart") return { unit, ...(await bindChartRenderer(unit, context)(source.release)) };
     if (source.kind !== "kustomization") throw new Error(`${unit.id} needs no rendering`);
     const options = {
@@ -176,7 +191,13 @@ export function createUnitRenderer(
 
   async function render(requestedUnit: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
     const texts = new Map<string, string>();
-    const { unit, release, rendering } = await renderUnitSource(requestedUnit, context, texts).catch(
+    const record: RenderRecord = { texts, isSourceUncertain: false };
+    const recorder = context.sources && recordStaleSources(context.sources);
+    const {
+      unit,
+      release,
+      rendering: unconfirmedRendering,
+    } = await renderUnitSource(requestedUnit, { ...context, ...(recorder && { sources: recorder.sources }) }, record).catch(
       (error: unknown): RenderOutcome => ({
         unit: requestedUnit,
         rendering: {
@@ -186,6 +207,12 @@ export function createUnitRenderer(
         },
       }),
     );
+    const staleSources = recorder?.listStale() ?? [];
+    const rendering = await confirmFailures(staleSources.length === 0 ? unconfirmedRendering : { ...unconfirmedRendering, staleSources }, {
+      ...record,
+      root: findRepositoryRoot(unit.declaredAt.file),
+      open: context.open,
+    });
     const outsideFiles = new Set([...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)));
     // A file that rendered fields come from, such as a patch that sets the release's values, is where the user edits them, so it is not an
     // outside file.

@@ -16,7 +16,8 @@ import { throwRenderError, throwRenderErrorAt, toRenderProblem } from "../render
 import type { RenderContext } from "../render/renderer.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
-export interface UnitWorkspaceInputs extends Pick<UnitWorkspace, "buildKustomization" | "renderChart" | "repository"> {
+export interface UnitWorkspaceInputs
+  extends Pick<UnitWorkspace, "buildKustomization" | "renderChart" | "repository" | "markSourceUncertain"> {
   readonly files: WorkspaceFiles;
   /** The file that declares the unit. */
   readonly file: string;
@@ -89,6 +90,7 @@ export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace 
     repository,
     unsavedTexts: open,
     hasUnknownVariables,
+    markSourceUncertain: inputs.markSourceUncertain,
     readText,
     getFileText: (locatedValue) => texts.get(locatedValue.text.file) ?? "",
     async findObject(kind, name, namespace) {

@@ -49,6 +49,8 @@ export interface CheckOptions extends ClusterOptions {
   readonly verify: boolean;
   /** Treats an object that could not be checked as a failure. */
   readonly strict: boolean;
+  /** The causes and kinds that need not be checked. */
+  readonly outOfScope?: readonly string[];
   readonly changedSince?: string | undefined;
   readonly shard?: UnitFilter["shard"];
   /** The lowest severity that fails the command; default error. `data-loss` fails on errors and on findings with `dataLoss`. */

@@ -1,20 +1,31 @@
 /** The flags by which a pipeline selects units, and all flags that `check` and `diff` share. */
+import { isScopeName, scopeNameHint } from "../../shared/manifest/gapCause.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "./flagGroups.ts";
 import { combineFlags, type FlagGroup, UsageError } from "./flags.ts";
 
-const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "shard" | "failOn">> = {
+const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "shard" | "failOn" | "outOfScope">> = {
   flags: [
     { name: "changed-since", value: "REF", description: "only the units that the changes since this Git revision affect" },
     { name: "shard", value: "I/N", description: "only the I-th of N shares of the units, counted from 1" },
     { name: "fail-on", value: "SEVERITY", description: "error, data-loss, warning, information, hint, never (default: error)" },
+    { name: "out-of-scope", value: "KIND|CAUSE", description: "accept that these are not checked, such as Secret,encrypted" },
   ],
   read: (parsedFlags) => ({
     changedSince: parsedFlags.getString("changed-since"),
     shard: parsedFlags.list("shard").map(parseShard).at(-1),
     failOn: parsedFlags.getChoice("fail-on", ["error", "data-loss", "warning", "information", "hint", "never"]),
+    outOfScope: parsedFlags
+      .list("out-of-scope")
+      .flatMap((names) => names.split(","))
+      .map(parseScopeName),
   }),
 };
+
+function parseScopeName(name: string): string {
+  if (!isScopeName(name)) throw new UsageError(`invalid value "${name}" for --out-of-scope: write ${scopeNameHint}`);
+  return name;
+}
 
 function parseShard(text: string): CheckOptions["shard"] {
   const [, index = 0, count = 0] = /^(\d{1,6})\/(\d{1,6})$/.exec(text)?.map(Number) ?? [];

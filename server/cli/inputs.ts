@@ -8,6 +8,7 @@ import { stat } from "node:fs/promises";
 import { Socket } from "node:net";
 import path from "node:path";
 import type { Readable } from "node:stream";
+import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { type CrdWithFile, parseCrds } from "../files/customKinds.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
 import { createErrorWithCode, getErrorCode, listFolder, readRegularFile } from "../files/regularFile.ts";
@@ -20,6 +21,7 @@ export interface InputFile {
   readonly path: string | undefined;
   /** True if the file was named explicitly rather than found in a folder. */
   readonly isNamed: boolean;
+  readonly isInNamedFolder?: boolean;
   readonly text: string;
 }
 
@@ -116,7 +118,9 @@ async function readInput(inputLocation: InputLocation, { stdin }: InputReadOptio
     if (file === undefined && text.trim() === "")
       return { problem: describeUnreadable(name, "it is empty; did the previous command fail?") };
     // UTF-16 without a BOM decodes as UTF-8 full of NUL characters, which is not YAML.
-    return text.includes("\0") ? { problem: describeUnreadable(name, notUtf8Message) } : { ...inputLocation, text };
+    return text.includes("\0") && !isLockedByGitCrypt(text)
+      ? { problem: describeUnreadable(name, notUtf8Message) }
+      : { ...inputLocation, text };
   } catch (error) {
     return { problem: describeUnreadable(name, describeReadError(error)) };
   }
@@ -172,7 +176,13 @@ async function listInputFiles(
       )
       .map((entry) => path.join(name, path.relative(absolutePath, path.join(entry.parentPath, entry.name))))
       .sort();
-    if (files.length > 0) return files.map((file) => ({ name: file, path: path.resolve(cwd, file), isNamed: false }));
+    if (files.length > 0)
+      return files.map((file) => ({
+        name: file,
+        path: path.resolve(cwd, file),
+        isNamed: false,
+        isInNamedFolder: path.dirname(path.resolve(cwd, file)) === absolutePath,
+      }));
     const hint = recursive ? "" : "; add -R to include subfolders";
     return [{ problem: describeUnreadable(name, `no ${manifestExtensions.join(", ")} file in this folder${hint}`) }];
   } catch (error) {

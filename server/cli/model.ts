@@ -34,7 +34,7 @@ export const exitCodes = {
   findings: 1,
   /** Invalid usage or unreadable input. */
   usage: 2,
-  /** The cluster gave no answer for some object. */
+  /** Some live object could not be read: the cluster did not answer, or refused. */
   unreachable: 3,
   /** Only for `diff`, where 1 means differences: the apply will fail, or no difference was found but some objects were not checked. */
   diffTrouble: 4,
@@ -48,7 +48,7 @@ export const exitCodes = {
 export interface CheckInputs extends InputReadResult {
   /** The unit that `-k` or `--helm` names. */
   readonly unit?: ApplyUnit;
-  /** True if the kustomization needs charts or remote bases, so that only rendering it shows whether it can be read. */
+  /** True if the kustomization has charts, remote bases or a fault, so that only rendering it shows whether it can be read. */
   readonly needsRenderToValidate?: boolean;
   /** A path in the repository that the input from stdin refers to. */
   readonly anchor?: string;

@@ -9,6 +9,7 @@ import { getDisplayName } from "../files/findFiles.ts";
 import { type GitChanges, listChangedFiles } from "../files/gitChanges.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
 import { listSentObjects } from "../plan/summary.ts";
+import { buildFails } from "../rules/buildFails.ts";
 import { openOwnershipService } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { correctGuessedRelease, hintIfReleaseNotInCluster } from "./chart.ts";
@@ -25,6 +26,8 @@ import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from
 export interface PlanRequest extends PlanOptions {
   /** Plans all objects of a unit even where only one of its manifests is named. */
   readonly whole?: boolean;
+  /** The plans are printed as a report: what the user has accepted is out of scope, and a named unit that does not render has a plan too. */
+  readonly isForReport?: boolean;
   /** Called with each plan as it arrives. The returned plan is stored instead, so that large parts can be dropped early. */
   readonly transformPlan?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
 }
@@ -104,6 +107,7 @@ async function planWithSavedLiveFiles(
     displayNamesByPath.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
 
   if (inputs.length > largeRunFileCount && options.changedSince === undefined) environment.limitHeapGrowth?.();
+  const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
   const plans: Plan[] = [];
   try {
     const units = await service.findUnits(inputs, {
@@ -117,11 +121,12 @@ async function planWithSavedLiveFiles(
     const planOptions = { ...request, ...toClusterRequestOptions(options, printNote), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
       const isRequestedUnit = plan.unit.id === unit?.id && (options.chart !== undefined || subject.needsRenderToValidate === true);
-      const [gap] = isRequestedUnit && plan.objects.length === 0 ? plan.gaps : [];
-      if (gap !== undefined)
-        return void printNote(
-          `error: ${describeUnreadable(options.chart?.folder ?? options.kustomize ?? "", [gap.reason, gap.nextStep ?? []].flat().join(". "))}`,
-        );
+      const unreadableReason = isRequestedUnit ? explainUnrenderable(applyScope(plan)) : undefined;
+      if (unreadableReason !== undefined) {
+        printNote(`error: ${describeUnreadable(options.chart?.folder ?? options.kustomize ?? "", unreadableReason)}`);
+        if (!request.isForReport) return undefined;
+        return { plans: [plan], getFileName, repositoryRoots, fileCount: Math.max(1, inputs.length), isComplete: false };
+      }
       const correctedChartFlags =
         isRequestedUnit && subject.isReleaseGuessed && options.chart !== undefined ? correctGuessedRelease(options.chart, plan) : undefined;
       if (correctedChartFlags !== undefined && correctedChartFlags.release === undefined)
@@ -131,7 +136,7 @@ async function planWithSavedLiveFiles(
       if (correctedChartFlags !== undefined)
         return await planWithSavedLiveFiles(savedLiveFiles, { ...options, chart: correctedChartFlags }, environment, request);
       if (isRequestedUnit && subject.isReleaseGuessed) hintIfReleaseNotInCluster(plan).forEach(printNote);
-      plans.push(request.transformPlan?.(plan, getFileName) ?? plan);
+      plans.push(applyScope(request.transformPlan?.(plan, getFileName) ?? plan));
     }
   } finally {
     progress.clear();
@@ -142,6 +147,14 @@ async function planWithSavedLiveFiles(
   const planRun = { plans, getFileName, repositoryRoots, fileCount, isComplete: subject.problems.length + savedFileErrors.length === 0 };
   for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)]) printNote(line);
   return planRun;
+}
+
+/** Why a named overlay or chart has no objects. Encryption is no fault of the input, so it stays a gap. */
+function explainUnrenderable({ objects, findings, gaps }: Plan): string | undefined {
+  if (objects.length > 0) return undefined;
+  const failure = findings.find(({ code }) => code === buildFails.code);
+  const gap = gaps.find(({ cause }) => cause !== "encrypted" && cause !== "stale");
+  return failure?.detail ?? (gap && [gap.reason, gap.nextStep ?? []].flat().join(". "));
 }
 
 async function findGitChanges(

@@ -1,8 +1,10 @@
 /** What a command line names for checking: the files of `-f`, the kustomization of `-k`, or the release of `--helm`. */
+
 import path from "node:path";
 import { listKustomizationFiles } from "../catalog/renderings.ts";
 import { createKustomizationUnit } from "../catalog/units.ts";
 import { helmfileDiscovery } from "../deployers/helmfile/discovery.ts";
+import { hasKustomization } from "../deployers/sourceFolders.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { resolveReleaseFromFlags } from "./chart.ts";
 import { describeUnreadable, type InputReadOptions, readInputs } from "./inputs.ts";
@@ -22,9 +24,10 @@ async function readKustomization(name: string, readOptions: InputReadOptions): P
   const [root = folder] = findRepositoryRoots([path.join(folder, "kustomization.yaml")], readOptions.cwd);
   const fileListing = await listKustomizationFiles(folder, root);
   const unit = createKustomizationUnit(folder, [root]);
-  if ("problem" in fileListing && (fileListing.code === "remote" || fileListing.code === "helm"))
-    return { inputs: [], problems: [], unit, needsRenderToValidate: true };
-  if ("problem" in fileListing) return { inputs: [], problems: [describeUnreadable(name, fileListing.problem)] };
+  if ("problem" in fileListing)
+    return (await hasKustomization(folder))
+      ? { inputs: [], problems: [], unit, needsRenderToValidate: true }
+      : { inputs: [], problems: [describeUnreadable(name, fileListing.problem)] };
   const relativePaths = fileListing.files.map((file) => path.relative(readOptions.cwd, file));
   return { ...(await readInputs(relativePaths, readOptions)), unit };
 }

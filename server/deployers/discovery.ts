@@ -57,6 +57,8 @@ export interface UnitWorkspace {
   getFileText(locatedValue: LocatedValue): string;
   /** Finds an object that the declaring one refers to: in the parent units' builds, else the nearest in the repository. */
   findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
+  /** Records that the deployer may get other files than those that are rendered, so that no render failure is certain. */
+  markSourceUncertain(): void;
   /** The path of a remote source in the cache. */
   resolveRemote(source: RemoteSource, declaringField: LocatedValue): Promise<string>;
   /** Runs a kustomize build. `generatedFiles` are files that exist only for this build. */

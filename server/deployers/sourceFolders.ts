@@ -9,7 +9,7 @@ import { hasSameHostButOtherOwner, hasSameRepositoryName, joinWithin, pathExists
 import { relocateSourcesToEntry } from "../render/kustomize/remoteEntries.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
-import { throwRenderErrorAt } from "../render/refusals.ts";
+import { throwFailureAt, throwRenderErrorAt } from "../render/refusals.ts";
 import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
 
 export interface GitFolder {
@@ -39,12 +39,18 @@ export async function openGitFolder(
 ): Promise<SourceFolder> {
   const { repository, unsavedTexts } = workspace;
   const folder = mayBeThisRepository(gitFolder.url, remotes) ? await repository.resolvePath(gitFolder.path) : undefined;
-  if (folder !== undefined && ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder))))
+  if (folder !== undefined && ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder)))) {
+    if (isPinnedRef(gitFolder) || (remotes.length > 0 && !isWorkingTreeBranch(gitFolder, remotes) && gitFolder.url !== undefined))
+      workspace.markSourceUncertain();
     return { folder, top: repository.top };
+  }
   if (gitFolder.url === undefined || (folder !== undefined && remotes.length > 0 && isWorkingTreeBranch(gitFolder, remotes))) {
     const isDefaultBranch = gitFolder.ref === undefined || ["", "HEAD", "main", "master"].includes(gitFolder.ref);
     const alternativeAdvice = isDefaultBranch ? "check the repository that holds it" : `run the check on the branch ${gitFolder.ref}`;
-    throwRenderErrorAt(errorLocation, `${gitFolder.path} is not in this repository`, `Correct the path, or ${alternativeAdvice}`);
+    if (!isDefaultBranch || gitFolder.url === undefined || gitFolder.url.includes("${")) workspace.markSourceUncertain();
+    throwFailureAt(errorLocation, `${gitFolder.path} is not in this repository`, `Correct the path, or ${alternativeAdvice}`, {
+      missingPath: folder ?? gitFolder.path,
+    });
   }
   const remoteSource = {
     kind: "git",
@@ -62,12 +68,16 @@ export async function openGitFolder(
  * Whether the ref is a branch of this repository that the working tree's files will be pushed to. Such a ref must not be fetched, since
  * that would hide a deleted folder. False for a commit, a version, a range, or another owner's repository of the same name.
  */
-function isWorkingTreeBranch({ url = "", ref = "", rangeOf }: GitFolder, remotes: readonly string[]): boolean {
+function isWorkingTreeBranch(gitFolder: GitFolder, remotes: readonly string[]): boolean {
+  const { url = "" } = gitFolder;
   if (url.includes("${")) return true;
+  return !isPinnedRef(gitFolder) && remotes.some((remote) => hasSameRepositoryName(url, remote) && !hasSameHostButOtherOwner(url, remote));
+}
+
+function isPinnedRef({ ref = "", rangeOf }: GitFolder): boolean {
   // For Argo CD, a range such as 1.x may name a branch.
   const isTagRange = rangeOf === "flux" || (rangeOf === "argo" && /[^\w.-]/.test(ref));
-  const isPinned = isTagRange || /^(?:[\da-f]{40}$|v?\d+\.\d+\.\d)/.test(ref);
-  return !isPinned && remotes.some((remote) => hasSameRepositoryName(url, remote) && !hasSameHostButOtherOwner(url, remote));
+  return isTagRange || /^(?:[\da-f]{40}$|v?\d+\.\d+\.\d)/.test(ref);
 }
 
 export async function hasKustomization(folder: string, exists: (file: string) => Promise<boolean> = pathExists): Promise<boolean> {

@@ -1,7 +1,7 @@
 /**
  * Resolves a file's project config: only the nearest `.field-ownership.yaml` up to the workspace folder applies. All matching
- * rules are merged key by key, later ones winning. A rule that names a manager resets the apply options; severities, ignores and
- * names accumulate.
+ * rules are merged key by key, later ones winning. A rule that names a manager resets the apply options; severities, ignores, names and
+ * `outOfScope` accumulate.
  */
 import path from "node:path";
 import { type Glob, parseGlob } from "../../shared/manifest/glob.ts";
@@ -183,6 +183,7 @@ function mergeConfigEntries({ rules }: ProjectConfig, isEntryApplicable: (index:
       ...((mergedRules.severities || rule.severities) && { severities: { ...mergedRules.severities, ...rule.severities } }),
       ...((mergedRules.ignores || rule.ignores) && { ignores: [...(mergedRules.ignores ?? []), ...(rule.ignores ?? [])] }),
       ...((mergedRules.aliases || rule.aliases) && { aliases: { ...mergedRules.aliases, ...rule.aliases } }),
+      ...((mergedRules.outOfScope || rule.outOfScope) && { outOfScope: [...(mergedRules.outOfScope ?? []), ...(rule.outOfScope ?? [])] }),
       ...((mergedRules.us || rule.us) && { us: [...(mergedRules.us ?? []), ...(rule.us ?? [])] }),
     };
     mergedRules =

@@ -40,7 +40,7 @@ export interface Plan {
   /** The gaps whose cause or kinds the user has accepted. They are not in `gaps`, and do not prevent an all-clear. */
   readonly outOfScope: readonly Gap[];
   /** Input YAML documents that the apply does not send. `broken` is true if the document's text is invalid. */
-  readonly leftOut: readonly (SourceLocation & { readonly reason: string; readonly broken: boolean })[];
+  readonly leftOut: readonly (SourceLocation & { readonly reason: string; readonly broken: boolean; readonly isNoObject?: boolean })[];
   /** Settings and entries of `.field-ownership.yaml` that have no effect. */
   readonly warnings: readonly string[];
   /** Assumptions made while rendering, such as the version that a version range resolved to. */
@@ -264,6 +264,8 @@ export interface InputFileText {
   readonly path: string | undefined;
   /** True if the user named this file explicitly, false if it was found in a folder. */
   readonly isNamed?: boolean;
+  /** True if the file lies directly in a folder that the user named. */
+  readonly isInNamedFolder?: boolean;
   readonly text: string;
 }
 
@@ -286,5 +288,7 @@ export interface OwnershipService {
   ): Promise<readonly ApplyUnit[]>;
   /** Plans the units on all cores, and the units that they declare in turn. */
   analyze(units: readonly ApplyUnit[], options?: PlanOptions): AsyncIterable<Plan>;
+  /** Puts out of scope what `.field-ownership.yaml` accepts, and these further causes and kinds. */
+  applyScope(plan: Plan, accepted?: readonly string[]): Plan;
   dispose(): void;
 }

@@ -133,6 +133,9 @@ export interface SkippedDocument {
   readonly broken: boolean;
   /** Set if the document is applied anyway and so could conflict, which makes it a gap. */
   readonly cause?: GapCause | undefined;
+  readonly kinds?: readonly string[];
+  /** Set for valid YAML that is not a Kubernetes object. */
+  readonly isNoObject?: boolean;
   readonly nextStep?: string;
 }
 

@@ -3,8 +3,10 @@
 import { formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import type { Gap, Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
+import type { Gap, Plan, PlannedObject, PlanOptions, UnitFinding } from "../model/plan.ts";
 import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../render/model.ts";
+import { buildFails } from "../rules/buildFails.ts";
+import { listRenderProblems, locateRenderProblem } from "../units/buildFailures.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { locateObjectSource, mapFindingToSource } from "../units/sourceLocations.ts";
 import { listUnitFindings } from "../units/unitFindings.ts";
@@ -35,11 +37,12 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
   );
   const isFirstInstall = fragment.objects?.every(({ live }) => live === undefined || live.state === "absent") === true;
   const leftOut = build.rendering.leftOut?.filter(({ isUpgradeOnly }) => !(isUpgradeOnly && isFirstInstall)) ?? [];
-  const renderGaps = listRenderGaps({ ...build, rendering: { ...build.rendering, leftOut } });
+  const findings = listUnitFindings(context.sources, build);
+  const renderGaps = listRenderGaps({ ...build, rendering: { ...build.rendering, leftOut } }, findings);
   return {
     ...fragment,
     objects: [...planChartCrds(context, build, fragment.objects ?? [], options), ...(fragment.objects ?? [])],
-    findings: listUnitFindings(context.sources, build),
+    findings,
     notes: [...(build.rendering.notes ?? []), ...storedValuesReport.notes, ...(fragment.notes ?? [])],
     gaps: [
       ...(fragment.gaps ?? []),
@@ -105,16 +108,20 @@ function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps
   });
 }
 
-/** Lists a gap for whatever is missing from a unit's rendering: the whole unit, or the inputs that could not be rendered. */
-export function listRenderGaps({ unit, rendering }: RenderedUnit): Plan["gaps"] {
+/** Lists a gap for whatever is missing from a unit's rendering: the whole unit, or the inputs that could not be rendered. A problem that `findings` report as an error needs none. */
+export function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFinding[]): Plan["gaps"] {
+  const { unit, rendering } = renderedUnit;
   if (unit.source.kind === "unavailable") return [createUnrenderedGap(unit)];
-  return [rendering.refusal ?? [], rendering.leftOut ?? []].flat().map((refusal) => ({
+  const hasBuildError = findings.some(({ code, severity }) => code === buildFails.code && severity === "error");
+  const problems = listRenderProblems(renderedUnit).filter(({ failure }) => failure === undefined || !hasBuildError);
+  const problemGaps = problems.map((refusal) => ({
     cause: gapCauseByRefusalCode[refusal.code],
     reason: refusal.message,
     ...(refusal.shortMessage !== undefined && { shortReason: refusal.shortMessage }),
     nextStep: refusal.nextStep ?? nextStepByRefusalCode[refusal.code],
-    ...(/\.\w+$|Kustomization$/.test(refusal.file) ? { file: refusal.file, range: refusal.range } : unit.declaredAt),
+    ...locateRenderProblem(unit, refusal),
   }));
+  return [...problemGaps, ...(rendering.staleSources ?? []).map((source): Gap => ({ cause: "stale", ...source, ...unit.declaredAt }))];
 }
 
 /** Creates the gap for a unit that is declared but was not rendered. */
@@ -139,6 +146,7 @@ const nextStepByRefusalCode: Readonly<Record<RenderProblem["code"], string>> = {
   outside: renderYourselfAdvice,
   tooLarge: renderYourselfAdvice,
   kubectl: "Make the program available and check again",
+  encrypted: "Unlock it, or put encrypted files out of scope",
   broken: correctInputAdvice,
   failed: correctInputAdvice,
 };

@@ -85,8 +85,8 @@ export function planFile(
   return {
     objects,
     gaps: [
-      ...skippedDocuments.flatMap(({ cause, reason, nextStep = pipeManifestAdvice, file, range }) =>
-        cause === undefined ? [] : { cause, reason, nextStep, file, range },
+      ...skippedDocuments.flatMap(({ cause, kinds, reason, nextStep = pipeManifestAdvice, file, range }) =>
+        cause === undefined ? [] : { cause, ...(kinds && { kinds }), reason, nextStep, file, range },
       ),
       ...objects.flatMap(listCaveatGaps),
     ],

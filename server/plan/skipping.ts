@@ -2,6 +2,7 @@
 
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
+import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { ManifestDocument, Range } from "../../shared/manifest/model.ts";
@@ -54,6 +55,8 @@ export function listSkippedDocuments(
         reason: describeSkippedDocument(documentCache, file, yamlDocument),
         broken: isBroken,
         cause: gapCauseByDocumentKind[kind],
+        ...(kind === "encrypted" && { kinds: /^kind: *["']?(\w+)["']?\r?$/m.exec(yamlDocument.text)?.slice(1) ?? [] }),
+        ...(kind === "other" && { isNoObject: true }),
       },
     ];
   }
@@ -169,7 +172,7 @@ function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, y
     case "template":
       return "a template, which is rendered before it is applied";
     case "encrypted":
-      return "encrypted with SOPS";
+      return `encrypted with ${isLockedByGitCrypt(yamlDocument.text) ? "git-crypt" : "SOPS"}`;
     case "tooLarge":
       return "larger than 3 MiB";
     case "broken": {

@@ -9,9 +9,10 @@ import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
-import { createUnrenderedGap, listOmittedObjectGaps, listRenderGaps, planUnitRendering } from "../plan/planBuild.ts";
+import { createUnrenderedGap, listOmittedObjectGaps, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
+import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
@@ -83,7 +84,7 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
   function listFragments({ unit, relation, build, failed, problem }: FileUnit): readonly PlanFragment[] {
     if (build !== undefined) return planBuildWithDeletions(planContext, build, options);
     if (failed !== undefined)
-      return [{ gaps: [...listRenderGaps(failed), ...listOmittedObjectGaps(failed)], texts: failed.rendering.files }, { texts }];
+      return [planRenderProblems(failed, file), { gaps: listOmittedObjectGaps(failed), texts: failed.rendering.files }, { texts }];
     if (problem !== undefined) return [{ gaps: [{ cause: "unknown-applier", reason: problem, ...unit.declaredAt }], texts }];
     if (relation === "declares") return [{ gaps: [createUnrenderedGap(unit)], texts }];
     return [planFile(planContext, file, options), planDeletions(planContext, file, texts, options)];

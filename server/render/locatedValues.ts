@@ -1,12 +1,14 @@
 /** Parses YAML into documents, fields and items that carry their source locations. */
+import path from "node:path";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { parseDocumentTrees, splitDocuments } from "../../shared/manifest/documents.ts";
+import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findKeyEntries } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
 import { resolveAlias, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
-import { RenderError } from "./model.ts";
+import { type CertainFailure, RenderError } from "./model.ts";
 
 /** A value with its source location. */
 export interface LocatedValue {
@@ -76,13 +78,14 @@ export function attachTemplateLocations(template: LocatedValue, value: Value): L
 
 /** Parses a text's documents. Throws if kustomize would reject them or parse them differently. */
 export function parseLocatedDocuments(text: string, location: TextLocation): readonly LocatedValue[] {
+  refuseLockedFile(location.file, text);
   return splitDocuments(text).flatMap((document) => {
     const documentLocation = shiftLocation(location, document.start);
-    const throwAsRefusal = ({ message, start, end }: YamlError): never => {
-      throw new RenderError("broken", message, location.file, documentLocation.toFileRange({ start, end }));
+    const throwAsRefusal = ({ message, start, end }: YamlError, failure?: CertainFailure): never => {
+      throw new RenderError("broken", message, location.file, documentLocation.toFileRange({ start, end }), undefined, undefined, failure);
     };
     const { roots, error } = parseDocumentTrees(document.text);
-    if (error !== undefined) throwAsRefusal(error);
+    if (error !== undefined) throwAsRefusal(error, {});
     try {
       return roots.flatMap((node) => {
         const { value, overriddenKeys } = evaluateYaml(node);
@@ -99,6 +102,11 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
       throw thrownError;
     }
   });
+}
+
+/** The deployment unlocks such a file, so what it renders cannot be known. */
+export function refuseLockedFile(file: string, text: string): void {
+  if (isLockedByGitCrypt(text)) throw new RenderError("encrypted", `${path.basename(file)} is encrypted with git-crypt`, file);
 }
 
 function shiftLocation({ toFileRange, ...location }: TextLocation, delta: number): TextLocation {

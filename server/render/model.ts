@@ -8,6 +8,7 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren } from "../../shared/typed/atPath.ts";
+import type { StaleSource } from "../sources/model.ts";
 
 export interface Rendering {
   readonly objects: readonly RenderedObject[];
@@ -28,6 +29,8 @@ export interface Rendering {
   readonly leftOut?: readonly RenderProblem[];
   /** Why the tool rejects the whole unit before it applies anything, such as values that violate the chart's schema. */
   readonly errors?: readonly (DeployerRejection & Pick<RenderProblem, "file" | "range">)[];
+  /** The cached sources that were rendered although they could not be refreshed. */
+  readonly staleSources?: readonly StaleSource[];
   /** Assumptions that the user should know of, such as the version that a range resolved to. */
   readonly notes?: readonly string[];
   /** The contents of the files in a chart's `crds/` folders, which Helm installs once and never upgrades. */
@@ -117,11 +120,13 @@ export function appendToPointer(parentPointer: string, name: string): string {
 }
 
 /**
- * Why rendering produced no result. `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`: the input was refused without
+ * Why rendering produced no result. `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`, `encrypted`: the input was refused without
  * running anything. `kubectl`: it is needed but missing or not allowed. `failed`: the renderer ran and reported an error.
  */
 export interface RenderProblem {
-  readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "kubectl" | "failed";
+  readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "encrypted" | "kubectl" | "failed";
+  /** Set if the real tool fails too, whatever the unknown inputs are. Otherwise the problem is a gap. */
+  readonly failure?: CertainFailure;
   /** The cause of the refusal, without a verdict such as "not checked". Each output format adds its own. */
   readonly message: string;
   /** Stands for `message` in a summary, if that quotes a tool's error: "helm fails". */
@@ -137,6 +142,13 @@ export interface RenderProblem {
   readonly isUpgradeOnly?: true;
 }
 
+export interface CertainFailure {
+  /** Stands for the problem's message in the finding. */
+  readonly detail?: string;
+  /** The file or folder whose absence is the cause. `confirmFailures` checks that not only this checkout lacks it. */
+  readonly missingPath?: string;
+}
+
 export const gapCauseByRefusalCode: Readonly<Record<RenderProblem["code"], GapCause>> = {
   remote: "not-fetched",
   plugin: "unsupported",
@@ -145,6 +157,7 @@ export const gapCauseByRefusalCode: Readonly<Record<RenderProblem["code"], GapCa
   tooLarge: "too-large",
   kubectl: "tool-missing",
   broken: "invalid-input",
+  encrypted: "encrypted",
   failed: "render-failed",
 };
 
@@ -159,6 +172,7 @@ export class RenderError extends Error {
     range: Range = { start: 0, end: 0 },
     nextStep?: string,
     shortMessage?: string,
+    failure?: CertainFailure,
   ) {
     super(message);
     this.refusal = {
@@ -168,6 +182,7 @@ export class RenderError extends Error {
       range,
       ...(nextStep !== undefined && { nextStep }),
       ...(shortMessage !== undefined && { shortMessage }),
+      ...(failure !== undefined && { failure }),
     };
   }
 }

@@ -1,6 +1,6 @@
 /** Creates refusals, which say why something is not rendered and point at the value that causes it. */
 import { type LocatedValue, locateValue } from "./locatedValues.ts";
-import { RenderError, type Rendering, type RenderProblem } from "./model.ts";
+import { type CertainFailure, RenderError, type Rendering, type RenderProblem } from "./model.ts";
 
 export function createRenderProblemAt(
   offendingValue: LocatedValue,
@@ -16,8 +16,17 @@ export function throwRenderErrorAt(offendingValue: LocatedValue, reason: string,
   return throwRenderError(createRenderProblemAt(offendingValue, reason, nextStep, code));
 }
 
-export function throwRenderError({ code, message, file, range, nextStep, shortMessage }: RenderProblem): never {
-  throw new RenderError(code, message, file, range, nextStep, shortMessage);
+export function throwRenderError({ code, message, file, range, nextStep, shortMessage, failure }: RenderProblem): never {
+  throw new RenderError(code, message, file, range, nextStep, shortMessage, failure);
+}
+
+/** Refuses a unit for a reason that stops the real tool too. */
+export function throwFailureAt(offendingValue: LocatedValue, reason: string, nextStep: string, failure: CertainFailure = {}): never {
+  return throwRenderError({ ...createRenderProblemAt(offendingValue, reason, nextStep), failure });
+}
+
+export function withoutCertainty({ failure: _, ...problem }: RenderProblem): RenderProblem {
+  return problem;
 }
 
 /** Returns the refusal of a caught `RenderError` error, and rethrows any other error. */

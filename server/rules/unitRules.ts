@@ -1,4 +1,5 @@
+import { buildFails } from "./buildFails.ts";
 import type { UnitRule } from "./rule.ts";
 
 /** The rules about a whole unit. `units/unitFindings.ts` holds the checks that report them. */
-export const unitRules: readonly UnitRule[] = [];
+export const unitRules: readonly UnitRule[] = [buildFails];

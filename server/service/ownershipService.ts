@@ -12,6 +12,7 @@ import { createClusterAccess } from "../live/clusters.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
 import { skipIfMeantForOtherCluster } from "../plan/otherEnvironment.ts";
+import { applyScope } from "../plan/scope.ts";
 import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
 import { filterUnitsByChangesAndShard } from "./affectedUnits.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
@@ -56,6 +57,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
 
   const planner: Planner = {
     ...workspace,
+    getRuleConfig: createRuleConfig(workspace, options),
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTextsByPath }),
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
@@ -113,7 +115,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       ]);
       if (only === undefined) await discoverUnits();
       const inputSelections = only
-        ? [{ unit: only, inputs: namedInputs, isWhole: true }]
+        ? [{ unit: only, inputs: namedInputs, isWhole: true, isRequested: true as const }]
         : await selectUnits(workspace, namedInputs, options.applySetMode === "applied");
       await indexFiles(inputSelections.flatMap(({ unit }) => listEntryFiles(unit)));
       const narrowedSelections = await narrowByCluster(planner, inputSelections);
@@ -132,7 +134,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       // Mark all discovered units as seen: one that was not passed in `units` belongs to another shard, even if a unit of this shard
       // declares it.
       const seenUnitIds = new Set([...selectionsByUnitId.keys(), ...units.map(({ id }) => id)]);
-      const checkSharedCreations = createDuplicateCreationCheck(createRuleConfig(workspace, options));
+      const checkSharedCreations = createDuplicateCreationCheck(planner.getRuleConfig);
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
       let [doneCount, totalCount] = [0, units.length];
       for (let currentLevel = units; currentLevel.length > 0; ) {
@@ -157,6 +159,17 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         }
         currentLevel = nextLevel;
       }
+    },
+    applyScope(plan, accepted = []) {
+      const { source } = plan.unit;
+      const listAccepted = (file: string): readonly string[] => (path.isAbsolute(file) && files.getRules(file)?.outOfScope) || [];
+      const acceptedByRelease = (source.kind === "chart" && source.release.rules?.outOfScope) || [];
+      const acceptedForUnit = [
+        ...accepted,
+        ...acceptedByRelease,
+        ...(source.kind === "files" ? [] : listEntryFiles(plan.unit).flatMap(listAccepted)),
+      ];
+      return applyScope(plan, (file) => [...acceptedForUnit, ...listAccepted(file)]);
     },
     dispose() {
       generatorSession?.dispose();

@@ -1,6 +1,8 @@
 /** Renders and plans one unit in a session of its own, so that a broken unit cannot affect another and its memory is freed at once. */
 
+import { dirname } from "node:path";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { readRegularFile } from "../files/regularFile.ts";
@@ -8,17 +10,21 @@ import { decodeText } from "../files/textEncoding.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
 import type { InputFileText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
-import { listRenderGaps } from "../plan/planBuild.ts";
+import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { createSourceTexts } from "../plan/sourceTexts.ts";
 import { listFindings } from "../plan/summary.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
+import { buildFails } from "../rules/buildFails.ts";
+import { withRefusedDocuments } from "./namedFiles.ts";
 import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
 import type { UnitSelection, Workspace } from "./selectUnits.ts";
 import { createConfigErrorPlan, createCrashPlan, withUnusedInputs } from "./unplannedInputs.ts";
 
 export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
+  /** The rule severities and ignores for a file. */
+  getRuleConfig(file: string): Pick<Snapshot, "levels" | "ignores">;
   openSession(rendered: RenderedUnit | undefined, options?: PlanOptions): Session;
 }
 
@@ -48,7 +54,13 @@ function startHelmReleasePrefetch(planner: Planner, { unit, isWhole }: UnitSelec
 
 async function renderAndPlan(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
   const { unit, inputs, isWhole } = selection;
-  if (unit.source.kind === "files") return planPlainManifests(planner, selection, options);
+  if (unit.source.kind === "files") {
+    const { plan, childUnits } = await planPlainManifests(planner, selection, options);
+    const namedManifests = inputs.filter(
+      ({ path, isNamed }) => isNamed && (path === undefined || planner.files.getRole(path).kind === "manifest"),
+    );
+    return { plan: withRefusedDocuments(plan, namedManifests, planner.getRuleConfig), childUnits };
+  }
 
   // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
   const unchangedInputs = unit.source.kind === "kustomization" ? inputs.filter((input) => isManifestAppliedAsWritten(planner, input)) : [];
@@ -125,7 +137,7 @@ function markSyntaxErrors(plan: Plan, inputs: readonly InputFileText[]): Plan {
 }
 
 /**
- * Plans a unit that cannot be rendered and reports it as a gap (not checked). Its plain manifests are still checked, and its syntax errors
+ * Plans a unit that cannot be rendered and reports it as a failure or a gap. Its plain manifests are still checked, and its syntax errors
  * reported.
  */
 async function planUnrenderableUnit(
@@ -136,7 +148,16 @@ async function planUnrenderableUnit(
 ): Promise<PlannedSelection> {
   const inputs = selection.inputs.filter(({ path = "" }) => planner.files.getRole(path).kind !== "template");
   const { plan, childUnits } = await planPlainManifests(planner, { ...selection, inputs }, options);
-  const gaps = listRenderGaps(renderedUnit);
+  const { refusal } = renderedUnit.rendering;
+  const leftOut = plan.leftOut.filter(({ broken }) => broken);
+  const config = planner.getRuleConfig(refusal?.file ?? "");
+  // A syntax error in an input is already reported.
+  const isReported = leftOut.some(({ file }) => file === refusal?.file);
+  const { findings, gaps } = planRenderProblems(
+    renderedUnit,
+    isReported ? { ...config, levels: { [buildFails.code]: "off" } } : config,
+    isNamedUnit(selection),
+  );
   const textsByPath = new Map([
     ...renderedUnit.rendering.files,
     ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const),
@@ -144,8 +165,14 @@ async function planUnrenderableUnit(
   for (const { file, range } of gaps)
     if (range.end > 0 && !textsByPath.has(file))
       textsByPath.set(file, await readRegularFile(file, maxFileBytes).then(decodeText, () => ""));
-  const leftOut = plan.leftOut.filter(({ broken }) => broken);
-  return { plan: { ...plan, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) }, childUnits };
+  return { plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) }, childUnits };
+}
+
+/** Whether the user named the unit, its folder or a file in that folder. */
+function isNamedUnit({ unit: { source }, inputs, isRequested }: UnitSelection): boolean {
+  const isNamedEntry = ({ path: file = "", isNamed, isInNamedFolder }: InputFileText): boolean =>
+    Boolean(isNamed || isInNamedFolder) && source.kind === "kustomization" && dirname(file) === source.folder;
+  return isRequested === true || inputs.some(isNamedEntry);
 }
 
 const maxFileBytes = 10 * 1024 * 1024;

@@ -16,6 +16,8 @@ export interface UnitSelection {
    * set.
    */
   readonly isWhole: boolean;
+  /** Set if the unit itself was asked for, rather than files that it uses. */
+  readonly isRequested?: true;
   /** Set for an overlay that others include. It is planned only if `confirmInnerOverlays` finds that it is a unit of its own. */
   readonly inner?: InnerUnit;
 }

@@ -10,6 +10,9 @@ export class FetchError extends Error {
   }
 }
 
+/** Thrown when the server answers that it has no such ref or version. */
+export class VersionGoneError extends FetchError {}
+
 /** Thrown when a fetch needs a host that the user has not allowed. */
 export class HostNotAllowedError extends Error {
   readonly host: string;
@@ -41,6 +44,7 @@ export function parseFetchToolError(stderr: string, loginAdvice: string): FetchE
     .trim()
     .slice(0, 400);
   if (loginFailurePattern.test(message)) return new FetchError(`the login was refused (${message})`, loginAdvice);
+  if (/couldn't find remote ref|no chart version/i.test(message)) return new VersionGoneError(message, "Correct the name or the version");
   return new FetchError(
     message || "no error message",
     missingVersionPattern.test(message) ? "Correct the name or the version" : networkAdvice,

@@ -19,9 +19,16 @@ export type SourceLookupResult =
       readonly fetchedAt: number;
       /** For a source whose content can change (a range, branch or file): a message that says what it resolved to, and when. */
       readonly note?: string;
+      /** Set if the source can change and was not refreshed. */
+      readonly stale?: StaleSource;
     }
   /** The source has not been fetched yet, fetching it is not allowed, or the fetch failed. */
   | { readonly state: "missing"; readonly reason: string; readonly nextStep: string };
+
+export interface StaleSource {
+  readonly reason: string;
+  readonly nextStep: string;
+}
 
 /** The cache interface for renderers and deployers. */
 export interface RemoteSourceResolver {

@@ -10,11 +10,11 @@ import { withTemporaryFolder } from "../files/temporaryFolder.ts";
 import { describeAddress, isImmutableAddress, parseSourceAddress, type SourceAddress } from "./address.ts";
 import { type CachedSource, createSourceCache, evictionGraceMs } from "./cache.ts";
 import { fetchChart, type HelmRepositoryUrlsByName, listHelmRepositories, normalizeRepositoryUrl } from "./fetchChart.ts";
-import { FetchError, HostNotAllowedError } from "./fetchError.ts";
+import { FetchError, HostNotAllowedError, VersionGoneError } from "./fetchError.ts";
 import { defaultFetchLimits, type FetchLimits } from "./fetcher.ts";
 import { fetchFile } from "./fetchFile.ts";
 import { fetchGit } from "./fetchGit.ts";
-import type { RemoteSource, RemoteSourceResolver, SourceLookupResult } from "./model.ts";
+import type { RemoteSource, RemoteSourceResolver, SourceLookupResult, StaleSource } from "./model.ts";
 import { authorizeAddress, type FetchPolicy } from "./policy.ts";
 
 export interface SourceResolverOptions {
@@ -95,12 +95,13 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
     if (cachedSource !== undefined && (isImmutableAddress(address) || cachedSource.fetchedAt > freshnessCutoff))
       return { current: toCachedLookup(address, cachedSource) };
     const fallBackToCache = (error: unknown): SourceLookupResult => {
-      if (cachedSource === undefined) return toMissingLookup(describeAddress(address), error);
-      return toCachedLookup(
-        address,
-        cachedSource,
-        error instanceof HostNotAllowedError ? "" : `; refreshing it failed: ${toFetchError(error).message}`,
-      );
+      if (cachedSource === undefined || error instanceof VersionGoneError) return toMissingLookup(describeAddress(address), error);
+      const { message, nextStep } =
+        error instanceof HostNotAllowedError
+          ? { message: error.message, nextStep: options.onConsentNeeded(error.host) }
+          : toFetchError(error);
+      const stale = { reason: `the cached copy of ${describeAddress(address)} may be out of date: ${message}`, nextStep };
+      return toCachedLookup(address, cachedSource, stale);
     };
     try {
       const pending = fetchIntoCache(address).then((fetchedSource) => toCachedLookup(address, fetchedSource), fallBackToCache);
@@ -164,12 +165,13 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   };
 }
 
-function toCachedLookup(address: SourceAddress, cachedSource: CachedSource, caveat = ""): SourceLookupResult {
+function toCachedLookup(address: SourceAddress, cachedSource: CachedSource, stale?: StaleSource): SourceLookupResult {
   if (isImmutableAddress(address)) return { state: "cached", ...cachedSource };
   const fetchTimeText = `${new Date(cachedSource.fetchedAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
   return {
     state: "cached",
     ...cachedSource,
-    note: `${describeAddress(address)} resolved to ${cachedSource.resolved} on ${fetchTimeText}${caveat}`,
+    note: `${describeAddress(address)} resolved to ${cachedSource.resolved} on ${fetchTimeText}`,
+    ...(stale && { stale }),
   };
 }

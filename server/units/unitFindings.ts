@@ -1,23 +1,17 @@
 /** Findings about a whole unit. Plans and the editor's diagnostics both read them here. */
-import type { FindingStatement, Severity } from "../../shared/ownership/finding.ts";
+
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { UnitFinding } from "../model/plan.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
-import type { UnitRule } from "../rules/rule.ts";
+import { listBuildFailures } from "./buildFailures.ts";
 import type { UnitBuild } from "./builds.ts";
-
-/** A unit finding before the user's severities and suppressions are applied. `severity` overrides the rule's default. */
-export interface UnitFindingDraft extends FindingStatement, SourceLocation {
-  readonly rule: UnitRule;
-  readonly severity?: Severity;
-}
+import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 
 /** A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already holds. */
 type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly UnitFindingDraft[];
 
-const unitChecks: readonly UnitCheck[] = [];
+const unitChecks: readonly UnitCheck[] = [(build) => listBuildFailures(build)];
 
 export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {
   return unitChecks

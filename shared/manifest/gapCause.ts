@@ -1,5 +1,5 @@
 /** Why something was not checked. The names are public: JSON reports print them, and users list them to put a cause out of scope. */
-export const gapCauses = [
+const gapCauses = [
   /** The file is encrypted with SOPS or git-crypt. */
   "encrypted",
   /** A remote chart, base or repository is not in the cache. */
@@ -8,6 +8,8 @@ export const gapCauses = [
   "stale",
   /** The cluster refused a request for lack of permission. */
   "not-permitted",
+  /** Some kinds may not be listed, so a Helm upgrade may delete objects of them unnoticed. */
+  "unlisted-kinds",
   /** The cluster did not answer, or did not accept the credentials. */
   "unreachable",
   /** No cluster is connected, or the saved objects lack the object, its managedFields or its values. */
@@ -37,3 +39,10 @@ export const gapCauses = [
 ] as const;
 
 export type GapCause = (typeof gapCauses)[number];
+
+/** Whether a name can be put out of scope: a cause, or the kind of an object. */
+export function isScopeName(name: string): boolean {
+  return /^[A-Z][A-Za-z\d]*$/.test(name) || gapCauses.some((cause) => cause === name);
+}
+
+export const scopeNameHint: string = `a kind, such as Secret, or one of ${gapCauses.join(", ")}`;

@@ -2,6 +2,7 @@
  * Parses one YAML document into its classification, objects and problems.
  * Invariant: never throws, marks at most one line per problem, and ignores documents that are not objects to apply.
  */
+
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
@@ -10,6 +11,7 @@ import { evaluateYaml, type OverriddenDuplicateKey } from "../yaml/evaluate.ts";
 import { type MapNode, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
 import { isLocalToolConfig } from "./couldBeManifest.ts";
 import { type DocumentSyntaxTrees, parseDocumentTrees } from "./documents.ts";
+import { isLockedByGitCrypt } from "./gitCrypt.ts";
 import { findMetadataTypeError, inheritTypeMetaFromList } from "./kubectlValues.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import { findFieldLocations } from "./locate.ts";
@@ -20,6 +22,7 @@ const maxDocumentLength = 3 * 1024 * 1024;
 
 /** Parses one of the documents that `splitDocuments` returns. */
 export function parseDocument(text: string): ManifestDocument {
+  if (isLockedByGitCrypt(text)) return createObjectlessDocument(text, "encrypted");
   if (text.length > maxDocumentLength) {
     const message = "documents over 3 MiB are not checked";
     return {

@@ -3,6 +3,7 @@
  * Invariant: never throws. Unknown settings are skipped with a warning, for forward compatibility. Invalid content is an error that
  * disables all of the file's rules, because the broken rule may be the one that selects the right cluster.
  */
+
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import { deducedType } from "../schema/deduced.ts";
@@ -10,6 +11,7 @@ import { evaluateYaml } from "../yaml/evaluate.ts";
 import { type CollectionEntry, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
 import { parseDocumentTrees } from "./documents.ts";
 import { findEndAfterComments } from "./dropFields.ts";
+import { isScopeName, scopeNameHint } from "./gapCause.ts";
 import { findGlobLimitError } from "./glob.ts";
 import { startOfLine } from "./lineIndex.ts";
 import { findFieldLocations } from "./locate.ts";
@@ -46,6 +48,8 @@ export interface PathRule {
   readonly aliases?: Readonly<Record<string, string>>;
   /** Additional field manager names that belong to the user. */
   readonly us?: readonly string[];
+  /** The causes and kinds that need not be checked. */
+  readonly outOfScope?: readonly string[];
 }
 
 /** A suppression of findings. */
@@ -184,6 +188,7 @@ const knownRuleKeys: ReadonlySet<string> = new Set([
   "ignores",
   "aliases",
   "us",
+  "outOfScope",
 ]);
 const knownIgnoreKeys: ReadonlySet<string> = new Set(["code", "reason", "field", "until"]);
 
@@ -227,6 +232,9 @@ class PathRulesReader {
       this.readString(rulePath, item, key),
     );
     const values = item.has("values") ? this.readValuesFiles([...rulePath, ...fieldPath("values")], item.get("values") ?? null) : undefined;
+    const outOfScope = item.has("outOfScope")
+      ? this.readScopeNames([...rulePath, ...fieldPath("outOfScope")], item.get("outOfScope") ?? null)
+      : undefined;
     const chart = this.readChart(rulePath, item);
     return {
       path,
@@ -244,6 +252,7 @@ class PathRulesReader {
       ...(ignores !== undefined && { ignores }),
       ...(aliases !== undefined && { aliases }),
       ...(us !== undefined && { us }),
+      ...(outOfScope !== undefined && { outOfScope }),
     };
   }
 
@@ -305,6 +314,15 @@ class PathRulesReader {
     return value.flatMap((name, index) => {
       if (typeof name === "string" && name !== "") return [name];
       this.reportWarning([...settingPath, { kind: "index", index }], "a manager's name must be a text");
+      return [];
+    });
+  }
+
+  private readScopeNames(settingPath: FieldPath, value: Value): PathRule["outOfScope"] {
+    if (!isList(value)) return this.reportWarning(settingPath, "outOfScope must be a list, such as [Secret, encrypted]");
+    return value.flatMap((name, index) => {
+      if (typeof name === "string" && isScopeName(name)) return [name];
+      this.reportWarning([...settingPath, { kind: "index", index }], `an item of outOfScope is ${scopeNameHint}`);
       return [];
     });
   }

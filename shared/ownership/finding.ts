@@ -50,6 +50,8 @@ export interface FindingStatement {
   readonly removalResult?: string | undefined;
   /** The name of the overlay or Helm release whose apply the finding is about. */
   readonly unitName?: string;
+  /** The tool's own word for the apply. */
+  readonly operation?: "Apply" | "Install" | "Upgrade" | "Sync" | undefined;
   /** Extra sentences about the source file, appended to the message: "This file also serves staging". */
   readonly notes?: readonly string[];
 }
@@ -85,8 +87,8 @@ export function adviseFieldRemoval(result = "", removalTarget = "the line"): Adv
   return { advice: `Remove ${removalTarget}${result}`, removalResult: result };
 }
 
-export function composeFindingMessage({ verdict, detail, advice, unitName, notes = [] }: FindingStatement): string {
-  return [composeMessagePrefix(verdict, unitName) + detail, ...(advice === undefined ? [] : [advice]), ...notes].join(". ");
+export function composeFindingMessage({ verdict, detail, advice, unitName, operation, notes = [] }: FindingStatement): string {
+  return [composeMessagePrefix(verdict, unitName, operation) + detail, ...(advice === undefined ? [] : [advice]), ...notes].join(". ");
 }
 
 /** The message without its advice, for outputs that print the advice separately. */
@@ -99,10 +101,10 @@ export function composeShortHeadline({ verdict, detail }: FindingStatement): str
   return verdict === "fails" || verdict === "failsServerSide" ? detail : composeMessagePrefix(verdict, undefined) + detail;
 }
 
-function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefined): string {
+function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefined, operation = "Apply"): string {
   const prefix = messagePrefixesByVerdict[verdict];
   if (typeof prefix === "string") return unitName === undefined ? prefix : `${unitName}: ${prefix}`;
-  return prefix(unitName === undefined ? "Apply" : `Apply of ${unitName}`);
+  return prefix(unitName === undefined ? operation : `${operation} of ${unitName}`);
 }
 
 /** Replaces parts of a finding's statement and composes its message again. New advice drops the old advice's command. */

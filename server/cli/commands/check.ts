@@ -48,7 +48,10 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
   const { markdownFile, output } = options;
   const needsDiffs = output === "markdown" || markdownFile !== undefined;
   const diffs: ObjectDiff[] = [];
-  const planRun = await planInputs(options, environment, needsDiffs ? createDiffPlanRequest(false, (diff) => diffs.push(diff)) : {});
+  const planRun = await planInputs(options, environment, {
+    ...(needsDiffs && createDiffPlanRequest(false, (diff) => diffs.push(diff))),
+    isForReport: true,
+  });
   if (planRun === undefined) return exitCodes.usage;
   environment.stdout(printReport(planRun, diffs, options, environment));
   try {

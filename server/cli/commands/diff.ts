@@ -29,11 +29,10 @@ export const diffCommand: CliCommand<CheckOptions> = {
 async function runDiff(options: CheckOptions, environment: CliEnvironment): Promise<number> {
   const isTextOutput = options.output === "text";
   const diffs: ObjectDiff[] = [];
-  const planRun = await planInputs(
-    options,
-    environment,
-    createDiffPlanRequest(isTextOutput && shouldUseColor(options, environment), (objectDiff) => diffs.push(objectDiff)),
-  );
+  const planRun = await planInputs(options, environment, {
+    ...createDiffPlanRequest(isTextOutput && shouldUseColor(options, environment), (objectDiff) => diffs.push(objectDiff)),
+    isForReport: true,
+  });
   if (planRun === undefined) return exitCodes.usage;
   const report = printReport(planRun, diffs, options, environment);
   // As with kubectl diff, stdout is empty where nothing differs.

@@ -1,11 +1,13 @@
 /** A folder of plain manifests as Argo CD reads it. Counterpart in Go: `findManifests` of the repo-server. */
+
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import type { Glob } from "../../../shared/manifest/glob.ts";
 import { countExpandedYamlValues } from "../../render/kustomize/inputFiles.ts";
 import { mapFieldSourcesAsWritten } from "../../render/kustomize/sources.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../../render/model.ts";
-import { addRenderOmissions, createRenderProblemAt, throwRenderErrorAt } from "../../render/refusals.ts";
+import { addRenderOmissions, createRenderProblemAt, throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";
 import type { SourceFolder } from "../discovery.ts";
 import { parseSlashMatchingGlob } from "../globs.ts";
 import { fieldAt, parseLocatedObjects } from "../locatedFields.ts";
@@ -32,6 +34,10 @@ export async function renderDirectorySource({ source, workspace }: SourceRenderR
       gaps.push(createRenderProblemAt(pathField, `${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin"));
       return false;
     }
+    if (isLockedByGitCrypt(text)) {
+      gaps.push(createRenderProblemAt(pathField, `${name} is encrypted with git-crypt`, "Unlock it", "encrypted"));
+      return false;
+    }
     textsByFile.set(file, text);
     for (const manifest of readManifests(file, text)) {
       valueCount += countExpandedYamlValues(manifest.value, maxExpandedYamlValues - valueCount);
@@ -54,7 +60,7 @@ function readManifests(file: string, text: string): readonly LocatedValue[] {
     const documentWithoutKind = documents.find(({ value }) => !stringAt(value, "kind"));
     return documentWithoutKind === undefined
       ? documents
-      : throwRenderErrorAt(documentWithoutKind, "Argo CD rejects a document without a kind", "Add the kind, or exclude the file");
+      : throwFailureAt(documentWithoutKind, "Argo CD rejects a document without a kind", "Add the kind, or exclude the file");
   } catch (error) {
     if (!(error instanceof RenderError) || [/apiVersion"?:/, /kind"?:/, /metadata"?:/].every((keyPattern) => keyPattern.test(text)))
       throw error;

@@ -6,7 +6,7 @@ import { isWithin, toSlashes } from "../../files/findFiles.ts";
 import { joinWithin } from "../../files/repository.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 import { attachTemplateLocations, type LocatedValue } from "../../render/locatedValues.ts";
-import { throwRenderErrorAt } from "../../render/refusals.ts";
+import { throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";
 import { readInlineValues } from "../chartValues.ts";
 import type { SourceFolder } from "../discovery.ts";
 import { parsePathGlob } from "../globs.ts";
@@ -58,7 +58,11 @@ async function resolveValueFileEntry(
     return [{ unknown: `values from a ${name.split(":", 1)[0]}:// address` }];
   const fileLocation = await locateValuesFile(entry, request, folder);
   const handleMissingFile = (): readonly ValuesSource[] =>
-    isOptional ? [] : throwRenderErrorAt(entry, `the values file ${name} is not there`, "Correct the path, or set ignoreMissingValueFiles");
+    isOptional
+      ? []
+      : throwFailureAt(entry, `the values file ${name} is not there`, "Correct the path, or set ignoreMissingValueFiles", {
+          missingPath: fileLocation?.file ?? name,
+        });
   if (isGlob(name) && !urlSchemePattern.test(name)) {
     const files = fileLocation?.isFetched === false ? await expandGlob(fileLocation.file, workspace.repository) : undefined;
     return files === undefined ? [{ unknown: `the values files that match ${name}` }] : files.length > 0 ? files : handleMissingFile();

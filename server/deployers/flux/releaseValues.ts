@@ -5,7 +5,7 @@
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
-import { throwRenderErrorAt } from "../../render/refusals.ts";
+import { throwFailureAt } from "../../render/refusals.ts";
 import { convertSetFlagToValues, isSopsEncrypted, parseSetFlagKeys, readInlineValues } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseEmbeddedYaml } from "../locatedFields.ts";
@@ -46,8 +46,12 @@ async function readValuesReference(
   if (configMap === undefined) return unknownValues;
   const dataField = fieldAt(configMap, "data", valuesKey);
   if (dataField === undefined && valueAt(reference.value, "optional") === true) return [];
-  if (dataField === undefined)
-    throwRenderErrorAt(reference, `the ConfigMap ${name} has no key ${valuesKey}`, "Correct valuesKey, or set optional: true");
+  if (dataField === undefined) {
+    // A ConfigMap without data is there for a controller to fill.
+    if (fieldAt(configMap, "data") === undefined || valuesKey.includes("${")) workspace.markSourceUncertain();
+    const field = fieldAt(reference, "valuesKey") ?? fieldAt(reference, "name") ?? reference;
+    throwFailureAt(field, `the ConfigMap ${name} has no key ${valuesKey}`, "Correct valuesKey, or set optional: true");
+  }
   const text = String(dataField.value);
   if (isSopsEncrypted(text)) return unknownValues;
   if (targetPath === undefined)

@@ -69,6 +69,8 @@ export async function openSourceFolder(
   const pathField = fieldAt(referringSpec, pathKey) ?? referringSpec;
   const kind = stringAt(reference, "kind") ?? "GitRepository";
   if (kind !== "GitRepository") {
+    // The pipeline that builds an image or fills a bucket may add files.
+    workspace.markSourceUncertain();
     const folder = await findLocalFolder(reference, sourcePath, repository);
     if (folder !== undefined) return { folder, top: repository.top };
     throwRenderErrorAt(
@@ -92,6 +94,7 @@ export async function openSourceFolder(
   };
   if (listAt(spec, "include").some(overlapsSourcePath))
     throwRenderErrorAt(pathField, "its GitRepository includes another repository there", "Check the included repository itself", "remote");
+  if (listAt(spec, "include").length > 0 || reference !== declaredPath.reference || refKey === "tag") workspace.markSourceUncertain();
   const ref = refKey === undefined ? "master" : stringAt(spec, "ref", refKey);
   return openGitFolder(
     { url, ref, rangeOf: refKey === "semver" ? "flux" : undefined, path: sourcePath },

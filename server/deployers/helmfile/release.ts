@@ -5,7 +5,7 @@ import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../share
 import type { ApplyDeclaration } from "../../files/declarations.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
-import { throwRenderErrorAt } from "../../render/refusals.ts";
+import { throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";
 import { isVersionInRange } from "../../sources/versionRanges.ts";
 import {
   convertSetParameter,
@@ -200,7 +200,9 @@ async function readValuesEntry(
   const text = await workspace.readText(file, workspace.repository.top);
   if (text === undefined) {
     const missingFileHandler = stringAt(release, "missingFileHandler") || stringAt(state.settings.value, "missingFileHandler") || "Error";
-    return missingFileHandler === "Error" ? throwRenderErrorAt(entry, `the values file ${name} is not there`, "Correct the path") : [];
+    return missingFileHandler === "Error"
+      ? throwFailureAt(entry, `the values file ${name} is not there`, "Correct the path", { missingPath: file })
+      : [];
   }
   return [
     file,

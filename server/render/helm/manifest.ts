@@ -1,6 +1,9 @@
 /** Renders the objects of a release and determines what is unknown about them offline. An ordinary chart needs only one run of Helm. */
+
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { RenderError, type Rendering, type RenderProblem } from "../model.ts";
+import { throwRenderError } from "../refusals.ts";
+import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
 import { type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import { describeHelmFailure, toHelmRenderError } from "./failures.ts";
@@ -111,7 +114,15 @@ async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownC
     const unvalidatedResult = await run({ edits });
     const [firstError] = errors;
     if ("stderr" in unvalidatedResult && firstError !== undefined)
-      throw new RenderError("failed", firstError.message, firstError.file, firstError.range);
+      throw new RenderError(
+        "failed",
+        firstError.message,
+        firstError.file,
+        firstError.range,
+        "Correct or remove the value",
+        undefined,
+        hasUnresolvedValues(inputs) ? undefined : {},
+      );
     result = unvalidatedResult;
   }
   if ("output" in result) return { ...result, edits, errors, notes, leftOut: [] };
@@ -129,9 +140,13 @@ async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownC
     ...(disabledCheckEdits.length > 0 ? [relaxedEdits] : []),
     ...(lookupStubEdits.length > 0 ? [[...relaxedEdits, ...lookupStubEdits]] : []),
   ];
+  let lastFailure = result;
   for (const attemptEdits of attempts) {
     const retryResult = await run({ edits: attemptEdits });
-    if ("stderr" in retryResult) continue;
+    if ("stderr" in retryResult) {
+      lastFailure = retryResult;
+      continue;
+    }
     const reason =
       attemptEdits === installLikeEdits ? "the upgrade may fail" : "the chart demands something that is only known at apply time";
     const gap = createRenderGap(chart.declaredAt, `${reason}; ${describeHelmFailure(result.stderr, inputs)}`);
@@ -143,7 +158,7 @@ async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownC
       leftOut: [{ ...gap, kinds: [], ...(attemptEdits === installLikeEdits && { isUpgradeOnly: true }) }],
     };
   }
-  throw toHelmRenderError(result, inputs);
+  return throwRenderError(judgeHelmFailure(result, lastFailure, inputs, taintedInputs));
 }
 
 /** One gap for each unknown input that may add or remove objects. */

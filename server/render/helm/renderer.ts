@@ -1,9 +1,11 @@
 /** Renders a release: reads the chart and its values, runs Helm on copies of them, and locates the objects or all their fields. */
+
 import { createHash } from "node:crypto";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createLruCache, type LruCache } from "../../common/lruCache.ts";
-import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems, locateValue, refuseLockedFile } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
+import { toRenderProblem, withoutCertainty } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
@@ -81,6 +83,9 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     async render(requestedRelease, options) {
       const remoteDeclaration = requestedRelease.remote?.declaredAt;
       let files: Rendering["files"] = new Map(remoteDeclaration && [[remoteDeclaration.file, remoteDeclaration.text]]);
+      /** Whether the real Helm may get another chart, other values or another operation, so that a failure here proves nothing. */
+      let hasGuessedInputs = false;
+      let mayReuseValues = false;
       try {
         const loadOptions = { ...options, fetchedChartCache, reader: createChartReader(options.open) };
         const chart = await loadChart(requestedRelease, loadOptions);
@@ -90,11 +95,15 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         ];
         const mayBeInstall =
           requestedRelease.operation === undefined && dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers });
-        const isInstall = mayBeInstall && (await options.hasRelease?.().catch(() => undefined)) === false;
+        const hasRelease = mayBeInstall ? await options.hasRelease?.().catch(() => undefined) : undefined;
+        const isInstall = hasRelease === false;
         const release: Release = isInstall ? { ...requestedRelease, operation: "install" } : requestedRelease;
         const { layers, storedValues } = await addStoredValues(release, givenLayers, options.readLastRelease);
         const loadedInputs = { release, chart, templates, layers };
         files = collectSourceFileTexts(loadedInputs);
+        for (const template of templates.values()) refuseLockedFile(template.file, getChartFileText(template));
+        hasGuessedInputs = (mayBeInstall && hasRelease === undefined) || chart.leftOut.length > 0;
+        mayReuseValues = storedValues === "unread";
         const { file, range } = chart.declaredAt;
         if (!options.trusted) throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
         const capabilities = await resolveCapabilities(loadedInputs, options.capabilities);
@@ -107,8 +116,10 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       } catch (error) {
         if (options.signal?.aborted)
           return { objects: [], files, refusal: new RenderError("kubectl", "it was cancelled", requestedRelease.chart).refusal };
-        if (error instanceof RenderError) return { objects: [], files, refusal: error.refusal };
-        throw error;
+        const refusal = toRenderProblem(error);
+        if (refusal.failure === undefined) return { objects: [], files, refusal };
+        const reusesValues = mayReuseValues && (await options.hasRelease?.().catch(() => undefined)) !== false;
+        return { objects: [], files, refusal: hasGuessedInputs || reusesValues ? withoutCertainty(refusal) : refusal };
       }
     },
   };

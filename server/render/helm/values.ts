@@ -1,10 +1,12 @@
 /** Represents a release's values as layers, one per values file, and finds where the effective value of a key is written. */
+
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
-import { getFields, type LocatedValue } from "../locatedValues.ts";
+import { pathExists } from "../../files/repository.ts";
+import { getFields, type LocatedValue, refuseLockedFile } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import type { Chart, ChartLoadOptions, ChartScope } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
@@ -53,7 +55,15 @@ export async function readValuesLayers(release: Release, chart: Chart, { reader,
   for (const [index, source] of release.values.entries()) {
     const name = `values${String(index).padStart(3, "0")}.yaml`;
     if (typeof source === "string") {
-      layers.push(createLayer(name, await reader.readFile(source, top)));
+      const file = await reader.readFile(source, top).catch(async (error: unknown) => {
+        if (await pathExists(source)) throw error;
+        const declaration = release.remote?.declaredAt.file ?? release.rules?.file ?? chart.declaredAt.file;
+        const message = `${path.basename(source)} is not there`;
+        throw new RenderError("broken", message, declaration, undefined, "Restore it, or correct the path", undefined, {
+          missingPath: source,
+        });
+      });
+      layers.push(createLayer(name, file));
     } else if ("part" in source) {
       const { part, text } = source;
       layers.push({ name, content: printJson(part.value), file: part.text.file, text, documents: () => [part] });
@@ -69,8 +79,10 @@ export async function readValuesLayers(release: Release, chart: Chart, { reader,
         layers.push(createLayer(name, file, chart.scopes[0]?.isReadOnly ? chart.scopes[0] : undefined));
       } catch (error) {
         if (!(error instanceof RenderError)) throw error;
-        if (source.optional !== true || error.refusal.code !== "broken")
-          throw new RenderError(error.refusal.code, error.message, chart.declaredAt.file, chart.declaredAt.range);
+        if (source.optional === true && error.refusal.code === "broken") continue;
+        const [missingPath, { file, range }] = [path.join(chart.location, source.inChart), chart.declaredAt];
+        const failure = error.refusal.code === "broken" && !(await pathExists(missingPath)) ? { missingPath } : undefined;
+        throw new RenderError(error.refusal.code, error.message, file, range, undefined, undefined, failure);
       }
     }
   }
@@ -78,6 +90,7 @@ export async function readValuesLayers(release: Release, chart: Chart, { reader,
 }
 
 function createLayer(name: string, file: ChartFile, scope?: ChartScope): ValuesLayer {
+  refuseLockedFile(file.file, getChartFileText(file));
   return {
     name,
     content: getChartFileText(file),

@@ -1,6 +1,8 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { maskSecretsInError } from "../maskError.ts";
 import { RenderError, type RenderedObject } from "../model.ts";
+import { throwRenderError } from "../refusals.ts";
+import { explainCertainFailure } from "./certainFailures.ts";
 import { collectFieldsUsedInSelectors, createSanitizedTree } from "./copies.ts";
 import { restoreFileNames } from "./errorText.ts";
 import { containsOnlyCrds, renderCrdFiles } from "./inProcess.ts";
@@ -67,7 +69,15 @@ export function createKustomizeBuild(root: KustomizeLayer, kustomize: KustomizeR
         listNonSecretObjectNames(layers),
       );
       const cause = restoreFileNames(maskedError, layers, repositoryRoot);
-      throw new RenderError(plainOutput.isToolUnavailable ? "kubectl" : "failed", cause, root.file, undefined, undefined, shortProblem);
+      const { refusal } = new RenderError(
+        plainOutput.isToolUnavailable ? "kubectl" : "failed",
+        cause,
+        root.file,
+        undefined,
+        undefined,
+        shortProblem,
+      );
+      return throwRenderError({ ...refusal, ...explainCertainFailure(maskedError, layers) });
     },
     async locateObjects(plainObjects) {
       const matchedObjects = locateObjectsByKindAndName(await plainObjects, layers);

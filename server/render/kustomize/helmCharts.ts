@@ -29,6 +29,7 @@ export interface HelmChartsEntry {
 }
 
 export interface ChartInflater {
+  hasInflated(): boolean;
   /** Renders a chart into an in-memory file of objects for kustomize. Throws `RenderError`. */
   inflate(entry: HelmChartsEntry): Promise<InMemoryManifestFile>;
   /** Maps the built objects back to the charts' files, and adds what the charts left out. */
@@ -47,6 +48,7 @@ export function createChartInflater(
   const inflatedCharts: InflatedChart[] = [];
   let chartCount = 0;
   return {
+    hasInflated: () => inflatedCharts.length > 0,
     async inflate(chart) {
       const { entry, top } = chart;
       if (overrides !== undefined && !overrides.inflatesCharts)

@@ -98,7 +98,10 @@ function assertNoDuplicateObjects(objects: readonly TransformedObject[]): void {
     if (earlierFile !== undefined) {
       const locationText =
         earlierFile === file ? `twice in ${path.basename(file)}` : `in ${path.basename(earlierFile)} and ${path.basename(file)}`;
-      throw new RenderError("failed", `${name} stands ${locationText}, which kustomize refuses`, file);
+      const message = `${name} is defined ${locationText}, which kustomize refuses`;
+      const nameSource = sources.get("/metadata/name");
+      const range = nameSource?.file === file ? (nameSource.key ?? nameSource.value) : undefined;
+      throw new RenderError("failed", message, file, range, "Remove or rename one of them", undefined, {});
     }
     filesByObjectId.set(id, file);
   }

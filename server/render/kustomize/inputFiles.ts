@@ -10,8 +10,8 @@ import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
 import { getErrorCode, readRegularFile, withDiskTimeout } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
-import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments } from "../locatedValues.ts";
-import { RenderError, type RenderProblem } from "../model.ts";
+import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments, refuseLockedFile } from "../locatedValues.ts";
+import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
 import type { KustomizeReadOptions, ReferencedFile } from "./layerModel.ts";
 
 export interface KustomizeInputReader {
@@ -49,9 +49,7 @@ export async function createKustomizeInputReader(
     const realPathPromise = withDiskTimeout(() => realpath(file)).catch((error: unknown) =>
       unsavedText === undefined ? Promise.reject(error) : resolveNearestFolder(file),
     );
-    const realPath = await realPathPromise.catch((error: unknown) =>
-      throwInputFileError("broken", `${name} ${describeReadError(error)}`, referrer, file),
-    );
+    const realPath = await realPathPromise.catch((error: unknown) => throwReadError(error, referrer, file));
     const fetchedRoot = findFetchedRoot(file);
     if (
       !isWithin(
@@ -62,15 +60,14 @@ export async function createKustomizeInputReader(
       throwInputFileError("outside", `${name} lies outside of the repository`, referrer, file);
     const content =
       unsavedText === undefined
-        ? await readRegularFile(file, maxInputBytes).catch((error: unknown) =>
-            throwInputFileError("broken", `${name} ${describeReadError(error)}`, referrer, file),
-          )
+        ? await readRegularFile(file, maxInputBytes).catch((error: unknown) => throwReadError(error, referrer, file))
         : Buffer.from(unsavedText);
     totalBytes += content.length;
     if (totalBytes > maxInputBytes || readCache.size > maxInputFiles)
       throwInputFileError("tooLarge", "the files of this kustomization are too many or too large", referrer, file);
     const text = unsavedText ?? decodeText(content);
     texts.set(file, text);
+    refuseLockedFile(file, text);
     const documents = isYaml ? parseLocatedDocuments(text, locateWholeFile(file, text)) : [];
     for (const { value } of documents) totalValues += countExpandedYamlValues(value, maxExpandedValues - totalValues);
     if (totalValues >= maxExpandedValues) throwInputFileError("tooLarge", "with its aliases this file is too large", undefined, file);
@@ -106,15 +103,33 @@ export function throwInputFileError(
   message: string,
   referrer: LocatedValue | undefined,
   file?: string,
+  failure?: CertainFailure,
 ): never {
   const location = referrer && locateValue(referrer);
-  throw new RenderError(code, message, location?.file ?? file ?? "", location?.value);
+  throw new RenderError(
+    code,
+    message,
+    location?.file ?? file ?? "",
+    location?.value,
+    failure?.missingPath && "Restore it, or correct the entry",
+    undefined,
+    failure,
+  );
+}
+
+export function throwReadError(error: unknown, referrer: LocatedValue | undefined, file: string): never {
+  const failure = isMissingFileError(error) ? { missingPath: file } : undefined;
+  throwInputFileError("broken", `${path.basename(file)} ${describeReadError(error)}`, referrer, file, failure);
+}
+
+function isMissingFileError(error: unknown): boolean {
+  return ["ENOENT", "ENOTDIR"].includes(getErrorCode(error));
 }
 
 /** Describes a read error, as a phrase that follows the file name. */
 export function describeReadError(error: unknown): string {
   const code = getErrorCode(error);
-  if (code === "ENOENT" || code === "ENOTDIR") return "is not there";
+  if (isMissingFileError(error)) return "is not there";
   return code === "EFBIG" ? "is too large" : `cannot be read (${code})`;
 }
 

@@ -107,7 +107,7 @@ export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>):
   const refuseNonLists = (mapFields: ReadonlyMap<string, LocatedValue>, names: readonly string[]): void => {
     for (const [name, field] of mapFields)
       if (names.includes(name) && field.value !== null && !isList(field.value))
-        throwInputFileError("broken", `${name} must be a list`, field);
+        throwInputFileError("broken", `${name} must be a list`, field, undefined, {});
   };
   refuseNonLists(fields, listFieldNames);
   for (const [name, field] of fields) {

@@ -9,7 +9,7 @@ import { withDiskTimeout } from "../../files/regularFile.ts";
 import { getFields, type LocatedValue, listItems, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import type { ChartInflater } from "./helmCharts.ts";
-import { createKustomizeInputReader, describeReadError, isFile, maxInputBytes, throwInputFileError } from "./inputFiles.ts";
+import { createKustomizeInputReader, isFile, maxInputBytes, throwInputFileError, throwReadError } from "./inputFiles.ts";
 import {
   assertOnlySupportedKeys,
   hasNoContent,
@@ -78,7 +78,7 @@ export async function readKustomizationTree(
     const layer = unresolvedByFolder.get(layerFolder) as UnresolvedLayer;
     // Including an ancestor folder also counts as a cycle.
     if (includingFolders.some((includingFolder) => isWithin(includingFolder, layerFolder)))
-      throw new RenderError("broken", "kustomize refuses a kustomization that uses itself or a folder around it", layer.file);
+      throwInputFileError("broken", "kustomize refuses a kustomization that uses itself or a folder around it", undefined, layer.file, {});
     const includeChain = [...includingFolders, layerFolder];
     const resources = layer.resources.map((resource) => (typeof resource === "string" ? assembleLayer(resource, includeChain) : resource));
     const components = layer.components.map((componentFolder) => assembleLayer(componentFolder, includeChain));
@@ -130,9 +130,9 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
     return target;
   }
 
-  /** Records an unavailable remote resource as a gap, so that the other resources are still checked. Rethrows any other error. */
+  /** Records a remote or encrypted resource as a gap, so that the other resources are still checked. Rethrows any other error. */
   function recordMissingRemote(error: unknown): undefined {
-    if (!(error instanceof RenderError) || error.refusal.code !== "remote") throw error;
+    if (!(error instanceof RenderError) || !["remote", "encrypted"].includes(error.refusal.code)) throw error;
     missingRemoteErrors.push(error);
   }
 
@@ -203,8 +203,10 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
     const [name, secondName] = kustomizationNames.filter((_, index) => existenceFlags[index]);
     if (name === undefined) {
       if (overrides?.listResources === undefined) {
-        const problem = await withDiskTimeout(() => stat(folder)).then(() => "has no kustomization.yaml", describeReadError);
-        throwInputFileError("broken", `${path.basename(folder)} ${problem}`, referrer ?? overrides?.declaration, folder);
+        const entry = referrer ?? overrides?.declaration;
+        await withDiskTimeout(() => stat(folder)).catch((error: unknown) => throwReadError(error, entry, folder));
+        const failure = { missingPath: path.join(folder, "kustomization.yaml") };
+        throwInputFileError("broken", `${path.basename(folder)} has no kustomization.yaml`, entry, folder, failure);
       }
       const [generatedDocument] = parseLocatedDocuments(
         printJson(new Map([["resources", await overrides.listResources()]])),
@@ -217,7 +219,7 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
       };
     }
     if (secondName !== undefined)
-      throwInputFileError("broken", `${path.basename(folder)} has both ${name} and ${secondName}`, referrer, folder);
+      throwInputFileError("broken", `${path.basename(folder)} has both ${name} and ${secondName}`, referrer, folder, {});
     const file = path.join(folder, name);
     const { id, documents } = await readOnce(file, true, referrer);
     const [document] = documents;
@@ -253,7 +255,8 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
         .map(async (reference) => {
           const resourcePath = await resolveReference(reference, folder).catch(recordMissingRemote);
           if (resourcePath === undefined) return [];
-          if (open.has(resourcePath) || (await isFile(resourcePath))) return (await readInput(reference, folder))[1];
+          if (open.has(resourcePath) || (await isFile(resourcePath)))
+            return (await readInput(reference, folder).catch(recordMissingRemote))?.[1] ?? [];
           folders.push([resourcePath, reference.entry]);
           return resourcePath;
         });

@@ -11,7 +11,7 @@ import { createLatestResultCache } from "../../common/lruCache.ts";
 import { createChartRenderer } from "../helm/renderer.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../model.ts";
-import { toRenderProblem } from "../refusals.ts";
+import { toRenderProblem, withoutCertainty } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { createKustomizeBuild, listKustomizeLayers } from "./build.ts";
@@ -43,7 +43,9 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
       objects,
       files,
       // Gaps caused by a missing remote base inherit its next step, since fetching the base resolves them too.
-      ...(leftOut && { leftOut: [leftOut.refusal, ...extraGaps.map((gap) => ({ ...leftOut.refusal, ...gap }))] }),
+      ...(leftOut && {
+        leftOut: [leftOut.refusal, ...extraGaps.map((gap) => ({ ...leftOut.refusal, ...gap, code: leftOut.refusal.code }))],
+      }),
     });
     const inProcessObjects = renderWithoutKustomize(root);
     const treeWithoutRemotes =
@@ -79,7 +81,15 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
   return {
     async render(folder, options) {
       const [remotes, charts] = [createRemoteResourceResolver(options), createChartInflater(helm, options)];
-      const toRefusedRendering = (error: unknown): Rendering => ({ objects: [], files: new Map(), refusal: toRenderProblem(error) });
+      const toRefusedRendering = (error: unknown): Rendering => {
+        const problem = toRenderProblem(error);
+        // A chart may render other objects for the real cluster, and kustomize may accept those.
+        return {
+          objects: [],
+          files: new Map(),
+          refusal: problem.code === "failed" && charts.hasInflated() ? withoutCertainty(problem) : problem,
+        };
+      };
       return remotes.relocateFetchedSources(
         await renderTree(folder, options, { remoteResolver: remotes, charts }).then(charts.restoreChartSources, toRefusedRendering),
       );

@@ -102,7 +102,7 @@ describe("exit codes", () => {
     ["an object that does not parse", "apiVersion: v1\nkind: Pod\nspec: [", 2, /^error: <stdin>: line 3: /],
     ["a bad document beside a good one", `${manifest}---\napiVersion: v1\nkind: Pod\nspec: [`, 2, /^error: <stdin>: line 8: /],
     ["nothing", "", 2, /^error: cannot read <stdin>: it is empty; did the previous command fail\?\n$/],
-    ["no Kubernetes object", "a: 1", 0, /^not checked: <stdin>:1; no Kubernetes object\n$/],
+    ["no Kubernetes object", "a: 1", 1, /^$/],
     [
       "an object that is not among the saved ones",
       manifest,

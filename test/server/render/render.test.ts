@@ -135,8 +135,8 @@ const refused: Readonly<Record<string, readonly [text: string, message: string, 
   "a folder that is a link out": ["resources: [link]", "outside: kustomization.yaml lies outside of the repository", "link"],
   "two objects of one name": [
     "resources: [web.yaml, other.yaml]",
-    "failed: Deployment web stands in web.yaml and other.yaml, which kustomize refuses",
-    "",
+    "failed: Deployment web is defined in web.yaml and other.yaml, which kustomize refuses",
+    "name",
   ],
   itself: ["resources: [../app]", "broken: kustomize refuses a kustomization that uses itself or a folder around it", ""],
   "a kustomization that needs kubectl, in an untrusted workspace": [

@@ -92,7 +92,7 @@ describe("files and the cache", () => {
     expect(read(await open()("a.yaml"))).toBe("v2");
     server.close();
     expect(read(await open({ allowedHosts: [], mirrors: {} })("a.yaml"))).toBe("v2");
-    expect(await open()("a.yaml")).toMatchObject({ note: expect.stringMatching(/resolved to .* UTC; refreshing it failed/) });
+    expect(await open()("a.yaml")).toMatchObject({ stale: { reason: expect.stringMatching(/^the cached copy of .* may be out of date/) } });
   });
 
   test("parallel runs share one entry, and a damaged cache is fetched again", async () => {

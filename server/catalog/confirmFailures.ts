@@ -1,0 +1,40 @@
+/** Keeps a render failure certain only if it does not come from this checkout. */
+import path from "node:path";
+import { mayBeMissingOnlyHere } from "../files/partialCheckout.ts";
+import { readTextWithin } from "../files/repository.ts";
+import type { Rendering, RenderProblem } from "../render/model.ts";
+import { withoutCertainty } from "../render/refusals.ts";
+
+interface FailureContext {
+  readonly root: string;
+  readonly open: ReadonlyMap<string, string> | undefined;
+  /** Set if the deployer may get other files than those that were rendered. */
+  readonly isSourceUncertain: boolean;
+}
+
+/** Also adds the text of the file at which a certain failure is reported, since a refused rendering may have none. */
+export async function confirmFailures(rendering: Rendering, { root, open, isSourceUncertain }: FailureContext): Promise<Rendering> {
+  const { refusal, leftOut } = rendering;
+  if (![refusal, ...(leftOut ?? [])].some((problem) => problem?.failure !== undefined)) return rendering;
+  const files = new Map(rendering.files);
+  async function confirm(problem: RenderProblem): Promise<RenderProblem> {
+    const { failure, file } = problem;
+    if (failure === undefined) return problem;
+    const { missingPath } = failure;
+    const isPathUncertain =
+      missingPath !== undefined && (/\$|\{\{/.test(missingPath.replace(root, "")) || (await mayBeMissingOnlyHere(missingPath, root)));
+    if (isSourceUncertain || isPathUncertain || rendering.staleSources !== undefined) return withoutCertainty(problem);
+    const text = files.get(file) ?? open?.get(file) ?? (await readTextWithin(file, root).catch(() => undefined));
+    if (text === undefined) return problem;
+    files.set(file, text);
+    const name = path.basename(missingPath ?? "");
+    const start = name !== "" && problem.range.end === 0 ? text.indexOf(name) : -1;
+    return start < 0 ? problem : { ...problem, range: { start, end: start + name.length } };
+  }
+  return {
+    ...rendering,
+    ...(refusal && { refusal: await confirm(refusal) }),
+    ...(leftOut && { leftOut: await Promise.all(leftOut.map(confirm)) }),
+    files,
+  };
+}

@@ -1,0 +1,20 @@
+/** Divides what is missing from a rendering into failures, which are certain, and gaps, which are not. */
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import type { Plan } from "../model/plan.ts";
+import { listBuildFailures } from "../units/buildFailures.ts";
+import { createUnitFinding } from "../units/unitFindings.ts";
+import { listRenderGaps } from "./planBuild.ts";
+
+/** Plans a unit that has no build. `isNamed` is as for `listBuildFailures`. */
+export function planRenderProblems(
+  renderedUnit: RenderedUnit,
+  config: Pick<Snapshot, "levels" | "ignores">,
+  isNamed = true,
+): Pick<Plan, "findings" | "gaps"> {
+  const { files } = renderedUnit.rendering;
+  const findings = listBuildFailures(renderedUnit, isNamed).flatMap(
+    (draft) => createUnitFinding(draft, config, files.get(draft.file)) ?? [],
+  );
+  return { findings, gaps: listRenderGaps(renderedUnit, findings) };
+}

@@ -1,0 +1,92 @@
+/** Decides whether the real Helm fails as our isolated run did, and finds the value that makes a chart refuse. */
+import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { locateValue } from "../locatedValues.ts";
+import type { RenderProblem } from "../model.ts";
+import { findTemplate } from "./chart.ts";
+import { getChartFileText } from "./chartFiles.ts";
+import { findTemplatesInHelmError, toHelmRenderError } from "./failures.ts";
+import type { HelmFailure, HelmInputs } from "./model.ts";
+import { findValueReferences, listTemplateActions, readControlKeyword, type TemplateAction } from "./templateSyntax.ts";
+import type { UnknownChartInput } from "./unknownInputs.ts";
+import { type ChartValueNode, findEffectiveChartValue, mayBeSetByFlag, toReleaseKeyPath } from "./values.ts";
+
+/** Errors of templates and values that do not depend on Helm's version. */
+const templateErrorPattern =
+  /nil pointer evaluating|can't evaluate field|wrong type for value|parse error (?:at|on)|no template ".{1,200}" associated/;
+const versionDependentPattern = /function "\w+" not defined|HelmVersion|\bhelm (?:version|v?\d)/i;
+/** Text in values that something replaces before the real Helm sees it: variables, SOPS, vals and argocd-vault-plugin. */
+const unresolvedValuePattern = /\$\{|\$ARGOCD_|ENC\[|\bref\+\w+:|<path:/;
+
+/** `relaxedFailure` is that of the last retry, in which the checks that read unknown inputs were disabled. */
+export function judgeHelmFailure(
+  failure: HelmFailure,
+  relaxedFailure: HelmFailure,
+  inputs: HelmInputs,
+  unknownInputs: readonly UnknownChartInput[],
+): RenderProblem {
+  const problem = toHelmRenderError(failure, inputs).refusal;
+  const [error, relaxedError] = [readError(failure), readError(relaxedFailure)];
+  if (problem.code !== "failed" || error !== relaxedError || versionDependentPattern.test(error)) return problem;
+  const quotedError = problem.message.replace(/^helm says: /, "");
+  if (error.includes("chart requires kubeVersion"))
+    return inputs.capabilities.kubeVersion === undefined
+      ? problem
+      : { ...problem, failure: { detail: quotedError }, nextStep: "Use a version of the chart that supports this cluster" };
+  if (/failed to parse values\d{3}\.yaml|cannot load values\.yaml/.test(error)) return { ...problem, failure: { detail: quotedError } };
+  if (hasUnresolvedValues(inputs)) return problem;
+  const hasUnknownValues = inputs.layers.some(({ unknown }) => unknown !== undefined);
+
+  if (error.includes("execution error at (")) {
+    const value = findRejectedValue(error, inputs);
+    // Tracing misses some ways to read a value, so with unread values only a check of a known one is trusted.
+    if (hasUnknownValues && value === undefined) return problem;
+    const location = value && locateValue(value.locatedValue);
+    return {
+      ...problem,
+      ...(location && { file: location.file, range: location.key ?? location.value }),
+      failure: { detail: quotedError.replace(/^execution error at \([^)]*\): /, "").replace(/\.$/, "") },
+      nextStep: value === undefined ? "Set the values that the chart asks for" : "Change or remove the value",
+    };
+  }
+  const failingTemplates = new Set(findTemplatesInHelmError(error).map(({ printed }) => findTemplate(inputs.chart, printed)?.name));
+  const readsUnknownInput = unknownInputs.some(({ bodies }) => bodies.some(({ name }) => failingTemplates.has(name)));
+  return templateErrorPattern.test(error) && !hasUnknownValues && !readsUnknownInput
+    ? { ...problem, failure: { detail: quotedError }, nextStep: "Correct the template, or the values that it reads" }
+    : problem;
+}
+
+export function hasUnresolvedValues({ layers, release }: Pick<HelmInputs, "layers" | "release">): boolean {
+  const userTexts = layers.flatMap(({ scope, content }) => (scope === undefined ? content : []));
+  return [...userTexts, ...release.flags].some((text) => unresolvedValuePattern.test(text));
+}
+
+/** Returns Helm's error without columns, which the edits of a retry shift. */
+function readError({ stderr }: HelmFailure): string {
+  return stderr.slice(Math.max(0, stderr.search(/^Error: /m))).replace(/(:\d{1,9}):\d{1,9}/g, "$1");
+}
+
+/** Finds a value that the user sets and that the failing line, or else a condition around it, reads. */
+function findRejectedValue(error: string, { chart, layers, release }: HelmInputs): ChartValueNode | undefined {
+  const [namedTemplate] = findTemplatesInHelmError(error);
+  const template = namedTemplate && findTemplate(chart, namedTemplate.printed);
+  const file = template && chart.files.get(template.name);
+  if (namedTemplate === undefined || template === undefined || file === undefined) return undefined;
+  const lines = createLineIndex(getChartFileText(file));
+  const openBlocks: TemplateAction[] = [];
+  const readers: TemplateAction[] = [];
+  for (const action of listTemplateActions(file)) {
+    const [line, keyword] = [lines.positionAt(action.start).line + 1, readControlKeyword(action)];
+    if (line > namedTemplate.line) break;
+    if (line === namedTemplate.line) readers.push(action);
+    else if (keyword === "end") openBlocks.pop();
+    else if (keyword === "else") openBlocks.splice(-1, 1, action);
+    else if (keyword !== undefined) openBlocks.push(action);
+  }
+  // `required` fails on its own argument, whichever condition leads to it.
+  const conditions = readers.some(({ code }) => /\brequired\b/.test(code)) ? [] : openBlocks.slice(-1);
+  return [...readers, ...conditions]
+    .flatMap(({ code }) => findValueReferences(code))
+    .map((keys) => toReleaseKeyPath(template.scope, keys))
+    .map((keys) => (keys.length === 0 || mayBeSetByFlag(release, keys) ? undefined : findEffectiveChartValue(layers, keys)))
+    .find((value) => value !== undefined && value.layer.scope === undefined && value.layer.file !== "");
+}

@@ -1,0 +1,90 @@
+/** Recognizes the errors that every version of kustomize reports for the user's own files, and finds the line that causes them. */
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import type { RenderProblem } from "../model.ts";
+import { isLayer, type KustomizeLayer, type ReferencedFile } from "./layerModel.ts";
+
+/** `problem` is kustomize's error with Secret values masked. It still has the file names of the copy. */
+export function explainCertainFailure(
+  problem: string,
+  layers: readonly KustomizeLayer[],
+): Pick<RenderProblem, "failure" | "nextStep" | "file" | "range"> | undefined {
+  const resources = layers.flatMap((layer) => layer.resources.filter((resource): resource is ReferencedFile => !isLayer(resource)));
+  const documents = resources.flatMap((resource) => resource.documents);
+  const patches = layers.flatMap(listPatches);
+  const explain = (detail: string, nextStep: string, cause: LocatedValue | undefined) => {
+    // SOPS may have encrypted the very fields that kustomize misses.
+    if (cause !== undefined && getFields(cause).has("sops")) return undefined;
+    const { file, key, value } =
+      cause === undefined ? { file: layers[0]?.file ?? "", key: undefined, value: { start: 0, end: 0 } } : locateValue(cause);
+    return { failure: { detail }, nextStep, file, range: key ?? value };
+  };
+  const [, kind = "", name = ""] = /(?:id:|Id|patch) (\w{1,99})\.[^\s/]{1,300}\/(\S{1,300})\.[^\s.]+/.exec(problem) ?? [];
+  const findName = (candidates: readonly LocatedValue[]): LocatedValue | undefined => {
+    const object = candidates.findLast(({ value }) => stringAt(value, "kind") === kind && stringAt(value, "metadata", "name") === name);
+    const metadata = object && getFields(object).get("metadata");
+    return metadata && getFields(metadata).get("name");
+  };
+
+  if (problem.includes("already registered id") && name !== "")
+    return explain(`${kind} ${name} is included twice`, "Remove or rename one of them", findName(documents));
+  if (/missing (?:Resource metadata|metadata\.name|kind)/.test(problem)) {
+    const stray = documents.find(
+      ({ value }) => !stringAt(value, "kind") || !(stringAt(value, "metadata", "name") || stringAt(value, "kind")?.endsWith("List")),
+    );
+    if (stray === undefined || getFields(stray).has("sops")) return undefined;
+    const detail = stringAt(stray.value, "kind") ? "this object has no metadata.name" : "this document is not a Kubernetes object";
+    return explain(detail, "Complete it, or keep the file out of the build", [...getFields(stray).values()][0] ?? stray);
+  }
+  if (problem.includes("failed to find unique target for patch") && problem.includes("no matches for Id") && name !== "") {
+    const cause = findName(patches) ?? patches.find(({ value }) => typeof value === "string" && value.includes(name));
+    return explain(
+      `a patch is for ${kind} ${name}, which the build does not have`,
+      "Correct its name and namespace, or remove the patch",
+      cause,
+    );
+  }
+  const [, pointer] = /(?:doc is missing path:|error in remove for path:) ["']?(\/[^\s"':]*)/.exec(problem) ?? [];
+  if (pointer !== undefined) {
+    const pathFields = patches.flatMap((patch) =>
+      typeof patch.value === "string" ? patch : listItems(patch).flatMap((item) => getFields(item).get("path") ?? []),
+    );
+    const cause = pathFields.find(({ value }) => String(value).includes(pointer));
+    return explain(`a patch changes ${pointer}, which its target does not have`, "Correct the path, or remove the operation", cause);
+  }
+  const [, generated, complaint] =
+    /Name:"([^"]{1,300})".{0,400}(cannot merge or replace|behavior must be merge or replace)/.exec(problem) ?? [];
+  if (generated !== undefined) {
+    const cause = findNamedEntry(layers, ["configMapGenerator", "secretGenerator"], generated);
+    return complaint === "cannot merge or replace"
+      ? explain(`no base has ${generated} to merge or replace`, "Correct the name and namespace, or remove behavior", cause)
+      : explain(`${generated} is generated, and exists already`, "Set behavior to merge or replace", cause);
+  }
+  const [, scaled] = /resource with name (\S{1,300}) does not match a config/.exec(problem) ?? [];
+  if (scaled === undefined) return undefined;
+  return explain(
+    `replicas names ${scaled}, which the build does not have`,
+    "Correct the name",
+    findNamedEntry(layers, ["replicas"], scaled),
+  );
+}
+
+/** Lists the documents of a layer's patch files, and the texts of its inline patches. */
+function listPatches(layer: KustomizeLayer): readonly LocatedValue[] {
+  const entries = listEntries(layer, ["patches", "patchesJson6902", "patchesStrategicMerge"]);
+  return [
+    ...[...layer.inputs.values()].flatMap(({ documents }) => documents),
+    ...entries.map((entry) => getFields(entry).get("patch") ?? entry),
+  ];
+}
+
+function listEntries({ fields }: KustomizeLayer, names: readonly string[]): readonly LocatedValue[] {
+  return names.flatMap((name) => fields.get(name) ?? []).flatMap(listItems);
+}
+
+function findNamedEntry(layers: readonly KustomizeLayer[], fieldNames: readonly string[], name: string): LocatedValue | undefined {
+  return layers
+    .flatMap((layer) => listEntries(layer, fieldNames))
+    .map((entry) => getFields(entry).get("name"))
+    .find((nameField) => nameField?.value === name);
+}

@@ -1,0 +1,24 @@
+/** Records which cached sources a render used although they could not be refreshed. */
+import type { RemoteSourceResolver, StaleSource } from "./model.ts";
+
+export interface StaleSourceRecorder {
+  readonly sources: RemoteSourceResolver;
+  listStale(): readonly StaleSource[];
+}
+
+const originalResolvers = new WeakMap<RemoteSourceResolver, RemoteSourceResolver>();
+
+/** Wraps a resolver. Recorders do not nest, so a unit's parent, which is rendered on its behalf, keeps its sources to itself. */
+export function recordStaleSources(resolver: RemoteSourceResolver): StaleSourceRecorder {
+  const original = originalResolvers.get(resolver) ?? resolver;
+  const staleByReason = new Map<string, StaleSource>();
+  const sources: RemoteSourceResolver = {
+    async resolve(source, signal) {
+      const result = await original.resolve(source, signal);
+      if (result.state === "cached" && result.stale !== undefined) staleByReason.set(result.stale.reason, result.stale);
+      return result;
+    },
+  };
+  originalResolvers.set(sources, original);
+  return { sources, listStale: () => [...staleByReason.values()] };
+}

@@ -1,0 +1,54 @@
+/** Reports the render problems on which the real tool fails too. */
+import { valueAt } from "../../shared/fieldpath/value.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
+import type { RenderProblem } from "../render/model.ts";
+import { buildFails } from "../rules/buildFails.ts";
+import type { UnitFindingDraft } from "./unitFindingDraft.ts";
+
+export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
+  return [rendering.refusal ?? [], rendering.leftOut ?? []].flat();
+}
+
+/** Locates a problem in a file. One that names only a folder is reported where the unit is declared. */
+export function locateRenderProblem({ declaredAt }: ApplyUnit, { file, range }: RenderProblem): SourceLocation {
+  return /\.\w+$|Kustomization$/.test(file) ? { file, range } : declaredAt;
+}
+
+/** `isNamed` says whether the user asked for this unit, which matters for an overlay that nothing is known to deploy. */
+export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true): readonly UnitFindingDraft[] {
+  const { unit, name, rendering } = renderedUnit;
+  const condition = findFailureCondition(unit, isNamed);
+  return listRenderProblems(renderedUnit).flatMap((problem): UnitFindingDraft | readonly never[] => {
+    if (problem.failure === undefined) return [];
+    const { detail = problem.message } = problem.failure;
+    const { file, range } = locateRenderProblem(unit, problem);
+    return {
+      rule: buildFails,
+      unitName: name,
+      operation: nameOperation(renderedUnit),
+      ...(condition === undefined
+        ? { verdict: "fails", detail }
+        : { verdict: "failsIf", detail: `${condition}: ${detail}`, severity: "warning" }),
+      advice: problem.nextStep ?? "Correct this and check again",
+      file,
+      range: range.end > range.start ? range : widenToLine(rendering.files.get(file) ?? "", range.start),
+    };
+  });
+}
+
+function findFailureCondition({ source, declaration, deployer, isBootstrap }: ApplyUnit, isNamed: boolean): string | undefined {
+  if (valueAt(deployer?.value, "spec", "suspend") === true) return "once it is resumed";
+  return isNamed || declaration !== undefined || isBootstrap || source.kind === "chart" ? undefined : "if it is deployed";
+}
+
+function nameOperation({ unit, release }: RenderedUnit): UnitFindingDraft["operation"] {
+  if (unit.tool === "argo") return "Sync";
+  if (unit.source.kind !== "chart" || release?.operation === "template") return "Apply";
+  return release?.operation === "install" ? "Install" : "Upgrade";
+}
+
+/** An empty range has no visible squiggle. */
+function widenToLine(text: string, start: number): SourceLocation["range"] {
+  return { start, end: start + (/^[^\r\n]*/.exec(text.slice(start))?.[0].length ?? 0) };
+}
