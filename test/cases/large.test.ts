@@ -2,12 +2,14 @@
  * Reported cases with large files and large managedFields: bounded work, few requests, and memory that is released. Work is
  * measured in CPU time, so that a busy machine fails nothing.
  */
+
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Session } from "../../server/model/session.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { liveCluster } from "../support/cluster.ts";
 import { collectGarbage } from "../support/collectGarbage.ts";
+import { listSkipped, listSnapshots } from "../support/plans.ts";
 import { startSession } from "../support/session.ts";
 import { liveObject, manifest } from "../support/shop.ts";
 import { now, objectOf } from "../support/snapshots.ts";
@@ -97,8 +99,8 @@ describe("C28: 40 managers with 500 keys each", () => {
 
   test("a hover costs a fraction of an edit, and managedFields are decoded once for one version of the object", async () => {
     const records = async () => {
-      const [placed] = await session.getSnapshots(uri);
-      return placed?.snapshot.live.state === "live" ? placed.snapshot.live.live.managedFields : undefined;
+      const [snapshot] = await listSnapshots(session, uri);
+      return snapshot?.live.state === "live" ? snapshot.live.live.managedFields : undefined;
     };
     const before = await records();
     expect(before).toHaveLength(40);
@@ -154,7 +156,7 @@ describe("C39: a file of many documents", () => {
     const found = await session.getDiagnostics(uri);
     expect(found).toHaveLength(50);
     for (const { range } of found) expect(conflicted.slice(range.start, range.end)).toBe("replicas");
-    expect((await session.getSkipped(uri)).map(({ reason, broken }) => [reason, broken])).toEqual([
+    expect((await listSkipped(session, uri)).map(({ reason, broken }) => [reason, broken])).toEqual([
       ["line 18: a merge conflict is not resolved here", true],
     ]);
   });
@@ -162,7 +164,7 @@ describe("C39: a file of many documents", () => {
   test("only the half-typed document is skipped", async () => {
     const { session } = await started(`${some.join("---\n")}---\napiVersion: v1\nkind: ConfigMap\ndata: {a: [`);
     expect(await session.getDiagnostics(uri)).toHaveLength(50);
-    expect((await session.getSkipped(uri)).map(({ broken }) => broken)).toEqual([true]);
+    expect((await listSkipped(session, uri)).map(({ broken }) => broken)).toEqual([true]);
   });
 
   test("memory is released when the file is closed", async () => {

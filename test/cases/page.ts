@@ -36,6 +36,7 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { expectActionable } from "../support/advice.ts";
 import { applied, isFix } from "../support/check.ts";
 import { liveCluster } from "../support/cluster.ts";
+import { listSkipped, listSnapshots } from "../support/plans.ts";
 import { type SessionFixture, startSession } from "../support/session.ts";
 import { now, objectOf } from "../support/snapshots.ts";
 
@@ -91,11 +92,11 @@ async function answerTo(question: string, asked: Asked): Promise<string> {
     case "findings":
       return listOf(await Promise.all((await session.getDiagnostics(uri)).map((finding) => findingText(finding, asked))));
     case "skipped":
-      return listOf((await session.getSkipped(uri)).map(({ range, reason }) => `from line ${lineAt(text, range.start)}: ${reason}`));
+      return listOf((await listSkipped(session, uri)).map(({ range, reason }) => `from line ${lineAt(text, range.start)}: ${reason}`));
     case "server says":
       return listOf((await session.getObjects(uri)).flatMap(({ serverMessage }) => serverMessage ?? []));
     case "afterwards":
-      return listOf((await session.getSnapshots(uri)).map(({ snapshot }) => afterwardsAt(snapshot, rest)));
+      return listOf((await listSnapshots(session, uri)).map((snapshot) => afterwardsAt(snapshot, rest)));
     case "fix":
       return afterFix(rest, asked);
     case "all that is safe":

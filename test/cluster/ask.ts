@@ -14,21 +14,22 @@ import { type Prediction, predict } from "../../shared/ownership/predict.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";
+import { listSnapshots } from "../support/plans.ts";
 
 /** The prediction for the only object of a manifest. */
 export function predictionOf(kubeconfig: string, text: string): Promise<Prediction> {
   return asked(kubeconfig, text, {}, async (session, uri) => {
-    const [placed, ...more] = await session.getSnapshots(uri);
-    if (placed === undefined || more.length > 0) throw new Error("one object was expected");
-    return predict(placed.snapshot);
+    const [snapshot, ...more] = await listSnapshots(session, uri);
+    if (snapshot === undefined || more.length > 0) throw new Error("one object was expected");
+    return predict(snapshot);
   });
 }
 
 /** The effect of migrating a manifest's only object to server-side apply under this field manager. */
 export function migrationFor(kubeconfig: string, text: string, manager = "kubectl"): Promise<ReturnType<typeof predictMigration>> {
   return asked(kubeconfig, text, { apply: { manager } }, async (session, uri) => {
-    const [placed] = await session.getSnapshots(uri);
-    return placed && predictMigration(placed.snapshot);
+    const [snapshot] = await listSnapshots(session, uri);
+    return snapshot && predictMigration(snapshot);
   });
 }
 

@@ -2,6 +2,7 @@
  * Secret values never leak. They are planted everywhere in manifests, live objects and server responses, and searched for in
  * all output to the editor, the command line and the log.
  */
+
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { afterEach, expect, test } from "vitest";
@@ -15,6 +16,7 @@ import { createSession } from "../../server/service/session.ts";
 import { type ApiServer, startApiServer } from "../support/apiServer.ts";
 import { folderWith } from "../support/folder.ts";
 import { patientLimits } from "../support/patientLimits.ts";
+import { listSkipped, listSnapshots } from "../support/plans.ts";
 import { collectViews } from "../support/views.ts";
 
 const word = "CANARY";
@@ -157,13 +159,13 @@ async function shownBy(session: Session, uri: string, text: string): Promise<str
   const all: unknown[] = [
     await session.getDiagnostics(uri),
     await session.getObjects(uri),
-    await session.getSkipped(uri),
+    await listSkipped(session, uri),
     await session.getStatus(uri),
     await session.menuAt(uri, 0),
     await session.getLenses(uri),
     await collectViews(session, uri),
     (await session.fixesAt(uri, { start: 0, end: text.length })).map(({ title, findings, copies }) => [title, findings, copies]),
-    (await session.getSnapshots(uri)).map(({ snapshot }) => [snapshot.live, snapshot.object.value, snapshot.released]),
+    (await listSnapshots(session, uri)).map((snapshot) => [snapshot.live, snapshot.object.value, snapshot.released]),
   ];
   for (const { index } of text.matchAll(/\b\w/g)) all.push(await session.hoverAt(uri, index));
   const write = { how: "replace", subresource: "", manager: "m", force: false } as const;

@@ -1,8 +1,11 @@
 /** Plans as tests read them. */
+
 import { summarizeOutcome } from "../../server/analysis/objectOutcome.ts";
 import { createFilesUnit } from "../../server/deployers/applyUnit.ts";
 import type { Plan } from "../../server/model/plan.ts";
+import type { Session } from "../../server/model/session.ts";
 import { assemblePlan } from "../../server/plan/fragment.ts";
+import { listSentObjects, listSkippedInputs } from "../../server/plan/summary.ts";
 import { describeObjectVerdict } from "../../server/plan/verdicts.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 
@@ -18,4 +21,15 @@ export function planSnapshot(snapshot: Snapshot): Plan {
 export function describeSnapshotVerdict(snapshot: Snapshot): string | undefined {
   const plan = planSnapshot(snapshot);
   return plan.objects.map((planned) => describeObjectVerdict(planned, [plan]))[0];
+}
+
+/** What the plans of an open file do not compare with a live object, in the order of the text. */
+export async function listSkipped(session: Session, uri: string): Promise<ReturnType<typeof listSkippedInputs>> {
+  return (await session.getPlans(uri)).flatMap(listSkippedInputs).sort((a, b) => a.range.start - b.range.start);
+}
+
+/** The snapshots of an open file's objects that are compared with a live object. */
+export async function listSnapshots(session: Session, uri: string): Promise<readonly Snapshot[]> {
+  const [plan] = await session.getPlans(uri, { snapshots: true });
+  return listSentObjects(plan === undefined ? [] : [plan]).flatMap(({ snapshot }) => snapshot ?? []);
 }

@@ -1,4 +1,5 @@
 /** Only regular files count as the files that we look for, and nothing else blocks a read. */
+
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
@@ -6,6 +7,7 @@ import { expect, test } from "vitest";
 import { readSettings } from "../../../server/lsp/editorSettings.ts";
 import { createSession } from "../../../server/service/session.ts";
 import { folderWith } from "../../support/folder.ts";
+import { listSkipped } from "../../support/plans.ts";
 import { startSession } from "../../support/session.ts";
 
 const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {x: 1}\n";
@@ -43,12 +45,12 @@ test.each(Object.entries(special))("%s in place of an expected file is ignored",
 test("a file replaced by a folder is noticed", async () => {
   const { session, root, open } = startSession({ "kustomization.yaml": "resources: [a.yaml, missing.yaml]\nnamespace: shop\n" });
   open("a.yaml", manifest);
-  expect(await session.getSkipped("a.yaml")).toHaveLength(1);
+  expect(await listSkipped(session, "a.yaml")).toHaveLength(1);
   rmSync(path.join(root, "kustomization.yaml"));
   mkdirSync(path.join(root, "kustomization.yaml"));
   session.filesChanged();
   await session.waitForLiveReads("a.yaml");
-  expect(await session.getSkipped("a.yaml")).toEqual([]);
+  expect(await listSkipped(session, "a.yaml")).toEqual([]);
   session.dispose();
 });
 

@@ -1,5 +1,7 @@
 /** Any input gets a timely result, a status message, and no false finding. */
+
 import { expect, test } from "vitest";
+import { listSkipped } from "../../support/plans.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -75,7 +77,7 @@ test.each(table)("$title", async ({ text, status, skipped, codes = [] }) => {
   expect((await session.getDiagnostics("c.yaml")).map(({ code }) => code)).toEqual(codes);
   const shown = await session.getStatus("c.yaml");
   if (status !== undefined) expect(shown?.text).toMatch(status);
-  const reasons = (await session.getSkipped("c.yaml")).map(({ reason }) => reason);
+  const reasons = (await listSkipped(session, "c.yaml")).map(({ reason }) => reason);
   if (skipped !== undefined) expect(reasons[0]).toMatch(skipped);
   expect(reasons.every((reason) => reason.length < 300)).toBe(true);
   await session.hoverAt("c.yaml", Math.min(60, text.length));

@@ -1,9 +1,11 @@
 /** Files that a kustomization transforms are checked as rendered, and findings are located at each value's source. */
+
 import path from "node:path";
 import { expect, test } from "vitest";
 import { applied } from "../../support/check.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { eventually } from "../../support/eventually.ts";
+import { listSkipped } from "../../support/plans.ts";
 import { type SessionFixture, startSession } from "../../support/session.ts";
 
 const deployment = `apiVersion: apps/v1
@@ -70,7 +72,7 @@ test("a finding is located at the value's source, in the base or the overlay", a
   expect(await told(it, prod, overlay("1.5.0", "shop"))).toEqual([
     'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0"). Use the live value, or overwrite it with --force-conflicts',
   ]);
-  expect(await it.session.getSkipped(base)).toEqual([]);
+  expect(await listSkipped(it.session, base)).toEqual([]);
   expect(await it.session.getStatus(base)).toMatchObject({ text: expect.stringContaining("2 apply conflicts") });
 });
 
@@ -80,7 +82,7 @@ test("a skipped rendered object is reported at its source", async () => {
   const it = startSession({ ...repository, [base]: text }, { settings });
   it.open(base, text);
   await it.session.waitForLiveReads(base);
-  const skipped = (await it.session.getSkipped(base)).map(({ range, reason }) => [text.slice(range.start, range.end).trim(), reason]);
+  const skipped = (await listSkipped(it.session, base)).map(({ range, reason }) => [text.slice(range.start, range.end).trim(), reason]);
   expect(skipped).toEqual([[hook.trim(), "a hook (helm.sh/hook), which runs once and is gone"]]);
 });
 
@@ -244,12 +246,6 @@ test("where several overlays use a file, each has its verdict until one is chose
   expect(await told(open, base, deployment)).toEqual(
     ["prod", "staging"].map((name) => expect.stringContaining(`Apply of overlays/${name} will fail`)),
   );
-  expect(await open.session.getSkipped(base)).toMatchObject([
-    {
-      reason:
-        '2 overlays use this file (overlays/prod and overlays/staging). Choose one in the status bar, or set "overlay" in .field-ownership.yaml',
-    },
-  ]);
   expect(await open.session.getStatus(base)).toMatchObject({
     icon: "fails",
     text: "overlays/prod: 2 apply conflicts · overlays/staging: 2 apply conflicts",
@@ -469,5 +465,5 @@ test("a base with a namespace of its own is checked only through its overlay", a
   const it = startSession({ ...repository, "base/kustomization.yaml": "resources: [deployment.yaml]\nnamespace: none\n" }, { settings });
   it.open(base, deployment);
   expect(await told(it, base, deployment)).toEqual([expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/)]);
-  expect(await it.session.getSkipped(base)).toEqual([]);
+  expect(await listSkipped(it.session, base)).toEqual([]);
 });

@@ -1,9 +1,11 @@
 /** A chart whose release `.field-ownership.yaml` names: findings and hovers are located in its values and templates. */
+
 import { existsSync } from "node:fs";
 import { afterEach, expect, test, vi } from "vitest";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../support/helm.ts";
+import { listSkipped } from "../../support/plans.ts";
 import { type SessionFixture, startSession } from "../../support/session.ts";
 
 // Other test files run in the same process.
@@ -236,7 +238,7 @@ test("without a release there are no findings, and Helm is not run", async () =>
   const it = startSession({ ...repository, ".field-ownership.yaml": "paths: []\n" }, { settings });
   it.open(web, template);
   expect(await told(it, web, template)).toEqual([]);
-  expect(await it.session.getSkipped(web)).toMatchObject([
+  expect(await listSkipped(it.session, web)).toMatchObject([
     { reason: "a template of a Helm chart, which is rendered before it is applied" },
   ]);
 });
@@ -246,7 +248,7 @@ test("Helm's error is the reason for skipping", async () => {
   const it = startSession({ ...repository, "environments/prod.yaml": '{"dns": "Any"}' }, { settings });
   it.open(web, template);
   expect(await told(it, web, template)).toEqual([]);
-  expect(await it.session.getSkipped(web)).toMatchObject([
+  expect(await listSkipped(it.session, web)).toMatchObject([
     { reason: "helm says: execution error at (shop/templates/web.yaml:12:9): no such dns: Any" },
   ]);
 });

@@ -4,6 +4,7 @@ import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { eventually, runAndFlushTimers } from "../../support/eventually.ts";
+import { listSkipped, listSnapshots } from "../../support/plans.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -199,8 +200,8 @@ test("no query result contains a Secret value", async () => {
     JSON.stringify(value, (_, item) => (item instanceof Map ? [...item] : typeof item === "bigint" ? String(item) : item));
   const hovers = [];
   for (let offset = 0; offset < text.length; offset += 3) hovers.push(await session.hoverAt("s.yaml", offset));
-  const [placed] = await session.getSnapshots("s.yaml");
-  const all = print([findings, hovers, await session.getStatus("s.yaml"), placed?.snapshot.live, placed?.snapshot.object.value]);
+  const [snapshot] = await listSnapshots(session, "s.yaml");
+  const all = print([findings, hovers, await session.getStatus("s.yaml"), snapshot?.live, snapshot?.object.value]);
   for (const word of ["manifest-word", "plain-word", "live-word", "annotated-word"]) {
     expect(all).not.toContain(word);
     expect(all).not.toContain(secret(word));
@@ -393,7 +394,7 @@ test.each(["helm.sh/hook: pre-install", "argocd.argoproj.io/hook: Sync"])("a hoo
   session.setVisible(["web.yaml"]);
   await session.waitForLiveReads("web.yaml");
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
-  expect((await session.getSkipped("web.yaml")).map(({ reason }) => reason)).toEqual([
+  expect((await listSkipped(session, "web.yaml")).map(({ reason }) => reason)).toEqual([
     `a hook (${annotation.split(":")[0]}), which runs once and is gone`,
   ]);
   session.dispose();

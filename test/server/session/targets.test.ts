@@ -1,6 +1,8 @@
 /** Which cluster and field manager each file uses. */
+
 import { expect, test } from "vitest";
 import { createFakeCluster } from "../../support/cluster.ts";
+import { listSkipped } from "../../support/plans.ts";
 import { type SessionOverrides, startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -125,7 +127,7 @@ test("where .field-ownership.yaml is broken nothing is compared, and every manif
   open("web.yaml", manifest);
   const reason = ".field-ownership.yaml, line 1: paths must be a list";
   expect(await session.getObjects("web.yaml")).toEqual([]);
-  expect(await session.getSkipped("web.yaml")).toMatchObject([{ reason, broken: true }]);
+  expect(await listSkipped(session, "web.yaml")).toMatchObject([{ reason, broken: true }]);
   expect(await session.getStatus("web.yaml")).toMatchObject({
     text: ".field-ownership.yaml is broken",
     icon: "fails",
