@@ -15,10 +15,10 @@ export function chooseExitCode(
 ): number {
   if (!isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken))) return exitCodes.usage;
   if (willFail || (options.strict && countActions(plans).notChecked > 0)) return exitCodes.findings;
-  const objects = listSentObjects(plans);
+  const objects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
   const dryRunReports = objects.flatMap((object) => object.verified ?? []);
   if (dryRunReports.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined))) return exitCodes.findings;
-  // With `--live`, no cluster is contacted, so none can be unreachable. Without it, a missing kubeconfig also counts as unreachable.
+  // With `--live`, no cluster is asked. Without it, a refusal and a missing kubeconfig count as failed reads too.
   const hasUnansweredRead = options.live === undefined && objects.some(({ live }) => isLiveReadUnanswered(live));
   return hasUnansweredRead || dryRunReports.some(({ unreachable }) => unreachable) ? exitCodes.unreachable : exitCodes.clean;
 }

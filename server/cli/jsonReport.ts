@@ -8,7 +8,7 @@ import { composeAdviceWithCommand, type Severity } from "../../shared/ownership/
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
-import type { DryRunReport, HelmReleaseStatus, Plan, PlanAction, PlanFinding } from "../model/plan.ts";
+import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, PlanFinding } from "../model/plan.ts";
 import { type ActionCounts, countActions, listFindings, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
 
@@ -30,6 +30,8 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
   readonly notChecked: readonly (JsonLocation & NotCheckedReason)[];
   /** Assumptions that the result rests on. Absent if there are none. */
   readonly notes?: readonly string[];
+  /** Those that the user has accepted; absent if there are none. */
+  readonly outOfScope?: readonly (JsonLocation & NotCheckedReason)[];
   readonly summary: ActionCounts;
 }
 
@@ -112,6 +114,10 @@ export function buildJsonReport(run: PlanRun): JsonReport {
 
 function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
   const { id, name, tool, source, declaredAt } = plan.unit;
+  const toJsonGap = ({ file, range, shortReason: _, ...explanation }: Gap): JsonLocation & NotCheckedReason => ({
+    ...toJsonLocation(run, plan, { file, range }),
+    ...explanation,
+  });
   return {
     id,
     name,
@@ -125,10 +131,8 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
       ...plannedObject.notChecked,
     })),
     ...(plan.notes?.length ? { notes: plan.notes } : {}),
-    notChecked: plan.gaps.map(({ file, range, shortReason: _, ...gapExplanation }) => ({
-      ...toJsonLocation(run, plan, { file, range }),
-      ...gapExplanation,
-    })),
+    notChecked: plan.gaps.map(toJsonGap),
+    ...(plan.outOfScope.length > 0 && { outOfScope: plan.outOfScope.map(toJsonGap) }),
     summary: countActions([plan]),
   };
 }

@@ -10,7 +10,7 @@ import type { PlanRun } from "./model.ts";
 
 /** Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather than a cluster. */
 export function listStderrNotes({ plans, getFileName }: PlanRun, savedLivePath: string | undefined): string[] {
-  const sentObjects = listSentObjects(plans);
+  const sentObjects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
   const brokenDocuments = plans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
   return [
     ...new Set(brokenDocuments.map(({ file, reason }) => `error: ${getFileName(file)}: ${reason}`)),
@@ -24,7 +24,14 @@ export function listStderrNotes({ plans, getFileName }: PlanRun, savedLivePath: 
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
     ...groupNotes(sentObjects.flatMap(({ object, live }) => noteMissingLiveObject(formatObjectKey(object), live, savedLivePath))),
     ...groupNotes(plans.flatMap((plan) => noteSkippedDocuments(plan, getFileName))),
+    ...suggestScope(sentObjects),
   ];
+}
+
+/** A role that may not read a kind is often intended, so the way to accept that is named once. */
+function suggestScope(objects: readonly SentObject[]): string[] {
+  const kinds = new Set(objects.flatMap(({ object, notChecked }) => (notChecked?.cause === "not-permitted" ? object.kind : [])));
+  return kinds.size === 0 ? [] : [`hint: if these may not be read by design, pass --out-of-scope ${[...kinds].join(",")}`];
 }
 
 /** A note about one subject. Each group is printed once, naming its first subject and counting the rest. */

@@ -1,4 +1,5 @@
 /** The text report of `check`: `file:line:column: severity: message [code]`, a code frame, notes and a summary line. */
+
 import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
@@ -7,6 +8,7 @@ import { findMostCommonString, formatCount, formatObjectKey } from "../../shared
 import { groupBy } from "../common/groupBy.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../model/plan.ts";
+import { describeOutOfScope } from "../plan/scope.ts";
 import { formatActionCounts, listFindings, listReasonsNotChecked, listSentObjects, summarize, willUnitFail } from "../plan/summary.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
@@ -100,7 +102,12 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { files, errors, warnings, information } = countRunTotals(run);
   const { counts, isConclusive } = summarize(run.plans);
   const objectCount = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
-  const outcome = formatActionCounts({ ...counts, fail: 0 }) + formatNotCheckedReasons(run.plans);
+  const outcome = [
+    formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }) + formatNotCheckedReasons(run.plans),
+    describeOutOfScope(run.plans) ?? "",
+  ]
+    .filter(Boolean)
+    .join(", ");
   const findingsText = [
     errors > 0 ? styles.severity("error", formatCount(errors, "error")) : [],
     warnings > 0 ? styles.severity("warning", formatCount(warnings, "warning")) : [],

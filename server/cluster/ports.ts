@@ -167,7 +167,11 @@ export interface ReleaseQuery extends HelmRelease {
 
 /** The live objects that carry a release's annotations, and the kinds that could not be searched. */
 export type ReleaseObjects =
-  | { readonly objects: readonly ObjectKey[]; readonly unlistedKinds: readonly string[] }
+  | {
+      readonly objects: readonly ObjectKey[];
+      readonly unlistedKinds: readonly string[] /** Set if a list is missing for another reason than a refusal. */;
+      readonly hasFailedRequest?: true;
+    }
   | { readonly problem: string };
 
 /**

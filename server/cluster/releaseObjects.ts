@@ -92,6 +92,7 @@ export function createReleaseObjectFinder(
       const keysByUid = new Map(releaseMembers.toReversed().map(({ uid, key }) => [uid ?? key, key]));
       return {
         objects: [...keysByUid.values()].reverse(),
+        ...(listingsPerKind.flat().includes("failed") && { hasFailedRequest: true }),
         unlistedKinds: kinds
           .filter((_, index) => listingsPerKind[index]?.some((listing) => typeof listing === "string"))
           .map(({ kind }) => kind),

@@ -5,7 +5,7 @@
 
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { findOwningHelmRelease } from "../../shared/manifest/helmMetadata.ts";
-import { formatList } from "../../shared/ownership/words.ts";
+import { formatList, pluralize } from "../../shared/ownership/words.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ReleaseObjects } from "../cluster/ports.ts";
 import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
@@ -121,12 +121,7 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
       if (searchResult.unlistedKinds.length === 0) return { appliedObjectKeys: keys };
       return {
         appliedObjectKeys: keys,
-        gap: {
-          cause: "not-permitted",
-          kinds: searchResult.unlistedKinds,
-          reason: `objects of the kinds ${formatList(searchResult.unlistedKinds)} could not be listed`,
-          nextStep: provideReleaseHint,
-        },
+        gap: describeUnlistedKinds(searchResult.unlistedKinds, searchResult.hasFailedRequest === true),
       };
     },
     async searchReleaseObjects(target, release, renderedKeys) {
@@ -148,6 +143,14 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
       objectsByRelease.clear();
     },
   };
+}
+
+/** A role that is limited to some kinds always has this gap, so it has a cause of its own that can be accepted. */
+function describeUnlistedKinds(kinds: readonly string[], hasFailedRequest: boolean): NotCheckedReason {
+  const subject = `objects of the ${pluralize(kinds.length, "kind", "kinds")} ${formatList(kinds)}`;
+  if (hasFailedRequest) return { cause: "unreachable", reason: `${subject} could not be listed`, nextStep: provideReleaseHint };
+  const nextStep = `${provideReleaseHint}, or accept this with --out-of-scope ${kinds.length === 1 ? kinds[0] : "unlisted-kinds"}`;
+  return { cause: "unlisted-kinds", kinds, reason: `you may not list ${subject}`, nextStep };
 }
 
 export function belongsToRelease(release: TrackingOwner, object: Value): boolean {

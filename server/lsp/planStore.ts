@@ -68,7 +68,8 @@ export function createPlanStore(session: Session, { documents, subscribeToLiveCh
     }
     const service = session.createService();
     try {
-      yield* service.analyze(await service.findUnits(inputs, { only: onlyUnit, whole: true }), options);
+      const units = await service.findUnits(inputs, { only: onlyUnit, whole: true });
+      for await (const plan of service.analyze(units, options)) yield service.applyScope(plan);
     } finally {
       service.dispose();
     }

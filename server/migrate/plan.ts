@@ -20,6 +20,7 @@ import { groupBy } from "../common/groupBy.ts";
 import { describeMigrationEffects } from "../features/migration.ts";
 import type { Plan } from "../model/plan.ts";
 import { listSentObjects, type SentObject } from "../plan/summary.ts";
+import { buildFails } from "../rules/buildFails.ts";
 import { composeMigrationCommands, composeUndoCommand, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
 
 /** The effects and commands of a migration to server-side apply. Holds no live objects, since there may be thousands. */
@@ -77,7 +78,10 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
   const listSnapshots = (sentObjects: readonly SentObject[]): readonly Snapshot[] => sentObjects.flatMap(({ snapshot }) => snapshot ?? []);
   const sourceFolder = release?.chart ?? (unit.source.kind === "kustomization" ? unit.source.folder : undefined);
   const isRendered = unit.deployer === undefined || objects.some(({ snapshot }) => snapshot?.rendered !== undefined);
-  const gaps = [...plan.gaps, ...plan.leftOut.filter(({ broken }) => broken)];
+  const buildFailures = plan.findings.flatMap(({ code, severity, file, detail }) =>
+    code === buildFails.code && severity === "error" ? { file, reason: detail } : [],
+  );
+  const gaps = [...buildFailures, ...plan.gaps, ...plan.leftOut.filter(({ broken }) => broken)];
   const applyMigrations: MigrationPlan[] = [];
   if (sourceFolder !== undefined && isRendered) {
     const name = path.relative(folder, sourceFolder) || ".";

@@ -21,7 +21,10 @@ export function planDeletions(
   if (removals === undefined) return {};
   const objects = planRemovedObjects(context, appliedFile, removals, texts, options);
   const { gap } = removals;
-  const outcomes = gap === undefined ? [] : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
+  const outcomes =
+    gap === undefined || gap.cause === "unlisted-kinds"
+      ? []
+      : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
   // If no object could be checked, the plan already says so, and a gap for the deletions would add nothing.
   if (gap === undefined || (outcomes.length > 0 && outcomes.every((outcome) => outcome?.action === "notChecked"))) return { objects };
   const location = appliedFile.unit?.declaredAt ?? { file: getPlanFileName(appliedFile), range: { start: 0, end: 0 } };

@@ -19,3 +19,17 @@ export function applyScope(plan: Plan, listAccepted: (file: string) => readonly 
     outOfScope: [...plan.outOfScope, ...plan.gaps.filter(isAcceptedGap)],
   };
 }
+
+/** Counts what is out of scope in one phrase, such as "3 out of scope (encrypted, not-permitted)"; undefined if nothing is. */
+export function describeOutOfScope(plans: readonly Plan[]): string | undefined {
+  const causes = plans.flatMap(listOutOfScope).map(({ cause }) => cause);
+  return causes.length === 0 ? undefined : `${causes.length} out of scope (${[...new Set(causes)].sort().join(", ")})`;
+}
+
+/** Lists a plan's objects and gaps that are out of scope. */
+export function listOutOfScope({ objects, outOfScope }: Plan): readonly Gap[] {
+  const objectGaps = objects.flatMap(({ action, notChecked, file, range }) =>
+    action === "outOfScope" && notChecked ? { ...notChecked, file, range } : [],
+  );
+  return [...objectGaps, ...outOfScope];
+}

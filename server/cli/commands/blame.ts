@@ -14,7 +14,7 @@ export const blameCommand: CliCommand<LiveObjectOptions & { readonly output: "te
   summary: "Show who owns each field of a live object",
   usage: "(TYPE/NAME | -f FILE) [flags]",
   examples: { "Show the managers of a Deployment": "deployment/web -n shop", "List them for a manifest's objects": "-f web.yaml -o json" },
-  notes: "Exit codes: 0 done, 1 an object was not found, 2 bad usage or input, 3 cluster unreachable.",
+  notes: "Exit codes: 0 done, 1 an object was not found, 2 bad usage or input, 3 no answer or no permission.",
   ...combineFlags(liveObjectFlags, createOutputFlags("text", "json")),
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);

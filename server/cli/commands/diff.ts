@@ -20,7 +20,7 @@ export const diffCommand: CliCommand<CheckOptions> = {
     "Write a pull request comment": "-R -f . --changed-since origin/main -o markdown",
   },
   notes:
-    "Exit codes: 0 no differences, 1 differences, 2 bad usage or input, 3 cluster unreachable, 4 the apply will fail or nothing is certain.\nWith --fail-on never, a failing apply counts as a difference.",
+    "Exit codes: 0 no differences, 1 differences, 2 bad usage or input, 3 no answer or no permission, 4 the apply will fail or nothing is certain.\nWith --fail-on never, a failing apply counts as a difference.",
   flags: planFlags.flags,
   read: (parsedFlags) => ({ ...planFlags.read(parsedFlags), verify: false }),
   run: runDiff,

@@ -32,7 +32,7 @@ export const explainWriteCommand: CliCommand<ExplainWriteOptions> = {
     "Preview a kubectl patch": `deployment/web -p '{"spec":{"replicas":5}}'`,
     "Preview a controller's update": "--replace-file web.yaml --field-manager my-operator",
   },
-  notes: "Exit codes: 0 the write will succeed, 1 it will fail, 2 bad usage or input, 3 cluster unreachable.",
+  notes: "Exit codes: 0 the write will succeed, 1 it will fail, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     { name: "patch", short: "p", value: "PATCH", description: "the patch" },
     { name: "patch-file", value: "FILE", description: "a file with the patch" },

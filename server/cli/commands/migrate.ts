@@ -28,7 +28,7 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
   summary: "Plan the migration from client-side apply or Helm 3 to server-side apply",
   usage: "(-f PATH | -k FOLDER | --helm CHART) [flags]",
   examples: { "Print what the migration removes, and the commands that perform it": "-R -f deploy --field-manager ci" },
-  notes: "Exit codes: 0 safe, 1 an apply will fail or remove a field, 2 bad usage or input, 3 cluster unreachable.",
+  notes: "Exit codes: 0 safe, 1 an apply will fail or remove a field, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     ...sharedFlags.flags,
     { name: "server-side", description: "accepted as in kubectl; the migration's apply is always server-side" },

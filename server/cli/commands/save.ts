@@ -28,7 +28,8 @@ export const saveCommand: CliCommand<SaveOptions> = {
   summary: "Save the live objects and schemas that the inputs need, for --live",
   usage: "(-f PATH | -k FOLDER | --helm CHART) [--to FILE] [flags]",
   examples: { "Save what an overlay needs, then check it with --live live.json": "-k overlays/prod --to live.json" },
-  notes: "Secret values are masked. Exit codes: 0 saved, 2 bad usage or input, 3 cluster unreachable, 74 the file could not be written.",
+  notes:
+    "Secret values are masked. Exit codes: 0 saved, 2 bad usage or input, 3 no answer or no permission, 74 the file could not be written.",
   flags: [
     ...sharedFlags.flags.filter(({ name }) => name !== "live"),
     { name: "to", value: "FILE", description: "the file to write (default: stdout)" },

@@ -10,6 +10,7 @@ import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { NotCheckedReason, SourceLocation } from "../../deployers/applyUnit.ts";
 import { getDisplayName, toSlashes } from "../../files/findFiles.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
+import { describeOutOfScope, listOutOfScope } from "../../plan/scope.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
 
@@ -32,32 +33,46 @@ type AnnotationDraft = Pick<CiAnnotation, "code" | "severity" | "message"> &
 
 export const notCheckedCode = "not-checked";
 
-/** Lists a run's annotations by severity, with deletions first within each severity, since CI systems show only the first few. */
-export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun): readonly CiAnnotation[] {
+/** Lists a run's annotations by severity, with deletions first within each severity, since CI systems show only the first few. `countsOutOfScope` adds one annotation for all that is out of scope, for formats without a summary line. */
+export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun, countsOutOfScope = false): readonly CiAnnotation[] {
+  const scopedPlan = countsOutOfScope ? plans.find((plan) => listOutOfScope(plan).length > 0) : undefined;
+  const listScopeDrafts = (plan: Plan): readonly AnnotationDraft[] =>
+    listOutOfScope(plan)
+      .slice(0, 1)
+      .map(({ file, range: { start } }) => ({
+        code: "out-of-scope",
+        severity: "information",
+        message: describeOutOfScope(plans) ?? "",
+        subject: "",
+        file,
+        range: { start, end: start },
+      }));
   const countByIdentity = new Map<string, number>();
   const annotations = plans.flatMap((plan) =>
-    listAnnotationDrafts(plan).map(({ code, severity, message, file, range, subject, isDeletion = false }): CiAnnotation => {
-      const displayPath = toSlashes(path.isAbsolute(file) ? getDisplayName(file, repositoryRoots) : file);
-      // For plain files, use the path instead of the unit ID, which depends on which other files are checked.
-      const identity = JSON.stringify([plan.unit.source.kind === "files" ? displayPath : plan.unit.id, code, subject]);
-      const occurrenceNumber = (countByIdentity.get(identity) ?? 0) + 1;
-      countByIdentity.set(identity, occurrenceNumber);
-      const positionAt = (offset: number): Position => {
-        const { line, column } = plan.texts.positionAt(file, offset);
-        return { line: line + 1, column: column + 1 };
-      };
-      const fingerprint = createHash("sha256").update(`${identity}${occurrenceNumber}`).digest("hex");
-      return {
-        code,
-        severity,
-        message: sanitizeLine(message),
-        file: displayPath,
-        start: positionAt(range.start),
-        end: positionAt(range.end),
-        fingerprint,
-        isDeletion,
-      };
-    }),
+    [...listAnnotationDrafts(plan), ...(plan === scopedPlan ? listScopeDrafts(plan) : [])].map(
+      ({ code, severity, message, file, range, subject, isDeletion = false }): CiAnnotation => {
+        const displayPath = toSlashes(path.isAbsolute(file) ? getDisplayName(file, repositoryRoots) : file);
+        // For plain files, use the path instead of the unit ID, which depends on which other files are checked.
+        const identity = JSON.stringify([plan.unit.source.kind === "files" ? displayPath : plan.unit.id, code, subject]);
+        const occurrenceNumber = (countByIdentity.get(identity) ?? 0) + 1;
+        countByIdentity.set(identity, occurrenceNumber);
+        const positionAt = (offset: number): Position => {
+          const { line, column } = plan.texts.positionAt(file, offset);
+          return { line: line + 1, column: column + 1 };
+        };
+        const fingerprint = createHash("sha256").update(`${identity}${occurrenceNumber}`).digest("hex");
+        return {
+          code,
+          severity,
+          message: sanitizeLine(message),
+          file: displayPath,
+          start: positionAt(range.start),
+          end: positionAt(range.end),
+          fingerprint,
+          isDeletion,
+        };
+      },
+    ),
   );
   return annotations.sort((a, b) => getSortRank(a) - getSortRank(b));
 }

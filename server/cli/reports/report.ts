@@ -21,8 +21,8 @@ export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options:
     case "github":
       return printGithubAnnotations(listAnnotations(run), summarizeRun(run));
     case "gitlab":
-      return printGitlabCodeQuality(listAnnotations(run));
+      return printGitlabCodeQuality(listAnnotations(run, true));
     case "sarif":
-      return printSarif(listAnnotations(run), environment.version());
+      return printSarif(listAnnotations(run, true), environment.version());
   }
 }

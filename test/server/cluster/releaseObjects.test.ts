@@ -47,7 +47,7 @@ test.each([
   ["is forbidden", denied],
   ["never ends", page([], "more")],
 ])("names a kind whose list %s", async (_, answer) => {
-  expect(await serve("Service", () => answer).find()).toEqual({ objects: [], unlistedKinds: ["Service"] });
+  expect(await serve("Service", () => answer).find()).toMatchObject({ objects: [], unlistedKinds: ["Service"] });
 });
 
 test("asks only for the metadata of Secrets, and only in the release's namespace", async () => {
