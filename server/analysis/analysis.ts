@@ -318,10 +318,18 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
       } while (
         !(await runInTimeSlices(file, analyzeInSteps(file))) ||
         !(await publishCrossDocumentResults(file)) ||
-        !(await runInTimeSlices(file, analyzeInSteps(file)))
+        !(await runInTimeSlices(file, analyzeInSteps(file))) ||
+        (deriveFile(file).allAnalyses.get().some(needsMergeBase) && (await options.history.readCommits(file)))
       );
     },
   };
+}
+
+/** The findings whose words or fixes depend on what the user changed. Only they are worth running git for. */
+const codesNeedingMergeBase = new Set(["apply-conflict", "replaces-list", "takes-over", "image-rollback"]);
+
+function needsMergeBase({ findings }: DocumentAnalysis): boolean {
+  return findings.some(({ finding }) => codesNeedingMergeBase.has(finding.code));
 }
 
 function toDocumentFinding(finding: Finding, file: OpenFile, objectIndex: number, duplicate: DuplicateObject | undefined): DocumentFinding {

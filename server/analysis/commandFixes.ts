@@ -1,10 +1,14 @@
 /** Offers the commands of findings as copy actions, since a message in the editor cannot be copied in parts. */
 import type { Range } from "../../shared/manifest/model.ts";
 import type { OpenFile } from "../documents/openFile.ts";
+import { compareByDrawback } from "../fixes/drawbacks.ts";
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import { rangesTouch } from "./locations.ts";
 
-/** Appends a copy action for each command of the findings in `range`, unless one of `fixes` copies that command already. */
+/**
+ * Adds a copy action for each command of the findings in `range`, unless one of `fixes` copies that command already. Fixes with a drawback
+ * stay last.
+ */
 export function addCopyCommandFixes(
   fixes: readonly LocatedFix[],
   findings: readonly LocatedFinding[],
@@ -21,5 +25,5 @@ export function addCopyCommandFixes(
     const title = `Copy command to ${command.purpose}`;
     return [{ id: "copy-command", title, preferred: false, findings: [finding], edits: [], copies: command.line, version }];
   });
-  return [...fixes, ...copyFixes];
+  return [...fixes, ...copyFixes].sort(compareByDrawback);
 }

@@ -56,6 +56,7 @@ export function locateFix(
     ...(offer.link !== undefined && { link: offer.link }),
     ...(offer.remarks !== undefined && { remarks: offer.remarks }),
     ...(offer.shortTitle !== undefined && { shortTitle: offer.shortTitle }),
+    ...(offer.drawback !== undefined && { drawback: offer.drawback }),
     preferred: offer.preferred,
     findings,
     edits: offer.edits.map(({ range, newText }) => ({ range: shiftRange(range, document.start), newText })),

@@ -22,12 +22,12 @@ const simulationsByText = createLruCache<string, CachedFixSimulation>(maxSimulat
 
 /** Returns the snapshot after the edits. Its findings are memoized by identity, so a cache hit also saves running the rules. */
 export function simulateEditsCached(snapshot: Snapshot, edits: readonly TextEdit[]): Snapshot | undefined {
-  const { document, object, earlier, ...otherInputs } = snapshot;
+  const { document, object, earlier, committed, ...otherInputs } = snapshot;
   // A Secret's text must not outlive its file.
   if (object.kind === "Secret" || object.hasMaskedValues || document.objects.length > 1 || document.text.length > maxTextLength)
     return simulateEdits([snapshot], edits)?.[0];
   const text = applyEdits(document.text, edits);
-  const context = [otherInputs, earlier?.(), object.substituted];
+  const context = [otherInputs, earlier?.(), committed?.(), object.substituted];
   const cachedSimulation = simulationsByText.get(text);
   if (cachedSimulation !== undefined && isDeepStrictEqual(cachedSimulation.context, context)) return cachedSimulation.snapshotAfterEdits;
   const result = simulateEdits([snapshot], edits)?.[0];

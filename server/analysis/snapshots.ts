@@ -212,6 +212,7 @@ export function buildSnapshot(
     live: effectiveAnswer,
     applier,
     earlier: () => history.getEarlierManifests(file, summary),
+    committed: () => history.getCommittedManifests(file, summary),
     levels,
     ignores,
     names,

@@ -1,18 +1,33 @@
-/** Looks up an object's values from when its file was opened and from recent saves. They show which fields the user has just removed. */
+/** Looks up an object's values from when its file was opened, from recent saves and from Git. They show what the user has changed. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
+import type { IncrementalGraph } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import type { DocumentCache } from "./documentCache.ts";
-import type { ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
+import { type ObjectSummary, type OpenFile, splitIntoDocuments, type YamlDocument } from "./openFile.ts";
 
 export interface ObjectHistory {
   /** Returns the same array until the file is saved again, so that callers can memoize on it. */
   getEarlierManifests(file: OpenFile, object: ObjectSummary): readonly Value[];
+  /** Newest first, and empty until `readCommits` has finished. */
+  getCommittedManifests(file: OpenFile, object: ObjectSummary): readonly Value[];
+  /** Reads the file's last commits, once while it is open. Resolves to true if the caller waited for some. */
+  readCommits(file: OpenFile): Promise<boolean>;
 }
 
 const maxCachedObjects = 64;
+/** Every commit is parsed, which would take too long for a larger file. */
+const maxCommittedTextLength = 200_000;
 
-export function createObjectHistory(documentCache: DocumentCache): ObjectHistory {
+/** `readCommittedTexts` returns undefined while no program may be run. */
+export function createObjectHistory(
+  graph: IncrementalGraph,
+  documentCache: DocumentCache,
+  readCommittedTexts: (path: string) => Promise<readonly string[]> | undefined,
+): ObjectHistory {
+  const getCommittedDocuments = memoize((_: OpenFile) => graph.input<readonly YamlDocument[]>([]));
+  const commitReads = new WeakMap<OpenFile, Promise<boolean> | "done">();
+  const getValuesById = memoize((_: readonly YamlDocument[]) => new Map<string, readonly Value[]>());
   const valuesCache = createLruCache<string, { readonly fileVersions: OpenFile["earlierParts"]; readonly values: readonly Value[] }>(
     maxCachedObjects,
   );
@@ -24,6 +39,25 @@ export function createObjectHistory(documentCache: DocumentCache): ObjectHistory
       const values = documentCache.findObjectValues(listDistinctDocuments(fileVersions), object.id);
       valuesCache.set(cacheKey, { fileVersions, values });
       return values;
+    },
+    getCommittedManifests(file, { id }) {
+      const documents = getCommittedDocuments(file).get();
+      const values = getValuesById(documents).get(id) ?? documentCache.findObjectValues(documents, id);
+      getValuesById(documents).set(id, values);
+      return values;
+    },
+    async readCommits(file) {
+      if (file.path === undefined || file.rendered !== undefined || file.text.length > maxCommittedTextLength) return false;
+      const read =
+        commitReads.get(file) ??
+        readCommittedTexts(file.path)?.then((texts) => {
+          commitReads.set(file, "done");
+          if (texts.length > 0) getCommittedDocuments(file).set(texts.flatMap((text) => splitIntoDocuments(text, [], false)));
+          return texts.length > 0;
+        });
+      if (read === undefined || read === "done") return false;
+      commitReads.set(file, read);
+      return read;
     },
   };
 }

@@ -242,7 +242,7 @@ export function findDocumentAt({ parts }: OpenFile, offset: number): YamlDocumen
 }
 
 /** Splits a text into documents, reusing the unchanged ones at its start and end. */
-function splitIntoDocuments(text: string, previousDocuments: readonly YamlDocument[], isEdited: boolean): readonly YamlDocument[] {
+export function splitIntoDocuments(text: string, previousDocuments: readonly YamlDocument[], isEdited: boolean): readonly YamlDocument[] {
   const startOffsets = findDocumentStarts(text);
   const maxReusableCount = Math.min(previousDocuments.length, startOffsets.length);
   // Comparing against a slice is cheap, since slicing a string does not copy it.

@@ -30,6 +30,12 @@ export interface SavedFile {
   readonly objects: readonly Snapshot[];
 }
 
+/**
+ * Why a user might regret a fix. `reverted`: another manager undoes it. `dropsItems`: items of other managers are lost for good.
+ * `pinsValue`: it writes a value that a controller moves.
+ */
+export type FixDrawback = "reverted" | "dropsItems" | "discardsEdit" | "pinsValue";
+
 /** One way to resolve a finding: by editing the document, by removing fields from it, or by a command for the user to copy. */
 export interface FixProposal {
   /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
@@ -44,10 +50,10 @@ export interface FixProposal {
   readonly preferred?: boolean;
   /** Preferred on explicit request, but never applied automatically on save. */
   readonly isSkippedOnSave?: boolean;
-  /** The fix permanently drops list items that other managers added, so it is listed last. */
-  readonly dropsOtherManagersItems?: boolean;
-  /** The fix keeps a value that the user has just typed, so it is listed before fixes that would undo the edit. */
-  readonly keepsUserEdit?: boolean;
+  /** Set by a fix that knows its drawback; simulation finds the others. */
+  readonly drawback?: FixDrawback;
+  /** The file's value still differs from the live one, so the fix is simulated with a forced apply. Its title says so. */
+  readonly needsForce?: boolean;
   /** Simulates the copied command by returning the snapshot after it has run. Not needed for edits, which are simulated from the text. */
   readonly afterCommand?: () => Snapshot;
   /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */

@@ -1,12 +1,13 @@
 /**
  * Lists all quick fixes and selects those offered for a finding.
- * Invariant: the first offered fix resolves the finding, and no offered fix causes a new error.
+ * Invariant: no offered fix causes a new error or loses data, and a fix with a drawback comes after those without one.
  */
 
 import { computeRemovalEdits } from "../../shared/manifest/dropFields.ts";
 import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
 import { annotateAsCreateOnly } from "./createOnly.ts";
+import { addDrawbackToTitle, compareByDrawback, findDrawback, leavesFieldToWriter } from "./drawbacks.ts";
 import { dropField } from "./dropField.ts";
 import type { FindingToFix, Fix, OfferedFix } from "./fix.ts";
 import { forceConflicts } from "./force.ts";
@@ -14,12 +15,13 @@ import { addLiveFieldsToFile } from "./keepField.ts";
 import { keepHandEdit } from "./keepHandEdit.ts";
 import { restoreMergeKey } from "./keepItemKey.ts";
 import { mergeManagedFieldsEntry } from "./mergeEntry.ts";
+import { mergeItems } from "./mergeItems.ts";
 import { removeDuplicate } from "./removeDuplicate.ts";
 import { removeField } from "./removeField.ts";
 import { removeFromLiveObject } from "./removeLive.ts";
 import { renameField } from "./renameField.ts";
 import { addOrRemoveQuotes } from "./retypeValue.ts";
-import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits } from "./simulate.ts";
+import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits, toForcedSnapshot } from "./simulate.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 
@@ -28,6 +30,7 @@ export const fixes: readonly Fix[] = [
   mergeManagedFieldsEntry,
   keepHandEdit,
   removeFromLiveObject,
+  mergeItems,
   useLiveValue,
   useLiveOrder,
   restoreMergeKey,
@@ -59,33 +62,38 @@ export function listHoverLinkFixes(target: FindingToFix): readonly OfferedFix[] 
 }
 
 function selectWorkingFixes(target: FindingToFix, offers: readonly OfferedFix[]): readonly OfferedFix[] {
-  const simulatedOffers = offers.map((offer) => ({ offer, result: simulateFix(target, offer) }));
-  const selectByResult = (wantedResult: FixSimulationResult): OfferedFix[] =>
-    simulatedOffers.flatMap(({ offer, result }) => (result === wantedResult ? [offer] : []));
-  const [bestOffer, ...otherResolvingOffers] = selectByResult("ends").sort((a, b) => rankOfferedFix(a) - rankOfferedFix(b));
-  if (bestOffer === undefined) return [];
-  // Also keep fixes that do not resolve the finding by themselves, such as adding another manager's item to a list before forcing the
-  // apply.
-  const remainingOffers = [...otherResolvingOffers, ...selectByResult("remains")].sort(
-    (a, b) => Number(a.dropsOtherManagersItems === true) - Number(b.dropsOtherManagersItems === true),
-  );
-  return [bestOffer, ...remainingOffers.map((offer) => (offer.preferred ? { ...offer, preferred: false } : offer))];
+  const judgedOffers = offers
+    .flatMap((offer) => judgeFix(target, offer) ?? [])
+    .sort((a, b) => compareByDrawback(a.offer, b.offer) || rankFix(target, a) - rankFix(target, b));
+  // A pinned value only postpones the conflict, so it is not offered by itself.
+  if (!judgedOffers.some(({ offer, endsFinding }) => endsFinding && offer.drawback !== "pinsValue")) return [];
+  return judgedOffers.map(({ offer }, index) => (index > 0 && offer.preferred ? { ...offer, preferred: false } : offer));
 }
 
-function rankOfferedFix({ preferred, keepsUserEdit, dropsOtherManagersItems }: OfferedFix): number {
-  if (preferred) return 0;
-  return dropsOtherManagersItems ? 3 : keepsUserEdit ? 1 : 2;
+interface JudgedFix {
+  readonly offer: OfferedFix;
+  readonly endsFinding: boolean;
 }
 
-type FixSimulationResult = "ends" | "remains" | "harms";
+function rankFix(target: FindingToFix, { offer, endsFinding }: JudgedFix): number {
+  if (!endsFinding) return 3;
+  if (offer.preferred) return 0;
+  return leavesFieldToWriter(target, offer) ? 1 : 2;
+}
 
-function simulateFix(target: FindingToFix, offer: OfferedFix): FixSimulationResult {
+/** Simulates a fix, and adds its drawback. Undefined if it does harm in this cluster or in an empty one. */
+function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefined {
   const { snapshot, simulate = (before, edits) => simulateEdits([before], edits)?.[0] } = target;
-  if (offer.isDeclarationOnly) return "ends";
-  const snapshotAfter = offer.afterCommand?.() ?? simulate(snapshot, offer.edits);
-  if (snapshotAfter === undefined || causesNewError(snapshot, snapshotAfter)) return "harms";
-  if (offer.fieldRemovals !== undefined && breaksObjectCreation(snapshot, snapshotAfter)) return "harms";
-  return resolvesFinding(snapshot, snapshotAfter, target) ? "ends" : "remains";
+  if (offer.isDeclarationOnly) return { offer, endsFinding: true };
+  const fixed = offer.afterCommand?.() ?? simulate(snapshot, offer.edits);
+  const after = fixed !== undefined && offer.needsForce ? toForcedSnapshot(fixed) : fixed;
+  if (after === undefined || causesNewError(snapshot, after)) return undefined;
+  if (after.object !== snapshot.object && breaksObjectCreation(snapshot, after)) return undefined;
+  const endsFinding = resolvesFinding(snapshot, after, target);
+  const drawback = findDrawback(target, offer, after);
+  if (drawback === undefined) return { offer, endsFinding };
+  const title = addDrawbackToTitle(offer.title, drawback);
+  return { offer: { ...offer, drawback, title, ...(offer.link !== undefined && { link: title }), preferred: false }, endsFinding };
 }
 
 /** The fixes of a finding before they are simulated. */

@@ -1,27 +1,26 @@
 import { lastAppliedAnnotation, lastAppliedPath } from "../../shared/apply/lastApplied.ts";
-import { equalValues } from "../../shared/fieldpath/compare.ts";
-import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
-import { stringAt } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, stringAt } from "../../shared/fieldpath/value.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { compareCollections } from "../../shared/ownership/changeText.ts";
+import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
 import { findDroppedFields, isPartialManifest } from "../../shared/ownership/droppedFields.ts";
 import { composeApplyCommand, findCommonKubectlTarget } from "../../shared/ownership/kubectlCommands.ts";
 import { findKnownManager, getForceConflictsOption } from "../../shared/ownership/managers.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
+import { attributeCollectionChanges, hasOwnChange } from "../../shared/ownership/mergeBase.ts";
 import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { assumeNoManagedFields, type FieldConflict, findContestedField, predict } from "../../shared/ownership/predict.ts";
-import { getUpToDateLiveObject, type LiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatCount } from "../../shared/ownership/words.ts";
-import { valueAtPath } from "../../shared/typed/atPath.ts";
+import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { describeForceDamage } from "../rules/advice/force.ts";
 import type { Fix, FixProposal, SavedFile } from "./fix.ts";
-import { fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
+import { toForcedSnapshot } from "./simulate.ts";
+import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
 
 /**
  * Forces the conflict with the deployer's own mechanism and manager name; under a different name the next normal apply would fail. The
  * kubectl command repeats the apply with force and takes every conflicting field in the file, so it is offered only if the saved file
- * contains everything this manager applies to its objects. Never offered against an autoscaler, which would revert the field. For a saved
+ * contains everything this manager applies to its objects. Never offered against an autoscaler, which would revert the field, nor
+ * while any conflict of the apply is an injected value. For a saved
  * live object the context is unknown, so only the flag is offered. If a different manager name applied the whole object before, the remedy
  * is that name rather than force.
  */
@@ -37,55 +36,49 @@ export const forceConflicts: Fix = {
     const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
     if (conflict === undefined || forceMethod === undefined || isAutoscaled(conflict)) return [];
     const affectedSnapshots = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || [])];
-    const succeedsWithForce = affectedSnapshots.every(
-      (candidate) => getFinalApplyOutcome(toForcedSnapshot(candidate)).verdict !== "refused",
-    );
-    const commonProperties = {
-      keepsUserEdit: wasValueEditedByUser(snapshot, conflict.path),
-      afterCommand: () => toForcedSnapshot(snapshot),
-    };
+    const isForceSafe = affectedSnapshots.every(canBeForcedSafely);
+    const afterCommand = (): Snapshot => toForcedSnapshot(snapshot);
+    const dropsItems = affectedSnapshots.some((affected) => predict(affected).conflicts.some((one) => wouldForceDropItems(affected, one)));
+    const commonProperties = { afterCommand, ...(dropsItems && { drawback: "dropsItems" as const }) };
+    const resetsReplicas = listConflicts({ objects: affectedSnapshots }).some(isAutoscaled);
     if (forceMethod.tool !== "kubectl") {
       const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
       const skipOffers =
         forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [skipCrdsProposal] : [];
-      if (!succeedsWithForce) return skipOffers;
+      if (!isForceSafe) return skipOffers;
+      const title = forceTitlesByTool[forceMethod.tool];
       return [
         ...skipOffers,
-        {
-          ...commonProperties,
-          title: forceTitlesByTool[forceMethod.tool],
-          copies: forceMethod.text,
-          dropsOtherManagersItems: predict(snapshot).conflicts.some(wouldForceDropItems),
-        },
+        { ...commonProperties, title: resetsReplicas ? addRemarkToTitle(title, "resets replicas") : title, copies: forceMethod.text },
       ];
     }
-    const savedFile = succeedsWithForce ? file?.() : undefined;
-    const forcedApply = savedFile && composeForcedApply(savedFile);
-    if (savedFile === undefined || forcedApply === undefined) return proposePreviousManagerName(snapshot, conflict);
-    const [noun, copies] = forcedApply;
-    const conflicts = listConflicts(savedFile);
-    const otherConflictCount = conflicts.length - 1;
-    const drops = conflicts.some(wouldForceDropItems);
-    const composeTitle = (fieldName: string): string =>
-      `Copy ${noun} to force-apply ${fieldName}${otherConflictCount === 0 ? "" : ` and ${formatCount(otherConflictCount, "more field")}`}`;
-    return [
-      ...proposePreviousManagerName(snapshot, conflict),
-      { ...commonProperties, title: fitFieldIntoTitle(conflict.path, composeTitle), copies, dropsOtherManagersItems: drops },
-    ];
+    const savedFile = isForceSafe ? file?.() : undefined;
+    // Without a command, a change of the user's would have only fixes that undo it. The flag goes into the user's own apply.
+    const needsFlag = isForceSafe && !resetsReplicas && hasOwnChange(snapshot, conflict);
+    const [noun, copies] = (savedFile && composeForcedApply(savedFile)) ?? (needsFlag ? forceFlag : []);
+    if (copies === undefined) return proposePreviousManagerName(snapshot, conflict);
+    const conflictCount = listConflicts(savedFile ?? { objects: [...new Set(affectedSnapshots)] }).length;
+    const title =
+      conflictCount > 1
+        ? `Copy ${noun} to force-apply ${conflictCount} fields`
+        : fitFieldIntoTitle(conflict.path, (name) => `Copy ${noun} to force-apply ${name}`, describeReplacedValue(conflict));
+    return [...proposePreviousManagerName(snapshot, conflict), { ...commonProperties, title, copies }];
   },
 };
 
-const toForcedSnapshot = memoize((snapshot: Snapshot): Snapshot => {
-  const { applier } = snapshot;
-  return applier.decided ? { ...assumeNoManagedFields(snapshot), applier: { ...applier, force: true } } : snapshot;
-});
+const forceFlag = ["flag", "--force-conflicts"] as const;
 
-/** Whether the user has changed the value since opening the file. Also true if the file is an export of the current live object. */
-function wasValueEditedByUser({ object, kind, live, earlier }: Snapshot, path: FieldPath): boolean {
-  const [version, liveVersion] = [object.value, getUpToDateLiveObject(live)].map((value) => stringAt(value, "metadata", "resourceVersion"));
-  if (version !== undefined && version === liveVersion) return true;
-  const [objectWhenOpened = object.value] = earlier?.() ?? [];
-  return !equalValues(valueAtPath(objectWhenOpened, path, kind.type) ?? null, valueAtPath(object.value, path, kind.type) ?? null);
+function canBeForcedSafely(snapshot: Snapshot): boolean {
+  const { conflicts } = predict(assumeNoManagedFields(snapshot));
+  return (
+    getFinalApplyOutcome(toForcedSnapshot(snapshot)).verdict !== "refused" &&
+    conflicts.every((conflict) => describeForceDamage(snapshot, conflict) === undefined)
+  );
+}
+
+function describeReplacedValue({ live, sent }: FieldConflict): readonly string[] {
+  const isScalar = live !== undefined && sent !== undefined && !isList(live) && !isMap(live);
+  return isScalar ? [`replaces ${shortenDifferingValues(live, sent, 16)[0]}`] : [];
 }
 
 /** Offers kubectl's flag for the manager name that applied the whole object before, which avoids this conflict. */
@@ -101,7 +94,7 @@ function proposePreviousManagerName(snapshot: Snapshot, { path, managers }: Fiel
   return [{ title, preferred: true, copies: `--field-manager=${owner.manager}`, afterCommand: () => asFormerManager }];
 }
 
-function listConflicts({ objects }: SavedFile): readonly FieldConflict[] {
+function listConflicts({ objects }: Pick<SavedFile, "objects">): readonly FieldConflict[] {
   return objects.flatMap((snapshot) => predict(snapshot).conflicts);
 }
 
@@ -115,7 +108,7 @@ function composeForcedApply(file: SavedFile): readonly [noun: "command" | "flag"
   const { manager } = firstSnapshot.applier;
   if (!file.objects.every((snapshot) => isCompleteKubectlApply(snapshot, manager)) || listConflicts(file).some(isAutoscaled))
     return undefined;
-  if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return ["flag", "--force-conflicts"];
+  if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return forceFlag;
   const target = findCommonKubectlTarget(file.objects);
   const command = target && composeApplyCommand(target, { manager, force: true, source: file.source });
   return command === undefined ? undefined : ["command", command];
@@ -141,9 +134,9 @@ function isAutoscaled({ managers }: FieldConflict): boolean {
 }
 
 /** Whether forcing would drop list items or map keys that other managers added and will not restore. */
-function wouldForceDropItems({ live, sent, managers }: FieldConflict): boolean {
-  const willBeRestored = managers.every((owner) => findKnownManager(owner)?.revertsChanges === "yes");
-  return !willBeRestored && (compareCollections(live, sent)?.lacks.length ?? 0) > 0;
+function wouldForceDropItems(snapshot: Snapshot, conflict: FieldConflict): boolean {
+  const willBeRestored = conflict.managers.every((owner) => findKnownManager(owner)?.revertsChanges === "yes");
+  return !willBeRestored && (attributeCollectionChanges(snapshot, conflict)?.lacks.length ?? 0) > 0;
 }
 
 /** Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. */

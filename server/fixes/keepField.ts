@@ -8,6 +8,7 @@ import { findMissingIgnoredFields } from "../../shared/ownership/missingIgnoredF
 import { formatCount, formatShortValue } from "../../shared/ownership/words.ts";
 import type { FindingToFix, Fix } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
+import { useLiveValueName } from "./useLiveValue.ts";
 
 /** Adds missing live fields to the file, so that they are kept and owned. Never offered for Secrets. */
 export const addLiveFieldsToFile: Fix = {
@@ -19,21 +20,26 @@ export const addLiveFieldsToFile: Fix = {
     const writes = missingFields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
     const edits = writes.length === 0 ? undefined : buildValueWriteEdits(snapshot.object, writes, snapshot.kind.type);
     if (edits === undefined) return [];
-    return { title: composeAddFieldsTitle(missingFields, path), link: "Add to file", edits };
+    // The one value that is not the live one, see `listMissingFields`.
+    if (missingFields.some(({ isReplacement }) => isReplacement)) return { title: defaultAccountTitle, link: defaultAccountTitle, edits };
+    return { title: composeAddFieldsTitle(missingFields, path), link: useLiveValueName, edits };
   },
 };
 
-/** Builds a title such as "Add replicas: 5 to the file". */
+const defaultAccountTitle = 'Add serviceAccountName: "default" to the file';
+
+/** Builds a title such as "Use the live value (adds replicas: 5)". */
 export function composeAddFieldsTitle(fields: readonly FieldMissingFromFile[], path: FieldPath): string {
   const [{ path: missingPath, live } = { path, live: null }] = fields;
-  if (fields.length > 1) return `Add ${formatCount(fields.length, "field")} to the file`;
-  const valueSuffix = isList(live) || isMap(live) ? "" : `: ${formatShortValue(live, 20)}`;
-  return fitFieldIntoTitle(missingPath, (name) => `Add ${name}${valueSuffix} to the file`);
+  if (fields.length > 1) return `${useLiveValueName}s (adds ${formatCount(fields.length, "field")})`;
+  const valueSuffix = isList(live) || isMap(live) ? "" : `: ${formatShortValue(live, 14)}`;
+  return fitFieldIntoTitle(missingPath, (name) => `${useLiveValueName} (adds ${name}${valueSuffix})`);
 }
 
 interface FieldMissingFromFile {
   readonly path: FieldPath;
   readonly live: Value;
+  readonly isReplacement?: true;
 }
 
 /** All missing fields that the finding covers. */
@@ -47,7 +53,7 @@ function listMissingFields({ snapshot, code, path }: FindingToFix): readonly Fie
   const { removed, keptByOtherOwners, defaultedFromSibling } = findDroppedExceptRekeyed(snapshot);
   // The server copies serviceAccountName back from its deprecated alias, serviceAccount, so only an explicit different value changes it.
   if (code === "keeps-field" && defaultedFromSibling.some((missingField) => equalPaths(missingField.path, path)))
-    return [{ path: [...path.slice(0, -1), field("serviceAccountName")], live: "default" }];
+    return [{ path: [...path.slice(0, -1), field("serviceAccountName")], live: "default", isReplacement: true }];
   const candidates: readonly FieldMissingFromFile[] =
     code === "left-behind"
       ? leftovers.filter(({ isFromClientSide }) => isFromClientSide === leftover?.isFromClientSide)

@@ -4,7 +4,7 @@ import { groupByExistingAncestor } from "../../shared/ownership/groupByAncestor.
 import { findManualEdits } from "../../shared/ownership/manualEdits.ts";
 import type { Fix } from "./fix.ts";
 import { composeAddFieldsTitle } from "./keepField.ts";
-import { composeLiveValueLink, composeLiveValueTitle } from "./useLiveValue.ts";
+import { composeLiveValueTitle, useLiveValueName } from "./useLiveValue.ts";
 
 /** Copies a manual edit from the live object into the manifest, so that the next apply keeps it. Never offered for Secrets. */
 export const keepHandEdit: Fix = {
@@ -26,10 +26,10 @@ export const keepHandEdit: Fix = {
     const writes = editGroup.map((member) => ({ path: member.path, value: member.live }));
     const textEdits = buildValueWriteEdits(object, writes, kind.type);
     if (textEdits === undefined) return [];
-    if (manualEdit.sent === undefined) return { title: composeAddFieldsTitle(editGroup, path), link: "Add to file", edits: textEdits };
+    if (manualEdit.sent === undefined) return { title: composeAddFieldsTitle(editGroup, path), link: useLiveValueName, edits: textEdits };
     return {
       title: composeLiveValueTitle(path, manualEdit.live, manualEdit.sent),
-      link: composeLiveValueLink(manualEdit.live, manualEdit.sent),
+      link: useLiveValueName,
       edits: textEdits,
     };
   },

@@ -6,6 +6,7 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
+import { assumeNoManagedFields } from "../../shared/ownership/predict.ts";
 import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
 import type { Applier, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
@@ -33,6 +34,11 @@ export function replaceLiveObject(snapshot: Snapshot, change: Partial<LiveObject
   return live.state === "live" ? { ...snapshot, live: { ...live, live: { ...live.live, ...change } } } : snapshot;
 }
 
+export const toForcedSnapshot: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
+  const { applier } = snapshot;
+  return applier.decided ? { ...assumeNoManagedFields(snapshot), applier: { ...applier, force: true } } : snapshot;
+});
+
 type FindingId = Pick<Finding, "code" | "path">;
 
 function getFindingKey({ code, path }: FindingId): string {
@@ -47,9 +53,10 @@ export function resolvesFinding(before: Snapshot, after: Snapshot, finding: Find
   return countMatches(after) < Math.max(countMatches(before), 1);
 }
 
+/** Whether the fix causes an error or a loss of data. */
 export function causesNewError(before: Snapshot, after: Snapshot): boolean {
   const listErrors = (snapshot: Snapshot): readonly string[] =>
-    checkSnapshot(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));
+    checkSnapshot(snapshot).flatMap((finding) => (finding.severity === "error" || finding.dataLoss ? [getFindingKey(finding)] : []));
   return hasNewProblem(listErrors, before, after);
 }
 

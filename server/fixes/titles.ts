@@ -50,6 +50,12 @@ export function fitValueIntoTitle(value: Value, otherValue: Value | undefined, c
   );
 }
 
+/** Puts a remark in place of the title's own, and shortens the title if both do not fit. */
+export function addRemarkToTitle(title: string, remark: string): string {
+  const remarkStart = title.endsWith(")") ? title.lastIndexOf(" (") : -1;
+  return fitTextIntoTitle(remarkStart < 0 ? title : title.slice(0, remarkStart), (text) => `${text} (${remark})`);
+}
+
 function truncate(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }

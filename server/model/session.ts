@@ -26,6 +26,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
+import type { FixDrawback } from "../fixes/fix.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { RenderedObject } from "../render/model.ts";
 import type { DryRunReport, ObjectOutcome, OwnershipService, Plan, PlannedObject, PlanOptions, ReadableHelmRelease } from "./plan.ts";
@@ -173,6 +174,8 @@ export interface LocatedFix {
   readonly findings: readonly LocatedFinding[];
   /** The fix's side effects. The title lists as many of them in brackets as fit. */
   readonly remarks?: readonly string[];
+  /** Why a user might regret the fix. Its title says so. */
+  readonly drawback?: FixDrawback;
   /** The title without its remarks. */
   readonly shortTitle?: string;
   /** The file that `edits` change, if it is not the file for which fixes were requested. `uri` is set if that file is open. */

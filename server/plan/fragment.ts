@@ -6,6 +6,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Plan, PlannedFix } from "../model/plan.ts";
 import type { LocatedFix } from "../model/session.ts";
+import { createForceAdviceFilter } from "../rules/advice/force.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
@@ -28,7 +29,9 @@ export interface PlanContext {
 }
 
 export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]): Plan {
-  const objects = fragments.flatMap(({ objects = [] }) => objects);
+  const fragmentObjects = fragments.flatMap(({ objects = [] }) => objects);
+  const withSafeAdvice = createForceAdviceFilter(fragmentObjects.flatMap(({ findings }) => findings));
+  const objects = fragmentObjects.map((object) => ({ ...object, findings: object.findings.map(withSafeAdvice) }));
   return {
     unit,
     objects,

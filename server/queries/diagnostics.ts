@@ -5,6 +5,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
+import { advisesForce, createForceAdviceFilter } from "../rules/advice/force.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { listChartLineNotes, listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
@@ -67,11 +68,17 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
 
 /** Lists the findings of a file's own objects, and of the units that it is a source of. */
 export function listShownFindings({ analysis, builds, sources: { pruning } }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
+  function withSafeAdvice(findings: readonly LocatedFinding[], appliedFile: OpenFile): readonly LocatedFinding[] {
+    // A long overlay is analyzed only for a file whose advice may depend on it.
+    if (!findings.some(advisesForce)) return findings;
+    return findings.map(createForceAdviceFilter(listObjectFindings(analysis, appliedFile)));
+  }
+
   function listBuildFindings(build: UnitBuild): readonly LocatedFinding[] {
     const movedObjectFindings =
       build.unopenedProjectConfigPath === undefined ? [] : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
     return [
-      ...listFindingsFromFile(analysis, build, file),
+      ...withSafeAdvice(listFindingsFromFile(analysis, build, file), build.file),
       ...pruning.listFindingsIn(file, build.file),
       ...movedObjectFindings.map((finding) => ({ ...finding, related: listChartLineNotes(build) })),
     ];
@@ -79,6 +86,8 @@ export function listShownFindings({ analysis, builds, sources: { pruning } }: Qu
 
   const build = builds.getBuild(file);
   const ownFindings =
-    build === undefined ? [...listObjectFindings(analysis, file), ...pruning.listFindingsIn(file, file)] : listBuildFindings(build);
+    build === undefined
+      ? [...withSafeAdvice(listObjectFindings(analysis, file), file), ...pruning.listFindingsIn(file, file)]
+      : listBuildFindings(build);
   return [...ownFindings, ...listBuilds(builds.listUnits(file), "candidate", "configures").flatMap(listBuildFindings)];
 }

@@ -3,18 +3,14 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { field, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import {
-  compareCollections,
-  describeItemsOrKeys,
-  explainEquivalentValues,
-  formatLiveAndFileValues,
-} from "../../shared/ownership/changeText.ts";
+import { describeItemsOrKeys, explainEquivalentValues, formatLiveAndFileValues } from "../../shared/ownership/changeText.ts";
 import { keepsLiveValueIfOmitted } from "../../shared/ownership/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../shared/ownership/excludedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../shared/ownership/finding.ts";
 import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
+import { attributeCollectionChanges } from "../../shared/ownership/mergeBase.ts";
 import { computeAppliedLeafFields, isAppliersSecondaryEntry, isApplyEntryOf, isSelfConflict } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -25,6 +21,8 @@ import {
   formatShortValue,
   getServerSideFailureVerdict,
 } from "../../shared/ownership/words.ts";
+import { describeForceDamage, isInjectedValue } from "./advice/force.ts";
+import { adviseMergingEntries } from "./advice/formerEntries.ts";
 import { advisePlatformOptOut } from "./advice/platforms.ts";
 import { getForceOption } from "./advice/tool.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
@@ -35,7 +33,8 @@ import type { Rule, RuleFinding } from "./rule.ts";
  * Reported only where the manifest is applied server-side and without force: plain `kubectl apply` and Flux don't fail on this. An atomic
  * list or map counts as one field: a change of one item replaces all of it.
  *
- * What to do: remove the field from the file, write the live value, or apply with force to get the file's value.
+ * What to do: remove the field from the file, write the live value, or apply with force to get the file's value. If both you and
+ * the other manager changed a list, merge them with the quick fix and force once. Force is not advised while it would overwrite an injected value.
  */
 export const applyConflict: Rule = {
   code: "apply-conflict",
@@ -52,6 +51,7 @@ function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
     verdict: getServerSideFailureVerdict(snapshot),
     detail: describeConflict(snapshot, conflict),
     ...(adviseSafeResolution(snapshot, conflict) ?? { advice: adviseAcceptOrForce(snapshot, conflict) }),
+    forceDamage: describeForceDamage(snapshot, conflict),
     managers,
     certainty,
     related: locateChangedItems(conflict),
@@ -70,7 +70,7 @@ export function describeConflict(
   if (isFilledByClusterIfOmitted(snapshot, path, managers)) return `${ownerNames} fills in ${fieldName}`;
   if (live === undefined && isGoZeroValue(sent))
     return `${ownerNames} set ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
-  const itemDiff = compareCollections(live, sent);
+  const itemDiff = attributeCollectionChanges(snapshot, conflict);
   const equivalence = explainEquivalentValues(snapshot, conflict)?.detail;
   if (equivalence !== undefined) return itemDiff === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
   if (itemDiff === undefined) {
@@ -80,15 +80,17 @@ export function describeConflict(
       ? `${fieldName} was changed in the cluster with ${ownerNames} (${valuesText})`
       : `${ownerNames} ${conjugateSetForManagers(managers)} ${fieldName} (${valuesText})`;
   }
-  const { lacks, addedNames, changeDescriptions } = itemDiff;
+  const { lacks, addedNames, removedNames, changeDescriptions, isProven } = itemDiff;
   const changePhrases = [
+    ...(lacks.length > 0 && !isProven ? [`is missing ${describeItemsOrKeys(itemDiff, lacks)}`] : []),
+    ...(removedNames.length > 0 ? [`removes ${describeItemsOrKeys(itemDiff, removedNames)}`] : []),
     ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(itemDiff, addedNames)}`] : []),
     ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(itemDiff, changeDescriptions)}`] : []),
   ];
   const summary =
-    lacks.length === 0
+    lacks.length === 0 || !isProven
       ? `${ownerNames} set ${fieldName} as a whole`
-      : `${fieldName} is missing ${describeItemsOrKeys(itemDiff, lacks)}, which ${ownerNames} set`;
+      : `${fieldName} is missing ${describeItemsOrKeys(itemDiff, lacks)}, which ${ownerNames} added`;
   if (changePhrases.length > 0) return `${summary}, and the file ${formatList(changePhrases)}`;
   return lacks.length > 0 ? summary : `${summary}, and the file has its items in another order`;
 }
@@ -119,7 +121,7 @@ export function locateChangedItems({ path, live, sent }: FieldConflict): NonNull
     const addedItems = [...sent.entries()].filter(([, item]) => !live.some((liveItem) => equalValues(liveItem, item)));
     return addedItems
       .slice(0, 5)
-      .map(([index]) => ({ path: [...path, { kind: "index", index }], message: "not like this in the cluster" }));
+      .map(([index]) => ({ path: [...path, { kind: "index", index }], message: "this item is new or differs from the cluster" }));
   }
   if (!isMap(sent) || !isMap(live)) return [];
   const changedKeyLocations = [...sent].flatMap(([key, value]) => {
@@ -144,15 +146,14 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
   if (optOutAdvice !== undefined) return { advice: optOutAdvice };
   if (managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner)))
     return { advice: `An older managedFields entry of this file owns it too. ${adviseAcceptOrForce(snapshot, conflict)}` };
-  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return adviseFieldRemoval();
+  if (isInjectedValue(snapshot, conflict)) return adviseFieldRemoval();
   const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
   if (equivalenceAdvice !== undefined) return { advice: equivalenceAdvice };
   const forceOption = getForceOption(snapshot);
   const hasOwnApplyEntry =
     snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry));
   const areOwnersAnonymous = managers.every((owner) => findKnownManager(owner)?.kind === "nobody");
-  if (areOwnersAnonymous && hasOwnApplyEntry)
-    return { advice: "Merge the old managedFields entry: force would take only what changes now" };
+  if (areOwnersAnonymous && hasOwnApplyEntry) return adviseMergingEntries(snapshot, managers);
   if (areOwnersAnonymous && forceOption !== undefined) return { advice: `Force this apply once (${forceOption})` };
   const [owner] = managers;
   if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
@@ -173,12 +174,14 @@ export function getForceOptionUnlessAutoscaled(snapshot: Snapshot, { managers }:
 
 /** Advises using the live value or forcing, since only the user knows which value is right. */
 function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): string {
-  const { live, sent } = conflict;
+  const { live } = conflict;
   const forceOption = getForceOptionUnlessAutoscaled(snapshot, conflict);
-  const itemDiff = compareCollections(live, sent);
-  // Copying the live items into the manifest does not resolve the conflict if the manifest also adds items.
-  if (forceOption !== undefined && itemDiff !== undefined && itemDiff.lacks.length > 0 && itemDiff.addedNames.length > 0)
-    return `Use the live value, or add its ${itemDiff.noun}s to yours and apply once with ${forceOption}`;
+  const itemDiff = attributeCollectionChanges(snapshot, conflict);
+  // Copying the live items into the manifest does not resolve the conflict if the user changed it too.
+  if (forceOption !== undefined && itemDiff !== undefined && itemDiff.addedNames.length + itemDiff.removedNames.length > 0)
+    return itemDiff.lacks.length === 0
+      ? `To keep your change, apply once with ${forceOption}`
+      : `Add the missing ${itemDiff.noun}s that you want to keep, then apply once with ${forceOption}`;
   const acceptLiveAdvice = live === undefined ? "Leave the field out" : "Use the live value";
   return forceOption === undefined ? acceptLiveAdvice : `${acceptLiveAdvice}, or overwrite it with ${forceOption}`;
 }

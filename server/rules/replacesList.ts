@@ -1,5 +1,6 @@
-import { compareCollections, describeItemsOrKeys } from "../../shared/ownership/changeText.ts";
+import { describeItemsOrKeys } from "../../shared/ownership/changeText.ts";
 import type { Advice } from "../../shared/ownership/finding.ts";
+import { type AttributedChanges, attributeCollectionChanges } from "../../shared/ownership/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../shared/ownership/words.ts";
@@ -10,7 +11,7 @@ import type { Rule } from "./rule.ts";
 /**
  * This forced apply replaces an atomic list or map, which removes the entries that another manager added and this file lacks.
  *
- * Items that differ only by server defaults do not count as lost. Flux's `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help: it keeps
+ * Items that differ only by server defaults do not count as lost, nor do items that you removed from the file. Flux's `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help: it keeps
  * fields, not parts of one.
  *
  * What to do: write the lost items into the file, or remove the list from the file and leave it to the manager that fills it.
@@ -20,15 +21,10 @@ export const replacesList: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     for (const conflict of listOverwrittenFields(snapshot)) {
-      const { path, live, sent, managers, certainty } = conflict;
-      const itemDiff = compareCollections(live, sent);
+      const { path, managers, certainty } = conflict;
+      const itemDiff = attributeCollectionChanges(snapshot, conflict);
       if (itemDiff === undefined || itemDiff.lacks.length === 0) continue;
-      const detail = describeReplacement(
-        snapshot,
-        conflict,
-        describeItemsOrKeys(itemDiff, itemDiff.lacks),
-        pluralize(itemDiff.lacks.length, "it", "them"),
-      );
+      const detail = describeReplacement(snapshot, conflict, itemDiff);
       report({
         path,
         verdict: "changes",
@@ -50,9 +46,11 @@ function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advic
   };
 }
 
-function describeReplacement(snapshot: Snapshot, { path, managers }: FieldConflict, lostItemsText: string, pronoun: string): string {
-  const [fieldName, ownerNames] = [formatShortFieldPath(path), formatOwnerNames(snapshot, managers)];
-  if (areAllAutomaticWriters(managers)) return `briefly remove ${lostItemsText} from ${fieldName}: ${ownerNames} adds ${pronoun} back`;
-  if (isManualEdit(managers)) return `remove ${lostItemsText} from ${fieldName}, added in the cluster with ${ownerNames}`;
-  return `remove ${lostItemsText} from ${fieldName}, which ${ownerNames} set`;
+function describeReplacement(snapshot: Snapshot, { path, managers }: FieldConflict, changes: AttributedChanges): string {
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  const removal = `remove ${describeItemsOrKeys(changes, changes.lacks)} from ${formatShortFieldPath(path)}`;
+  if (areAllAutomaticWriters(managers))
+    return `briefly ${removal}: ${ownerNames} adds ${pluralize(changes.lacks.length, "it", "them")} back`;
+  if (isManualEdit(managers)) return `${removal}, ${changes.isProven ? "added" : "which was changed"} in the cluster with ${ownerNames}`;
+  return changes.isProven ? `${removal}, added by ${ownerNames}` : `${removal}, which ${ownerNames} set`;
 }

@@ -12,6 +12,7 @@ import { excludedField } from "./excludedField.ts";
 import { firstApply } from "./firstApply.ts";
 import { generateName } from "./generateName.ts";
 import { ignoredField } from "./ignoredField.ts";
+import { imageRollback } from "./imageRollback.ts";
 import { immutableField } from "./immutableField.ts";
 import { injectedPlaceholder } from "./injectedPlaceholder.ts";
 import { invalidField } from "./invalidField.ts";
@@ -81,6 +82,7 @@ export const rules: readonly Rule[] = [
   invalidField,
   takesOver,
   replacesList,
+  imageRollback,
   writeOnlyField,
   removesObject,
   losesClaims,

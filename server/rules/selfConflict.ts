@@ -4,6 +4,7 @@ import { isSelfConflict } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount, formatShortFieldPath, getServerSideFailureVerdict } from "../../shared/ownership/words.ts";
+import { adviseMergingEntries } from "./advice/formerEntries.ts";
 import { locateChangedItems } from "./applyConflict.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
@@ -15,7 +16,7 @@ import type { Rule, RuleFinding } from "./rule.ts";
  * was renamed. Fields that kubectl's unchanged last-applied annotation covers don't conflict and are not reported. `kubectl scale` counts
  * as a manual edit, not as an apply of this file.
  *
- * What to do: merge the old entry into the current manager's. An apply with force takes only the fields that it changes, so the others
+ * What to do: merge the old entry into the current manager's, with the finding's command. An apply with force takes only the fields that it changes, so the others
  * conflict later. List your other manager names under `us` in `.field-ownership.yaml`.
  */
 export const selfConflict: Rule = {
@@ -37,7 +38,7 @@ function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
     path,
     verdict: getServerSideFailureVerdict(snapshot),
     detail: `${nameOlderManagedFieldsEntry(snapshot, managers)} still owns ${ownedFieldsText}`,
-    advice: "Merge that entry: force would take only what changes now",
+    ...adviseMergingEntries(snapshot, managers),
     managers,
     certainty,
     related: locateChangedItems(conflict),

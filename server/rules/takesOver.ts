@@ -1,6 +1,7 @@
 import { compareCollections, describeValueChange, explainEquivalentValues } from "../../shared/ownership/changeText.ts";
 import type { FindingStatement } from "../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
+import { attributeCollectionChanges } from "../../shared/ownership/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
@@ -24,9 +25,10 @@ export const takesOver: Rule = {
     const { applier } = snapshot;
     const isClientSideApply = applier.decided && applier.with !== "server-side";
     for (const conflict of listOverwrittenFields(snapshot)) {
-      const { path, live, sent, managers, certainty } = conflict;
+      const { path, managers, certainty } = conflict;
       // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
-      if ((compareCollections(live, sent)?.lacks ?? []).length > 0 || (isClientSideApply && isManualEdit(managers))) continue;
+      if ((attributeCollectionChanges(snapshot, conflict)?.lacks ?? []).length > 0 || (isClientSideApply && isManualEdit(managers)))
+        continue;
       const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
       report({
         path,

@@ -16,6 +16,7 @@ import { createObjectHistory } from "../documents/history.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { createOpenFiles } from "../documents/openFiles.ts";
 import { createTargetResolver, getClusterObjectId, getTargetId, type SessionConfig } from "../documents/targets.ts";
+import { readCommittedTexts } from "../files/gitHistory.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusterAccess } from "../live/clusters.ts";
 import { createCrdLookup } from "../live/crds.ts";
@@ -98,7 +99,11 @@ export function createSession(options: SessionOptions): Session {
     log,
     scanWorkspace: crds.scanWorkspace,
   });
-  const objectHistory = createObjectHistory(documentCache);
+  const objectHistory = createObjectHistory(graph, documentCache, (file) => {
+    const { trusted, folders } = getConfig();
+    const roots = folders.map((folder) => folder.path);
+    return trusted ? readCommittedTexts(file, roots, process.env) : undefined;
+  });
   // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an object's own namespace.
   const namespaceFlag = flags && options.allowsAnyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
   const releases = createHelmReleaseStore(graph, {

@@ -191,7 +191,7 @@ function takeMatchingItem(items: Value[], live: Value): Value | undefined {
 }
 
 /** Whether the sent value is a subset of the live value. */
-function isSubsetOfLive(sent: Value, live: Value): boolean {
+export function isSubsetOfLive(sent: Value, live: Value): boolean {
   if (isMap(sent) && isMap(live)) {
     return [...sent].every(([key, value]) => {
       const liveValue = live.get(key);

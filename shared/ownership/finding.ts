@@ -43,6 +43,8 @@ export interface FindingStatement {
   readonly command?: AdvisedCommand | undefined;
   /** The apply, or the obvious way to make it succeed, destroys stored data. The verdict `losesData` implies this. */
   readonly dataLoss?: boolean | undefined;
+  /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
+  readonly forceDamage?: string | undefined;
   /**
    * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is to remove the field;
    * it is kept separately because a patch removes a field in another way.

@@ -30,6 +30,8 @@ export interface Snapshot {
   readonly renderFacts?: RenderFacts;
   /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
   readonly earlier?: () => readonly Value[];
+  /** The object in the file's last commits, newest first. Read only for files with a finding that a merge base bears on. */
+  readonly committed?: () => readonly Value[];
   /** The object as it appears in the last Helm release, if known. */
   readonly released?: Value;
   /** Whether the last Helm release contains the object; undefined if that release is unknown. */

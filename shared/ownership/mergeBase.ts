@@ -1,0 +1,100 @@
+/** Finds the version of a field that the file last applied, to tell the user's changes from those of other managers. */
+import { kubectlManager } from "../apply/lastApplied.ts";
+import { equalValues } from "../fieldpath/compare.ts";
+import type { FieldPath } from "../fieldpath/pathElement.ts";
+import { isList, isMap, stringAt, type Value, type ValueList } from "../fieldpath/value.ts";
+import { valueAtPath } from "../typed/atPath.ts";
+import { type CollectionChanges, compareCollections, type FieldValueChange, isSubsetOfLive } from "./changeText.ts";
+import { readLastAppliedObject } from "./owners.ts";
+import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
+import { type BaseProof, mergeThreeWays, pairItems } from "./threeWayMerge.ts";
+
+/** The manifest of the last apply, where the deployer records it: in Helm's release, or in the last-applied annotation. */
+function readRecordedManifest({ applier, live, released, isInLastRelease }: Snapshot): Value | undefined {
+  if (isInLastRelease) return released;
+  if (!applier.decided || live.state !== "live") return undefined;
+  // Of server-side applies, only kubectl's keep the annotation current.
+  return applier.with === "client-side" || applier.manager === kubectlManager ? readLastAppliedObject(live.live) : undefined;
+}
+
+/** The field's values in earlier texts of the file, newest first: recent saves, the text as opened, recent commits. */
+export function listEarlierValues({ earlier, committed, kind }: Snapshot, path: FieldPath): readonly Value[] {
+  return [...(earlier?.() ?? []).toReversed(), ...(committed?.() ?? [])].map((manifest) => valueAtPath(manifest, path, kind.type) ?? null);
+}
+
+/** Whether the field differs from the last apply, the text as opened or the last commit. An edited export of the live object counts too. */
+export function isEditedByUser(snapshot: Snapshot, path: FieldPath): boolean {
+  const { object, kind, live, earlier, committed } = snapshot;
+  const [version, liveVersion] = [object.value, getUpToDateLiveObject(live)].map((value) => stringAt(value, "metadata", "resourceVersion"));
+  if (version !== undefined && version === liveVersion) return true;
+  const value = valueAtPath(object.value, path, kind.type) ?? null;
+  return [readRecordedManifest(snapshot), earlier?.()[0], committed?.()[0]].some(
+    (manifest) => manifest !== undefined && !equalValues(valueAtPath(manifest, path, kind.type) ?? null, value),
+  );
+}
+
+/** Whether the file has a change of the user's here. Without a known edit, that is an item which the live list lacks. */
+export function hasOwnChange(snapshot: Snapshot, { path, live, sent }: FieldValueChange): boolean {
+  return isEditedByUser(snapshot, path) || (compareCollections(live, sent)?.addedNames.length ?? 0) > 0;
+}
+
+function findBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): { readonly base: Value; readonly proof: BaseProof } {
+  const recordedManifest = readRecordedManifest(snapshot);
+  if (recordedManifest !== undefined) return { base: valueAtPath(recordedManifest, path, snapshot.kind.type) ?? null, proof: "applied" };
+  // Which text was applied is not recorded, so take the one that is closest to the live value.
+  const liveItems = toItems(live);
+  const [closest] = listEarlierValues(snapshot, path)
+    .map((base) => {
+      const items = toItems(base);
+      const liveCount = items.filter((item) => liveItems.some((liveItem) => isSubsetOfLive(item, liveItem))).length;
+      return { base, items, score: 2 * liveCount - (items.length - liveCount) };
+    })
+    .toSorted((a, b) => b.score - a.score);
+  if (closest === undefined) return { base: null, proof: "none" };
+  // A text that equals the file proves nothing: the user's edit may be older than it.
+  const fits = !equalValues(closest.base, sent ?? null) && pairItems(closest.items, liveItems).size === closest.items.length;
+  return { base: closest.base, proof: fits ? "likely" : "none" };
+}
+
+/** A list's items, or a map's entries as named items. */
+function toItems(value: Value | undefined): ValueList {
+  if (!isMap(value)) return isList(value) ? value : [];
+  return [...value].map(
+    ([name, entry]) =>
+      new Map<string, Value>([
+        ["name", name],
+        ["value", entry],
+      ]),
+  );
+}
+
+/** The file's list or map with the other managers' changes merged in; undefined for other values. */
+export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange): Value | undefined {
+  const { path, live, sent } = change;
+  if (!(isList(live) && isList(sent)) && !(isMap(live) && isMap(sent))) return undefined;
+  const { base, proof } = findBase(snapshot, change);
+  const lastStep = path.at(-1);
+  return mergeThreeWays({ base, file: sent, live }, proof, lastStep?.kind === "field" ? lastStep.name : "");
+}
+
+/** Like `CollectionChanges`, but `lacks` leaves out what the user removed. */
+export interface AttributedChanges extends CollectionChanges {
+  readonly removedNames: readonly string[];
+  /** Whether a base proves that other managers added `lacks`. Owning an atomic list does not say who added an item. */
+  readonly isProven: boolean;
+}
+
+export function attributeCollectionChanges(snapshot: Snapshot, change: FieldValueChange): AttributedChanges | undefined {
+  const changes = compareCollections(change.live, change.sent);
+  if (changes === undefined || changes.lacks.length === 0) return changes && { ...changes, removedNames: [], isProven: false };
+  const { base, proof } = findBase(snapshot, change);
+  const removed = new Set(compareCollections(base, change.sent)?.lacks);
+  // Names are not unique: the user may remove one rule for pods while another manager adds one.
+  const added = new Set(compareCollections(mergeWithLiveValue(snapshot, change), change.sent)?.lacks);
+  return {
+    ...changes,
+    lacks: changes.lacks.filter((name) => !removed.has(name) || added.has(name)),
+    removedNames: changes.lacks.filter((name) => removed.has(name)),
+    isProven: proof !== "none",
+  };
+}
