@@ -129,6 +129,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     getDeclarationReaders: () => options.deployers ?? [],
     kustomizations,
     holdsSavedLiveObjects: isSavedLive,
+    initialRoots: options.trusted === false ? undefined : options.repositoryRoots,
     onUnread: createUnreadableRecorder(indexGaps),
   });
   const projectConfigs = createProjectConfigs(onUnread);

@@ -58,6 +58,8 @@ export interface RepositoryIndexOptions {
   readonly kustomizations: Pick<KustomizationIndex, "isFragment" | "findUsage" | "listIncludingFolders" | "listInnerOverlays">;
   /** Whether a file holds saved live objects. Such files are not indexed, because they declare no applies. */
   readonly holdsSavedLiveObjects: (file: string) => boolean;
+  /** The repository roots until the first `refresh`, which piped input does not cause. */
+  readonly initialRoots?: readonly string[] | undefined;
   readonly onUnread: UnreadableFileHandler;
 }
 
@@ -72,6 +74,7 @@ export function createRepositoryIndex({
   getDeclarationReaders,
   kustomizations,
   holdsSavedLiveObjects,
+  initialRoots = [],
   onUnread,
 }: RepositoryIndexOptions): RepositoryIndex {
   const parsedFiles = createParsedFileCache({
@@ -80,7 +83,7 @@ export function createRepositoryIndex({
     maxTotalBytes,
     onUnread,
   });
-  let findRepository = createRepositoryFinder([], undefined, async () => []);
+  let findRepository = createRepositoryFinder(initialRoots, undefined, async () => []);
   let writtenDeclarations: readonly ApplyDeclaration[] | undefined;
   let [declarationsByFile, declarationsByPath, renderedDeclarationsByPath] = [indexByPath([]), indexByPath([]), indexByPath([])];
   let [declarationsByReference, renderedDeclarationsByFile] = [indexByPath([]), indexByPath([])];

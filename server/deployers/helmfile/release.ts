@@ -56,12 +56,13 @@ export async function renderRelease(
   document: LocatedValue,
   workspace: UnitWorkspace,
 ): Promise<RenderingWithRelease> {
-  const releaseEntry = restoreStringScalars(
-    itemsAt(document, "releases").find((item) => equalValues(item.value, declaration.value)) ?? document,
-  );
+  const state = await readHelmfileState(document, workspace);
+  const writtenEntry = state.releases.find((item) => equalValues(item.value, declaration.value));
+  // A later document replaces this release.
+  if (writtenEntry === undefined) return { rendering: { objects: [], files: new Map() } };
+  const releaseEntry = restoreStringScalars(writtenEntry);
   const { value } = releaseEntry;
   const name = stringAt(value, "name") ?? declaration.name;
-  const state = await readHelmfileState(document, workspace);
   const settings = state.settings.value;
   refuseUnsupportedRelease(releaseEntry, state);
   const serverSide = readServerSideOption([fieldAt(releaseEntry, "serverSide"), fieldAt(state.settings, "helmDefaults", "serverSide")]);

@@ -18,6 +18,8 @@ export interface HelmfileState {
   readonly isBuildOutput: boolean;
   /** The helmfile's documents and bases, merged. */
   readonly settings: LocatedValue;
+  /** The entries of the releases that helmfile deploys. */
+  readonly releases: readonly LocatedValue[];
   readonly chartRepositories: readonly Value[];
   readonly lockFile: { readonly name: string; readonly entries: readonly Value[] } | undefined;
 }
@@ -30,12 +32,17 @@ export async function readHelmfileState(document: LocatedValue, workspace: UnitW
   const helmfilePath = originalFile === undefined ? file : path.resolve(top, originalFile);
   const folder = path.dirname(helmfilePath);
   const layers: LocatedValue[] = [];
+  let releases = itemsAt(document, "releases");
   for (const layer of originalFile === undefined ? parseUntemplatedYaml(file, text, document) : []) {
+    const firstLayerIndex = layers.length;
     for (const base of itemsAt(layer, "bases")) {
       const baseFile = path.resolve(folder, String(base.value));
       layers.push(...parseUntemplatedYaml(baseFile, await workspace.readText(baseFile, top), base));
     }
     layers.push(layer);
+    // A document's releases add to those of its bases, and replace those of earlier documents.
+    const documentReleases = layers.slice(firstLayerIndex).flatMap((part) => itemsAt(part, "releases"));
+    if (documentReleases.length > 0) releases = documentReleases;
   }
   if (originalFile !== undefined) layers.push(document);
   const settings = layers.reduce(mergeLocatedValues, document);
@@ -47,7 +54,7 @@ export async function readHelmfileState(document: LocatedValue, workspace: UnitW
   );
   const lock = lockText === undefined ? undefined : { name: path.basename(lockFile), entries: lockEntries };
   const repositories = layers.flatMap((layer) => listAt(layer.value, "repositories"));
-  return { folder, isBuildOutput: originalFile !== undefined, settings, chartRepositories: repositories, lockFile: lock };
+  return { folder, isBuildOutput: originalFile !== undefined, settings, releases, chartRepositories: repositories, lockFile: lock };
 }
 
 function parseUntemplatedYaml(file: string, text: string | undefined, errorLocation: LocatedValue): readonly LocatedValue[] {
