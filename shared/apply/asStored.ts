@@ -14,18 +14,18 @@ import { isSameQuantity, roundUpToThousandths, toCanonicalQuantity } from "./qua
 
 interface NormalizationContext {
   readonly schema: Schema;
-  /** The server rounds resource lists up to thousandths when it adds defaults. Counterpart in Go: `SetDefaults_ResourceList`. */
-  readonly roundsResourceLists: boolean;
+  /** Whether the server's defaulting runs, which also rounds resource lists up to thousandths (`SetDefaults_ResourceList`). */
+  readonly isStored: boolean;
 }
 
 /** Normalizes a built-in object to the form in which the API server stores it. */
 export function normalizeAsServerStores(object: Value, live: Value, { schema, type }: SchemaType): Value {
-  return normalizeValue(object, live, type, { schema, roundsResourceLists: true });
+  return normalizeValue(object, live, type, { schema, isStored: true });
 }
 
 /** Normalizes a built-in object as a client does that passes it through its Go type before sending it. */
 export function normalizeAsGoClientSends(object: Value, { schema, type }: SchemaType): Value {
-  return normalizeValue(object, null, type, { schema, roundsResourceLists: false });
+  return normalizeValue(object, null, type, { schema, isStored: false });
 }
 
 /** Normalizes a custom resource. Only its metadata and that of embedded resources pass through Go types. */
@@ -35,8 +35,7 @@ export function normalizeCustomResourceMetadata(object: Value, live: Value, { sc
 
 function normalizeEmbeddedMetadata(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   if (value === live) return value;
-  if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")
-    return normalizeValue(value, live, ref, { schema, roundsResourceLists: false });
+  if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") return normalizeValue(value, live, ref, { schema, isStored: false });
   const atom = resolveTypeRef(schema, ref);
   if (value instanceof Map && atom?.map !== undefined) {
     const { map } = atom;
@@ -77,8 +76,10 @@ function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, con
   const atom = resolveTypeRef(schema, ref);
   // A type that also allows a scalar is raw content, which the server stores unchanged.
   if (atom === undefined || atom.scalar !== undefined) return value;
-  if (value instanceof Map && atom.map !== undefined)
-    return normalizeMap(syncServiceAccountName(dropLegacyAnnotations(value, ref), ref), live, ref, atom.map, context);
+  if (value instanceof Map && atom.map !== undefined) {
+    const fields = context.isStored ? dropUnusedAffinityConfig(value, ref) : value;
+    return normalizeMap(syncServiceAccountName(dropLegacyAnnotations(fields, ref), ref), live, ref, atom.map, context);
+  }
   const { list } = atom;
   if (!Array.isArray(value) || list === undefined) return value;
   const type = { schema, type: ref };
@@ -130,6 +131,12 @@ function dropLegacyAnnotations(object: ValueMap, { named = "" }: TypeRef): Value
     : new Map(object).set("metadata", new Map(metadata).set("annotations", new Map(keptAnnotations)));
 }
 
+/** A Service keeps `sessionAffinityConfig` only while it has an affinity. Counterpart in Go: `SetDefaults_Service`. */
+function dropUnusedAffinityConfig(spec: ValueMap, { named }: TypeRef): ValueMap {
+  if (named !== "io.k8s.api.core.v1.ServiceSpec" || (spec.get("sessionAffinity") || "None") !== "None") return spec;
+  return mapValues(spec, (child, key) => (key === "sessionAffinityConfig" ? undefined : child));
+}
+
 /** `serviceAccountName` takes precedence over the deprecated `serviceAccount`. */
 function syncServiceAccountName(podSpec: ValueMap, { named }: TypeRef): ValueMap {
   if (named !== "io.k8s.api.core.v1.PodSpec" || !podSpec.has("serviceAccount")) return podSpec;
@@ -160,7 +167,7 @@ function normalizeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, ma
     if (type === undefined) return child;
     const field = map.fields.has(key) ? getGoFieldEncoding(goFields, key) : undefined;
     if (isBase64SchemaField(ref.named, key) && child !== null) return normalizeBase64Field(child, field);
-    const isRounded = context.roundsResourceLists && isResourceList(ref, type);
+    const isRounded = context.isStored && isResourceList(ref, type);
     return normalizeMapEntry(isRounded ? roundResourceList(child) : child, liveMap?.get(key), type, context, field);
   });
 }

@@ -188,6 +188,8 @@ function findFieldDefault(
     getOwnProperty(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? {}, key);
   if (entry !== undefined) return evaluateDefaultRule(entry, siblings);
   if (getOwnProperty(recordedServerDefaults.types, defaultsKey) !== undefined) return "none";
+  // The table lacks the types of a CRD. Counterpart in Go: `SetDefaults_CustomResourceDefinitionSpec`.
+  if (defaultsKey.endsWith(".CustomResourceDefinitionNames") && key !== "singular" && key !== "listKind") return "none";
   // A free-form map has no defaults beyond the table's. For a struct that is not in the table, they are unknown.
   return resolveSchemaType(parentType)?.map?.fields.size === 0 ? "none" : "unknown";
 }
