@@ -45,6 +45,7 @@ const mayImport: Record<string, readonly string[]> = {
     "server/files/findProgram.ts",
     "server/files/regularFile.ts",
     "server/files/cacheFolder.ts",
+    "server/files/releaseSecret.ts",
     "server/files/runProgram.ts",
     "server/files/textEncoding.ts",
     "node:",

@@ -3,13 +3,11 @@
  * Invariant: this module returns nothing else from that Secret, and no server message that might quote it.
  * Counterpart in Go: Helm's storage/driver.
  */
-import { promisify } from "node:util";
-import { gunzip } from "node:zlib";
-import { parseJson } from "../../shared/fieldpath/json.ts";
-import { isList, isMap, listAt, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../files/releaseSecret.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import { describeSecretFailure, type SizeLimit, type UnsuccessfulAnswer } from "./model.ts";
-import type { DiscoveredRelease, HelmRelease, ReleaseQuery, StoredRelease, StoredReleaseResult } from "./ports.ts";
+import type { DiscoveredRelease, HelmRelease, ReleaseQuery, StoredReleaseResult } from "./ports.ts";
 
 const maxListedWorkloads = 500;
 
@@ -42,9 +40,6 @@ export async function listHelmReleases(
   return [...releasesByKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, release]) => release);
 }
 
-/** The revision statuses to look for, in order. If no revision was deployed, Helm compares an upgrade with the failed one. */
-const releaseStatuses = ["deployed", "failed"];
-
 export async function readStoredRelease(
   connection: Pick<ApiServerConnection, "get">,
   release: ReleaseQuery,
@@ -57,10 +52,10 @@ export async function readStoredRelease(
     const labelSelector = encodeURIComponent(`owner=helm,name=${name},status=${status}`);
     const response = await connection.get(`/api/v1/namespaces/${namespace}/secrets?labelSelector=${labelSelector}`, signal);
     if (response.state !== "ok") return { problem: describeSecretListFailure(response, release) };
-    const newestSecret = findNewestRevision(response.body);
+    const newestSecret = findNewestRevision(listAt(response.body, "items"));
     if (newestSecret === undefined) continue;
     return (
-      (await decodeRelease(newestSecret, sizeLimit, release)) ?? {
+      (await decodeReleaseSecret(newestSecret, sizeLimit, release.withValues === true)) ?? {
         problem: `the Secret of release ${name} holds nothing that Helm wrote, or too much`,
       }
     );
@@ -76,33 +71,4 @@ export function isValidRelease({ name, namespace }: HelmRelease): boolean {
 function describeSecretListFailure(response: UnsuccessfulAnswer, { name, namespace }: HelmRelease): string {
   if (response.state !== "denied") return describeSecretFailure(response);
   return `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`;
-}
-
-/** Returns the release Secret with the highest revision. */
-function findNewestRevision(secretList: Value): Value | undefined {
-  const items = valueAt(secretList, "items");
-  const getRevision = (secret: Value): number => Number(stringAt(secret, "metadata", "labels", "version") ?? 0);
-  return isList(items) ? items.toSorted((a, b) => getRevision(b) - getRevision(a))[0] : undefined;
-}
-
-/**
- * Decodes a release Secret: Kubernetes' base64, Helm's base64, gzip, then JSON. The size is bounded, since a few KB can expand to
- * gigabytes.
- */
-async function decodeRelease(
-  secret: Value,
-  { bytes, values }: SizeLimit,
-  { withValues }: ReleaseQuery,
-): Promise<StoredRelease | undefined> {
-  const gzippedRelease = Buffer.from(Buffer.from(stringAt(secret, "data", "release") ?? "", "base64").toString("latin1"), "base64");
-  const jsonBytes = await promisify(gunzip)(gzippedRelease, { maxOutputLength: bytes }).catch(() => undefined);
-  const release = jsonBytes && parseJson(jsonBytes.toString(), "copies", values).value;
-  const manifest = stringAt(release, "manifest");
-  if (manifest === undefined) return undefined;
-  const mapAt = (...keys: readonly string[]): ValueMap => [valueAt(release, ...keys)].find(isMap) ?? new Map();
-  return {
-    manifest,
-    ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }),
-    ...(withValues && { values: { supplied: mapAt("config"), chartDefaults: mapAt("chart", "values") } }),
-  };
 }

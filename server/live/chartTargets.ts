@@ -3,13 +3,19 @@
  * from flags, saved files or the unit's cluster.
  */
 import { isList, stringAt, stringsAt, valueAt } from "../../shared/fieldpath/value.ts";
-import { readReleaseAnnotations, releaseNameAnnotation } from "../../shared/manifest/helmMetadata.ts";
+import {
+  isSecretOfRelease,
+  readReleaseAnnotations,
+  releaseNameAnnotation,
+  releaseSecretPrefix,
+} from "../../shared/manifest/helmMetadata.ts";
 import type { ChartClusterLookup } from "../catalog/renderings.ts";
 import { getUnitEntryFile } from "../catalog/units.ts";
-import type { ClusterTarget, HelmCapabilities, HelmRelease, StoredReleaseResult } from "../cluster/ports.ts";
+import type { ClusterTarget, HelmCapabilities, HelmRelease, StoredRelease, StoredReleaseResult } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { TargetResolver } from "../documents/targets.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
+import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../files/releaseSecret.ts";
 import { readLookup } from "./chartLookups.ts";
 import type { ClusterAccess } from "./clusters.ts";
 import { belongsToRelease } from "./inventories.ts";
@@ -24,14 +30,21 @@ interface ChartTargetsOptions {
 }
 
 export interface ReleaseReadResult {
-  /** The release's display name, as formatted by `describeRelease`. */
-  readonly name: string;
+  /** The release's display name, as formatted by `describeRelease`; undefined if its Secret is among the saved objects. */
+  readonly name: string | undefined;
   readonly answer: StoredReleaseResult;
 }
 
 export interface LastReleaseReader {
-  /** Calls `announce`, then reads a release's Secret, including its values. Returns undefined if no cluster is available. */
-  readLastRelease(unit: ApplyUnit, release: HelmRelease, announce: (release: string) => void): Promise<ReleaseReadResult | undefined>;
+  /**
+   * Reads a release's Secret, including its values, from the saved objects or else the cluster. The cluster is asked only after a call of
+   * `announce`, and not at all without one.
+   */
+  readLastRelease(
+    unit: ApplyUnit,
+    release: HelmRelease,
+    announce: ((release: string) => void) | undefined,
+  ): Promise<ReleaseReadResult | undefined>;
 }
 
 export interface ReleasePrefetcher {
@@ -107,6 +120,9 @@ export function createChartTargets({
     },
     async readLastRelease(unit, { name, namespace }, announce) {
       const { target, loadCluster } = resolveTarget(unit);
+      const savedRelease = target.insteadOf === undefined ? await readSavedRelease(files, { name, namespace }) : undefined;
+      if (savedRelease !== undefined) return { name: undefined, answer: savedRelease };
+      if (announce === undefined) return undefined;
       const cluster = await loadCluster();
       const description = cluster?.describe(target);
       if (cluster === undefined || description === undefined || "problem" in description) return undefined;
@@ -116,6 +132,16 @@ export function createChartTargets({
       return { name: releaseLabel, answer };
     },
   };
+}
+
+const savedReleaseLimit = { bytes: 32 * 1024 * 1024, values: 1_000_000 };
+
+async function readSavedRelease(files: ChartTargetsOptions["files"], release: HelmRelease): Promise<StoredRelease | undefined> {
+  const secrets = files.findSavedMentioning(releaseSecretPrefix + release.name).filter((object) => isSecretOfRelease(object, release));
+  const [secret] = releaseStatuses.flatMap(
+    (status) => findNewestRevision(secrets.filter((candidate) => stringAt(candidate, "metadata", "labels", "status") === status)) ?? [],
+  );
+  return secret === undefined ? undefined : decodeReleaseSecret(secret, savedReleaseLimit, true);
 }
 
 /**

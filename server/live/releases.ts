@@ -6,17 +6,25 @@
 
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
+import { isSecretOfRelease, readReleaseAnnotations, releaseSecretPrefix, toReleaseRevisions } from "../../shared/manifest/helmMetadata.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { mayApplyManifests } from "../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { Cluster, ClusterTarget, DiscoveredRelease, HelmRelease, ObjectKey, StoredReleaseResult } from "../cluster/ports.ts";
-import type { Derived, IncrementalGraph } from "../common/graph.ts";
+import type {
+  Cluster,
+  ClusterTarget,
+  DiscoveredRelease,
+  HelmRelease,
+  ObjectKey,
+  ReleaseRevision,
+  StoredReleaseResult,
+} from "../cluster/ports.ts";
+import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
 import { helmCliDeployer } from "../deployers/helm/command.ts";
 import { findHelmStorageNamespace } from "../deployers/registry.ts";
 import { maskDocumentSecrets } from "../documents/documentCache.ts";
-import { type ClusterObjectKey, getClusterObjectId } from "../documents/targets.ts";
+import { type ClusterObjectKey, getClusterObjectId, getTargetId } from "../documents/targets.ts";
 import type { HelmReleaseStatus, ReadableHelmRelease } from "../model/plan.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import { connectOffMessage } from "./consent.ts";
@@ -32,6 +40,10 @@ export interface HelmReleaseStore {
   complete(config: DeployerConfig, object: ClusterObjectKey): DeployerConfig;
   /** Reads a release's Secret, unless the caller passes `knownAnswer`. Returns an error message if it cannot be read. */
   readReleaseSecret(target: ClusterTarget, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
+  /** Returns a release's revisions as last listed, or else from its saved Secrets; undefined if neither shows them. */
+  getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined;
+  /** Lists the revisions again, from the metadata of the release's Secrets. */
+  fetchRevisions(target: ClusterTarget, release: HelmRelease): Promise<void>;
   /** Lists the Helm releases in the target's cluster; empty unless the user has connected to it. */
   listClusterReleases(target: ClusterTarget): Promise<readonly DiscoveredRelease[]>;
   /** Evicts the releases that contain none of the objects in `ids` (see `getClusterObjectId`). */
@@ -42,7 +54,7 @@ export interface HelmReleaseStoreOptions {
   /** The output of `helm get manifest`. */
   readonly given: string;
   readonly upgradeFlags: UpgradeFlags | undefined;
-  readonly live: Pick<LiveObjectStore, "answer">;
+  readonly live: Pick<LiveObjectStore, "answer" | "findSavedObjectKeys">;
   readonly cluster: () => Promise<Cluster> | undefined;
   /** The objects of all open files. */
   readonly listOpenObjects: () => readonly ClusterObjectKey[];
@@ -61,6 +73,9 @@ export function createHelmReleaseStore(
 ): HelmReleaseStore {
   const givenRelease = given === "" ? undefined : parseRelease(given, undefined);
   const loadedReleases = graph.input<readonly LoadedRelease[]>([]);
+  const revisionsByRelease = graph.createInputTable<readonly ReleaseRevision[]>(isSameJson);
+  const getReleaseId = (target: ClusterTarget, { name, namespace }: HelmRelease): string =>
+    [getTargetId(target), namespace, name].join("\n");
 
   function findLiveObject({ target, key }: ClusterObjectKey): LiveObject | undefined {
     const answer = live.answer(target, key);
@@ -104,6 +119,18 @@ export function createHelmReleaseStore(
         { ...releaseIdentity, releaseObjectKeys: members, lastRelease: current },
       ]);
       return undefined;
+    },
+    getRevisions(target, release) {
+      const listedRevisions = revisionsByRelease.get(getReleaseId(target, release));
+      if (listedRevisions !== undefined) return listedRevisions;
+      const keys = live.findSavedObjectKeys(target, releaseSecretPrefix + release.name, (object) => isSecretOfRelease(object, release));
+      return keys.length === 0 ? undefined : toReleaseRevisions(keys.flatMap((key) => findLiveObject({ target, key })?.object ?? []));
+    },
+    async fetchRevisions(target, { name, namespace }) {
+      const revisions = await (await cluster())?.listReleaseRevisions(target, { name, namespace }, AbortSignal.timeout(10_000));
+      // An earlier answer is not kept after a failure, since a pending state may be over within seconds.
+      if (revisions === undefined) revisionsByRelease.delete(getReleaseId(target, { name, namespace }));
+      else revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions);
     },
     // The timeout is short because a menu is waiting for the list.
     listClusterReleases: async (target) => (await (await cluster())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],

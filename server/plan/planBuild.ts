@@ -3,9 +3,11 @@
 import { formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { toolPathEnvVariables } from "../files/findTool.ts";
 import type { Gap, Plan, PlannedObject, PlanOptions, UnitFinding } from "../model/plan.ts";
 import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../render/model.ts";
 import { buildFails } from "../rules/buildFails.ts";
+import { removesField } from "../rules/removesField.ts";
 import { listRenderProblems, locateRenderProblem } from "../units/buildFailures.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { locateObjectSource, mapFindingToSource } from "../units/sourceLocations.ts";
@@ -43,7 +45,12 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
     ...fragment,
     objects: [...planChartCrds(context, build, fragment.objects ?? [], options), ...(fragment.objects ?? [])],
     findings,
-    notes: [...(build.rendering.notes ?? []), ...storedValuesReport.notes, ...(fragment.notes ?? [])],
+    notes: [
+      ...(build.rendering.notes ?? []),
+      ...storedValuesReport.notes,
+      ...noteOtherHelmMajor(build, fragment.objects ?? []),
+      ...(fragment.notes ?? []),
+    ],
     gaps: [
       ...(fragment.gaps ?? []),
       ...renderGaps,
@@ -52,6 +59,18 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
       ...listMissingSecretKeyGaps(fragment.objects ?? []),
     ],
   };
+}
+
+/** Explains differences that may come only from the version of Helm. A release that was last applied client-side is taken for Helm 3's. */
+function noteOtherHelmMajor({ rendering: { helmMajor }, release }: UnitBuild, objects: readonly PlannedObject[]): readonly string[] {
+  const changedObject = objects.find(({ action, readableRelease }) => action === "update" && readableRelease !== undefined);
+  const { applier } = changedObject ?? {};
+  if (helmMajor === undefined || !applier?.decided || release?.upgradeFlags?.serverSide !== undefined) return [];
+  const releaseMajor = applier.with === "helm3" ? 3 : 4;
+  if (releaseMajor === helmMajor) return [];
+  return [
+    `Helm ${helmMajor} rendered the chart, but release ${release?.name} looks like Helm ${releaseMajor}'s, and the two can render differently. If Helm ${releaseMajor} upgrades it, name that program in ${toolPathEnvVariables.helm}`,
+  ];
 }
 
 const openOtherFilesAdvice = "Open them, or run Check Workspace";
@@ -82,6 +101,11 @@ function reportStoredHelmValues(
   if (unit.tool !== "helm" || release === undefined || rendering.storedValues === undefined) return emptyReport;
   if (rendering.storedValues === "read") return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
   if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
+  if (rendering.storedValues === "discarded") {
+    const removesFields = objects.some(({ findings }) => findings.some(({ code }) => code === removesField.code));
+    const note = `--set discards the stored values of release ${release.name}. Pass --read-release to see which, or --reset-then-reuse-values to keep them`;
+    return hasDeletions || removesFields ? { notes: [note], gaps: [] } : emptyReport;
+  }
   const nextStep = `Use --read-release, or give the output of "helm get values ${release.name} -n ${release.namespace} -o yaml" as values`;
   // The chart's defaults match what another field manager set, so only the stored values can tell whether Helm will conflict with it.
   const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");

@@ -35,8 +35,15 @@ export interface Rendering {
   readonly notes?: readonly string[];
   /** The contents of the files in a chart's `crds/` folders, which Helm installs once and never upgrades. */
   readonly crds?: readonly string[];
-  /** Set if `helm upgrade` would reuse the values of the last release. `unread`: the chart's defaults were rendered instead. */
-  readonly storedValues?: "read" | "unread";
+  /**
+   * Set if `helm upgrade` would reuse the values of the last release. `unread`: the chart's defaults were rendered instead. `discarded`: they
+   * were not read either, and flags such as `--set` are all that replaces them.
+   */
+  readonly storedValues?: "read" | "unread" | "discarded";
+  /** The key paths of the last release's values that the upgrade discards. */
+  readonly droppedValues?: readonly string[];
+  /** The major version of the Helm that rendered the chart. */
+  readonly helmMajor?: number;
 }
 
 export interface RenderedObject {

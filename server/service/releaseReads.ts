@@ -1,6 +1,6 @@
 /**
  * Implements `--read-release` for one unit. Each Helm release Secret is reported to the user and read only once, for both its values and
- * its manifest.
+ * its manifest. A Secret among the saved live objects is used without that flag.
  */
 
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -23,12 +23,15 @@ export function createHelmReleaseReader(
   unit: ApplyUnit,
   { readReleases: readCallbacks }: PlanOptions,
 ): HelmReleaseReader {
-  if (readCallbacks === undefined) return { renderContext: {}, loadLastReleaseManifests: async () => undefined };
   const handledReleaseNames = new Set<string>();
   let valuesReadPromise: Promise<ReleaseReadResult | undefined> | undefined;
 
   const readLastRelease: NonNullable<RenderContext["readLastRelease"]> = async (release) => {
-    valuesReadPromise ??= reader.readLastRelease(unit, release, (name) => readCallbacks.onRead(name, "manifest and values"));
+    valuesReadPromise ??= reader.readLastRelease(
+      unit,
+      release,
+      readCallbacks && ((name) => readCallbacks.onRead(name, "manifest and values")),
+    );
     const answer = (await valuesReadPromise)?.answer;
     // Ignore a read error here: `loadLastReleaseManifests` reports it, and only if the release has objects.
     return answer === undefined || "problem" in answer ? undefined : answer;
@@ -39,9 +42,15 @@ export function createHelmReleaseReader(
     renderContext: unit.tool === "helm" ? { readLastRelease } : {},
     async loadLastReleaseManifests(session, uris) {
       const valuesReadResult = await valuesReadPromise;
+      if (readCallbacks === undefined && valuesReadResult === undefined) return;
       for (const uri of uris) {
         for (const { readableRelease: release, live } of listSentObjects([await session.planUnit(unit, [uri], {})])) {
-          if (release === undefined || release.isKnown || live.state !== "live" || live.source.from !== "cluster") continue;
+          if (release === undefined || release.isKnown || live.state !== "live") continue;
+          if (valuesReadResult !== undefined && valuesReadResult.name === undefined) {
+            await session.readRelease(uri, release, valuesReadResult.answer);
+            break;
+          }
+          if (readCallbacks === undefined || live.source.from !== "cluster") continue;
           const name = describeRelease(release.name, live.source.context, release.storageNamespace);
           if (handledReleaseNames.has(name)) continue;
           handledReleaseNames.add(name);

@@ -6,6 +6,7 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { parseCrds } from "../files/customKinds.ts";
@@ -26,16 +27,14 @@ type ChartCrdDependencies = Pick<SnapshotDependencies, "live" | "documentCache" 
  * Lists the chart's CRDs that the apply may create. For an upgrade by Flux, lists only those whose kinds the release needs and the cluster
  * lacks, so that checking an installed release normally reads and parses no CRDs.
  */
-export function listChartCrds({ live, documentCache, pruning }: ChartCrdDependencies, build: UnitBuild): readonly ChartCrd[] {
+export function listChartCrds(sources: ChartCrdDependencies, build: UnitBuild): readonly ChartCrd[] {
   const { file, release, rendering, omittedObjectCount } = build;
   if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
-  const objects = file.parts.flatMap((document) =>
-    documentCache.summary(document).objects.filter((object) => isComparedWithLive(object, file.role)),
-  );
-  const liveAnswers = objects.map(({ key }) => ({ key, answer: live.answer(file.target, key) }));
+  const liveAnswers = listLiveAnswers(sources, file);
   const keysOfUnservedKinds = liveAnswers.filter(({ answer }) => answer.state === "noSuchKind").map(({ key }) => key);
-  const isInstalled = liveAnswers.some(({ answer }) => "live" in answer) || (pruning.getRemovals(file)?.objects.length ?? 0) > 0;
-  const isAbsent = objects.length === 0 || keysOfUnservedKinds.length > 0 || liveAnswers.some(({ answer }) => answer.state === "absent");
+  const isInstalled = isReleaseInstalled(sources, file);
+  const isAbsent =
+    liveAnswers.length === 0 || keysOfUnservedKinds.length > 0 || liveAnswers.some(({ answer }) => answer.state === "absent");
   if (isInstalled ? release.upgradesCrds === undefined || keysOfUnservedKinds.length === 0 : !isAbsent || !installsCrds(release)) return [];
   return parseChartCrds(rendering.crds)
     .map(({ key, value }) => {
@@ -48,6 +47,27 @@ export function listChartCrds({ live, documentCache, pruning }: ChartCrdDependen
     .filter(({ dependents }) => !isInstalled || dependents.length > 0);
 }
 
+/** Lists the CRDs that an upgrade by the helm command leaves out, unless the user has chosen to skip them. */
+export function listSkippedChartCrds(sources: ChartCrdDependencies, build: UnitBuild): readonly ParsedChartCrd[] {
+  const { file, release, rendering, omittedObjectCount } = build;
+  if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
+  return release.deployer === undefined && installsCrds(release) && isReleaseInstalled(sources, file) ? parseChartCrds(rendering.crds) : [];
+}
+
+/** Hooks are left out, since they outlive their release. */
+function listLiveAnswers({ live, documentCache }: ChartCrdDependencies, file: OpenFile) {
+  return file.parts
+    .flatMap((document) => documentCache.summary(document).objects)
+    .filter((object) => isComparedWithLive(object, file.role) && object.hook?.isForHelm !== true)
+    .map(({ key }) => ({ key, answer: live.answer(file.target, key) }));
+}
+
+function isReleaseInstalled(sources: ChartCrdDependencies, file: OpenFile): boolean {
+  return (
+    listLiveAnswers(sources, file).some(({ answer }) => "live" in answer) || (sources.pruning.getRemovals(file)?.objects.length ?? 0) > 0
+  );
+}
+
 /** Lists the chart CRDs whose live state is needed to plan a build's rendered file. */
 export function listChartCrdsOfFile(sources: ChartCrdDependencies, builds: UnitBuilds, file: OpenFile): readonly ChartCrd[] {
   const sourceFileBuilds = builds.listSourceFiles(file).flatMap(builds.listAllBuilds);
@@ -55,9 +75,22 @@ export function listChartCrdsOfFile(sources: ChartCrdDependencies, builds: UnitB
   return build === undefined ? [] : listChartCrds(sources, build);
 }
 
-const parseChartCrds = memoize((texts: readonly string[]): readonly Omit<ChartCrd, "dependents">[] => {
-  const definitions = texts.flatMap((text) => parseCrds(text, undefined).definitions);
-  const keyedCrds = definitions.map(({ crd }) => ({ key: { ...readObjectKey(crd), namespace: undefined }, value: crd }));
+interface ParsedChartCrd extends Omit<ChartCrd, "dependents"> {
+  /** The text of the CRD's file. */
+  readonly text: string;
+}
+
+/** Cached by text, since each edit of a value renders the chart again, and large CRDs take seconds to parse. */
+const crdsByText = createLruCache<string, readonly ParsedChartCrd[]>(128);
+
+const parseChartCrds = memoize((texts: readonly string[]): readonly ParsedChartCrd[] => {
+  const crds = texts.flatMap((text) => {
+    const crdsOfFile =
+      crdsByText.get(text) ??
+      parseCrds(text, undefined).definitions.map(({ crd }) => ({ key: { ...readObjectKey(crd), namespace: undefined }, value: crd, text }));
+    crdsByText.set(text, crdsOfFile);
+    return crdsOfFile;
+  });
   // Several subcharts may bring the same CRD.
-  return [...new Map(keyedCrds.map((keyedCrd) => [keyedCrd.key.name, keyedCrd])).values()];
+  return [...new Map(crds.map((crd) => [crd.key.name, crd])).values()];
 });

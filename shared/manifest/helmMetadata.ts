@@ -44,3 +44,17 @@ export function toReleaseRevisions(secrets: readonly Value[]): readonly { readon
     .map((secret) => ({ number: Number.parseInt(getLabel(secret, "version"), 10) || 0, status: getLabel(secret, "status") }))
     .sort((a, b) => a.number - b.number);
 }
+
+/** Whether an object is one of the Secrets in which Helm stores this release. */
+export function isSecretOfRelease(object: Value, { name, namespace }: HelmReleaseRef): boolean {
+  const [owner, releaseName] = ["owner", "name"].map((label) => stringAt(object, "metadata", "labels", label));
+  return (
+    stringAt(object, "kind") === "Secret" &&
+    owner === "helm" &&
+    releaseName === name &&
+    stringAt(object, "metadata", "namespace") === namespace
+  );
+}
+
+/** The start of the name of each release Secret. */
+export const releaseSecretPrefix = "sh.helm.release.v1.";

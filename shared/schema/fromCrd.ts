@@ -19,6 +19,8 @@ export interface CustomKind {
   readonly namespaced: boolean;
   readonly resource: string;
   readonly subresources: readonly string[];
+  /** The CRD lists this version with `served: false`. */
+  readonly isUnserved?: true;
 }
 
 /** One kind per version of the CRD; empty if the object is not a CRD. */
@@ -31,6 +33,7 @@ export function readCrdKinds(crd: Value): readonly CustomKind[] {
     namespaced: stringAt(crd, "spec", "scope") !== "Cluster",
     resource: stringAt(crd, "spec", "names", "plural") ?? "",
     subresources: listSubresources(version),
+    ...(valueAt(version, "served") === false && { isUnserved: true }),
   }));
 }
 

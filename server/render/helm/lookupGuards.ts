@@ -1,7 +1,7 @@
 /** Finds a `fail` or `required` that depends on an unanswered `lookup`. The real upgrade may stop there, although the chart renders here. */
 import { findTemplate } from "./chart.ts";
-import type { ReleaseManifest } from "./manifest.ts";
-import type { HelmInputs, HelmRunner } from "./model.ts";
+import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
+import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { TaintedTemplateBody } from "./taint.ts";
 import { replaceInAction, type TemplateAction } from "./templateSyntax.ts";
 import { lookupCallPattern, type UnknownChartInput } from "./unknownInputs.ts";
@@ -15,7 +15,10 @@ export interface LookupGuard {
 export async function findLookupGuard(
   inputs: HelmInputs,
   taintedInputs: readonly UnknownChartInput[],
-  { objects, edits }: Pick<ReleaseManifest, "objects" | "edits">,
+  {
+    objects,
+    edits,
+  }: { readonly objects: readonly (ObjectWithUnknownInputs & { readonly template: string })[]; readonly edits: TemplateEdits },
   runHelm: HelmRunner,
 ): Promise<LookupGuard | undefined> {
   const bodies = taintedInputs.find(({ kind }) => kind === "lookup")?.bodies ?? [];

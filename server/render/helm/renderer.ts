@@ -11,6 +11,7 @@ import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
 import { type ChartFile, createChartReader, getChartFileText } from "./chartFiles.ts";
+import { findHelmMajor } from "./helmVersion.ts";
 import { dependsOnOperation } from "./inputTexts.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
 import { type LookupReader, type LookupResolution, resolveLookups } from "./lookups.ts";
@@ -98,20 +99,24 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         const hasRelease = mayBeInstall ? await options.hasRelease?.().catch(() => undefined) : undefined;
         const isInstall = hasRelease === false;
         const release: Release = isInstall ? { ...requestedRelease, operation: "install" } : requestedRelease;
-        const { layers, storedValues } = await addStoredValues(release, givenLayers, options.readLastRelease);
+        const { layers, ...storedValuesFacts } = await addStoredValues(release, givenLayers, options.readLastRelease);
         const loadedInputs = { release, chart, templates, layers };
         files = collectSourceFileTexts(loadedInputs);
         for (const template of templates.values()) refuseLockedFile(template.file, getChartFileText(template));
         hasGuessedInputs = (mayBeInstall && hasRelease === undefined) || chart.leftOut.length > 0;
-        mayReuseValues = storedValues === "unread";
+        mayReuseValues = storedValuesFacts.storedValues === "unread";
         const { file, range } = chart.declaredAt;
         if (!options.trusted) throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
         const capabilities = await resolveCapabilities(loadedInputs, options.capabilities);
-        const rendering = await renderLoadedChart({ ...loadedInputs, capabilities }, options);
+        const [rendering, helmMajor] = await Promise.all([
+          renderLoadedChart({ ...loadedInputs, capabilities }, options),
+          release.operation === "template" ? undefined : findHelmMajor(options),
+        ]);
         return {
           ...rendering,
           files,
-          ...(storedValues && { storedValues }),
+          ...storedValuesFacts,
+          ...(helmMajor !== undefined && { helmMajor }),
         };
       } catch (error) {
         if (options.signal?.aborted)

@@ -9,6 +9,7 @@ import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
 import { appendToPointer, type Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
+import { listDroppedValues } from "./droppedValues.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { Release } from "./release.ts";
 import { unknownValuePlaceholder, type ValuesLayer } from "./values.ts";
@@ -22,15 +23,18 @@ export async function addStoredValues(
   release: Release,
   layers: readonly ValuesLayer[],
   readLastRelease: RenderContext["readLastRelease"],
-): Promise<{ readonly layers: readonly ValuesLayer[] } & Pick<Rendering, "storedValues">> {
+): Promise<{ readonly layers: readonly ValuesLayer[] } & Pick<Rendering, "storedValues" | "droppedValues">> {
   const { valuesPolicy: policy, flags } = release;
   const defaultLayers = layers.filter(({ name }) => name.startsWith("chart/"));
   const userLayers = layers.slice(defaultLayers.length);
   const isEmpty = (layer: ValuesLayer): boolean => !layer.unknown && layer.documents().every(({ value }) => isMap(value) && !value.size);
-  if (release.operation === "install") return { layers };
-  if (policy === "reset" || (policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty)))) return { layers };
+  if (release.operation === "install" || policy === "reset") return { layers };
 
   const lastRelease = await readLastRelease?.(release);
+  if (policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty))) {
+    if (lastRelease?.values === undefined) return userLayers.every(isEmpty) ? { layers, storedValues: "discarded" } : { layers };
+    return { layers, droppedValues: listDroppedValues(lastRelease.values.supplied, release, layers) };
+  }
   if (lastRelease?.values === undefined) {
     // `null` and `{}` are what "helm get values" prints for a release that has no values.
     if (policy === undefined)

@@ -108,8 +108,8 @@ test.each(["", " --values empty.yaml", " --values prod.yaml --reset-then-reuse-v
   },
 );
 
-test.each(["--values prod.yaml", "--reset-values", "--set a=b"])("with %s the stored values are not read", async (flags) => {
-  const { code, said, queries } = await check(`check --read-release ${flags}`);
+test("with --reset-values the stored values are not read", async () => {
+  const { code, said, queries } = await check("check --read-release --reset-values");
   expect(queries).toEqual([{ name: "shop", namespace: "shop" }]);
   expect(said).toContain("only its manifest is used");
   expect(code).toBe(0);
