@@ -8,6 +8,7 @@ import {
   copyToClipboardCommand,
   type DocumentPositionParams,
   dryRunCommand,
+  explainRefusalCommand,
   openLiveObjectCommand,
   previewMigrationCommand,
   refreshCommand,
@@ -69,6 +70,7 @@ export function registerCommands({ log, connections, fetchConsent, liveObjects, 
     registerCommand("fieldOwnership.showLog", () => log.show()),
     registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(getServer(), params)),
     registerCommand(copyToClipboardCommand, copyFixCommand),
+    registerCommand(explainRefusalCommand, (reason: string) => void notify(`${reason}.`)),
   );
 }
 
@@ -148,7 +150,8 @@ async function applyFix(server: LanguageServerProxy | undefined, params: ApplyFi
 }
 
 /** Copies a fix's command to the clipboard without running it. */
-async function copyFixCommand({ text }: CopyToClipboardParams): Promise<void> {
+async function copyFixCommand({ text, runsBeforeApply }: CopyToClipboardParams): Promise<void> {
   await vscode.env.clipboard.writeText(text);
-  vscode.window.setStatusBarMessage("Copied. Review it, then run it in your terminal", 10_000);
+  if (runsBeforeApply) void notify("Run the copied command before the next apply. Otherwise that apply resets the removed field.");
+  else vscode.window.setStatusBarMessage("Copied. Review it, then run it in your terminal", 10_000);
 }

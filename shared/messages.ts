@@ -333,7 +333,12 @@ export interface ApplyFixParams extends DocumentPositionParams {
 export const copyToClipboardCommand = "fieldOwnership.copyText";
 export interface CopyToClipboardParams {
   readonly text: string;
+  /** Set if a file was edited too, and applying it without this command would reset a field. */
+  readonly runsBeforeApply?: boolean;
 }
+
+/** The command that says why a fix cannot be made. Takes the reason, a string. */
+export const explainRefusalCommand = "fieldOwnership.explainRefusal";
 
 /** The command for a "Fix all" that changes several fields: shows a diff for the user to accept. Takes PreviewFixesParams. */
 export const previewFixesCommand = "fieldOwnership.previewFixes";
@@ -345,6 +350,10 @@ export interface PreviewFixesParams {
   readonly version: number;
   /** The edits to preview, in text order and without overlaps. */
   readonly edits: readonly { readonly range: PreviewRange; readonly newText: string }[];
+  /** The edits of other files, which are written in the same undo step. `text` is what they apply to. */
+  readonly furtherFiles?: readonly (Pick<PreviewFixesParams, "uri" | "edits"> & { readonly text: string })[];
+  /** The command to copy once the edits are written. */
+  readonly copies?: string;
 }
 type PreviewRange = Readonly<Record<"start" | "end", DocumentPositionParams["position"]>>;
 

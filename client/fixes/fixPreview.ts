@@ -1,7 +1,7 @@
 /** Previews fixes as a diff of a file and its fixed text. The file changes only when the user clicks the diff's write button. */
 import path from "node:path";
 import * as vscode from "vscode";
-import { type PreviewFixesParams, previewFixesCommand } from "../../shared/messages.ts";
+import { type CopyToClipboardParams, copyToClipboardCommand, type PreviewFixesParams, previewFixesCommand } from "../../shared/messages.ts";
 import { notify } from "../plainText.ts";
 import { createReadOnlyTextProvider } from "../readOnlyTexts.ts";
 import { applyOffsetEdits } from "./fixedText.ts";
@@ -31,8 +31,12 @@ export function createFixPreviews(): FixPreviews {
   const openPreviews = new Map<string, FixPreview>();
 
   async function open(initialParams: PreviewFixesParams, onClose?: () => void): Promise<FixPreview | undefined> {
-    const document = await findUnchangedDocument(initialParams);
-    if (document === undefined) return undefined;
+    if ((await findUnchangedDocument(initialParams)) === undefined) return undefined;
+    // A field may be removed by editing only another file, such as a template.
+    const { uri } = listEditedFiles(initialParams)[0] ?? initialParams;
+    const document = await vscode.workspace.openTextDocument(vscode.Uri.parse(uri));
+    const computeFixedText = (params: PreviewFixesParams): string =>
+      applyFixToText(document, listEditedFiles(params).find((file) => file.uri === uri)?.edits ?? []);
     const fixedUri = document.uri.with({ scheme, query: document.uri.scheme });
     const key = fixedUri.toString();
     await openPreviews.get(key)?.close();
@@ -42,13 +46,12 @@ export function createFixPreviews(): FixPreviews {
         latestParams = latestParams.then(loadParams, loadParams);
         const params = await latestParams;
         if (params === undefined || (await findUnchangedDocument(initialParams)) === undefined) await preview.close();
-        else fixedTextProvider.setText(fixedUri, applyFixToText(document, params));
+        else fixedTextProvider.setText(fixedUri, computeFixedText(params));
       },
       async write() {
         const params = await latestParams;
         const unchangedDocument = await findUnchangedDocument(initialParams);
-        if (unchangedDocument !== undefined && params !== undefined && params.edits.length > 0)
-          await applyEditsToFile(unchangedDocument, params);
+        if (unchangedDocument !== undefined && params !== undefined) await writeFixes(unchangedDocument, params);
         // The file has its own editor by now, so closing the diff does not close the document.
         await preview.close();
       },
@@ -59,7 +62,7 @@ export function createFixPreviews(): FixPreviews {
         await vscode.window.tabGroups.close(findDiffTabs(key));
       },
     };
-    fixedTextProvider.setText(fixedUri, applyFixToText(document, initialParams));
+    fixedTextProvider.setText(fixedUri, computeFixedText(initialParams));
     const title = `${initialParams.title}: ${path.posix.basename(document.uri.path)}`;
     await vscode.commands.executeCommand("vscode.diff", document.uri, fixedUri, title, { preview: true });
     openPreviews.set(key, preview);
@@ -87,13 +90,40 @@ export function createFixPreviews(): FixPreviews {
   return { open, dispose: () => subscriptions.dispose() };
 }
 
+function listEditedFiles(params: PreviewFixesParams): readonly Pick<PreviewFixesParams, "uri" | "edits">[] {
+  return [params, ...(params.furtherFiles ?? [])].filter(({ edits }) => edits.length > 0);
+}
+
+async function writeFixes(document: vscode.TextDocument, params: PreviewFixesParams): Promise<void> {
+  const { furtherFiles = [], copies } = params;
+  if (listEditedFiles(params).length === 0) return;
+  const isWritten = await (furtherFiles.length === 0 ? applyEditsToFile(document, params) : applyEditsToFiles(params));
+  if (!isWritten || copies === undefined) return;
+  await vscode.commands.executeCommand(copyToClipboardCommand, { text: copies, runsBeforeApply: true } satisfies CopyToClipboardParams);
+}
+
 /** Applies edits through the file's editor, so that read-only files are respected. Like every fix, it leaves saving to the user. */
-async function applyEditsToFile(document: vscode.TextDocument, { edits, version }: PreviewFixesParams): Promise<void> {
+async function applyEditsToFile(document: vscode.TextDocument, { edits, version }: PreviewFixesParams): Promise<boolean> {
   const editor = await vscode.window.showTextDocument(document);
   await editor.edit((builder) => {
     for (const { range, newText } of edits) builder.replace(toEditorRange(range), newText);
   });
   if (document.version === version) void notify("This file is read-only.");
+  return document.version !== version;
+}
+
+/** Edits all files in one undo step, or none if one of them has changed. */
+async function applyEditsToFiles(params: PreviewFixesParams): Promise<boolean> {
+  for (const { uri, text } of params.furtherFiles ?? []) {
+    if ((await vscode.workspace.openTextDocument(vscode.Uri.parse(uri))).getText() === text) continue;
+    void notify(fileChangedMessage);
+    return false;
+  }
+  const [files, workspaceEdit] = [listEditedFiles(params), new vscode.WorkspaceEdit()];
+  for (const { uri, edits } of files)
+    for (const { range, newText } of edits) workspaceEdit.replace(vscode.Uri.parse(uri), toEditorRange(range), newText);
+  await vscode.window.showTextDocument(vscode.Uri.parse((files[0] ?? params).uri));
+  return vscode.workspace.applyEdit(workspaceEdit);
 }
 
 /** Returns the document if it hasn't changed since the edits were computed. */
@@ -104,7 +134,7 @@ async function findUnchangedDocument({ uri, version }: PreviewFixesParams): Prom
   return undefined;
 }
 
-function applyFixToText(document: vscode.TextDocument, { edits }: PreviewFixesParams): string {
+function applyFixToText(document: vscode.TextDocument, edits: PreviewFixesParams["edits"]): string {
   const offsetEdits = edits.map(({ range, newText }) => {
     const { start, end } = toEditorRange(range);
     return { start: document.offsetAt(start), end: document.offsetAt(end), newText };

@@ -31,8 +31,9 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
   async function applyResolution({ preview, diff, problem }: PreviewConflict, title: string): Promise<void> {
     const result = await host.request(chooseResolutionRequest, { target: preview.target, diff: diff.id, problem: problem.id, title });
     if ("problem" in result) void notify(`${result.problem}.`);
-    else if ("copies" in result) await vscode.commands.executeCommand(copyToClipboardCommand, { text: result.copies });
-    else editedUrisByPreview.set(preview.id, [...(editedUrisByPreview.get(preview.id) ?? []), ...result.edited]);
+    if ("copies" in result)
+      await vscode.commands.executeCommand(copyToClipboardCommand, { text: result.copies, runsBeforeApply: "edited" in result });
+    if ("edited" in result) editedUrisByPreview.set(preview.id, [...(editedUrisByPreview.get(preview.id) ?? []), ...result.edited]);
     if ("warning" in result) vscode.window.setStatusBarMessage(`$(warning) ${escapeUiText(result.warning)}`, 15_000);
     await previews.refresh();
   }

@@ -9,6 +9,7 @@ import type { Release } from "../render/helm/release.ts";
 import { readKustomizationTree } from "../render/kustomize/layers.ts";
 import { canRenderWithoutRemotes } from "../render/kustomize/renderer.ts";
 import { RenderError, type Rendering, type RenderProblem } from "../render/model.ts";
+import type { RenderContext } from "../render/renderer.ts";
 import type { ObjectInCluster } from "./innerUnits.ts";
 
 /** Provides what a chart needs to know about its unit's target cluster. */
@@ -73,10 +74,19 @@ export interface RenderedUnit {
   readonly omittedObjectCount?: number;
   /** Returns the names of the other units that also use `file`, one of this unit's inputs. */
   listOtherUnitNamesUsing(file: string): readonly string[];
+  /** Renders the whole unit again, to try an edit before it is offered. */
+  renderEdited(edits: UnitEdits): Promise<RenderedUnit>;
   /** The file's candidate units: folders, or the files of Flux and Argo CD objects that apply the same folder. */
   readonly folders: readonly string[];
   /** The entry of `folders` that identifies this unit. */
   readonly chosen?: string;
+}
+
+export interface UnitEdits extends Required<Pick<RenderContext, "trace">> {
+  /** The new texts of the edited files, by path. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** A further flag for a release of the helm command. */
+  readonly helmFlag?: string | undefined;
 }
 
 /** Lists a kustomization's file and all files that it references, or returns why it can't be read. */

@@ -25,7 +25,7 @@ import type { RenderContext } from "../render/renderer.ts";
 import { recordStaleSources } from "../sources/staleSources.ts";
 import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
 import { confirmFailures } from "./confirmFailures.ts";
-import type { ChartClusterLookup, RenderedUnit } from "./renderings.ts";
+import type { ChartClusterLookup, RenderedUnit, UnitEdits } from "./renderings.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 import { getUnitEntryFile, toChartSource, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
@@ -237,8 +237,23 @@ export function createUnitRenderer(
           ),
         ];
       },
+      renderEdited: (edits) => renderEdited(requestedUnit, context, edits),
       folders: [],
     };
+  }
+
+  /** Edits are tried by a renderer of their own, so that they do not displace the real rendering from the caches. */
+  let renderTrial: RenderUnit | undefined;
+
+  function renderEdited(unit: ApplyUnit, context: RenderContext, { texts, trace, helmFlag }: UnitEdits): Promise<RenderedUnit> {
+    if (texts.size === 0 && helmFlag === undefined) return render(unit, { ...context, trace });
+    const { source } = unit;
+    const editedSource =
+      helmFlag !== undefined && source.kind === "chart"
+        ? { ...source, release: { ...source.release, flags: [...source.release.flags, helmFlag] } }
+        : source;
+    renderTrial ??= createUnitRenderer(files, finder, defaults, getChartTargets);
+    return renderTrial({ ...unit, source: editedSource }, { ...context, trace, open: new Map([...(context.open ?? []), ...texts]) });
   }
 
   return async (unit, context) => {

@@ -8,6 +8,7 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { UnitDiscovery } from "./discovery.ts";
+import type { FieldHandover, FieldOfObject } from "./fieldHandover.ts";
 
 export interface Deployer {
   /** The Kubernetes kind that configures this deployer, such as "Application"; undefined for a command-line tool. */
@@ -36,6 +37,8 @@ export interface Deployer {
   getSettingsObjectKey?(controller: ControllerObject): ObjectKey | undefined;
   /** Returns the key path at which a controller object takes Helm values; undefined if it has no single such place. */
   findHelmValuesKeyPath?(controller: Value): KeyPath | undefined;
+  /** Returns the edits of a controller object that leave a field of one of its objects to another manager. */
+  handOverField?(controller: Value, field: FieldOfObject): FieldHandover;
   /** Returns the namespace of the Helm release Secret that a live object's labels imply, for when the controller object is unknown. */
   findHelmStorageNamespace?(liveObject: Value): string | undefined;
   /** Whether a manifest opts out of this tool's `${…}` substitution. */

@@ -1,4 +1,5 @@
 /** Handles quick fixes, source actions, and the request that previews "Remove Fields I Don't Own" as a diff. */
+import { basename } from "node:path";
 import { type CodeAction, CodeActionKind, type CodeActionParams } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
@@ -20,12 +21,14 @@ import {
   removeUnownedActionKind,
   toCodeAction,
   toCodeActionEdit,
+  toEditedDocument,
   toFixAllAction,
   toProtocolEdits,
 } from "./protocol.ts";
 
 export function handleCodeActions(context: LspHandlerContext): void {
   const { connection, clientAbilities, documents, answer } = context;
+  const skipsCommands = !clientAbilities.supportsCopyCommand;
 
   /**
    * Builds the action that removes unowned fields. In the VS Code extension it opens a diff; other editors get an edit that removes the
@@ -57,9 +60,9 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const { uri } = document;
     const range = fromProtocolRange(document, params.range);
     const fixes = (await session.fixesAt(uri, range))
-      .filter(({ copies }) => copies === undefined || clientAbilities.supportsCopyCommand)
+      .filter(({ copies, refusal }) => (copies ?? refusal) === undefined || clientAbilities.supportsCopyCommand)
       .map((fix) => toCodeAction(document, fix, params.context.diagnostics, clientAbilities.supportsVersionedEdits));
-    const removal = await session.getUnownedFields(uri, { offset: range.start });
+    const removal = await session.getUnownedFields(uri, { offset: range.start, skipsRendering: true, skipsCommands });
     const fieldsInRange = removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
     if (!removal?.isExportedLiveObject && fieldsInRange.length === 0) return fixes;
     const unownedActions = toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, { uri, position: params.range.start });
@@ -71,7 +74,7 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const [requestedKinds, isExplicit] = [readRequestedActionKinds(params.context.only), isExplicitlyInvoked(params.context)];
     const combinedFix = requestedKinds.fixAll ? await session.getFixAll(uri, isExplicit) : undefined;
     // Never remove unowned fields on save: the user must first review what the file will lose.
-    const removal = requestedKinds.removeUnowned && isExplicit ? await session.getUnownedFields(uri, {}) : undefined;
+    const removal = requestedKinds.removeUnowned && isExplicit ? await session.getUnownedFields(uri, { skipsCommands }) : undefined;
     return [
       ...(combinedFix === undefined
         ? []
@@ -124,13 +127,25 @@ function explainNothingToRemove({ fields, problems: [problem] }: UnownedFieldRem
 }
 
 function toUnownedFieldsPreview(document: TextDocument, removal: UnownedFieldRemoval): UnownedFieldsPreview {
-  const { version, fields, problems } = removal;
+  const { version, fields, problems, furtherFiles = [] } = removal;
+  const commandLines = fields.flatMap(({ state, command }) => (state === "ticked" && command !== undefined ? [command.line] : []));
+  const notes = [
+    describeWhatNewClusterLacks(fields),
+    ...(furtherFiles.length > 0 ? [`This edits ${formatList(furtherFiles.map(({ path }) => basename(path)))}`] : []),
+    ...(commandLines.length > 0 ? ["A command is copied, which you must run before the next apply"] : []),
+    ...problems.slice(0, 1),
+  ];
   return {
     uri: document.uri,
     version,
     title: getRemoveUnownedTitle(removal),
     edits: toProtocolEdits(document, removal),
-    summary: toSanitizedLine(`${[describeWhatNewClusterLacks(fields), ...problems.slice(0, 1)].join(". ")}.`),
+    furtherFiles: furtherFiles.map((file) => {
+      const furtherDocument = toEditedDocument(file);
+      return { uri: furtherDocument.uri, text: file.text, edits: toProtocolEdits(furtherDocument, file) };
+    }),
+    ...(commandLines.length > 0 && { copies: commandLines.join(" && ") }),
+    summary: toSanitizedLine(`${notes.join(". ")}.`),
     fields: fields.map(({ id, cause, state, object, name, reason }) => ({
       id,
       cause,

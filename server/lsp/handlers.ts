@@ -58,6 +58,7 @@ import {
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../../shared/messages.ts";
+import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
@@ -282,9 +283,12 @@ export function registerHandlers(
     runWithFallback<string | null>(token, requestFailedMessage, async (session) => {
       const fixOutdatedMessage = "The text or the live object has changed, so this fix is no longer offered";
       const offset = getOffset({ uri, position });
-      const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find((offeredFix) => offeredFix.title === title);
+      const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find(
+        (offeredFix) => offeredFix.title === title || offeredFix.link === title,
+      );
       const document = documents.get(uri);
       if (fix === undefined || document === undefined) return fixOutdatedMessage;
+      if (fix.refusal !== undefined) return toSanitizedLine(fix.refusal);
       const { edit = {} } = toCodeAction(document, fix, [], client.supportsVersionedEdits);
       const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
       return applied ? null : (failureReason ?? fixOutdatedMessage);

@@ -1,4 +1,5 @@
 /** Handles the requests of the Preview Apply command. */
+import type { TextDocumentEdit } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import type { LiveObjectUnavailable } from "../../shared/messages.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
@@ -9,7 +10,7 @@ import { getViewFindingId, getViewObjectId, toUri } from "../views/identity.ts";
 import { buildPreview, createDetailedPlanOptions, selectPreviewObjects } from "../views/preview.ts";
 import type { LspHandlerContext } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";
-import { toProtocolRange } from "./protocol.ts";
+import { toProtocolEdits } from "./protocol.ts";
 
 export interface PreviewHandlers {
   previewApply(params: PreviewApplyParams): Promise<ApplyPreview | LiveObjectUnavailable>;
@@ -37,18 +38,25 @@ export function createPreviewHandlers(session: Session, store: PlanStore, { conn
       const finding = selectedObject?.planned.findings.find((candidate) => getViewFindingId(candidate) === problem);
       const fix = finding?.fixes?.find((candidate) => toSanitizedLine(candidate.title) === title);
       if (selectedObject === undefined || fix === undefined) return { problem: choiceOutdatedMessage };
-      if (fix.copies !== undefined) return { copies: fix.copies };
+      const { copies, refusal, furtherFiles = [] } = fix;
+      if (refusal !== undefined) return { problem: toSanitizedLine(refusal) };
+      if (copies !== undefined && fix.edits.length === 0) return { copies };
 
-      const openDocument = store.findOpenDocument(fix.file);
-      const document = openDocument ?? TextDocument.create(toUri(fix.file), "yaml", 0, await store.readText(fix.file));
-      if (!selectedObject.plan.texts.isCurrent(fix.file, document.getText())) return { problem: choiceOutdatedMessage };
-      const edits = fix.edits.map(({ range, newText }) => ({ range: toProtocolRange(document, range), newText }));
-      const documentChanges = [{ textDocument: { uri: document.uri, version: openDocument?.version ?? null }, edits }];
+      const documentChanges: TextDocumentEdit[] = [];
+      for (const { path, text, edits } of [{ path: fix.file, text: fix.text, edits: fix.edits }, ...furtherFiles]) {
+        const openDocument = store.findOpenDocument(path);
+        const document = openDocument ?? TextDocument.create(toUri(path), "yaml", 0, await store.readText(path));
+        const isCurrent = text === undefined ? selectedObject.plan.texts.isCurrent(path, document.getText()) : text === document.getText();
+        if (!isCurrent) return { problem: choiceOutdatedMessage };
+        const textDocument = { uri: document.uri, version: openDocument?.version ?? null };
+        documentChanges.push({ textDocument, edits: toProtocolEdits(document, { edits }) });
+      }
       const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit: { documentChanges } });
       if (!applied) return { problem: failureReason ?? choiceOutdatedMessage };
       // Warn unless the removal is preferred: only then is the field known to be set by a manager that every cluster has.
-      const losesField = fix.id === "drop-field" && !fix.preferred;
-      return { edited: [document.uri], ...(losesField && { warning: "A new cluster will not get this field" }) };
+      const losesField = fix.id === "drop-field" && !fix.preferred && copies === undefined;
+      const edited = documentChanges.map(({ textDocument }) => textDocument.uri);
+      return { edited, ...(copies !== undefined && { copies }), ...(losesField && { warning: "A new cluster will not get this field" }) };
     },
   };
 }

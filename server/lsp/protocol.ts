@@ -23,6 +23,7 @@ import {
   type DryRunPlanResponse,
   type DryRunResponse,
   dryRunCommand,
+  explainRefusalCommand,
   type PreviewFixesParams,
   type ProjectConfigEditsParams,
   type ProjectConfigEditsResponse,
@@ -144,7 +145,10 @@ export function toCodeAction(
     diagnostics: diagnostics.filter((diagnostic) => resolvedDiagnosticKeys.has(getDiagnosticKey(diagnostic))),
     isPreferred: fix.preferred,
     ...(fix.edits.length > 0 && toCodeActionEdit(document, fix, supportsVersionedEdits)),
-    ...(fix.copies !== undefined && toCopyCommand(fix.title, fix.copies)),
+    ...(fix.copies !== undefined && toCopyCommand(fix.title, { text: fix.copies, ...(fix.edits.length > 0 && { runsBeforeApply: true }) })),
+    ...(fix.refusal !== undefined && {
+      command: { title: fix.title, command: explainRefusalCommand, arguments: [toSanitizedLine(fix.refusal)] },
+    }),
   };
 }
 
@@ -177,21 +181,28 @@ export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedF
 
 export function toCodeActionEdit(
   document: TextDocument,
-  fix: Pick<LocatedFix, "edits" | "version" | "otherFile">,
+  fix: Pick<LocatedFix, "edits" | "version" | "otherFile" | "furtherFiles">,
   supportsVersionedEdits: boolean,
 ): Pick<CodeAction, "edit"> {
-  const { otherFile } = fix;
-  const editedDocument = otherFile
-    ? TextDocument.create(otherFile.uri ?? pathToFileURL(otherFile.path).href, "yaml", 0, otherFile.text)
-    : document;
-  const edits = toProtocolEdits(editedDocument, fix);
-  const textDocument = { uri: editedDocument.uri, version: otherFile ? null : fix.version };
-  return { edit: supportsVersionedEdits ? { documentChanges: [{ textDocument, edits }] } : { changes: { [editedDocument.uri]: edits } } };
+  const { otherFile, furtherFiles = [] } = fix;
+  const documentChanges = [
+    { editedDocument: otherFile ? toEditedDocument(otherFile) : document, version: otherFile ? null : fix.version, edits: fix.edits },
+    ...furtherFiles.map((file) => ({ editedDocument: toEditedDocument(file), version: null, edits: file.edits })),
+  ].map(({ editedDocument, version, edits }) => ({
+    textDocument: { uri: editedDocument.uri, version },
+    edits: toProtocolEdits(editedDocument, { edits }),
+  }));
+  const changes = Object.fromEntries(documentChanges.map(({ textDocument, edits }) => [textDocument.uri, edits]));
+  return { edit: supportsVersionedEdits ? { documentChanges } : { changes } };
+}
+
+/** The document of a file that a fix edits, with the text that the edits apply to. */
+export function toEditedDocument({ uri, path, text }: NonNullable<LocatedFix["otherFile"]>): TextDocument {
+  return TextDocument.create(uri ?? pathToFileURL(path).href, "yaml", 0, text);
 }
 
 /** Builds a copy-to-clipboard command, which our extension implements. */
-function toCopyCommand(title: string, text: string): Pick<CodeAction, "command"> {
-  const params: CopyToClipboardParams = { text };
+function toCopyCommand(title: string, params: CopyToClipboardParams): Pick<CodeAction, "command"> {
   return { command: { title, command: copyToClipboardCommand, arguments: [params] } };
 }
 

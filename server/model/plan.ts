@@ -27,7 +27,7 @@ import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { GitChanges } from "../files/gitChanges.ts";
 import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
-import type { LocatedUnownedField } from "./unowned.ts";
+import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
   readonly unit: ApplyUnit;
@@ -219,8 +219,16 @@ export interface PlannedFix {
   /** The file that `edits` change. */
   readonly file: string;
   readonly edits: readonly TextEdit[];
-  /** A shell command that the fix copies for the user to run, instead of making edits. */
+  /** The text that `edits` apply to, if the plan may not hold it. Must never be printed. */
+  readonly text?: string | undefined;
+  /** A shell command that the fix copies for the user to run. With edits, it must run before the next apply. */
   readonly copies?: string;
+  /** The edits of further files, made in the same undo step. */
+  readonly furtherFiles?: readonly FileEdits[];
+  /** Set if the edited file serves other units too. */
+  readonly isShared?: true;
+  /** Why no edit can be made safely. Choosing the fix only shows this sentence. */
+  readonly refusal?: string;
 }
 
 /** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
@@ -243,6 +251,8 @@ export interface PlanOptions {
   readonly fixes?: boolean;
   readonly snapshots?: boolean;
   readonly rewrite?: RewriteKind;
+  /** Renders charts again to find the edit that leaves a field to its owner, and names it in the advice. */
+  readonly advisesByRendering?: boolean;
   /** If given, states, fixes and snapshots are computed only for objects for which it returns true. */
   readonly detailsFor?: (object: PlannedObject) => boolean;
   /** Finds the source line of every rendered field, for `BeforeAfterStates.locate`. By default that happens only if there are findings. */

@@ -29,7 +29,16 @@ import type { WorkspaceFiles } from "../files/files.ts";
 import type { FixDrawback } from "../fixes/fix.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { RenderedObject } from "../render/model.ts";
-import type { DryRunReport, ObjectOutcome, OwnershipService, Plan, PlannedObject, PlanOptions, ReadableHelmRelease } from "./plan.ts";
+import type {
+  DryRunReport,
+  ObjectOutcome,
+  OwnershipService,
+  Plan,
+  PlannedFix,
+  PlannedObject,
+  PlanOptions,
+  ReadableHelmRelease,
+} from "./plan.ts";
 import type { RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";
 
 /** A file to open. Its initial text counts as saved. */
@@ -164,7 +173,7 @@ export interface LocatedHover {
 }
 
 /** A quick fix with edits for the text version at the time of the request. */
-export interface LocatedFix {
+export interface LocatedFix extends Pick<PlannedFix, "furtherFiles" | "isShared" | "refusal"> {
   readonly id: string;
   readonly title: string;
   /** The fix's link text in a hover; absent if it is only offered in the menu. */
@@ -181,7 +190,7 @@ export interface LocatedFix {
   /** The file that `edits` change, if it is not the file for which fixes were requested. `uri` is set if that file is open. */
   readonly otherFile?: { readonly path: string; readonly uri: string | undefined; readonly text: string };
   readonly edits: readonly TextEdit[];
-  /** A shell command that the fix copies for the user to run, instead of making edits. */
+  /** A shell command that the fix copies for the user to run. With edits, it must run before the next apply. */
   readonly copies?: string;
   readonly version: number;
 }

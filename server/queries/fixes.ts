@@ -10,6 +10,7 @@ import { listBuilds } from "../units/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
 import { listShownFindings } from "./diagnostics.ts";
+import { addLeaveFixes } from "./leaveFields.ts";
 
 export type FixQueries = Pick<Session, "fixesAt" | "getFixAll">;
 
@@ -20,16 +21,19 @@ export function createFixQueries(context: QueryContext): FixQueries {
     fixesAt: (uri, range) =>
       withFile(uri, [], async (file) => {
         const build = builds.getBuild(file);
-        const otherBuildFixes = listBuilds(builds.listUnits(file), "candidate", "configures").flatMap((otherBuild) =>
-          listFixesForUnitSource(context, otherBuild, file, range, false),
-        );
+        const otherBuildFixes: LocatedFix[] = [];
+        for (const otherBuild of listBuilds(builds.listUnits(file), "candidate", "configures"))
+          otherBuildFixes.push(
+            ...(await addLeaveFixes(context, file, otherBuild, range, listFixesForUnitSource(context, otherBuild, file, range, false))),
+          );
         const isSaved = await isUnitSaved(context, file);
         const sourceArguments = isSaved && file.path !== undefined ? (["-f", file.path] as const) : undefined;
         const ownFixes =
           build === undefined
             ? listFixesInRange(analysis, file, range, sourceArguments)
             : listFixesForUnitSource(context, build, file, range, isSaved);
-        return addCopyCommandFixes([...ownFixes, ...otherBuildFixes], listShownFindings(context, file), file, range);
+        const fixes = [...(await addLeaveFixes(context, file, build, range, ownFixes)), ...otherBuildFixes];
+        return addCopyCommandFixes(fixes, listShownFindings(context, file), file, range);
       }),
     // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
     getFixAll: (uri, isExplicit) =>

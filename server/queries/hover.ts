@@ -21,6 +21,7 @@ import { adaptHoverToSource, buildOverriddenValueHover, findRenderedFieldAt } fr
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import { isRenderedPosition, type QueryContext } from "./context.ts";
 import { listFixesForUnitSource } from "./fixes.ts";
+import { listLeaveLinks } from "./leaveFields.ts";
 import { outlineFileUnits } from "./plans.ts";
 
 /** The longest that a hover waits for a live object. */
@@ -59,13 +60,11 @@ export function createHoverQueries(context: QueryContext): HoverQueries {
       const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
       const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object) };
       const hover = buildObjectHover(analysis, sources, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
-      if (build !== undefined && hover !== undefined && isRenderedPosition(position))
-        return adaptHoverToSource(
-          hover,
-          position,
-          build,
-          selectHoverLinkFixes(listFixesForUnitSource(context, build, file, position.range, false)),
-        );
+      if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
+        const fixes = listFixesForUnitSource(context, build, file, position.range, false);
+        const links = [...listLeaveLinks(context, file, build, position.range, fixes), ...selectHoverLinkFixes(fixes)];
+        return adaptHoverToSource(hover, position, build, links);
+      }
       return hover && prependDryRunReport(hover, verifications.getReport(object));
     },
   };

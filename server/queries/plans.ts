@@ -17,6 +17,7 @@ import type { UnitBuild } from "../units/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
 import { isUnitSaved, listFixesForUnitSource } from "./fixes.ts";
+import { addLeaveFixesToObjects } from "./leaveFields.ts";
 import { planFileRewrites } from "./rewrites.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
 
@@ -28,7 +29,12 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
     getPlans: (uri, options = {}) =>
       withFile(uri, [], async (file) => {
         const isSaved = options.fixes === true && (await isUnitSaved(context, file));
-        return planOpenFile(context, file, options, isSaved);
+        const plans: Plan[] = [];
+        for (const { plan, build } of planFileUnits(context, file, options, isSaved)) {
+          const objects = options.fixes && (await addLeaveFixesToObjects(context, build?.file ?? file, build, plan.objects, false));
+          plans.push(objects ? { ...plan, objects } : plan);
+        }
+        return plans;
       }),
     objectKeyAt: (uri, offset) => withObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
     async planUnit(unit, uris, options) {
@@ -43,10 +49,13 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
         };
         const build = builds.getPrerenderedBuild(file);
         if (options.rewrite !== undefined)
-          fragments.push({ rewrites: planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
-        fragments.push(
-          ...(build === undefined ? [planFile(planContext, file, options)] : planBuildWithDeletions(planContext, build, options)),
-        );
+          fragments.push({ rewrites: await planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
+        for (const fragment of build === undefined
+          ? [planFile(planContext, file, options)]
+          : planBuildWithDeletions(planContext, build, options)) {
+          const objects = await addLeaveFixesToObjects(context, file, build, fragment.objects ?? [], options.advisesByRendering === true);
+          fragments.push({ ...fragment, objects });
+        }
       }
       return assemblePlan(unit, fragments);
     },

@@ -10,24 +10,22 @@ import { toRenderedObjectFix } from "../units/fixes/renderedFix.ts";
 import { buildOverlayOrValuesEdit, isClusterSpecificFix, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
 import { pairFindingsWithSources } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
-import { planUnownedFieldRemoval } from "./unowned.ts";
+import { leavePendingFields } from "./leaveUnowned.ts";
+import { planLineRemovals } from "./unowned.ts";
 
 /** Computes the edits of one `kind` for a unit's source files. `appliedFile` is a plain manifest, or the rendered text of `build`. */
-export function planFileRewrites(
+export async function planFileRewrites(
   context: QueryContext & Pick<PlanContext, "fileAt">,
   appliedFile: OpenFile,
   build: UnitBuild | undefined,
   kind: RewriteKind,
-): readonly FileRewrite[] {
+): Promise<readonly FileRewrite[]> {
   const { analysis, fileAt } = context;
   const isSource = (path: string): boolean => build?.rendering.objects.some((object) => hasFieldSetInFile(object, path)) === true;
   const files = build ? [...build.rendering.files].flatMap(([path, text]) => (isSource(path) ? [fileAt(path, text)] : [])) : [appliedFile];
+  if (kind === "unowned") return planUnownedRewrites(context, build, files);
   const rewrites = files.map((file): FileRewrite => {
     const source = { file: getPlanFileName(file), text: file.text };
-    if (kind === "unowned") {
-      const { edits, fields } = planUnownedFieldRemoval(context, file, build, {});
-      return { ...source, edits, fields, resolved: [] };
-    }
     const fixes = build === undefined ? listSafeFixes(analysis, file, true) : listSafeFixesForSourceFile(analysis, build, file, true);
     return {
       ...source,
@@ -36,8 +34,34 @@ export function planFileRewrites(
       resolved: [...new Set(fixes.flatMap(({ findings }) => findings))],
     };
   });
-  const allRewrites = build !== undefined && kind === "preferred" ? addOverlayOrValuesRewrites(context, build, files, rewrites) : rewrites;
-  return allRewrites.filter(({ edits, fields }) => edits.length + fields.length > 0);
+  const allRewrites = build === undefined ? rewrites : addOverlayOrValuesRewrites(context, build, files, rewrites);
+  return allRewrites.filter(({ edits }) => edits.length > 0);
+}
+
+/** A field is listed for the file that sets it, and its edits may be in other files. */
+async function planUnownedRewrites(
+  context: QueryContext,
+  build: UnitBuild | undefined,
+  files: readonly OpenFile[],
+): Promise<readonly FileRewrite[]> {
+  const removals = files.map((file) => ({
+    ...planLineRemovals(context, file, build, {}),
+    path: getPlanFileName(file),
+    uri: undefined,
+    text: file.text,
+  }));
+  const left = await leavePendingFields(
+    context,
+    removals.flatMap(({ pending }) => pending),
+    removals,
+    {},
+  );
+  const rewritesByFile = new Map<string, FileRewrite>();
+  for (const { path, text, fields } of removals)
+    rewritesByFile.set(path, { file: path, text, edits: [], fields: fields.map((row) => left.rowsById.get(row.id) ?? row), resolved: [] });
+  for (const { path, text, edits } of left.files)
+    rewritesByFile.set(path, { file: path, text, edits, fields: rewritesByFile.get(path)?.fields ?? [], resolved: [] });
+  return [...rewritesByFile.values()].filter(({ edits, fields }) => edits.length + fields.length > 0);
 }
 
 /**

@@ -10,17 +10,19 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
+import { keepsWritingField, mayKeepWritingField } from "../fixes/leaveField.ts";
 import { isExportedFromCluster } from "../fixes/unowned/candidates.ts";
-import { findUnownedFields } from "../fixes/unowned/unownedFields.ts";
+import { findUnownedFields, type UnownedField } from "../fixes/unowned/unownedFields.ts";
 import type { Session } from "../model/session.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../model/unowned.ts";
 import { findFieldSource } from "../render/model.ts";
 import type { UnitBuild } from "../units/builds.ts";
-import { findUnitProblem } from "../units/fileUnits.ts";
+import { findUnitProblem, listBuilds } from "../units/fileUnits.ts";
 import { removeFieldsFromSourceFile } from "../units/fixes/removals.ts";
 import { listOtherUnitsUsing } from "../units/fixes/sourceFixes.ts";
 import { listDocumentsFromFile } from "../units/sourceLocations.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
+import { leavePendingFields, type PendingField } from "./leaveUnowned.ts";
 
 export type UnownedFieldQueries = Pick<Session, "getUnownedFields">;
 
@@ -31,36 +33,72 @@ export function createUnownedFieldQueries(context: QueryContext): UnownedFieldQu
       // still types.
       const isWholeFile = options.offset === undefined;
       if (isWholeFile) await context.withFile(uri, undefined, (file) => fetchPendingLiveObjects(context, file));
-      const findBuild = (file: OpenFile): UnitBuild | undefined =>
-        options.offset === undefined ? context.builds.getBuild(file) : context.findBuildAt(file, options.offset);
-      return context.withFile(uri, undefined, (file) => planUnownedFieldRemoval(context, file, findBuild(file), options), isWholeFile);
+      return context.withFile(uri, undefined, (file) => planRemovalInOpenFile(context, file, options), isWholeFile);
     },
   };
 }
 
-/** Reads the objects that are still pending: an editor session reads only the first objects of a long file eagerly. */
-async function fetchPendingLiveObjects({ analysis, builds, sources: { live } }: QueryContext, file: OpenFile): Promise<void> {
-  const build = builds.getBuild(file);
-  const appliedFile = build?.file ?? file;
-  const objects = (build === undefined ? file.parts : listDocumentsFromFile(build, file)).flatMap((yamlDocument) =>
-    analysis.listObjects(appliedFile, yamlDocument),
+async function planRemovalInOpenFile(
+  context: QueryContext,
+  file: OpenFile,
+  options: RemoveUnownedFieldsOptions,
+): Promise<UnownedFieldRemoval> {
+  const { text, version, uri, path = uri } = file;
+  const fileBuilds = options.offset === undefined ? listBuildsOfFile(context, file) : [context.findBuildAt(file, options.offset)];
+  const removals = fileBuilds.map((build, index) =>
+    planLineRemovals(context, file, build, { ...options, idPrefix: index > 0 ? `${build?.unit.id} ` : "", isEditor: true }),
   );
-  const pendingObjects = objects.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
-  await Promise.all(pendingObjects.map(({ summary }) => live.fetch(appliedFile.target, summary.key, true)));
+  const lineEdits = sortEdits(removals.flatMap(({ edits }) => edits));
+  const pendingFields = options.skipsRendering ? [] : removals.flatMap(({ pending }) => pending);
+  const { rowsById, files } = await leavePendingFields(context, pendingFields, [{ path, uri, text, edits: lineEdits }], options);
+  const fields = removals.flatMap((removal) => removal.fields).map((row) => rowsById.get(row.id) ?? row);
+  return {
+    isExportedLiveObject: removals.some(({ isExportedLiveObject }) => isExportedLiveObject),
+    fields,
+    edits: files.find((edited) => edited.path === path)?.edits ?? [],
+    furtherFiles: files.filter((edited) => edited.path !== path),
+    // A file may declare a release without setting any of its fields.
+    problems: [...new Set(removals.flatMap(({ problems }) => problems))].filter(
+      (problem) => problem !== noObjectHereMessage || removals.length === 1,
+    ),
+    version,
+  };
 }
 
-export function planUnownedFieldRemoval(
+/** Lists the file's own build, or undefined for a plain manifest, and then the builds of the releases that it configures. */
+function listBuildsOfFile({ builds }: QueryContext, file: OpenFile): readonly (UnitBuild | undefined)[] {
+  return [builds.getBuild(file), ...listBuilds(builds.listUnits(file), "configures")];
+}
+
+/** Reads the objects that are still pending: an editor session reads only the first objects of a long file eagerly. */
+async function fetchPendingLiveObjects(context: QueryContext, file: OpenFile): Promise<void> {
+  const { analysis, sources } = context;
+  const objects = listBuildsOfFile(context, file).flatMap((build) =>
+    (build === undefined ? file.parts : listDocumentsFromFile(build, file)).flatMap((yamlDocument) =>
+      analysis.listObjects(build?.file ?? file, yamlDocument),
+    ),
+  );
+  const pendingObjects = objects.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
+  await Promise.all(pendingObjects.map((object) => sources.live.fetch(object.file.target, object.summary.key, true)));
+}
+
+interface LineRemovalOptions extends RemoveUnownedFieldsOptions {
+  /** Tells apart the rows of several units. */
+  readonly idPrefix?: string;
+  /** An open template lists the fields that it prints. A whole unit lists each field once, at its value. */
+  readonly isEditor?: true;
+}
+
+/** Plans what deleting lines of this file achieves. The fields that need another edit are `pending`. */
+export function planLineRemovals(
   context: QueryContext,
   file: OpenFile,
   build: UnitBuild | undefined,
-  { offset, ticked }: RemoveUnownedFieldsOptions,
-): UnownedFieldRemoval {
+  options: LineRemovalOptions,
+): LineRemoval {
   const { analysis, builds, sources } = context;
-  const createProblemResult = (problem: string): UnownedFieldRemoval => ({
-    ...emptyFieldRemoval,
-    problems: [problem],
-    version: file.version,
-  });
+  const { offset, isEditor = false } = options;
+  const createProblemResult = (problem: string): LineRemoval => ({ ...emptyFieldRemoval, problems: [problem] });
   const yamlDocuments = offset === undefined ? file.parts : [findDocumentAt(file, offset) ?? []].flat();
   const isBroken =
     build === undefined &&
@@ -77,26 +115,30 @@ export function planUnownedFieldRemoval(
       : [context.findObjectPositionAt(file, offset)?.object ?? []].flat();
   if (objects.length === 0) return createProblemResult(findUnitProblem(builds.listUnits(file)) ?? noObjectHereMessage);
   if (file.role.kind === "savedLive") return createProblemResult("This file is a saved live object. Copy it to another folder first");
-  const selectedIds = ticked && new Set(ticked);
-  const objectRemovals = objects.map((object): ObjectFieldRemoval => {
+  const selectedIds = options.ticked && new Set(options.ticked);
+  const objectRemovals = objects.map((object): LineRemoval => {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) return { ...emptyFieldRemoval, problems: [findUnitProblem(builds.listUnits(file)) ?? noLiveObjectMessage] };
     const fieldEditor =
-      build === undefined ? createManifestFieldEditor(object, snapshot) : createRenderedFieldEditor(build, file, object, snapshot);
-    return fieldEditor === undefined ? emptyFieldRemoval : planObjectFieldRemoval(object, snapshot, fieldEditor, selectedIds);
+      build === undefined
+        ? createManifestFieldEditor(object, snapshot)
+        : createRenderedFieldEditor(build, file, object, snapshot, isEditor);
+    const hasDeployer = sources.appliers.findDeployer(object.file, snapshot.live) !== undefined;
+    const target = { object, snapshot, file, build, hasDeployer };
+    return fieldEditor === undefined ? emptyFieldRemoval : planObjectFieldRemoval(target, fieldEditor, selectedIds, options);
   });
   return {
     isExportedLiveObject: objectRemovals.some((removal) => removal.isExportedLiveObject),
     fields: objectRemovals.flatMap(({ fields }) => fields),
     edits: sortEdits(objectRemovals.flatMap(({ edits }) => edits)),
     problems: [...new Set(objectRemovals.flatMap(({ problems }) => problems))],
-    version: file.version,
+    pending: objectRemovals.flatMap(({ pending }) => pending),
   };
 }
 
-type ObjectFieldRemoval = Omit<UnownedFieldRemoval, "version">;
+type LineRemoval = Omit<UnownedFieldRemoval, "version" | "furtherFiles"> & { readonly pending: readonly PendingField[] };
 
-const emptyFieldRemoval: ObjectFieldRemoval = { isExportedLiveObject: false, fields: [], edits: [], problems: [] };
+const emptyFieldRemoval: LineRemoval = { isExportedLiveObject: false, fields: [], edits: [], problems: [], pending: [] };
 const noLiveObjectMessage = "There is no live object to compare with. Connect to the cluster first";
 
 /** Locates and removes the fields of one object in the open file's text. */
@@ -124,6 +166,7 @@ function createRenderedFieldEditor(
   file: OpenFile,
   { yamlDocument }: LocatedObject,
   { kind }: Snapshot,
+  includesTemplateLines: boolean,
 ): ObjectFieldEditor | undefined {
   const { objects } = build.rendering;
   const object = objects[build.file.parts.indexOf(yamlDocument)];
@@ -134,7 +177,9 @@ function createRenderedFieldEditor(
   );
   return {
     locateField(path) {
-      const source = findFieldSource(object, path, kind.type);
+      const valueSource = findFieldSource(object, path, kind.type);
+      const isTemplateLine = includesTemplateLines && file.role.kind === "template" && valueSource?.file !== file.path;
+      const source = isTemplateLine ? valueSource?.writtenBy : valueSource;
       if (source === undefined || source.file !== file.path) return undefined;
       return { start: (source.key ?? source.value).start, end: source.value.end };
     },
@@ -146,12 +191,20 @@ function createRenderedFieldEditor(
   };
 }
 
+interface RemovalTarget extends Pick<PendingField, "snapshot" | "file" | "build"> {
+  readonly object: LocatedObject;
+  /** Whether the Flux or Argo CD object that applies the object is known. */
+  readonly hasDeployer: boolean;
+}
+
 function planObjectFieldRemoval(
-  object: LocatedObject,
-  snapshot: Snapshot,
+  target: RemovalTarget,
   fieldEditor: ObjectFieldEditor,
   selectedIds: ReadonlySet<string> | undefined,
-): ObjectFieldRemoval {
+  { idPrefix = "", skipsCommands }: LineRemovalOptions,
+): LineRemoval {
+  const { object, snapshot } = target;
+  const pending: PendingField[] = [];
   const name = formatObjectKey(object.summary.key);
   const problem = explainUnknownOwners(snapshot);
   const problems = problem === undefined ? [] : [`The owners of ${name} are not known: ${problem}`];
@@ -164,19 +217,44 @@ function planObjectFieldRemoval(
     const { path, cause } = field;
     const range = fieldEditor.locateField(path);
     if (range === undefined) return [];
-    const id = `${object.yamlDocument.start} ${object.objectIndex} ${printPath(path)}`;
+    const id = `${idPrefix}${object.yamlDocument.start} ${object.objectIndex} ${printPath(path)}`;
     const row = { ...field, id, range, object: name, name: formatShortFieldPath(path) };
     if (field.state === "locked") return [row];
+    if (needsRendering(target, field, refusalReasonByPath.has(path), fieldEditor.overlaysSharingFile.length > 0)) {
+      pending.push({ ...target, row, field: { path, managers: field.owners }, isSafeToRemove: field.state === "ticked" });
+      return [{ ...row, state: "unticked" }];
+    }
     const sharedFileReason =
       fieldEditor.overlaysSharingFile.length > 0 && cause !== "serverSet"
         ? `the file also serves ${formatList(fieldEditor.overlaysSharingFile)}`
         : undefined;
     const reason = [field.reason, refusalReasonByPath.get(path) ?? sharedFileReason].filter(Boolean).join("; ");
-    const isTicked = selectedIds?.has(id) ?? (field.state === "ticked" && sharedFileReason === undefined);
+    const isTicked =
+      selectedIds?.has(id) ?? (field.state === "ticked" && sharedFileReason === undefined && !(field.command && skipsCommands));
     return [{ ...row, reason, state: refusalReasonByPath.has(path) ? "locked" : isTicked ? "ticked" : "unticked" }];
   });
   const { edits } = fieldEditor.removeFields(fields.flatMap(({ path, state }) => (state === "ticked" ? [path] : [])));
-  return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems };
+  return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, pending };
+}
+
+/** Whether deleting a line of this file fails to leave the field to its owner, or also changes other units. */
+function needsRendering(
+  { snapshot, build, hasDeployer }: RemovalTarget,
+  field: UnownedField,
+  isRefused: boolean,
+  isShared: boolean,
+): boolean {
+  const ownedField = { path: field.path, managers: field.owners };
+  if (field.cause !== "otherManager") return false;
+  if (isRefused && build !== undefined) return true;
+  if (
+    field.changesLiveValue &&
+    hasDeployer &&
+    snapshot.policy?.advice?.ignoreField !== undefined &&
+    keepsWritingField(snapshot, ownedField)
+  )
+    return true;
+  return (isShared || build?.release !== undefined) && mayKeepWritingField(snapshot, ownedField);
 }
 
 /** Explains why an object's field owners are unknown. Returns undefined if they are known, or if the object does not exist yet. */

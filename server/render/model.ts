@@ -40,10 +40,18 @@ export interface Rendering {
    * were not read either, and flags such as `--set` are all that replaces them.
    */
   readonly storedValues?: "read" | "unread" | "discarded";
+  /** For a chart: lists the values that may stop its templates from printing a key. */
+  readonly listFieldSwitches?: (key: string) => readonly ChartSwitch[];
   /** The key paths of the last release's values that the upgrade discards. */
   readonly droppedValues?: readonly string[];
   /** The major version of the Helm that rendered the chart. */
   readonly helmMajor?: number;
+}
+
+/** A chart value, with the setting that inverts the conditions on it. */
+export interface ChartSwitch {
+  readonly keys: readonly string[];
+  readonly value: boolean | null;
 }
 
 export interface RenderedObject {

@@ -175,8 +175,8 @@ function toPreviewFixChoices(fixes: readonly PlannedFix[], isRenderedUnit: boole
   const labels: string[] = [];
   return fixes.map(({ id, title: fullTitle, copies }) => {
     const title = toSanitizedLine(fullTitle);
-    const editLabel = isRenderedUnit ? title : editLabelsByFixId[id];
-    const standardLabel = copies?.includes("--force-conflicts") ? "Force (copy command)" : editLabel;
+    const editLabel = isRenderedUnit || id === "leave-field" ? title : editLabelsByFixId[id];
+    const standardLabel = copies?.includes("--force-conflicts") ? "Force (copy command)" : copies && editLabel ? title : editLabel;
     const label = standardLabel ?? title;
     const fitsInRow = standardLabel !== undefined && !labels.includes(label) && [...labels, label].join(" | ").length <= maxChoiceRowLength;
     if (labels.length > 0 && !fitsInRow) return { title };

@@ -72,6 +72,6 @@ export interface ChooseResolutionParams {
 }
 
 export type ChooseResolutionResult =
-  | { readonly edited: readonly string[]; readonly warning?: string }
+  | { readonly edited: readonly string[]; readonly copies?: string; readonly warning?: string }
   | { readonly copies: string }
   | { readonly problem: string };

@@ -51,6 +51,7 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
   const planRun = await planInputs(options, environment, {
     ...(needsDiffs && createDiffPlanRequest(false, (diff) => diffs.push(diff))),
     isForReport: true,
+    advisesByRendering: true,
   });
   if (planRun === undefined) return exitCodes.usage;
   environment.stdout(printReport(planRun, diffs, options, environment));

@@ -86,19 +86,35 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
     exitCode === exitCodes.clean
       ? summarizeFixRun(planRun, nonEmptyRewrites.length - writeFailures.length, options.writesFiles)
       : "No file was changed: some inputs or live objects could not be read";
-  for (const line of [...notes, ...overlapNotes, ...writeFailures, summary]) printLine(environment.stderr, line);
+  const commandNotes = exitCode === exitCodes.clean ? describeCommandsToRunFirst(rewrites) : [];
+  for (const line of [...notes, ...overlapNotes, ...writeFailures, summary, ...commandNotes]) printLine(environment.stderr, line);
   return writeFailures.length > 0 ? exitCodes.unwritten : exitCode;
 }
 
 function describeUnownedFields({ getFileName }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
-  return rewrites.flatMap(({ file, fields, edits }) => {
+  return rewrites.flatMap(({ file, fields }) => {
     const keptFieldNotes = fields
       .filter(({ state }) => state !== "ticked")
       .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
-    return [...new Set(keptFieldNotes), ...(edits.length > 0 ? [describeWhatNewClusterLacks(fields)] : [])].map(
-      (line) => `${getFileName(file)}: ${line}`,
-    );
+    return [
+      ...new Set(keptFieldNotes),
+      ...(fields.some(({ state }) => state === "ticked") ? [describeWhatNewClusterLacks(fields)] : []),
+    ].map((line) => `${getFileName(file)}: ${line}`);
   });
+}
+
+/** These notes come last, since an apply without their commands resets the removed fields. */
+function describeCommandsToRunFirst(rewrites: readonly FileRewrite[]): readonly string[] {
+  const notes = rewrites
+    .flatMap(({ fields }) => fields)
+    .flatMap(({ state, command, name, object }) =>
+      state === "ticked" && command !== undefined
+        ? [
+            `warning: the next apply resets ${name} of ${object} unless you first run this${command.lacksContext ? " against its cluster" : ""}: ${command.line}`,
+          ]
+        : [],
+    );
+  return [...new Set(notes)];
 }
 
 function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {

@@ -16,6 +16,7 @@ import {
 } from "../deployer.ts";
 import { findArgoCascadingDeletion, listStatusResources } from "./cascade.ts";
 import { applicationDiscovery } from "./discovery.ts";
+import { handOverFromApplication } from "./fieldHandover.ts";
 import { readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { listResourceFilterWarnings } from "./settings.ts";
 import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
@@ -39,6 +40,7 @@ export const argoApplicationDeployer: Deployer = {
   inventory: readInventory,
   findCascadingDeletion: findArgoCascadingDeletion,
   findHelmValuesKeyPath,
+  handOverField: handOverFromApplication,
   migrationAdvice: {
     automaticMigrationNote: "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
     rollbackStep: "Remove ServerSideApply=true first, and sync once.",

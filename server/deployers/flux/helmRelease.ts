@@ -16,6 +16,7 @@ import {
   readOwnerLabels,
   readSameClusterInventory,
 } from "./controller.ts";
+import { handOverFromHelmRelease } from "./fieldHandover.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 
@@ -34,6 +35,7 @@ export const fluxHelmRelease: Deployer = {
   findCascadingDeletion,
   findHelmValuesKeyPath: () => ["spec", "values"],
   findHelmStorageNamespace: (live) => stringAt(live, "metadata", "labels", `${apiGroup}/namespace`),
+  handOverField: handOverFromHelmRelease,
   migrationAdvice: {
     automaticMigrationNote: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",
     rollbackStep: "Set serverSideApply: disabled in the HelmRelease first.",

@@ -23,6 +23,7 @@ import {
   readOwnerLabels,
   readSameClusterInventory,
 } from "./controller.ts";
+import { handOverFromKustomization } from "./fieldHandover.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 import { disablesSubstitution } from "./substitution.ts";
@@ -50,6 +51,7 @@ export const fluxKustomization: Deployer = {
   findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
   disablesSubstitution,
+  handOverField: handOverFromKustomization,
   migrationAdvice: {
     automaticMigrationNote: "Flux migrates its objects by itself when it next applies them",
     rollbackStep: "Suspend Flux for these objects first: it migrates them again at its next run.",

@@ -1,7 +1,8 @@
 /**
  * Implements "Remove Fields I Don't Own": decides which fields of a manifest can be removed, which are preselected (ticked), and the effect
  * of removing each.
- * Invariant: without the ticked fields the manifest still creates the object, and applying it leaves their live values unchanged.
+ * Invariant: without the ticked fields the manifest still creates the object, and applying it after their commands leaves their
+ * live values unchanged.
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -10,6 +11,7 @@ import { has } from "../../../shared/fieldpath/set.ts";
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
 import { findDefaultOfLiveField, withDefaults } from "../../../shared/ownership/defaults.ts";
 import { predictObjectAfterApply } from "../../../shared/ownership/droppedFields.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/injectedFields.ts";
 import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
@@ -18,6 +20,7 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/
 import { isRequiredField } from "../../../shared/ownership/withoutField.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
 import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { findResetPrevention, keepsWritingField } from "../leaveField.ts";
 import { breaksObjectCreation } from "../simulate.ts";
 import {
   findLastSentManifest,
@@ -28,13 +31,17 @@ import {
   type UnownedFieldCandidate,
 } from "./candidates.ts";
 
-export interface UnownedField extends Pick<UnownedFieldCandidate, "path" | "cause"> {
+export interface UnownedField extends Pick<UnownedFieldCandidate, "path" | "cause" | "owners"> {
   /** The field's checkbox. `ticked`: removed by default. `unticked`: removed only if the user selects it. `locked`: cannot be removed. */
   readonly state: "ticked" | "unticked" | "locked";
   /** Who set the field and, unless it is ticked, why it is kept. Empty for server-set fields. */
   readonly reason: string;
   /** What an object created without the field would lack: "replicas (defaults to 1)". Undefined if nothing. */
   readonly lack: string | undefined;
+  /** The command to run before the first apply without the field, which would reset it otherwise. */
+  readonly command: AdvisedCommand | undefined;
+  /** Whether that apply resets or deletes the live value, and no command prevents it. */
+  readonly changesLiveValue: boolean;
 }
 
 /** The fields of a manifest that its applier does not own, in text order. */
@@ -50,11 +57,18 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
   );
   return candidates.map((candidate) => {
     const { path, cause, owners } = candidate;
-    const reasonToKeep = lockReasons.get(path) ?? liveChangeReasons.get(path) ?? risksByCandidate.get(candidate);
+    const needsCommand =
+      liveChangeReasons.has(path) && !isExportedFromCluster(snapshot) && keepsWritingField(snapshot, { path, managers: owners });
+    const command = needsCommand ? findResetPrevention(snapshot, path)?.command : undefined;
+    const liveChangeReason = command === undefined ? liveChangeReasons.get(path) : undefined;
+    const reasonToKeep = lockReasons.get(path) ?? liveChangeReason ?? risksByCandidate.get(candidate);
     const ownerText = owners.length === 0 ? undefined : `set by ${formatOwnerNames(snapshot, owners)}`;
     return {
       path,
       cause,
+      owners,
+      command,
+      changesLiveValue: liveChangeReason !== undefined,
       state: lockReasons.has(path) ? "locked" : reasonToKeep === undefined ? "ticked" : "unticked",
       reason: [ownerText, reasonToKeep].filter((part) => part !== undefined).join("; "),
       lack: describeMissingField(snapshot, candidate),

@@ -11,6 +11,7 @@ import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
 import { type ChartFile, createChartReader, getChartFileText } from "./chartFiles.ts";
+import { listFieldSwitches } from "./fieldSwitches.ts";
 import { findHelmMajor } from "./helmVersion.ts";
 import { dependsOnOperation } from "./inputTexts.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
@@ -116,6 +117,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
           ...rendering,
           files,
           ...storedValuesFacts,
+          listFieldSwitches: (key) => listFieldSwitches(loadedInputs, key),
           ...(helmMajor !== undefined && { helmMajor }),
         };
       } catch (error) {

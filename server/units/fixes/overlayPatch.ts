@@ -13,13 +13,17 @@ import {
   withValueAtKeyPath,
 } from "../../../shared/manifest/setValue.ts";
 import { listValueChildren, typeAtPath } from "../../../shared/typed/atPath.ts";
+import type { RenderedUnit } from "../../catalog/renderings.ts";
+import { toJsonPointer } from "../../deployers/fieldHandover.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
 import { fitFieldIntoTitle } from "../../fixes/titles.ts";
 import type { FieldSource, RenderedObject } from "../../render/model.ts";
 import { jsonPointerToFieldPath } from "../sourceLocations.ts";
-import { type OverlayOrValuesEdit, type RenderedObjectFix, toJsonPointer, type ValueChange } from "./renderedFix.ts";
+import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
 
 type TextsByPath = ReadonlyMap<string, string>;
+
+type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
 
 /** Where a YAML value is written: a file, a document in it, and the keys within that. */
 interface LocatedYamlValue {
@@ -33,25 +37,40 @@ interface LocatedYamlValue {
 export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: TextsByPath): OverlayOrValuesEdit | undefined {
   const { build, object, snapshot, fixedObject, changes } = fix;
   const [firstChange] = changes;
-  const kustomizationFile = kustomizationNames.map((name) => path.join(path.dirname(build.path), name)).find((name) => texts.has(name));
-  const overlay =
-    kustomizationFile === undefined ? undefined : readYamlDocuments(kustomizationFile, texts).find(({ value }) => isMap(value));
-  const patchHeader = buildPatchHeader(fix);
-  if (firstChange === undefined || overlay === undefined || patchHeader === undefined) return undefined;
-  if (!changes.every((change) => canOverlayPatchSetField(fix, overlay, change))) return undefined;
-  const patchedFile = extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts);
+  const overlay = findOverlayDocument(build, texts);
+  if (firstChange === undefined || overlay === undefined) return undefined;
+  const patchedFile = changes.every((change) => canOverlayPatchSetField(fix, overlay, change)) ? writeOverlayPatch(fix, texts) : undefined;
   const isRemoval = changes.every(({ value }) => value === undefined);
   const changedPath = jsonPointerToFieldPath(isRemoval ? object.value : fixedObject, firstChange.jsonPointer, snapshot.kind.type).filter(
     ({ kind }) => kind !== "index",
   );
-  const unitName = build.name === "." ? path.basename(path.dirname(overlay.file)) : build.name;
-  const shortUnitName = unitName.length > 24 ? `…${unitName.slice(-23)}` : unitName;
   return (
     patchedFile && {
       ...patchedFile,
-      title: fitFieldIntoTitle(changedPath, (name) => `${isRemoval ? "Remove" : "Use the live"} ${name} in ${shortUnitName} only`),
+      title: fitFieldIntoTitle(
+        changedPath,
+        (name) => `${isRemoval ? "Remove" : "Use the live"} ${name} in ${formatShortOverlayName(build)} only`,
+      ),
     }
   );
+}
+
+/** Writes the changes as a patch, without checking whether something that runs later overrides it. */
+export function writeOverlayPatch(fix: OverlayChanges, texts: TextsByPath): Omit<OverlayOrValuesEdit, "title"> | undefined {
+  const [overlay, patchHeader] = [findOverlayDocument(fix.build, texts), buildPatchHeader(fix)];
+  if (overlay === undefined || patchHeader === undefined) return undefined;
+  return extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts);
+}
+
+/** Finds the unit's own kustomization. */
+export function findOverlayDocument(unit: RenderedUnit, texts: TextsByPath): LocatedYamlValue | undefined {
+  const file = kustomizationNames.map((name) => path.join(path.dirname(unit.path), name)).find((name) => texts.has(name));
+  return file === undefined ? undefined : readYamlDocuments(file, texts).find(({ value }) => isMap(value));
+}
+
+export function formatShortOverlayName(unit: RenderedUnit): string {
+  const name = unit.name === "." ? path.basename(path.dirname(unit.path)) : unit.name;
+  return name.length > 24 ? `…${name.slice(-23)}` : name;
 }
 
 function readYamlDocuments(file: string, texts: TextsByPath): readonly LocatedYamlValue[] {
@@ -67,7 +86,7 @@ function readYamlDocuments(file: string, texts: TextsByPath): readonly LocatedYa
  * Builds the apiVersion, kind and metadata of a patch for the object, using the name in its source file. Returns undefined unless these
  * select only this object.
  */
-function buildPatchHeader({ build: { rendering }, object, snapshot }: RenderedObjectFix): Value | undefined {
+function buildPatchHeader({ build: { rendering }, object, snapshot }: OverlayChanges): Value | undefined {
   const { apiVersion, kind } = snapshot.object;
   const readSourceMetadata = ({ sources }: RenderedObject): Value | undefined => {
     const origin = unwrapRemoteBaseSource(sources.get(""));
@@ -89,7 +108,7 @@ function buildPatchHeader({ build: { rendering }, object, snapshot }: RenderedOb
  * own transformers and the deployer's run after the patch.
  */
 function canOverlayPatchSetField(
-  { build, object }: RenderedObjectFix,
+  { build, object }: OverlayChanges,
   overlay: LocatedYamlValue,
   { keys, jsonPointer }: ValueChange,
 ): boolean {
@@ -116,7 +135,7 @@ function isCollection(value: Value | undefined): boolean {
 
 /** Adds the changes to the overlay's existing strategic merge patch for the object, if there is one. */
 function extendExistingPatch(
-  fix: RenderedObjectFix,
+  fix: OverlayChanges,
   overlay: LocatedYamlValue,
   patchHeader: Value,
   texts: TextsByPath,
@@ -158,7 +177,7 @@ function listMergePatches(overlay: LocatedYamlValue, texts: TextsByPath): readon
  * Finds the keys at which a change belongs in a strategic merge patch. Returns undefined if the patch would need a new list item, which
  * kustomize moves to the front of the list, or a whole list, which kustomize may merge.
  */
-function findKeysInPatch({ object, snapshot }: RenderedObjectFix, patch: Value, change: ValueChange): KeyPath | undefined {
+function findKeysInPatch({ object, snapshot }: OverlayChanges, patch: Value, change: ValueChange): KeyPath | undefined {
   if (isCollection(change.value)) return undefined;
   const { type } = snapshot.kind;
   const changedPath = jsonPointerToFieldPath(object.value, change.jsonPointer, type);
@@ -176,7 +195,7 @@ function findKeysInPatch({ object, snapshot }: RenderedObjectFix, patch: Value, 
 }
 
 function addPatchToKustomization(
-  fix: RenderedObjectFix,
+  fix: OverlayChanges,
   overlay: LocatedYamlValue,
   patchHeader: Value,
   texts: TextsByPath,
@@ -203,7 +222,7 @@ function addPatchToKustomization(
  * Converts a change to JSON patch operations. These address list items by index, so `test` operations fail the build if the base later has
  * a different item there.
  */
-function toJsonPatchOperations({ object }: RenderedObjectFix, { keys, value }: ValueChange): readonly Value[] {
+function toJsonPatchOperations({ object }: OverlayChanges, { keys, value }: ValueChange): readonly Value[] {
   const createOperation = (op: string, targetKeys: KeyPath, operand: Value | undefined): Value =>
     new Map<string, Value>([
       ["op", op],

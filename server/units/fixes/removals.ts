@@ -48,7 +48,7 @@ export function removeFieldsFromSourceFile(
   return {
     edits: nullEditsPerPath.flatMap(({ edits = [] }) => edits),
     refused: nullEditsPerPath.flatMap(({ path, edits }) =>
-      edits === undefined ? [{ path, reason: "no edit of this file removes it" }] : [],
+      edits === undefined ? [{ path, reason: "deleting this line does not remove it" }] : [],
     ),
   };
 }

@@ -12,6 +12,7 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { shiftRange } from "../../analysis/locations.ts";
+import { toJsonPointer } from "../../deployers/fieldHandover.ts";
 import { appendToPointer, type FieldSource, type RenderedObject } from "../../render/model.ts";
 import type { UnitBuild } from "../builds.ts";
 import { jsonPointerToFieldPath } from "../sourceLocations.ts";
@@ -61,10 +62,6 @@ export function toRenderedObjectFix(
   return fixedValue === undefined
     ? undefined
     : { analysis, build, object, snapshot, fixedObject: fixedValue, changes: listValueChanges(object.value, fixedValue, []) };
-}
-
-export function toJsonPointer(keys: KeyPath): string {
-  return keys.map(String).reduce((pointer, key) => appendToPointer(pointer, key), "");
 }
 
 function listValueChanges(before: Value | undefined, after: Value | undefined, keys: KeyPath): readonly ValueChange[] {

@@ -75,7 +75,15 @@ function translateFixToSource(
     override === undefined || (inPlaceFix && override.file === file.path) ? [] : [overlayOrValuesEditToFix(build, file, fix, override)];
   if (inPlaceFix === undefined) return overrideFixes;
   const isPreferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
-  return [...overrideFixes, { ...inPlaceFix, title: addOtherUnitsToTitle(inPlaceFix, otherUnitNames), preferred: isPreferred }];
+  return [
+    ...overrideFixes,
+    {
+      ...inPlaceFix,
+      title: addOtherUnitsToTitle(inPlaceFix, otherUnitNames),
+      preferred: isPreferred,
+      ...(otherUnitNames.length > 0 && { isShared: true }),
+    },
+  ];
 }
 
 function buildSourceFileFix(

@@ -3,6 +3,7 @@ import path from "node:path";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { formatCount, formatShortValue } from "../../../shared/ownership/words.ts";
+import { toJsonPointer } from "../../deployers/fieldHandover.ts";
 import { fitTextIntoTitle } from "../../fixes/titles.ts";
 import type { FieldSource, RenderedObject } from "../../render/model.ts";
 import {
@@ -10,7 +11,6 @@ import {
   type OverlayOrValuesEdit,
   type RenderedObjectFix,
   stripPrefixAndSuffix,
-  toJsonPointer,
   type ValueChange,
 } from "./renderedFix.ts";
 import { locateHelmChartsEntryValues, locateReleaseValues } from "./valuesLocation.ts";

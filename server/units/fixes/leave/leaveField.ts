@@ -1,0 +1,97 @@
+/** "Leave it to its owner" for a field of a rendered unit. Quick fixes, the preview and the removal of unowned fields all use this. */
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
+import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/injectedFields.ts";
+import { memoize } from "../../../../shared/ownership/memoize.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { isRequiredField } from "../../../../shared/ownership/withoutField.ts";
+import { formatCount, formatOwnerNames } from "../../../../shared/ownership/words.ts";
+import type { RenderedUnit } from "../../../catalog/renderings.ts";
+import { getOrCompute } from "../../../common/maps.ts";
+import {
+  findResetPrevention,
+  getInitialReplicas,
+  keepsLiveValue,
+  type OwnedField,
+  withoutManifestField,
+} from "../../../fixes/leaveField.ts";
+import { breaksObjectCreation } from "../../../fixes/simulate.ts";
+import { fitTextIntoTitle, maxTitleLength } from "../../../fixes/titles.ts";
+import type { Rendering } from "../../../render/model.ts";
+import type { TextsByPath } from "./candidate.ts";
+import { type FoundEdit, type SearchResult, searchLeavingEdit } from "./search.ts";
+
+export interface FieldLeaving extends FoundEdit {
+  readonly title: string;
+  /** The command to run before the next apply. */
+  readonly command: AdvisedCommand | undefined;
+  /** What the user must accept: another unit changes, or the value is reset once. */
+  readonly drawback: string | undefined;
+  /** Whether a new cluster gets the same object, and nothing else is to be done or accepted. */
+  readonly isPreferred: boolean;
+}
+
+/** `reason` says why no file is changed, phrased to end a sentence. */
+export type LeavingResult = FieldLeaving | { readonly reason: string };
+
+/** Editors ask for quick fixes whenever the cursor moves, and a search renders the unit several times. */
+const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<SearchResult>>());
+
+/** `earlierTexts` are edits that the result builds on. */
+export async function leaveFieldToOwner(
+  unit: RenderedUnit,
+  snapshot: Snapshot,
+  field: OwnedField,
+  earlierTexts: TextsByPath,
+): Promise<LeavingResult> {
+  const { path, managers } = field;
+  const { command, resetValue, reasonToKeep } = predictRemoval(snapshot, field);
+  const request = { snapshot, path, reasonToKeep, ownerNames: formatOwnerNames(snapshot, managers) };
+  const { kind, namespace, name } = snapshot.object;
+  const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
+  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, request.ownerNames]);
+  const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
+  if ("reason" in edit) return edit;
+  if (edit.helmFlag !== undefined) return { reason: `the release has no values file: ${edit.instruction}` };
+
+  const { otherUnitNames, keepsField } = edit;
+  const otherUnits = otherUnitNames.length > 1 ? formatCount(otherUnitNames.length, "other") : otherUnitNames[0];
+  const resetsOnce = resetValue !== undefined && !keepsField;
+  const remarks = [otherUnits && `, also for ${otherUnits}`, resetsOnce && ` (${resetValue} at first)`].filter(Boolean).join("");
+  const suffixes = command ? [" and copy the command to run first", " and copy a command"].map((text) => text + remarks) : [remarks];
+  const drawback = resetsOnce ? `Helm 3 resets it to ${resetValue} once` : otherUnits && `the edit also changes ${otherUnits}`;
+  const isRestoredOnNewCluster = isFilledByClusterIfOmitted(snapshot, path, managers) || getInitialReplicas(snapshot, field) !== undefined;
+  return {
+    ...edit,
+    title: chooseTitle(edit.titles, suffixes),
+    command,
+    drawback,
+    isPreferred: isRestoredOnNewCluster && command === undefined && drawback === undefined,
+  };
+}
+
+interface RemovalPrediction {
+  readonly command?: AdvisedCommand;
+  /** The value that the first apply without the field sets, until the owner writes again. */
+  readonly resetValue?: string;
+  readonly reasonToKeep?: string;
+}
+
+function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPrediction {
+  const { applier, object } = snapshot;
+  const withoutField = withoutManifestField(snapshot, field.path);
+  if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))
+    return { reasonToKeep: "the object cannot be created without it" };
+  if (applier.decided && applier.with === "helm3") {
+    const resetValue = getInitialReplicas(snapshot, field);
+    return resetValue === undefined ? { reasonToKeep: "Helm 3 would delete it from the cluster" } : { resetValue };
+  }
+  if (keepsLiveValue(withoutField, field.path)) return {};
+  const command = findResetPrevention(snapshot, field.path)?.command;
+  return command === undefined ? { reasonToKeep: "without it the next apply deletes it from the cluster" } : { command };
+}
+
+function chooseTitle(titles: readonly string[], suffixes: readonly string[]): string {
+  const fittingTitle = titles.flatMap((title) => suffixes.map((suffix) => title + suffix)).find(({ length }) => length <= maxTitleLength);
+  return fittingTitle ?? fitTextIntoTitle(titles.at(-1) ?? "", (title) => title + (suffixes.at(-1) ?? "").slice(0, 40));
+}
