@@ -30,6 +30,14 @@ interface WatchInterruption {
   readonly reason: string;
 }
 
+/**
+ * Starts a watch from the state in the server's watch cache, as a reflector's first request does. Without a resourceVersion the server
+ * waits for that cache to catch up with etcd, and answers 504 where etcd sends no progress notifications. The object's own version is
+ * usually too old to start from.
+ */
+export const cachedStateVersion = "0";
+/** Without bookmarks a quiet watch looks like a dead connection, so the server is asked to end it before the idle timeout. */
+const watchSecondsWithoutBookmarks = 60;
 /** A watch that ends sooner than this counts as failed, even if it closed normally. */
 const minHealthyWatchMs = 1_000;
 /** A watch that lasts this long resets the failure count. A flooding server is cut off sooner, so its backoff keeps growing. */
@@ -48,6 +56,7 @@ const maxRefusedWatchRetries = 5;
 export async function keepWatching(connection: ApiServerConnection, stream: WatchStream, signal: AbortSignal): Promise<void> {
   let resourceVersion: string | undefined;
   let hasReceivedEvent = false;
+  let usesBookmarks = true;
   let failureCount = 0;
   let refusalCount = 0;
   while (!signal.aborted) {
@@ -59,7 +68,8 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
     const startedAt = performance.now();
     let spentBudget = 0;
     let windowStart = startedAt;
-    const path = `${stream.path}&allowWatchBookmarks=true&resourceVersion=${encodeURIComponent(resourceVersion)}`;
+    const keepAliveOption = usesBookmarks ? "allowWatchBookmarks=true" : `timeoutSeconds=${watchSecondsWithoutBookmarks}`;
+    const path = `${stream.path}&${keepAliveOption}&resourceVersion=${encodeURIComponent(resourceVersion)}`;
     const response = await connection.streamWatch(
       path,
       (line) => {
@@ -84,6 +94,11 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
       stopSignal,
     );
     if (signal.aborted) return;
+    // A server takes initial events plus bookmarks for a streaming list, which it refuses if its etcd sends no progress notifications.
+    if (usesBookmarks && !hasReceivedEvent && streamFailure !== undefined && resourceVersion === cachedStateVersion) {
+      usesBookmarks = false;
+      continue;
+    }
     const reason = streamFailure ?? describeWatchEnd(response);
     if (streamFailure !== undefined || ("status" in response && response.status === 410)) resourceVersion = undefined;
     else if (isWatchRefused(response) && ++refusalCount > (hasReceivedEvent ? maxRefusedWatchRetries : 0))
@@ -91,6 +106,8 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
     // The server ends every watch after some minutes; that is no failure.
     const endedNormally = response.state === "ok" && streamFailure === undefined && performance.now() - startedAt > minHealthyWatchMs;
     if (performance.now() - startedAt > resetFailuresAfterMs) failureCount = 0;
+    // Only bookmarks keep the last resourceVersion recent enough to resume from.
+    if (!usesBookmarks) resourceVersion = undefined;
     if (endedNormally) continue;
     stream.onInterrupted({ isPermanent: false, reason });
     if (stream.restartsOnDisconnect) resourceVersion = undefined;

@@ -9,7 +9,7 @@ import type { ApiServerConnection } from "./connection.ts";
 import { type LiveObjectReader, minObjectsForList } from "./liveObjects.ts";
 import type { Log, WatchListener } from "./ports.ts";
 import { groupByCollection, type RestLocation, toLiveAnswer } from "./restLocation.ts";
-import { keepWatching, type WatchStream } from "./watchStream.ts";
+import { cachedStateVersion, keepWatching, type WatchStream } from "./watchStream.ts";
 
 export interface Watcher {
   /** Watches an object until `signal` aborts. */
@@ -31,12 +31,6 @@ const firstEventTimeoutMs = 2_000;
 const permissionProbeMs = 1_000;
 /** How long a watch may wait for a slot before the log says that its objects are polled. */
 const slotPatienceMs = 2_000;
-/**
- * Starts a watch from the state in the server's watch cache, as a reflector's first request does. Without a resourceVersion the server
- * waits for that cache to catch up with etcd, and answers 504 where etcd sends no progress notifications. The object's own version is
- * usually too old to start from.
- */
-const cachedStateVersion = "0";
 
 export function createWatcher(connection: ApiServerConnection, liveObjects: LiveObjectReader, watchSlots: Semaphore, log?: Log): Watcher {
   const deniedUntilByCollection = new Map<string, number>();

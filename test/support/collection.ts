@@ -29,8 +29,8 @@ type Failure = Exclude<ApiAnswer, { readonly state: "ok" }>;
 
 const path = "/api/v1/namespaces/shop/configmaps";
 
-/** `waitMs`: how long a GET or a LIST takes. */
-export function startCollection(count: number, waitMs = 0): Collection {
+/** `waitMs`: how long a GET or a LIST takes. `refusesStreamingLists`: as Kubernetes 1.34 does with an old etcd. */
+export function startCollection(count: number, waitMs = 0, refusesStreamingLists = false): Collection {
   const objects = new Map<string, { version: number; data: string }>();
   const requests: string[] = [];
   const open = new Set<{ readonly name: string | undefined; send(line: object): void; end(): void }>();
@@ -111,7 +111,9 @@ export function startCollection(count: number, waitMs = 0): Collection {
           resolve({ state: "unreachable", message: "No longer asked for" });
         });
         queueMicrotask(() => {
-          if (from === "0") {
+          if (from === "0" && refusesStreamingLists && searchParams.has("allowWatchBookmarks")) {
+            send({ type: "ERROR", object: { kind: "Status", code: 500, reason: "InternalError" } });
+          } else if (from === "0") {
             for (const each of objects.keys()) if (name === undefined || each === name) send({ type: "ADDED", object: objectOf(each) });
           } else {
             for (const event of history) if (event.version > Number(from) && (name === undefined || name === event.name)) send(event.line);

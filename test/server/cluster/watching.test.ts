@@ -63,6 +63,19 @@ test("one object: reports its state, then each change, deletion and recreation",
   expect(news().filter((line) => !line.endsWith("fresh"))).toEqual([`${nth(0)} two`, `${nth(0)} absent`, `${nth(0)} three`]);
 });
 
+test("a server that refuses streaming lists is watched without bookmarks, also after it ends the watch", async () => {
+  const collection = startCollection(1, 0, true);
+  const { news, logged } = await start(collection, [nth(0)]);
+  expect(news()).toEqual([`${nth(0)} -`, `${nth(0)} fresh`]);
+  await soon(60_000);
+  collection.endWatches("closed");
+  collection.put(nth(0), "two");
+  await soon();
+  expect(news()).toEqual([`${nth(0)} two`, `${nth(0)} fresh`]);
+  expect(watches(collection).at(-1)).toMatch(/&timeoutSeconds=60&resourceVersion=0$/);
+  expect(logged).toEqual([]);
+});
+
 test("an object deleted between its read and its watch is read again and reported absent", async () => {
   const collection = startCollection(1);
   const { news } = await start(collection, [nth(0)], { meanwhile: () => collection.remove(nth(0)) });
