@@ -20,7 +20,8 @@ export interface SourceMap {
   readonly texts: ReadonlyMap<string, string>;
   locateObject(document: number, range: Range): SourceLocation;
   locateField(document: number, snapshot: Snapshot, path: FieldPath): SourceLocation | undefined;
-  locateFinding(finding: LocatedFinding): PlannedFinding;
+  /** Undefined for a finding that is not reported. */
+  locateFinding(finding: LocatedFinding): PlannedFinding | undefined;
   listFixes(finding: PlannedFinding): readonly PlannedFix[];
 }
 
@@ -39,7 +40,7 @@ export function planFile(
     locatedFindings: readonly LocatedFinding[],
   ): PlannedObject {
     const findings = locatedFindings
-      .map(sourceMap.locateFinding)
+      .flatMap((finding) => sourceMap.locateFinding(finding) ?? [])
       .sort((a, b) => a.file.localeCompare(b.file) || a.range.start - b.range.start);
     const dryRunReport = outcome.unnamed === undefined ? context.getDryRun(object) : undefined;
     const plannedObject: PlannedObject = {

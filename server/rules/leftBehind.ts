@@ -4,6 +4,7 @@ import { type FieldLeftByEarlierApply, findFieldsLeftByEarlierApplies } from "..
 import { getManagerDisplayName, writesWholeObjects } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { pluralize } from "../../shared/ownership/words.ts";
+import { adviseAddingField } from "./advice/charts.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -34,7 +35,7 @@ function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLe
   const managers = [...new Set(group.map(({ owner }) => owner))];
   const leftoverText = `${describeFieldGroup(group, firstLeftover.live)}, left over from ${nameFormerAppliers(snapshot, firstLeftover)}`;
   const pronoun = pluralize(group.length, "it", "them");
-  const finding = { path: firstLeftover.path, managers, advice: `To keep ${pronoun}, add ${pronoun} to the file` };
+  const finding = { path: firstLeftover.path, managers, advice: `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun)}` };
   if (isEntryAdoptedByApplier(snapshot, firstLeftover.owner))
     return { ...finding, verdict: "changes", detail: `delete ${leftoverText}: ${snapshot.policy?.managerAdoption?.because}` };
   if (firstLeftover.isFromClientSide)
@@ -43,7 +44,7 @@ function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLe
     ...finding,
     verdict: "keeps",
     detail: `delete ${leftoverText}`,
-    advice: `Remove ${pronoun} with kubectl edit, or add ${pronoun} to the file`,
+    advice: `Remove ${pronoun} with kubectl edit, or ${adviseAddingField(snapshot, pronoun)}`,
   };
 }
 

@@ -6,6 +6,7 @@ import type { Advice } from "../../shared/ownership/finding.ts";
 import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatShortValue, pluralize } from "../../shared/ownership/words.ts";
+import { adviseAddingField, isFromChart } from "./advice/charts.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./advice/lastApplied.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
@@ -55,7 +56,9 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
   const isReplaced = snapshot.applier.decided && snapshot.applier.with === "replace";
   const reason = isReplaced
     ? `${snapshot.policy?.replaceOption ?? "a replace"} leaves only what the file has`
-    : `${pluralize(group.length, "it is", "they are")} no longer in the file`;
+    : isFromChart(snapshot)
+      ? `the chart no longer renders ${pluralize(group.length, "it", "them")}`
+      : `${pluralize(group.length, "it is", "they are")} no longer in the file`;
   return {
     path: group[0].path,
     verdict: "changes",
@@ -78,7 +81,7 @@ function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedFi
   const [{ path, live, becomes, others }] = group;
   if (!group.some(isRiskyFieldRemoval)) return {};
   const pronoun = pluralize(group.length, "it", "them");
-  const restoreAdvice = `To keep ${pronoun}, add ${pronoun} to the file`;
+  const restoreAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun)}`;
   if (applier.decided && applier.with === "replace")
     return { advice: `${restoreAdvice}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}` };
   if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1)

@@ -27,6 +27,8 @@ export interface RuleFinding
     Partial<Pick<Finding, "managers" | "certainty" | "causePath">> {
   /** Overrides the rule's default severity. */
   readonly severity?: Severity;
+  /** The finding is about an unknown input itself, so its dependence on that input makes it no less certain. */
+  readonly isAboutUnknownInput?: true;
   /** Selects the occurrence if the path appears several times in the document. Defaults to the occurrence that kubectl sends. */
   readonly ordinal?: number;
   /** An explicit text range, if the path does not identify it. */

@@ -28,6 +28,7 @@ import { namespaceMismatch, namespaceMissing, namespaceTerminating } from "./nam
 import { nullValue } from "./nullValue.ts";
 import { overClaimed } from "./overClaimed.ts";
 import { partialKey } from "./partialKey.ts";
+import { randomValue } from "./randomValue.ts";
 import { releaseOwnership } from "./releaseOwnership.ts";
 import { removesField } from "./removesField.ts";
 import { removesObject } from "./removesObject.ts";
@@ -58,6 +59,7 @@ import { yamlValue } from "./yamlValue.ts";
 export const rules: readonly Rule[] = [
   invalidValues,
   unsetVariable,
+  randomValue,
   unknownKind,
   releaseOwnership,
   namespaceMismatch,

@@ -1,9 +1,10 @@
-/** Rewords the findings that stand at the line that names a remote or packed chart, since the user has no file with their field. */
+/** Rewords or drops the findings at the line that names a remote or packed chart, since the user has no file with their field. */
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import { compareCollections, explainEquivalentValues } from "../../shared/ownership/changeText.ts";
 import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
 import type { Advice, Finding, FindingStatement } from "../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
-import { type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";
+import { type FieldConflict, findContestedField, predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
@@ -11,11 +12,51 @@ import type { FieldSource, RenderedObject } from "../render/model.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "../rules/applyConflict.ts";
 import { editedByHand } from "../rules/editedByHand.ts";
+import { removesField } from "../rules/removesField.ts";
 import { replacesList } from "../rules/replacesList.ts";
 import { takesOver } from "../rules/takesOver.ts";
 import type { UnitBuild } from "./builds.ts";
 
-type ChartFinding = Pick<Finding, "code" | "path" | "removalResult">;
+type ChartFinding = Pick<Finding, "code" | "path" | "removalResult" | "severity" | "managers" | "command" | "advice">;
+
+/** The rules that only tell a chart's author how to write it, unless the apply fails or other managers are affected. */
+const authoringRuleCodes: ReadonlySet<string> = new Set([
+  ...["null-value", "unknown-field", "duplicate-item", "yaml-duplicate-key", "partial-key", "generate-name", "reorders-list"],
+]);
+
+/** The rules whose advice is to correct the text of the manifest. */
+const correctionRuleCodes: ReadonlySet<string> = new Set([
+  ...authoringRuleCodes,
+  ...["wrong-type", "missing-merge-key", "yaml-problem", "same-object-twice", "server-set-field"],
+]);
+
+/** Whether a finding is about the inside of a remote or packed chart, and gives its user nothing to do or to fear. */
+export function isChartNoise(
+  build: UnitBuild,
+  object: RenderedObject,
+  source: FieldSource,
+  snapshot: Snapshot,
+  finding: ChartFinding,
+): boolean {
+  const { code, severity, managers } = finding;
+  // Until the fields are traced, every source is the chart's line, even that of the user's own values.
+  if (severity === "error" || object.sources.size === 1 || !isSetByRemoteOrPackedChart(build, object, source)) return false;
+  // A new chart version drops fields as a matter of course. Within one version, only the user's values can be the cause.
+  if (code === removesField.code) return severity === "information" && !keepsChartVersion(snapshot);
+  if (severity === "hint") return true;
+  return authoringRuleCodes.has(code) && managers.length === 0 && isHardCodedInChart(build, object, source) && !willFail(snapshot);
+}
+
+function keepsChartVersion({ object, live }: Snapshot): boolean {
+  return ["helm.sh/chart", "chart"].some((label) => {
+    const chartLabel = stringAt(object.value, "metadata", "labels", label);
+    return chartLabel !== undefined && "live" in live && stringAt(live.live.object, "metadata", "labels", label) === chartLabel;
+  });
+}
+
+function willFail(snapshot: Snapshot): boolean {
+  return predict(snapshot).verdict === "refused";
+}
 
 /** Returns the parts of a finding's statement to replace; none unless its source is the chart's line. */
 export function rewordChartFinding(
@@ -84,13 +125,16 @@ function adviseOnHardCodedField(
   build: UnitBuild,
   object: RenderedObject,
   snapshot: Snapshot,
-  { code, removalResult }: ChartFinding,
+  { code, removalResult, command, advice }: ChartFinding,
   conflict: FieldConflict | undefined,
 ): Advice {
   const patchMethod = describeHowToPatchChart(build, object);
   const method = patchMethod ?? "in a local copy of the chart";
   const ignoreFieldAdvice = patchMethod === undefined ? snapshot.policy?.advice?.ignoreField : undefined;
   if (removalResult !== undefined) return { advice: (conflict && ignoreFieldAdvice) ?? `Remove the field ${method}${removalResult}` };
+  // A field that the cluster's CRD lacks is cured by the chart's own `crds/`, with a command.
+  if (correctionRuleCodes.has(code) && advice !== undefined && command === undefined)
+    return { advice: `The chart sets this: try another version of it, or correct it ${method}` };
   if (conflict === undefined || !advisesWritingLiveValue(snapshot, code, conflict)) return {};
   const keepAdvice = ignoreFieldAdvice ?? `To keep the live value, set it ${method}`;
   const forceOption = code === applyConflict.code ? getForceOptionUnlessAutoscaled(snapshot, conflict) : undefined;

@@ -21,7 +21,7 @@ import { type FieldSource, findFieldSource, gapCauseByRefusalCode, hasFieldSetIn
 import { invalidValues } from "../rules/invalidValues.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 import type { UnitBuild } from "./builds.ts";
-import { describeHowToPatchChart, isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
+import { describeHowToPatchChart, isChartNoise, isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
 
 /** Returns the build's findings that originate in this file. */
 export function listFindingsFromFile(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly LocatedFinding[] {
@@ -47,7 +47,9 @@ export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild
       return [];
     return locateDocumentFindings(analysis.getDocumentAnalysis(build.file, document), document, index).flatMap((finding) => {
       if (finding.code === namespaceMissing.code && areAllObjectsAbsent(analysis, build)) return [];
-      const { file: path, related, ...locatedFinding } = mapFindingToSource(analysis, build, finding);
+      const mappedFinding = mapFindingToSource(analysis, build, finding);
+      if (mappedFinding === undefined) return [];
+      const { file: path, related, ...locatedFinding } = mappedFinding;
       const type = analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
       const templateRange = path === file.path ? undefined : type && locateTemplateLine(file, object, finding.path, type);
       const rangeInFile =
@@ -93,8 +95,11 @@ function toLocatedNote({ findOpenFileUri, rendering }: UnitBuild, { file, ...not
   return uri === undefined ? { ...note, uri: pathToFileURL(file).href, closedFileText: rendering.files.get(file) ?? "" } : { ...note, uri };
 }
 
-/** Maps a finding from the rendered text to the user's files. A finding without a source is shown where the unit is declared. */
-export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, finding: LocatedFinding): PlannedFinding {
+/**
+ * Maps a finding from the rendered text to the user's files. A finding without a source is shown where the unit is declared. Undefined if
+ * it concerns only the author of a remote or packed chart.
+ */
+export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, finding: LocatedFinding): PlannedFinding | undefined {
   const valuesError = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
   if (valuesError !== undefined)
     return { ...rewordFinding(finding, { unitName: build.name }), file: valuesError.file, range: valuesError.range, related: [] };
@@ -102,6 +107,7 @@ export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, fin
   const snapshot = document && analysis.getSnapshots(build.file, document)[finding.item];
   const type = snapshot?.kind.type;
   const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
+  if (source && isChartNoise(build, object, source, snapshot, finding)) return undefined;
   const displayedSource =
     source && type && (isInFileOutsideUnit(build, source) ? findNearestSourceInUnit(build, object, finding.path, type) : source);
   const { file, range } = displayedSource ? toLocation(displayedSource) : locateObjectSource(build, finding.document);

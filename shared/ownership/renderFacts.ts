@@ -11,6 +11,9 @@ export interface RenderFacts {
   readonly isCrdInstalledByChart?: true;
 }
 
+/** The `UnknownTemplateInput.name` of the values that a chart generates. */
+export const randomInputName = "a random value";
+
 /** An input of a template that is only available at apply time. */
 export interface UnknownTemplateInput {
   /** The input's name, worded to follow "depends on" in a message. */

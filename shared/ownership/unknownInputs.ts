@@ -3,7 +3,7 @@
  * time.
  */
 import { withoutManagedFields } from "../apply/liveObject.ts";
-import { comparePathElements, equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
+import { comparePathElements, equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { iteratePaths, leaves } from "../fieldpath/set.ts";
 import { valueAt } from "../fieldpath/value.ts";
 import { mayResolveToLiveValue } from "../manifest/placeholders.ts";
@@ -12,7 +12,10 @@ import { listValueChildren, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { withDefaults } from "./defaults.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
+import { listIgnoredPaths } from "./ignoredFields.ts";
+import { computeAppliedLeafFields } from "./owners.ts";
 import { type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
+import { randomInputName } from "./renderFacts.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import type { SeverityOrOff, Snapshot } from "./snapshot.ts";
 import { formatShortFieldPath } from "./words.ts";
@@ -26,14 +29,14 @@ export function findUnknownInputAffecting(snapshot: Snapshot, path: FieldPath): 
     return "the CRD that the upgrade installs first";
   if (inputs === undefined) return undefined;
   const { pointer, exists } = findNearestJsonPointer(snapshot, path);
-  const isAtOrBelow = (innerPointer: string, outerPointer: string): boolean =>
+  const isWithin = (innerPointer: string, outerPointer: string): boolean =>
     innerPointer === outerPointer || innerPointer.startsWith(`${outerPointer}/`);
   // If a list item's name depends on an unknown input, that item may turn out to be the missing one.
-  const mayAddMissingItem = (field: string): boolean => /^\/\d+\/name$/.test(field.slice(pointer.length)) && isAtOrBelow(field, pointer);
+  const mayAddMissingItem = (field: string): boolean => /^\/\d+\/name$/.test(field.slice(pointer.length)) && isWithin(field, pointer);
   return inputs.find(
     ({ fields, incomplete }) =>
-      fields.some((field) => isAtOrBelow(pointer, field) || (exists ? isAtOrBelow(field, pointer) : mayAddMissingItem(field))) ||
-      incomplete.some((field) => (exists ? isAtOrBelow(field, pointer) : field === pointer)),
+      fields.some((field) => isWithin(pointer, field) || (exists ? isWithin(field, pointer) : mayAddMissingItem(field))) ||
+      incomplete.some((field) => (exists ? isWithin(field, pointer) : field === pointer)),
   )?.name;
 }
 
@@ -45,6 +48,22 @@ export function findMissingRequiredSecretKey({ renderFacts, live }: Snapshot): s
   const requiredKeys = renderFacts?.unknownInputs?.flatMap(({ requiredSecretKeys = [] }) => requiredSecretKeys) ?? [];
   if (live.state === "absent") return requiredKeys.find(({ isGenerated }) => isGenerated)?.key;
   return live.state === "live" ? requiredKeys.find(({ key }) => valueAt(live.live.object, "data", key) === undefined)?.key : undefined;
+}
+
+/** Lists the fields whose live value the apply replaces with a random one, whatever the other unknown inputs are. */
+export function listRegeneratedFields(snapshot: Snapshot): readonly FieldPath[] {
+  const { renderFacts, live, object, kind } = snapshot;
+  if (live.state !== "live" || !renderFacts?.unknownInputs?.some(({ name }) => name === randomInputName)) return [];
+  const ignoredPaths = listIgnoredPaths(snapshot);
+  return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].filter((path) => {
+    const isStringData = object.kind === "Secret" && equalPaths(path.slice(0, 1), fieldPath("stringData"));
+    const livePath = isStringData ? [...fieldPath("data"), ...path.slice(1)] : path;
+    return (
+      findUnknownInputAffecting(snapshot, path) === randomInputName &&
+      valueAtPath(live.live.object, livePath, kind.type) !== undefined &&
+      !ignoredPaths.some((ignoredPath) => isAtOrBelow(livePath, ignoredPath))
+    );
+  });
 }
 
 /** The JSON pointer of a field, or of its nearest ancestor that the object has. */
@@ -82,7 +101,7 @@ export function softenFindingForUnknownInputs<F extends Pick<Finding, "path" | "
   finding: F,
   defaultSeverity: SeverityOrOff,
 ): F | undefined {
-  const input = findUnknownInputAffecting(snapshot, finding.path);
+  const input = "isAboutUnknownInput" in finding ? undefined : findUnknownInputAffecting(snapshot, finding.path);
   if (input === undefined || snapshot.renderFacts?.rejections?.some(({ message }) => message === finding.detail)) return finding;
   if (!findNearestJsonPointer(snapshot, finding.path).exists && !dependsWhollyOnUnknownInput(snapshot)) return undefined;
   return {
@@ -119,6 +138,9 @@ export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outco
     return { ...outcome, verdict: "unchanged" };
   }
   if (outcome.verdict === "unchanged") return qualifyUnchanged();
+  const isPlainChange = outcome.verdict === "changes" || (outcome.uncertain.length === 1 && outcome.uncertain[0] === placeholderOnlyCaveat);
+  if (isPlainChange && !valueAt(snapshot.object.value, "immutable") && listRegeneratedFields(snapshot).length > 0)
+    return { verdict: "changes", serverMessage: undefined, uncertain: [] };
   if (outcome.verdict === "undecided") {
     const [input] = outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs : [];
     return input ? { ...outcome, uncertain: [`whether it changes depends on ${input.name}`, ...outcome.uncertain.slice(1)] } : outcome;

@@ -11,6 +11,7 @@
  *       replicas: 5    # @kube-controller-manager=Update/scale
  *     //- watched                        versions of the live object that were seen before it, with --- between them
  *     //- unset                          a variable without a value, and the keys of its field
+ *     //- random                         the JSON pointer of a field that the chart generates
  *     //- rejected                       why Helm rejects the values of the manifest's release
  *     //- deployer                       the Flux Kustomization or Argo CD Application that applies the manifest
  *     //- replaced                       a live object that this applied, and whose place the manifest takes
@@ -33,6 +34,7 @@ import type { ManifestDocument } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { inferApplier } from "../../shared/ownership/inferApplier.ts";
 import { updateOwnershipHistory } from "../../shared/ownership/ownershipChanges.ts";
+import { randomInputName } from "../../shared/ownership/renderFacts.ts";
 import {
   type Applier,
   decodeLiveObject,
@@ -87,6 +89,7 @@ export function readFixture(source: string): Fixture {
     const before = sections.get("before");
     const deployer = sections.get("deployer");
     const [unset, ...keys] = sections.get("unset")?.text.trim().split(" ") ?? [];
+    const randomField = sections.get("random")?.text.trim();
     const rejected = sections.get("rejected");
     const replaced = sections.get("replaced");
     const levels = levelsOf(manifest.options.get("levels"));
@@ -101,6 +104,7 @@ export function readFixture(source: string): Fixture {
       levels,
       sharedWith: "live" in live ? findOtherTrackingUnit(config, live.live) : undefined,
       ...(unset !== undefined && { renderFacts: { unsetVariables: [{ names: [unset], keys }] } }),
+      ...(randomField && { renderFacts: { unknownInputs: [{ name: randomInputName, fields: [randomField], incomplete: [] }] } }),
       ...(rejected && { renderFacts: { rejections: [{ keys: [], message: rejected.text.trim() }] } }),
       ...(replaced && { replaces: resolvePrunedObjects(config, [objectOf(replaced.text)]) }),
     };

@@ -4,7 +4,7 @@
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { UnknownTemplateInput } from "../../../shared/ownership/renderFacts.ts";
+import { randomInputName, type UnknownTemplateInput } from "../../../shared/ownership/renderFacts.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { appendToPointer, type RenderedObject } from "../model.ts";
 import { findTemplate, isManifestTemplate } from "./chart.ts";
@@ -117,7 +117,7 @@ export function markUnknownFields(
       const isWholeObject = isUntraced || mayBeDisabled || body?.topLevelTaintExtent === "value";
       return { name, fields: isWholeObject ? [""] : [], incomplete: body?.topLevelTaintExtent === "children" ? [""] : [] };
     });
-    const randomValueFields: InputDependentFields = { name: "a random value", fields: [], incomplete: [] };
+    const randomValueFields: InputDependentFields = { name: randomInputName, fields: [], incomplete: [] };
     const value =
       counterpart === undefined || counterpart === object
         ? object.locatedValue.value

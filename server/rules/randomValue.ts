@@ -1,0 +1,34 @@
+import { formatFieldPaths } from "../../shared/ownership/groupByAncestor.ts";
+import { listRegeneratedFields } from "../../shared/ownership/unknownInputs.ts";
+import { pluralize } from "../../shared/ownership/words.ts";
+import type { Rule } from "./rule.ts";
+
+/**
+ * The chart generates this value at random and does not look up the existing one, so each upgrade replaces it. A database that keeps the
+ * old password then refuses its clients. Argo CD and kustomize render charts without a cluster, so there `lookup` does not help either.
+ *
+ * Annotations and labels are not reported, since a random one is the usual way to restart pods. Nor is the `caBundle` of a generated
+ * certificate.
+ *
+ * What to do: set the value in your values, or name an existing Secret if the chart has an option for that. In a chart of your own, read the
+ * live value with `lookup`.
+ */
+export const randomValue: Rule = {
+  code: "random-value",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    const fields = listRegeneratedFields(snapshot)
+      .filter((path) => !path.some((element) => element.kind === "field" && ["metadata", "caBundle"].includes(element.name)))
+      .map((path) => ({ path }));
+    const [firstField] = fields;
+    if (firstField === undefined) return;
+    const pronoun = pluralize(fields.length, "it", "them");
+    report({
+      path: firstField.path,
+      verdict: "changesRepeatedly",
+      detail: `replace ${formatFieldPaths(fields)} of ${snapshot.object.kind} ${snapshot.object.name} with ${pluralize(fields.length, "a new random value", "new random values")}`,
+      advice: `To keep ${pronoun}, set ${pronoun} in your values, or use an existing Secret if the chart allows`,
+      isAboutUnknownInput: true,
+    });
+  },
+};
