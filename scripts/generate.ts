@@ -4,13 +4,13 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { bundlePath, bundleSchemas } from "./bundleSchemas.ts";
-import { projectConfigs, strayPages } from "./ruleDocs.ts";
+import { rulePages, strayPages } from "./ruleDocs.ts";
 import { settingsFiles } from "./settingsDocs.ts";
 
 const generated: readonly { readonly path: string; readonly text: () => string }[] = [
   { path: bundlePath, text: bundleSchemas },
   ...settingsFiles,
-  ...projectConfigs,
+  ...rulePages,
 ];
 
 const check = process.argv.includes("--check");

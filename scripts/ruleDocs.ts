@@ -2,11 +2,13 @@
  * Makes docs/rules: a page for each rule, and the list of all. A page is made of the comment above the rule and of its example,
  * test/data/rules/CODE.txt, which a test compares with what the rule really does.
  */
+
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { UnitRule } from "../server/rules/rule.ts";
 import { rules as objectRules } from "../server/rules/rules.ts";
 import { unitRules } from "../server/rules/unitRules.ts";
+import { ruleCodesByTopic } from "./ruleTopics.ts";
 
 const rules = [...objectRules, ...unitRules];
 const root = path.resolve(import.meta.dirname, "..");
@@ -14,14 +16,14 @@ const rulesFolder = path.join(root, "server/rules");
 const folder = path.join(root, "docs/rules");
 
 /** The pages and their texts. */
-export const projectConfigs: readonly { readonly path: string; readonly text: () => string }[] = [
+export const rulePages: readonly { readonly path: string; readonly text: () => string }[] = [
   ...rules.map((rule) => ({ path: path.join(folder, `${rule.code}.md`), text: () => page(rule) })),
   { path: path.join(folder, "README.md"), text: index },
 ];
 
 /** Pages of rules that no longer exist. */
 export function strayPages(): readonly string[] {
-  const wanted = new Set(projectConfigs.map((file) => file.path));
+  const wanted = new Set(rulePages.map((file) => file.path));
   return existsSync(folder)
     ? readdirSync(folder)
         .map((name) => path.join(folder, name))
@@ -35,14 +37,14 @@ function page(rule: UnitRule): string {
 }
 
 function index(): string {
-  const rows = rules.map((rule) => `| [${rule.code}](${rule.code}.md) | ${rule.severity} | ${firstSentence(rule.code)} |`);
+  const listedCodes = Object.values(ruleCodesByTopic).flat();
+  const otherCodes = rules.map(({ code }) => code).filter((code) => !listedCodes.includes(code));
+  const sections = Object.entries({ ...ruleCodesByTopic, Other: otherCodes }).filter(([, codes]) => codes.length > 0);
   return `# Rules
 
-What is reported about a manifest. Of several rules about one field, the first in this list counts. Made from the rules and their examples by \`npm run generate\`.
+Each finding has a code, and each code has a page here. A field gets one finding at most, and an error wins. The pages are made from the rules and their examples by \`npm run generate\`.
 
-| code | severity | says |
-|---|---|---|
-${rows.join("\n")}
+${sections.map(([topic, codes]) => `## ${topic}\n\n| Code | Severity | Reported when |\n|---|---|---|\n${codes.map(formatIndexRow).join("\n")}`).join("\n\n")}
 
 ## Severities and exceptions
 
@@ -53,6 +55,12 @@ In a manifest, a comment at the end of a line, or above it, hides a rule there. 
   replicas: 3 # field-ownership-ignore: apply-conflict the autoscaler is being tried out
 \`\`\`
 `;
+}
+
+function formatIndexRow(code: string): string {
+  const rule = rules.find((candidate) => candidate.code === code);
+  if (rule === undefined) throw new Error(`scripts/ruleTopics.ts lists "${code}", which is not a rule`);
+  return `| [${code}](${code}.md) | ${rule.severity} | ${firstSentence(code)} |`;
 }
 
 function severityText({ severity }: UnitRule): string {

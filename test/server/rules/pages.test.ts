@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { projectConfigs, strayPages } from "../../../scripts/ruleDocs.ts";
+import { rulePages, strayPages } from "../../../scripts/ruleDocs.ts";
 import { checkSnapshot } from "../../../server/rules/check.ts";
 import { rules } from "../../../server/rules/rules.ts";
 import { unitRules } from "../../../server/rules/unitRules.ts";
@@ -48,6 +48,6 @@ test("the example of each rule about a whole unit prints the recorded report", a
 });
 
 test("every rule has an up-to-date page (npm run generate)", () => {
-  for (const { path: page, text } of projectConfigs) expect(existsSync(page) && readFileSync(page, "utf8"), page).toBe(text());
+  for (const { path: page, text } of rulePages) expect(existsSync(page) && readFileSync(page, "utf8"), page).toBe(text());
   expect(strayPages()).toEqual([]);
 });
