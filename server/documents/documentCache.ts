@@ -2,7 +2,9 @@
  * Caches parsed documents, with Secret values masked. Only the most recent stay parsed, since a file of 2,500 documents would
  * exhaust memory. A small summary is kept for every document.
  */
+
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
@@ -221,6 +223,7 @@ function mayHoldObject(text: string): boolean {
 }
 
 function summarizeNonManifest(text: string): ManifestDocument {
+  if (isLockedByGitCrypt(text)) return parseDocument(text);
   const isBlank = /^(?:---)?(?:\s|#[^\n]*\n)*$/.test(`${text}\n`);
   return { text, kind: isBlank ? "empty" : "other", problems: [], objects: [] };
 }

@@ -20,7 +20,9 @@ export function redactForCodeFrames(file: string, text: string, findings: readon
     const documentFindings = findings.filter(({ range }) => start <= range.start && range.start < end);
     // Like a values file, a kustomization is not a Kubernetes object, but it holds chart values only under `valuesInline`.
     const { kind, objects } = parseDocument(document);
-    const isValuesFile = kind === "other" && !kustomizationNames.includes(path.basename(file));
+    // A document that does not parse may be anything, and values may hold templates.
+    const mayBeValues = kind === "other" || kind === "broken" || (kind === "template" && !/[\\/]templates[\\/]/.test(file));
+    const isValuesFile = mayBeValues && !kustomizationNames.includes(path.basename(file));
     const configuresOtherObjects = documentFindings.some(
       ({ object }) => objects.length > 0 && objects.every(({ kind }) => kind !== object.kind),
     );

@@ -79,6 +79,12 @@ export function isImmutableAddress({ kind, version, rangeOf }: SourceAddress): b
   return kind === "git" ? /^[\da-f]{40}$/.test(version) : /^(?:v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$|sha256:)/.test(version);
 }
 
+/** Whether a tag or a file's address has a full version number. It could be moved, but by convention is not. */
+export function namesRelease({ kind, url, version, rangeOf }: SourceAddress): boolean {
+  const name = kind === "file" ? url.pathname : kind === "git" && rangeOf === undefined ? version : "";
+  return /\d\.\d{1,9}\.\d/.test(name);
+}
+
 export function describeAddress({ kind, url, chart, version }: SourceAddress): string {
   const location = `${url.protocol}//${url.host}${url.pathname.replace(/\/$/, "")}`;
   return (kind === "repository" ? ["chart", chart, version, "from", location] : [location, version])

@@ -7,7 +7,7 @@ import { createSemaphore } from "../common/semaphore.ts";
 import { findCacheFolder } from "../files/cacheFolder.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
-import { describeAddress, isImmutableAddress, parseSourceAddress, type SourceAddress } from "./address.ts";
+import { describeAddress, isImmutableAddress, namesRelease, parseSourceAddress, type SourceAddress } from "./address.ts";
 import { type CachedSource, createSourceCache, evictionGraceMs } from "./cache.ts";
 import { fetchChart, type HelmRepositoryUrlsByName, listHelmRepositories, normalizeRepositoryUrl } from "./fetchChart.ts";
 import { FetchError, HostNotAllowedError, VersionGoneError } from "./fetchError.ts";
@@ -96,6 +96,7 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
       return { current: toCachedLookup(address, cachedSource) };
     const fallBackToCache = (error: unknown): SourceLookupResult => {
       if (cachedSource === undefined || error instanceof VersionGoneError) return toMissingLookup(describeAddress(address), error);
+      if (error instanceof HostNotAllowedError && namesRelease(address)) return toCachedLookup(address, cachedSource);
       const { message, nextStep } =
         error instanceof HostNotAllowedError
           ? { message: error.message, nextStep: options.onConsentNeeded(error.host) }

@@ -1,0 +1,113 @@
+/** A build is called failing only where the real kubectl or Helm fails, and the documented role passes the documented workflow. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, inject, test } from "vitest";
+import { createHelmProject, type HelmProject } from "./helmProject.ts";
+import { programsIn } from "./repositories/programs.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const configMap = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata: {a: b}\n`;
+
+function createChart(helm: "helm3" | "helm4", files: Readonly<Record<string, string>>): HelmProject {
+  const project = createHelmProject(sharedServer(), helm);
+  const chart = { "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", "chart/templates/web.yaml": configMap("web") };
+  for (const [name, text] of Object.entries({ ...chart, "prod.yaml": "a: 1\n", ...files })) project.write(name, text);
+  return project;
+}
+
+test.each([
+  ["a stray values file", "resources: [a.yaml, values.yaml]", "app/values.yaml:1"],
+  ["an object that is included twice", "namePrefix: x-\nresources: [a.yaml, copy.yaml]", "app/copy.yaml:4"],
+  ["a patch without a target", "resources: [a.yaml]\npatches: [{path: b.yaml}]", "app/b.yaml:4"],
+  [
+    "a JSON patch beyond the object",
+    'resources: [a.yaml]\npatches:\n- target: {name: a}\n  patch: \'[{"op": "remove", "path": "/data/z"}]\'',
+    "app/kustomization.yaml:4",
+  ],
+  ["a generator without a base", "configMapGenerator:\n- {name: c, behavior: merge}", "app/kustomization.yaml:2"],
+  ["replicas for no object", "resources: [a.yaml]\nreplicas:\n- {name: c, count: 1}", "app/kustomization.yaml:3"],
+])("kustomize fails on %s", async (_, kustomization, location) => {
+  const project = createHelmProject(sharedServer(), "helm4");
+  const files = { a: configMap("a"), copy: configMap("a"), b: configMap("b"), values: "replicas: 3\n", kustomization };
+  for (const [name, text] of Object.entries(files)) project.write(`app/${name}.yaml`, text);
+  expect((await programsIn(project.root, sharedServer(), inject("deployers")).run("kubectl", ["kustomize", "app"])).code).toBe(1);
+  expect(await project.check("-k app")).toMatchObject({ code: 1, findings: [`${location} error build-fails`], gaps: [] });
+});
+
+describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
+  test("a chart's fail is reported at the value, for a configured and for a named release", async () => {
+    const project = createHelmProject(sharedServer(), helm, "chart-guard");
+    expect((await project.tryHelm("template ledger chart -f prod.yaml")).stderr).toContain("imageTag is now image.tag");
+    const failure = {
+      findings: ["prod.yaml:1 error build-fails"],
+      gaps: [],
+      stdout: expect.stringContaining("Upgrade of ledger will fail: imageTag is now image.tag."),
+    };
+    expect(await project.check("-R -f . -n books --live live.yaml")).toMatchObject({ code: 1, ...failure });
+    expect(await project.check("--helm chart -n books --live live.yaml")).toMatchObject({ code: 2, ...failure });
+  });
+
+  test.each([
+    ["required", '{{ required "set the host" .Values.host }}'],
+    ["a missing map", "{{ .Values.ingress.host }}"],
+  ])("%s is reported at the template", async (_, template) => {
+    const project = createChart(helm, { "chart/templates/guard.yaml": `# host\n# ${template}\n` });
+    expect((await project.tryHelm("template shop chart -f prod.yaml")).code).toBe(1);
+    expect((await project.check("--helm chart --release shop --values prod.yaml")).findings).toEqual([
+      "chart/templates/guard.yaml:2 error build-fails",
+    ]);
+  });
+});
+
+test.each([
+  ["a Secret that is looked up", '{{ (lookup "v1" "Secret" "a" "b").data.key.more }}', "--values prod.yaml"],
+  [
+    "the cluster's version",
+    '{{ if semverCompare "<9" .Capabilities.KubeVersion.Version }}{{ fail "too old" }}{{ end }}',
+    "--values prod.yaml",
+  ],
+  ["Helm's version", "{{ functionOfTomorrow 1 }}", "--values prod.yaml"],
+  ["whether the release exists", '{{ if .Release.IsUpgrade }}{{ fail "install only" }}{{ end }}', "--values prod.yaml"],
+  ["the stored values", '{{ required "set the host" .Values.host }}', "--strict"],
+  ["a variable in the values", '{{ if ne .Values.a "one" }}{{ fail "a is wrong" }}{{ end }}', "--values variable.yaml"],
+])("a failure that depends on %s is not checked", async (_, template, flags) => {
+  const project = createChart("helm4", {
+    "chart/templates/guard.yaml": `# ${template}\n`,
+    "variable.yaml": "a: $" + "{A}\n",
+    "live.yaml": configMap("other"),
+  });
+  const { findings, gaps } = await project.check(`--helm chart --release shop ${flags} --live live.yaml`);
+  expect(findings).toEqual([]);
+  expect(gaps).not.toEqual([]);
+});
+
+/** Binds a role to a new service account, and returns the flag that signs in as it. */
+async function signInWithRole(project: HelmProject, role: string): Promise<string> {
+  const { namespace } = project;
+  project.write("role.yaml", role.replace("name: field-ownership", `name: ${namespace}`));
+  await project.kubectl("apply -f role.yaml");
+  await project.kubectl("create serviceaccount ci");
+  await project.kubectl(`create clusterrolebinding ${namespace} --clusterrole ${namespace} --serviceaccount ${namespace}:ci`);
+  const token = (await project.kubectl("create token ci")).trim();
+  const kubeconfig = JSON.parse(readFileSync(sharedServer().kubeconfig, "utf8"));
+  project.write("kubeconfig", JSON.stringify({ ...kubeconfig, users: [{ name: "admin", user: { token } }] }));
+  return "--kubeconfig kubeconfig";
+}
+
+test("the role of docs/ci.md passes its workflow on an unchanged release, and sees a deletion", async () => {
+  const page = readFileSync(path.resolve(import.meta.dirname, "../../docs/ci.md"), "utf8");
+  const [role = ""] = /^apiVersion: rbac[^`]*/m.exec(page) ?? [];
+  const workflowFlags = page.match(/(?<=^ +)--(?:strict|out-of-scope).*/gm)?.join(" ");
+  expect(workflowFlags).toContain("--strict");
+  const project = createChart("helm4", {
+    "chart/templates/login.yaml": "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\n",
+    "chart/templates/role.yaml": "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: web}\n",
+  });
+  await project.helm("install shop chart -f prod.yaml --create-namespace");
+  const line = `--helm chart --release shop --values prod.yaml ${await signInWithRole(project, role)}`;
+  expect(await project.check(line)).toMatchObject({ code: 3, gaps: [expect.stringContaining("you may not list")] });
+  const actions = { "ConfigMap web": "unchanged", "Role web": "unchanged", "Secret login": "outOfScope" };
+  expect(await project.check(`${line} ${workflowFlags}`)).toMatchObject({ code: 0, actions, gaps: [] });
+  project.write("chart/templates/web.yaml", "");
+  expect((await project.check(`${line} ${workflowFlags}`)).actions).toMatchObject({ "ConfigMap web": "delete" });
+});
