@@ -35,10 +35,11 @@ export function printTextReport(run: PlanRun, useColor: boolean): string {
   );
   const groupsByFirstFinding = new Map([...groups.values()].map((group) => [group[0].finding, group]));
   const printedServerMessages = new Set<string>();
+  const printedCommands = new Set<string>();
   const formatFindings = (findings: readonly PlanFinding[]): string[] =>
     findings.flatMap((finding) => {
       const group = groupsByFirstFinding.get(finding);
-      return group === undefined ? [] : formatFindingGroup(run, group, styles);
+      return group === undefined ? [] : formatFindingGroup(run, group, styles, printedCommands);
     });
   const blocks = run.plans.flatMap(({ findings }) => formatFindings(findings));
   const plannedObjects = run.plans.flatMap(({ unit, objects }) => objects.map((plannedObject) => ({ ...plannedObject, tool: unit.tool })));
@@ -62,8 +63,13 @@ function formatFindingGroup(
   run: PlanRun,
   [{ plan, finding }, ...repeats]: readonly [FindingOccurrence, ...FindingOccurrence[]],
   styles: TextStyles,
+  printedCommands: Set<string>,
 ): string {
   const { code, severity, advice, command, file, range } = finding;
+  // One command may settle many findings, and be thousands of characters long.
+  const commandHelp =
+    command && (printedCommands.has(command.line) ? `To ${command.purpose}, run the command above` : describeAdvisedCommand(command));
+  if (command !== undefined) printedCommands.add(command.line);
   const prefix = `${styles.strong(`${formatLocation(run, plan, finding)}:`)} ${styles.severity(severity, `${severity}:`)}`;
   const formatRepeat = (repeat: FindingOccurrence): string => {
     const unitSuffix = repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${repeat.finding.unitName}`;
@@ -79,9 +85,7 @@ function formatFindingGroup(
       gutter: styles.faint,
       squiggle: (text) => styles.severity(severity, text),
     }),
-    ...[advice, command && describeAdvisedCommand(command)].flatMap((help) =>
-      help === undefined ? [] : `  ${styles.strong("help:")} ${sanitizeLine(help)}`,
-    ),
+    ...[advice, commandHelp].flatMap((help) => (help === undefined ? [] : `  ${styles.strong("help:")} ${sanitizeLine(help)}`)),
     ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`),
     ...repeats.slice(0, maxListedRepeatFindings).map(formatRepeat),
     ...(repeats.length > maxListedRepeatFindings ? [`  and for ${repeats.length - maxListedRepeatFindings} more; -o json lists all`] : []),

@@ -2,12 +2,14 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { findNotationDifferences } from "../../shared/ownership/compareValues.ts";
 import { hasOwnChange, mergeWithLiveValue } from "../../shared/ownership/mergeBase.ts";
+import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { FindingToFix, FixDrawback, OfferedFix } from "./fix.ts";
 import { keepsWritingField } from "./leaveField.ts";
 import { findStandingWriter, isContestedAtSecondApply } from "./nextApply.ts";
+import { toForcedSnapshot } from "./simulate.ts";
 import { addRemarkToTitle } from "./titles.ts";
 
 /** The remark for each drawback, in menu order. */
@@ -24,8 +26,20 @@ export function compareByDrawback(a: { readonly drawback?: FixDrawback }, b: { r
   return order.indexOf(a.drawback) - order.indexOf(b.drawback);
 }
 
-export function addDrawbackToTitle(title: string, drawback: FixDrawback | undefined): string {
-  return drawback === undefined ? title : addRemarkToTitle(title, remarksByDrawback[drawback]);
+export function addDrawbackToTitle(
+  { title, shortTitle = title }: Pick<OfferedFix, "title" | "shortTitle">,
+  drawback: FixDrawback | undefined,
+): string {
+  return drawback === undefined ? title : addRemarkToTitle([title, shortTitle], remarksByDrawback[drawback]);
+}
+
+/**
+ * Whether a fix may head the menu, where it is taken unread. Pinning only postpones the conflict. Undoing an edit may come first only if the
+ * server would refuse that edit even with force.
+ */
+export function mayComeFirst({ snapshot }: FindingToFix, { drawback }: OfferedFix): boolean {
+  if (drawback === "discardsEdit") return getFinalApplyOutcome(toForcedSnapshot(snapshot)).verdict === "refused";
+  return drawback !== "pinsValue";
 }
 
 /** Whether the fix leaves the field to a manager that keeps writing it. That holds at every later apply, whatever the user typed there. */

@@ -4,10 +4,11 @@
  */
 
 import { computeRemovalEdits } from "../../shared/manifest/dropFields.ts";
+import { findContestedField } from "../../shared/ownership/predict.ts";
 import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
 import { annotateAsCreateOnly } from "./createOnly.ts";
-import { addDrawbackToTitle, compareByDrawback, findDrawback, leavesFieldToWriter } from "./drawbacks.ts";
+import { addDrawbackToTitle, compareByDrawback, findDrawback, leavesFieldToWriter, mayComeFirst } from "./drawbacks.ts";
 import { dropField } from "./dropField.ts";
 import type { FindingToFix, Fix, OfferedFix } from "./fix.ts";
 import { forceConflicts } from "./force.ts";
@@ -65,8 +66,7 @@ function selectWorkingFixes(target: FindingToFix, offers: readonly OfferedFix[])
   const judgedOffers = offers
     .flatMap((offer) => judgeFix(target, offer) ?? [])
     .sort((a, b) => compareByDrawback(a.offer, b.offer) || rankFix(target, a) - rankFix(target, b));
-  // A pinned value only postpones the conflict, so it is not offered by itself.
-  if (!judgedOffers.some(({ offer, endsFinding }) => endsFinding && offer.drawback !== "pinsValue")) return [];
+  if (!judgedOffers.some(({ offer, endsFinding }) => endsFinding && mayComeFirst(target, offer))) return [];
   return judgedOffers.map(({ offer }, index) => (index > 0 && offer.preferred ? { ...offer, preferred: false } : offer));
 }
 
@@ -88,12 +88,19 @@ function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefine
   const fixed = offer.afterCommand?.() ?? simulate(snapshot, offer.edits);
   const after = fixed !== undefined && offer.needsForce ? toForcedSnapshot(fixed) : fixed;
   if (after === undefined || causesNewError(snapshot, after)) return undefined;
-  if (after.object !== snapshot.object && breaksObjectCreation(snapshot, after)) return undefined;
+  // An unknown field is needed on no cluster, and hides what else the file lacks.
+  const removesKnownField = offer.fieldRemovals !== undefined && target.code !== "unknown-field";
+  const editsContestedField = offer.edits.length > 0 && findContestedField(snapshot, target.path) !== undefined;
+  if ((removesKnownField || editsContestedField) && breaksObjectCreation(snapshot, after)) return undefined;
   const endsFinding = resolvesFinding(snapshot, after, target);
   const drawback = findDrawback(target, offer, after);
   if (drawback === undefined) return { offer, endsFinding };
-  const title = addDrawbackToTitle(offer.title, drawback);
-  return { offer: { ...offer, drawback, title, ...(offer.link !== undefined && { link: title }), preferred: false }, endsFinding };
+  const title = addDrawbackToTitle(offer, drawback);
+  const shortTitle = addDrawbackToTitle({ title: offer.shortTitle ?? offer.title }, drawback);
+  return {
+    offer: { ...offer, drawback, title, shortTitle, ...(offer.link !== undefined && { link: title }), preferred: false },
+    endsFinding,
+  };
 }
 
 /** The fixes of a finding before they are simulated. */

@@ -49,7 +49,7 @@ export const forceConflicts: Fix = {
       const title = forceTitlesByTool[forceMethod.tool];
       return [
         ...skipOffers,
-        { ...commonProperties, title: resetsReplicas ? addRemarkToTitle(title, "resets replicas") : title, copies: forceMethod.text },
+        { ...commonProperties, title: resetsReplicas ? addRemarkToTitle([title], "resets replicas") : title, copies: forceMethod.text },
       ];
     }
     const savedFile = isForceSafe ? file?.() : undefined;
@@ -61,8 +61,11 @@ export const forceConflicts: Fix = {
     const title =
       conflictCount > 1
         ? `Copy ${noun} to force-apply ${conflictCount} fields`
-        : fitFieldIntoTitle(conflict.path, (name) => `Copy ${noun} to force-apply ${name}`, describeReplacedValue(conflict));
-    return [...proposePreviousManagerName(snapshot, conflict), { ...commonProperties, title, copies }];
+        : fitFieldIntoTitle(conflict.path, (name) => `Copy ${noun} to force-apply ${name}`, describeReplacedValue(snapshot, conflict));
+    return [
+      ...proposePreviousManagerName(snapshot, conflict),
+      { ...commonProperties, title, shortTitle: `Copy ${noun} to force-apply`, copies },
+    ];
   },
 };
 
@@ -76,9 +79,9 @@ function canBeForcedSafely(snapshot: Snapshot): boolean {
   );
 }
 
-function describeReplacedValue({ live, sent }: FieldConflict): readonly string[] {
+function describeReplacedValue({ object }: Snapshot, { live, sent }: FieldConflict): readonly string[] {
   const isScalar = live !== undefined && sent !== undefined && !isList(live) && !isMap(live);
-  return isScalar ? [`replaces ${shortenDifferingValues(live, sent, 16)[0]}`] : [];
+  return isScalar && !object.hasMaskedValues && object.kind !== "Secret" ? [`replaces ${shortenDifferingValues(live, sent, 16)[0]}`] : [];
 }
 
 /** Offers kubectl's flag for the manager name that applied the whole object before, which avoids this conflict. */

@@ -33,9 +33,10 @@ export const mergeItems: Fix = {
         : [formatList(lacks), formatCount(lacks.length, noun)].flatMap((names) =>
             lacks.length === 0 ? [] : `Merge: add ${names} to the file`,
           );
-    const title = [...changes, "Merge the live changes into the file"]
-      .map((text) => (needsForce ? `${text} (then force once)` : text))
-      .find(({ length }) => length <= maxTitleLength);
-    return title === undefined ? [] : { title, link: title, edits, needsForce };
+    const remarks = needsForce ? ["then force once"] : [];
+    const addRemarks = (text: string): string => [text, ...remarks.map((remark) => `(${remark})`)].join(" ");
+    const title =
+      changes.map(addRemarks).find(({ length }) => length <= maxTitleLength) ?? addRemarks("Merge the live changes into the file");
+    return { title, shortTitle: addRemarks("Merge"), remarks, link: title, edits, needsForce };
   },
 };

@@ -50,10 +50,11 @@ export function fitValueIntoTitle(value: Value, otherValue: Value | undefined, c
   );
 }
 
-/** Puts a remark in place of the title's own, and shortens the title if both do not fit. */
-export function addRemarkToTitle(title: string, remark: string): string {
-  const remarkStart = title.endsWith(")") ? title.lastIndexOf(" (") : -1;
-  return fitTextIntoTitle(remarkStart < 0 ? title : title.slice(0, remarkStart), (text) => `${text} (${remark})`);
+/** Puts a remark in place of a title's own. Takes the first of `titles` that leaves room for it, or else shortens the last. */
+export function addRemarkToTitle(titles: readonly string[], remark: string): string {
+  const composeTitle = (text: string): string => `${text} (${remark})`;
+  const texts = titles.map((title) => (title.endsWith(")") && title.includes(" (") ? title.slice(0, title.lastIndexOf(" (")) : title));
+  return fitTextIntoTitle(texts.find((text) => composeTitle(text).length <= maxTitleLength) ?? texts.at(-1) ?? "", composeTitle);
 }
 
 function truncate(text: string, maxLength: number): string {

@@ -36,7 +36,13 @@ export const useLiveValue: Fix = {
     const edits = rewriteValue(snapshot, path, sent, live);
     return edits === undefined
       ? []
-      : { title: composeLiveValueTitle(path, live, sent, isEquivalent), link: useLiveValueName, preferred, edits };
+      : {
+          title: composeLiveValueTitle(path, live, sent, isEquivalent),
+          shortTitle: useLiveValueName,
+          link: useLiveValueName,
+          preferred,
+          edits,
+        };
   },
 };
 

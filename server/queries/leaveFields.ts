@@ -45,6 +45,8 @@ interface LeavableField {
 interface SearchedField extends LeavableField {
   readonly unit: RenderedUnit;
   readonly result: LeavingResult;
+  /** Whether forcing the whole unit would overwrite an injected value or lose data. */
+  readonly isForceHarmful: boolean;
 }
 
 type MenuEntry = Pick<PlannedFix, "id" | "preferred" | "copies" | "isShared" | "edits">;
@@ -188,9 +190,10 @@ async function searchUnlessRemovable(
 ): Promise<SearchedField | undefined> {
   if (hasSufficientRemoval(build, fixes) || build?.rendering.hasPendingEdits) return undefined;
   const unit = build ?? (await findDeployersUnit(context, file, field.snapshot));
-  return (
-    unit && { ...field, unit, result: await leaveFieldToOwner(unit, field.snapshot, field.conflict, collectUnrenderedTexts(context, unit)) }
-  );
+  if (unit === undefined) return undefined;
+  const isForceHarmful = listObjectFindings(context.analysis, build?.file ?? file).some(({ forceDamage }) => forceDamage !== undefined);
+  const result = await leaveFieldToOwner(unit, field.snapshot, field.conflict, collectUnrenderedTexts(context, unit));
+  return { ...field, unit, result, isForceHarmful };
 }
 
 /** The unit of the Flux or Argo CD object that applies a plain manifest. */
@@ -265,9 +268,9 @@ function listRefusalEntries(searched: SearchedField, reason: string, fixes: read
 }
 
 /** Helm's force flags, if nothing else lets the upgrade of a chart that the user cannot edit succeed. */
-function findForceFlags({ snapshot, conflict, unit }: SearchedField): string | undefined {
+function findForceFlags({ snapshot, conflict, unit, isForceHarmful }: SearchedField): string | undefined {
   const { applier } = snapshot;
-  const option = applier.decided && unit.release !== undefined ? getForceConflictsOption(applier.manager) : undefined;
+  const option = applier.decided && !isForceHarmful && unit.release !== undefined ? getForceConflictsOption(applier.manager) : undefined;
   return option?.tool === "helm" && findContestedField(snapshot, conflict.path)?.taken === false ? option.text : undefined;
 }
 

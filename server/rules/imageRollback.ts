@@ -41,7 +41,7 @@ export const imageRollback: Rule = {
       report({
         path,
         verdict: "changes",
-        detail: `take image back from ${from} to ${to}${isSetByOthers ? `: ${formatOwnerNames(snapshot, owners)} set the live one` : ""}`,
+        detail: `take image back from ${from} to ${to}${isSetByOthers ? `: the live one came from ${formatOwnerNames(snapshot, owners)}` : ""}`,
         advice: "Use the live value, unless you mean to roll back",
         managers: isSetByOthers ? owners : [],
       });

@@ -33,9 +33,10 @@ export function isEditedByUser(snapshot: Snapshot, path: FieldPath): boolean {
   );
 }
 
-/** Whether the file has a change of the user's here. Without a known edit, that is an item which the live list lacks. */
+/** Whether the file has a change of the user's here. Without a record of the last apply, an item that the cluster lacks may be one. */
 export function hasOwnChange(snapshot: Snapshot, { path, live, sent }: FieldValueChange): boolean {
-  return isEditedByUser(snapshot, path) || (compareCollections(live, sent)?.addedNames.length ?? 0) > 0;
+  if (isEditedByUser(snapshot, path)) return true;
+  return readRecordedManifest(snapshot) === undefined && (compareCollections(live, sent)?.addedNames.length ?? 0) > 0;
 }
 
 function findBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): { readonly base: Value; readonly proof: BaseProof } {

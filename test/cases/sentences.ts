@@ -93,7 +93,7 @@ export const sentences: readonly Sentence[] = [
     "a manager's Update entry conflicts with its own apply",
     "error self-conflict",
     "an older managedFields entry of Helm still owns",
-    "Merge that entry",
+    "Merge the old entry",
   ],
   ["C15", "the hover has the operation beside the name", "`helm` (Update)"],
   [
@@ -242,6 +242,6 @@ export const sentences: readonly Sentence[] = [
     "15 [replicas]: 2\nerror apply-conflict",
     "from line 1: a template",
     "from line 25: a template",
-    "//- hover |replicas\n`kube-controller-manager`",
+    "//- hover |replicas\nSet by the autoscaler",
   ],
 ];

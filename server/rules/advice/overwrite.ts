@@ -16,7 +16,7 @@ export function adviseOnOverwrite(snapshot: Snapshot, conflict: FieldConflict): 
   const optOutAdvice = advisePlatformOptOut(snapshot, managers);
   if (optOutAdvice !== undefined) return { advice: optOutAdvice };
   if (managers.every((owner) => findKnownManager(owner)?.kind === "deployer"))
-    return { advice: "Deploy this object from one place only, or use the same value in both" };
+    return { advice: "Use the same value in both. To deploy it from one place only, first protect it from pruning in the other" };
   return (
     (areAllAutomaticWriters(managers) ? adviseLeavingToController(snapshot, conflict) : undefined) ?? {
       advice: "To keep the live value, copy it into the file",

@@ -9,7 +9,8 @@ import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix } from "../../analysis/fileFixes.ts";
 import { rangesTouch } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
-import { fitFieldIntoTitle, maxTitleLength } from "../../fixes/titles.ts";
+import { addDrawbackToTitle } from "../../fixes/drawbacks.ts";
+import { addRemarkToTitle, fitFieldIntoTitle, maxTitleLength } from "../../fixes/titles.ts";
 import type { LocatedFinding, LocatedFix } from "../../model/session.ts";
 import type { UnitBuild } from "../builds.ts";
 import { pairFindingsWithSources } from "../sourceLocations.ts";
@@ -115,7 +116,7 @@ function buildSourceFileFix(
  * sets the field.
  */
 export function isClusterSpecificFix({ id, preferred }: LocatedFix): boolean {
-  return ["use-live-value", "keep-hand-edit", "keep-field"].includes(id) || (id === "drop-field" && preferred);
+  return ["use-live-value", "merge-items", "keep-hand-edit", "keep-field"].includes(id) || (id === "drop-field" && preferred);
 }
 
 /**
@@ -135,7 +136,7 @@ function overlayOrValuesEditToFix(
   override: OverlayOrValuesEdit,
 ): LocatedFix {
   const { file: path, text, otherAffectedUnits = [] } = override;
-  const title = addOtherUnitsToTitle(override, otherAffectedUnits);
+  const title = addOtherUnitsToTitle({ title: keepWarningInTitle(override.title, fix) }, otherAffectedUnits);
   const oldText = rendering.files.get(path) ?? "";
   const otherFile = path === file.path ? undefined : { path, uri: findOpenFileUri(path), text: oldText };
   return {
@@ -146,6 +147,12 @@ function overlayOrValuesEditToFix(
     edits: [computeSpanningEdit(oldText, text)],
     ...(otherFile && { otherFile }),
   };
+}
+
+/** Carries over what a fix's own title warns of: its drawback, or that a merge still needs force. */
+function keepWarningInTitle(title: string, { id, drawback, remarks: [remark] = [] }: LocatedFix): string {
+  if (drawback !== undefined) return addDrawbackToTitle({ title }, drawback);
+  return id === "merge-items" && remark !== undefined ? addRemarkToTitle([title], remark) : title;
 }
 
 function formatWriteNullTitle(name: string): string {

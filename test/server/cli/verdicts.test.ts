@@ -8,7 +8,11 @@ import { copyVerdictCase } from "../../support/verdictCase.ts";
 const check = "check -f manifest.yaml --live live.yaml";
 
 test.each([
-  ["claim-templates-removed", 1, /\[immutable-field\].*help: .*--cascade=orphan/s],
+  [
+    "claim-templates-removed",
+    1,
+    /\[immutable-field\].*help: Data loss: the pods will start without the claims files-till-N(?!.*kubectl delete)/s,
+  ],
   ["roleref-empty-apigroup", 0, /1 unchanged; no findings/],
   ["stored-version", 1, /error: .*storedVersions.*help: .*--subresource=status/s],
 ])("%s exits with %i", async (name, code, output) => {
@@ -17,7 +21,8 @@ test.each([
 
 test("JSON has the advice", async () => {
   const { stdout } = await cli(`${check} -o json`, { cwd: copyVerdictCase("claim-templates-removed") });
-  expect(stdout).toMatch(/"advice": ?"To recreate it and keep the pods running/);
+  expect(stdout).toMatch(/"advice": ?"Data loss: the pods will start without/);
+  expect(stdout).toMatch(/"dataLoss": ?true/);
 });
 
 test("a generateName file is not announced as a failure", async () => {

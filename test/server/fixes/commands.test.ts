@@ -58,7 +58,7 @@ spec:
       "image: registry.example.dev/shop/app:1",
       "image: $0registry.example.dev/shop/app:1",
     );
-    expect(fixTitles(two).at(-1)).toMatch(/image and 1 more field$/);
+    expect(fixTitles(two).at(-1)).toMatch(/force-apply 2 fields$/);
   });
 
   test("with a saved live object only the flag is copied, since the context is unknown", () => {
@@ -78,11 +78,14 @@ spec:
     ["a last-applied annotation without an owner", conflict({ annotation: lastApplied("") })],
   ])("not offered for %s", (_, fixture) => expect(commandsOf(fixture.replace("image: reg", "image: $0reg")).force).toBeUndefined());
 
-  test("comes last, even for an edited value, if it drops items that no controller restores", () => {
+  test("says so if it drops items that no controller restores", () => {
     const head = 'kind: PodTemplate\nmetadata:\n  resourceVersion: "7"\ntemplate:\n  spec:\n    tolerations:';
     const fixture = (owner: string): string =>
       `\n//- manifest\n${head} $0[{ key: a }]\n//- live\n${head} # @${owner}\n      - key: a\n      - key: b`;
-    expect([fixIds(fixture("kubectl-patch=Update")).at(-1), fixIds(fixture("injector=Update"))[0]]).toEqual(["force", "force"]);
+    const findForce = (owner: string): string | undefined => fixTitles(fixture(owner)).find((title) => title.includes("force-apply"));
+    expect(findForce("kubectl-patch=Update")).toMatch(/\(drops others' items\)$/);
+    expect(findForce("injector=Update")).toMatch(/\(won't last\)$/);
+    expect(fixIds(fixture("kubectl-patch=Update"))[0]).toBe("use-live-value");
   });
 
   test("offers to skip a chart's crds folder for a CRD applied by kubectl", () => {

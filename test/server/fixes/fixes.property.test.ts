@@ -78,28 +78,29 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
     expect(errorsOf(before), text).toEqual(expect.arrayContaining(errorsOf(after)));
   }
   for (const { key, fixes } of menus) {
-    for (const [position, { id, title, edits, preferred }] of fixes.entries()) {
+    for (const [position, { id, title, edits, preferred, drawback }] of fixes.entries()) {
       const where = `"${title}" for ${key} in\n${text}`;
-      if (id === "force" && !preferred && !text.includes("resourceVersion"))
-        expect(
-          fixes.slice(position).flatMap((fix) => fix.edits),
-          where,
-        ).toEqual([]);
+      if (position === 0) expect(drawback, where).not.toBe("pinsValue");
+      const laterEdits = fixes.slice(position).flatMap((fix) => (fix.drawback === undefined ? fix.edits : []));
+      if (id === "force" && !preferred) expect(laterEdits, where).toEqual([]);
       if (edits.length === 0) continue;
       fixesMade++;
       const after = await findingsIn(fixture, applyEdits(text, edits));
       const count = (findings: readonly LocatedFinding[]): number => findings.filter((finding) => keyOf(finding) === key).length;
-      if (position === 0) expect(count(after), where).toBeLessThan(count(before));
+      if (position === 0 && !title.includes("then force once")) expect(count(after), where).toBeLessThan(count(before));
       // Naming the applier starts the check: its errors were there all along.
       if (id !== "apply-as" && id !== "record-partial") expect(errorsOf(before), where).toEqual(expect.arrayContaining(errorsOf(after)));
     }
   }
 }
 
-test.each(recorded)("$name: the first fix clears its finding, and no fix causes an error", async ({ text, start }) => {
-  const fixture = start();
-  onTestFinished(() => fixture.session.dispose());
-  for (const variant of [text, ...variantsOf(text, text.length)]) await checkFixes(fixture, variant);
-});
+test.each(recorded)(
+  "$name: the first fix clears its finding or says that force is still needed, and no fix causes an error",
+  async ({ text, start }) => {
+    const fixture = start();
+    onTestFinished(() => fixture.session.dispose());
+    for (const variant of [text, ...variantsOf(text, text.length)]) await checkFixes(fixture, variant);
+  },
+);
 
 afterAll(() => expect(fixesMade).toBeGreaterThan(recorded.length));

@@ -63,7 +63,7 @@ test("not preferred if it only removes keys that the file adds", () => {
   const offered = fixIds(
     "\n//- manifest\nkind: Service\nspec:\n  selector:\n    app: shell\n    track: stable\n//- live\nspec:\n  selector: # @ops=Update\n    app: shell\n",
   );
-  expect(offered).toEqual(["use-live-value", "drop-field", "force"]);
+  expect(offered).toEqual(["force", "use-live-value", "drop-field"]);
 });
 
 test.each([
@@ -155,11 +155,11 @@ kind: Pod
 spec:
   tolerations:${before}//- live
 spec:
-  tolerations: # @pool-operator=Update
+  tolerations: # @pools=Update
     - { key: dedicated, operator: Exists }
     - { key: gpu }
 `.replace(before.includes("gpu") ? "" : "    - { key: gpu }\n", ""),
-    "use-live-value Add the missing toleration to the file",
+    "use-live-value (adds dedicated)",
     `kind: Pod\nspec:\n  tolerations:${after}`,
   ),
 );

@@ -58,7 +58,7 @@ spec:
 kind: Pod
 spec:
   tolerations:
-  ^^^^^^^^^^^ error apply-conflict 💡 tolerations is missing the item "spot", which "pools" set, and the file adds the item "gpu"
+  ^^^^^^^^^^^ error apply-conflict 💡 "pools" set tolerations as a whole, and the file is missing the item "spot" and adds the item "gpu"
     - key: gpu
 //- live
 spec:
@@ -341,10 +341,10 @@ apiVersion: example.dev/v1
 kind: Widget
 spec:
   size: 3
-  ^^^^ error apply-conflict 💡 "operator" sets size (live 5, file 3)
+  ^^^^ error apply-conflict 💡 "tuner" sets size (live 5, file 3)
 //- live
 spec:
-  size: 5            # @operator=Update
+  size: 5            # @tuner=Update
 `;
     checkDiagnostics(fixture);
     const [finding] = readFixture(fixture).snapshots.flatMap(checkSnapshot);
@@ -352,10 +352,10 @@ spec:
   });
 
   test.each([
-    ["a list", "spec:\n  steps: [a]", "spec:\n  steps: [b]   # @operator=Update"],
-    ["a list's container alone", "spec:\n  steps: [a]", "spec:\n  steps:   # .@operator=Update\n    - b"],
-    ["status", "status:\n  phase: a", "status:\n  phase: b   # @operator=Update"],
-    ["a map in place of a value", "spec:\n  size: {a: 1}", "spec:\n  size: 5   # @operator=Update"],
+    ["a list", "spec:\n  steps: [a]", "spec:\n  steps: [b]   # @tuner=Update"],
+    ["a list's container alone", "spec:\n  steps: [a]", "spec:\n  steps:   # .@tuner=Update\n    - b"],
+    ["status", "status:\n  phase: a", "status:\n  phase: b   # @tuner=Update"],
+    ["a map in place of a value", "spec:\n  size: {a: 1}", "spec:\n  size: 5   # @tuner=Update"],
   ])("no diagnostic from a guess: %s", (_, manifest, live) =>
     checkDiagnostics(`
 //- manifest
@@ -376,12 +376,12 @@ spec:
   servers:
     - name: a
       port: 2
-      ^^^^ error apply-conflict 💡 "operator" sets servers[a].port (live 1, file 2)
+      ^^^^ error apply-conflict 💡 "tuner" sets servers[a].port (live 1, file 2)
 //- live
 spec:
   servers:
     - name: a
-      port: 1        # @operator=Update
+      port: 1        # @tuner=Update
 //- schema
 types:
 - name: root
@@ -416,7 +416,7 @@ spec:
   size: 3
 //- live
 spec:
-  size: 5            # @operator=Update@example.dev/v1
+  size: 5            # @tuner=Update@example.dev/v1
 `));
 
 test("a stale live object gives no diagnostic", () =>

@@ -14,8 +14,8 @@ spec:
     spec:
       containers:
         - name: web
-          image: web:1
-          ^^^^^ information edited-by-hand 💡 undo a change … kubectl set: containers[web].image (live "web:2", file "web:1")
+          image: web:3
+          ^^^^^ information edited-by-hand 💡 undo a change … kubectl set: containers[web].image (live "web:2", file "web:3")
 //- live age=3h
 spec:
   template:
