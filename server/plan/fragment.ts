@@ -31,7 +31,9 @@ export interface PlanContext {
 export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]): Plan {
   const fragmentObjects = fragments.flatMap(({ objects = [] }) => objects);
   const withSafeAdvice = createForceAdviceFilter(fragmentObjects.flatMap(({ findings }) => findings));
-  const objects = fragmentObjects.map((object) => ({ ...object, findings: object.findings.map(withSafeAdvice) }));
+  const objects = fragmentObjects.map((object) =>
+    object.findings.length === 0 ? object : { ...object, findings: object.findings.map(withSafeAdvice) },
+  );
   return {
     unit,
     objects,

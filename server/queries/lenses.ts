@@ -7,7 +7,7 @@ import { shiftRange } from "../analysis/locations.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
-import { formatActionCounts, summarize } from "../plan/summary.ts";
+import { formatActionCounts, rankByUrgency, summarize } from "../plan/summary.ts";
 import { describeObjectVerdict, describeSummary, getUnitName } from "../plan/verdicts.ts";
 import { isOwnUnit } from "../units/fileUnits.ts";
 import { listDocumentsFromFile, mapLensesToSourceFile } from "../units/sourceLocations.ts";
@@ -17,7 +17,9 @@ import { outlineFileUnits, type PlannedFileUnit } from "./plans.ts";
 export function listLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
   const units = outlineFileUnits(context, file);
   const unitLenses = units.flatMap((unit) => createUnitLens(file, unit, units) ?? []);
-  const objectLenses = units.filter(isOwnUnit).flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
+  const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(summarize([plan]).outcome);
+  const ownUnits = units.filter(isOwnUnit).sort((a, b) => getRank(a) - getRank(b));
+  const objectLenses = ownUnits.flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
   if (unitLenses.length + objectLenses.length > 0) return [...unitLenses, ...objectLenses];
   // A patch or a generator's input has no object to put a lens on.
   return units.flatMap(({ plan, build, relation }) => (relation === "applies" && build && !build.release && createPreviewLens(plan)) || []);
@@ -84,12 +86,13 @@ function listObjectLenses(
   if (build?.release !== undefined && file.role.kind !== "template") return [];
   const appliedFile = build?.file ?? file;
   const plans = [plan, ...units.flatMap((unit) => (isOwnUnit(unit) ? [] : unit.plan))];
-  const plannedByKey = new Map(plan.objects.map((planned) => [planned.object, planned]));
-  const entries = verifications
-    .listComparedObjects(appliedFile, build && listDocumentsFromFile(build, file))
-    .flatMap((object): ObjectEntry | readonly never[] => {
-      const planned = plannedByKey.get(object.summary.key);
-      return planned !== undefined && (planned.action === "fail" || hasLiveState(planned)) ? { object, planned } : [];
+  const objects = verifications.listComparedObjects(appliedFile, build && listDocumentsFromFile(build, file));
+  const objectsByKey = new Map(objects.map((object) => [object.summary.key, object]));
+  const entries = plan.objects
+    .filter((planned) => objectsByKey.has(planned.object) && (planned.action === "fail" || hasLiveState(planned)))
+    .flatMap((planned): ObjectEntry | readonly never[] => {
+      const object = objectsByKey.get(planned.object);
+      return object === undefined ? [] : { object, planned };
     });
   const affectedEntries = entries.filter(({ object, planned }) => planned.action !== "unchanged" || verifications.hasStarted(object));
   const previousLenses = lastLensesByFile.get(appliedFile) ?? [];

@@ -28,8 +28,8 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   const objects = plans.flatMap((plan) => plan.objects);
   const verdict = describeSummary(summary);
   const leadingObjects = objects.filter(({ action, live }) => action === outcome && live !== undefined && "source" in live);
-  const places = [...new Set((leadingObjects.length > 0 ? leadingObjects : objects).flatMap((object) => getPlaceName(object) ?? []))];
-  const appliers = [...new Set(objects.flatMap(({ appliedBy }) => appliedBy ?? []))];
+  const places = listDistinct((leadingObjects.length > 0 ? leadingObjects : objects).map(getPlaceName));
+  const appliers = listDistinct(objects.map(({ appliedBy }) => appliedBy));
   const detail = deletionText ?? describeMostCommonReason(plans, objects) ?? plans[0]?.warnings[0] ?? describeProgress(objects);
   const lines = ["Read-only: never applies anything", appliers.length === 0 ? [] : `Applied ${formatList(appliers, 2)}`, detail ?? []];
   const obstacle = outcome === "fail" ? undefined : findObstacle(objects, outcome === "notChecked");
@@ -41,6 +41,10 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
     ...(hasVerdict && { verdict }),
     ...(objects.some(({ canMigrate }) => canMigrate) && { canMove: true }),
   };
+}
+
+function listDistinct(texts: readonly (string | undefined)[]): readonly string[] {
+  return [...new Set(texts)].filter((text) => text !== undefined);
 }
 
 /** What keeps objects from being checked, if the user can remove it. Only a question is more urgent than a predicted change. */
@@ -84,7 +88,7 @@ function describeProgress(objects: readonly PlannedObject[]): string | undefined
 
 /** Describes the most common reason why objects were not checked, such as "35 objects: connection refused", or else the first gap. */
 function describeMostCommonReason(plans: readonly Plan[], objects: readonly PlannedObject[]): string | undefined {
-  const { text, count } = findMostCommonString(objects.flatMap((object) => explainMissingResult(object) ?? []));
+  const { text, count } = findMostCommonString(objects.map(explainMissingResult).filter((reason) => reason !== undefined));
   if (count > 0) return pluralize(objects.length, text, `${formatCount(count, "object")}: ${text}`);
   const [gap] = plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut.filter(({ broken }) => broken)]);
   if (gap !== undefined) return `Not checked: ${gap.reason}`;

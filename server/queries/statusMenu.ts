@@ -41,7 +41,8 @@ export async function buildStatusMenu(context: QueryContext, file: OpenFile, off
   const release = readableRelease && { name: readableRelease.name, namespace: readableRelease.namespace, isKnown: readableRelease.isKnown };
   const isFresh = live?.state === "absent" || (live?.state === "live" && live.stale === undefined);
   // A shared base or a values file may have no object of its own, but its findings still come from a comparison.
-  const comparedLive = live ?? plans.flatMap(({ objects }) => objects).find((object) => object.live !== undefined)?.live;
+  const liveStates = plans.flatMap(({ objects }) => objects.flatMap((object) => object.live ?? []));
+  const comparedLive = live ?? liveStates.find((state) => "source" in state) ?? liveStates[0];
   return {
     ...(icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
     ...((icon === "unreachable" || icon === "notConnected") && { opensAt: "comparedWith" }),

@@ -97,10 +97,10 @@ function describeOwnUnit(context: QueryContext, file: OpenFile, units: readonly 
   const [ownUnit] = units;
   if (ownUnit === undefined) return undefined;
   const { plan, build } = ownUnit;
-  if (plan.objects.length === 0 && summarize([plan]).outcome !== "fail") {
+  if (plan.objects.every(({ notChecked }) => notChecked?.cause === "invalid-input") && summarize([plan]).outcome !== "fail") {
     const skipStatus = explainSkippedFile(context, build?.file ?? file);
     // Most YAML files have nothing to do with Kubernetes, and get no status.
-    if (skipStatus !== undefined || (build === undefined && units.length === 1)) return skipStatus;
+    if (skipStatus !== undefined || (build === undefined && units.length === 1 && plan.objects.length === 0)) return skipStatus;
   }
   const plans = units.map((unit) => unit.plan);
   const status = describePlanStatus(plans, context.sources.pruning.describeDeletions(build?.file ?? file));
@@ -126,6 +126,7 @@ function combineOverlayStatuses(
     icon: iconsByUrgency.find((icon) => statuses.some((status) => status.icon === icon)) ?? "information",
     text,
     verdict: text,
+    ...(overlays.some(({ canMove, relation }) => canMove && relation === "applies") && { canMove: true }),
     tooltip: statuses.map(({ label }) => label).join("\n"),
   };
 }

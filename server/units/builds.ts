@@ -111,7 +111,12 @@ export function createBuilds(
         candidates.map(({ deployer, file }) => ({ deployer, live: getLiveAnswers(file), isOtherCluster: deploysToOtherCluster(file) })),
       );
       const build = candidates[chosenIndex ?? -1];
-      return build === undefined ? units : [{ relation: "applies", unit: build.unit, build }];
+      if (build === undefined) return units;
+      // The cluster cannot rule out an overlay that was not rendered.
+      const unrenderedUnits = units.flatMap(({ unit, failed }): FileUnit | readonly never[] =>
+        failed ? { relation: "candidate", unit, failed } : [],
+      );
+      return [{ relation: "applies", unit: build.unit, build }, ...unrenderedUnits];
     }, areIdenticalUnits),
   );
 
