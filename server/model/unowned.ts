@@ -39,6 +39,8 @@ export interface LocatedUnownedField extends UnownedFieldRow {
   readonly range: Range;
   /** What the object would lack if it were created on a new cluster without this field. */
   readonly lack: string | undefined;
+  /** The edit that removes the field, as an instruction, if it is more than deleting the line. */
+  readonly instruction?: string;
   /** The command to run before the first apply without this field. */
   readonly command?: AdvisedCommand | undefined;
 }

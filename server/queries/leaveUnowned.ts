@@ -63,6 +63,7 @@ export async function leavePendingFields(
       ...row,
       state: isTicked ? "ticked" : "unticked",
       reason: [knownReason, `to leave it, ${instruction}`, drawback].filter(Boolean).join("; "),
+      instruction,
       command,
       lack: keepsField ? undefined : row.lack,
     });

@@ -131,7 +131,7 @@ function adviseOnHardCodedField(
   const patchMethod = describeHowToPatchChart(build, object);
   const method = patchMethod ?? "in a local copy of the chart";
   const ignoreFieldAdvice = patchMethod === undefined ? snapshot.policy?.advice?.ignoreField : undefined;
-  if (removalResult !== undefined) return { advice: (conflict && ignoreFieldAdvice) ?? `Remove the field ${method}${removalResult}` };
+  if (removalResult !== undefined) return conflict && ignoreFieldAdvice ? { advice: ignoreFieldAdvice } : {};
   // A field that the cluster's CRD lacks is cured by the chart's own `crds/`, with a command.
   if (correctionRuleCodes.has(code) && advice !== undefined && command === undefined)
     return { advice: `The chart sets this: try another version of it, or correct it ${method}` };

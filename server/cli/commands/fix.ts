@@ -96,8 +96,12 @@ function describeUnownedFields({ getFileName }: PlanRun, rewrites: readonly File
     const keptFieldNotes = fields
       .filter(({ state }) => state !== "ticked")
       .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
+    // The diff of a values file hides the values, since any of them may be a secret.
+    const editNotes = fields.flatMap(({ state, name, object, instruction }) =>
+      state === "ticked" && instruction !== undefined ? [`to leave ${name} of ${object} to its owner: ${instruction}`] : [],
+    );
     return [
-      ...new Set(keptFieldNotes),
+      ...new Set([...editNotes, ...keptFieldNotes]),
       ...(fields.some(({ state }) => state === "ticked") ? [describeWhatNewClusterLacks(fields)] : []),
     ].map((line) => `${getFileName(file)}: ${line}`);
   });
