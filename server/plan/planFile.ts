@@ -12,6 +12,7 @@ import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Gap, ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { LocatedFinding, SkippedDocument } from "../model/session.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
+import { recallOutline, rememberOutline } from "./outlineCache.ts";
 import { listSkippedDocuments } from "./skipping.ts";
 import { predictBeforeAfterStates } from "./states.ts";
 
@@ -63,12 +64,17 @@ export function planFile(
 
   const analyzedDocuments = analysis.getFileAnalysis(file);
   const objects: PlannedObject[] = [];
+  const isOutline = options.objectFindings === false;
   const skippedDocuments = file.parts.flatMap((yamlDocument, document) => {
-    const findings = options.objectFindings === false ? [] : locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
+    const cachedObjects = isOutline ? recallOutline(context, yamlDocument, analyzedDocuments[document]) : undefined;
+    for (const object of cachedObjects ?? []) objects.push(object);
+    if (cachedObjects !== undefined) return [];
+    const [locatedObjects, firstIndex] = [analysis.listObjects(file, yamlDocument), objects.length];
+    const findings = isOutline ? [] : locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
     const skipReasons = listSkippedDocuments(sources, file, yamlDocument, undefined);
     const skipReasonsByOffset = new Map(skipReasons.map((skipReason) => [skipReason.range.start, skipReason]));
     const attachedReasons = new Set<unknown>();
-    for (const object of analysis.listObjects(file, yamlDocument)) {
+    for (const object of locatedObjects) {
       const outcome = analyzedDocuments[document]?.outcomes[object.objectIndex];
       if (outcome === undefined) continue;
       const reason =
@@ -79,6 +85,8 @@ export function planFile(
       const objectFindings = findings.filter(({ item }) => item === object.objectIndex);
       objects.push(planObject(object, document, reason === undefined ? outcome : toNamelessObjectOutcome(outcome, reason), objectFindings));
     }
+    if (isOutline && skipReasons.length === 0)
+      rememberOutline(yamlDocument, { analysis: analyzedDocuments[document], locatedObjects, objects: objects.slice(firstIndex) });
     return skipReasons.flatMap((skipReason) =>
       attachedReasons.has(skipReason) ? [] : { ...skipReason, ...sourceMap.locateObject(document, skipReason.range) },
     );
@@ -89,7 +97,7 @@ export function planFile(
       ...skippedDocuments.flatMap(({ cause, kinds, reason, nextStep = pipeManifestAdvice, file, range }) =>
         cause === undefined ? [] : { cause, ...(kinds && { kinds }), reason, nextStep, file, range },
       ),
-      ...objects.flatMap(listCaveatGaps),
+      ...objects.filter(({ caveats }) => caveats?.length).flatMap(listCaveatGaps),
     ],
     notes: objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live") ? [estimatedRemovalsNote] : [],
     leftOut: skippedDocuments.filter(({ cause }) => cause === undefined),

@@ -42,7 +42,7 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
   expect(await adviceFor(given)).toContain("Remove the line to leave it to the autoscaler, after one reset to the default");
   write("left.yaml", left);
   write("released.yaml", await must("helm3", ["get", "manifest", "released"]));
-  expect((await run("check", ["-f", "left.yaml"])).stderr).toContain("may also cut replicas from 5 to 1, the default: Deployment released");
+  expect((await run("check", ["-f", "left.yaml"])).stdout).toContain("Helm 3 may also cut replicas from 5 to 1, the default");
   for (const flags of [["--released", "released.yaml"], ["--read-release"]]) {
     const { stdout } = await run("check", ["-f", "left.yaml", ...flags]);
     expect(stdout).toContain("Apply will cut replicas from 5 to 1, the default: it is no longer in the file");

@@ -76,7 +76,7 @@ const asked: readonly {
     title: "a missing object",
     context: "reader",
     manifest: deployment("nowhere", {}),
-    status: "1 new object · reader",
+    status: "1 to create · reader",
   },
   {
     title: "a missing namespace",

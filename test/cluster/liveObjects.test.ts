@@ -165,7 +165,7 @@ test("live objects are stale during a server restart, and the watch resumes afte
       session.save(uri);
       await vi.waitFor(async () => expect(await states(session)).toEqual(["stale"]), { timeout: 10_000 });
       expect(await session.getDiagnostics(uri)).toEqual([]);
-      expect((await session.getStatus(uri))?.tooltip).toContain("last read just now");
+      expect((await session.getStatus(uri))?.tooltip).toContain("stale, read just now");
     });
     await change(server, "restart", "default", "again");
     const start = performance.now();
