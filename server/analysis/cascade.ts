@@ -53,6 +53,7 @@ export function findCascadedRemovals(
       deletions.push({
         ...cascade.policy,
         unit: ownerName,
+        owner: ownerKey,
         notPrunedReason: undefined,
         cause: `it goes with ${ownerName}`,
         cascades: hasCascadingDeletion(object),

@@ -4,6 +4,7 @@ import { difference, intersection, isEmpty, iteratePaths } from "../../shared/fi
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { measureChangeExtent } from "../../shared/ownership/changedFields.ts";
 import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../shared/ownership/droppedFields.ts";
+import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import {
   type FinalApplyOutcome,
@@ -13,7 +14,7 @@ import {
   listRefusedFields,
 } from "../../shared/ownership/outcome.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../shared/ownership/owners.ts";
-import { predict } from "../../shared/ownership/predict.ts";
+import { listOverwrittenFields, predict } from "../../shared/ownership/predict.ts";
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInputs.ts";
 import { unknownLastReleaseCaveat } from "../../shared/ownership/unpatchedFields.ts";
@@ -44,6 +45,8 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     action,
     ...(action === "fail" && !hasError && doesAnyRuleReportFailure(snapshot) && { isFailureWaived: true }),
     verdict,
+    ...(action === "fail" && isRecreatedByDeployer(snapshot) && predict(snapshot).verdict !== "refused" && { isDeletedFirst: true }),
+    ...(action === "update" && hasCorrectedDrift(snapshot) && { hasCorrectedDrift: true }),
     ...measureExtent(snapshot, action),
     caveats: action === "fail" || action === "notChecked" ? [] : listCaveats(snapshot, action, possibleReset),
     applier,
@@ -105,6 +108,11 @@ function hasForeignListItems(snapshot: Snapshot, { managedFields }: LiveObject):
       entry.subresource !== "status" &&
       [...iteratePaths(entry.fields)].some((path) => path.some(({ kind }) => kind !== "field")),
   );
+}
+
+function hasCorrectedDrift(snapshot: Snapshot): boolean {
+  if (snapshot.policy?.correctsDrift !== true) return false;
+  return listOverwrittenFields(snapshot).some(({ path }) => findIgnoredField(snapshot, path) === undefined);
 }
 
 function classifyNonHelmWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"] {

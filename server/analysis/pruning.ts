@@ -14,7 +14,7 @@ import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph
 import type { ApplyUnit, NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isTrackedBy, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { Deployer, TrackingOwner } from "../deployers/deployer.ts";
-import { diffInventory, type InventoryDiff } from "../deployers/inventory.ts";
+import { diffInventory, type InventoryDiff, type RenderedObjectKey } from "../deployers/inventory.ts";
 import { findDeployer, hasCascadingDeletion } from "../deployers/registry.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
@@ -84,6 +84,8 @@ interface UnitInCluster {
   readonly controller: DeployerObject | undefined;
   /** The Helm release, if the inventory comes from Helm rather than from a controller. */
   readonly release: TrackingOwner | undefined;
+  /** The namespace of the next release, if the deployer uninstalls `release` first. */
+  readonly newNamespace: string | undefined;
 }
 
 interface InventoryComparison extends UnitInCluster {
@@ -112,12 +114,18 @@ export function createPruneAnalyzer(
       return controller === undefined ? { appliedObjectKeys: [] } : inventories.getForController(target, deployer, controller);
     }, isSameJson);
     const diff = graph.derived<InventoryDiff>(() => {
-      const [{ appliedObjectKeys }, objects] = [inventory.get(), renderedKeys.get()];
+      // Helm puts an object without a namespace into the release's, which may differ from that of the uninstalled release.
+      const withNamespace = (key: RenderedObjectKey): RenderedObjectKey => ({ ...key, namespace: key.namespace ?? subject.newNamespace });
+      const [{ appliedObjectKeys }, objects] = [inventory.get(), renderedKeys.get()?.map(withNamespace)];
       if (appliedObjectKeys.length === 0) return { missing: [] };
       if (objects === undefined) return { missing: [], incompleteReason: "not all of the unit's objects are known" };
       // Skip the kinds that were rendered incompletely: the plan already reports them as not checked.
       const comparableKeys = appliedObjectKeys.filter(({ kind }) => !unitSummaries.get(id)?.partlyRenderedKinds.includes(kind));
-      return diffInventory(comparableKeys, objects, subject.unit?.source.kind === "chart" ? "chart" : "folder");
+      return diffInventory(
+        comparableKeys,
+        objects,
+        subject.unit?.source.kind === "chart" ? "chart" : unitSummaries.get(id)?.isSourceAssumed === false ? "folder" : "assumed folder",
+      );
     }, isSameJson);
     return {
       ...subject,
@@ -167,16 +175,18 @@ export function createPruneAnalyzer(
     const config = readDeployerConfig(live, file, controller);
     const deployer = findDeployer(config);
     if (deployer === undefined) return undefined;
-    const release = deployer.inventory === undefined ? config.release : undefined;
+    const uninstalledRelease = config.decision?.uninstall?.release;
+    const release = deployer.inventory === undefined ? config.release && (uninstalledRelease ?? config.release) : undefined;
+    const newNamespace = uninstalledRelease && config.release?.namespace;
     // Overlays can give one HelmRelease or Application different values, so each rendered chart is compared by itself.
     const chartUnitId = unit?.source.kind === "chart" ? unit.id : "";
     const id =
       controller === undefined ? file.uri : [controller.file, deployer.kind, controller.namespace, controller.name, chartUnitId].join("\n");
     const [cache, key] = [
       getComparisonCache(controller ?? file),
-      [getTargetId(target), release?.namespace, release?.name, chartUnitId].join("\n"),
+      [getTargetId(target), release?.namespace, release?.name, newNamespace, chartUnitId].join("\n"),
     ];
-    const comparison = cache.get(key) ?? createInventoryComparison({ id, target, unit, deployer, controller, release });
+    const comparison = cache.get(key) ?? createInventoryComparison({ id, target, unit, deployer, controller, release, newNamespace });
     cache.set(key, comparison);
     return comparison;
   }

@@ -29,12 +29,16 @@ interface RemovalLocation {
 
 export interface RemovedObject extends NoLongerRenderedObject, PrunedObject, RemovalLocation {
   readonly source: LiveSource;
+  /** The object whose deletion takes this one along. */
+  readonly owner?: ObjectKey;
 }
 
 export interface RenderedUnitSummary {
   readonly objects: readonly RenderedObjectKey[];
   /** The kinds that were rendered incompletely: the real apply may send more objects of them. */
   readonly partlyRenderedKinds: readonly string[];
+  /** See `Rendering.hasKnownSource`. */
+  readonly isSourceAssumed: boolean;
   /** Where a finding about the whole unit is shown. */
   readonly defaultLocation: RemovalLocation;
   readonly includedCharts: readonly IncludedChart[];
@@ -68,6 +72,7 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   return {
     objects,
     partlyRenderedKinds: rendering.leftOut?.flatMap(({ kinds = [] }) => kinds) ?? [],
+    isSourceAssumed: rendering.hasKnownSource !== true,
     defaultLocation: (release && locateChartLine(release, files)) ?? (isDeclaration ? unit.declaredAt : { file }),
     includedCharts: listIncludedCharts(renderedUnit),
     findDisablingHelmValue: release && ((key) => getFinder(release)(key)),

@@ -31,6 +31,7 @@ import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } fro
 import { explainUncompared } from "./hooks.ts";
 import { withLiteralTexts } from "./literalTexts.ts";
 import type { PruneAnalyzer } from "./pruning.ts";
+import { findReinstall } from "./reinstalls.ts";
 
 export interface SnapshotDependencies {
   readonly live: LiveObjectStore;
@@ -60,7 +61,7 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
-  /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD from a chart's `crds/`. */
+  /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD, from a chart's `crds/` or an earlier unit. */
   readonly installsCrdFirst?: true;
   /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */
   readonly precedesNamespace?: true;
@@ -140,7 +141,10 @@ export function collectSnapshotFacts(
     ...(namespaceProblem !== undefined && { namespaceProblem }),
     ...(precedesNamespace && { precedesNamespace }),
     ...(liveState === "noSuchKind" && isKindDefined() && !isCrdSkippedOnUpgrade(sources, object) && { definesKind: true }),
-    ...(liveState === "noSuchKind" && installsChartCrd(sources, object) && isKindDefined() && { installsCrdFirst: true }),
+    ...(liveState === "noSuchKind" &&
+      (crds.findKindAppliedEarlier(key.apiVersion, key.kind)?.isNew || (installsChartCrd(sources, object) && isKindDefined())) && {
+        installsCrdFirst: true,
+      }),
     ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
   };
 }
@@ -159,6 +163,8 @@ function installsChartCrd(sources: SnapshotDependencies, { file, summary }: Loca
 function keepsLiveCrd(sources: SnapshotDependencies, { file, summary }: LocatedObject, applier: Applier, config: DeployerConfig): boolean {
   const { crdOnUpgrade, isCrdInstalledByChart = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
   if (crdOnUpgrade === undefined || crdOnUpgrade === "replace") return false;
+  // Applied server-side, Flux's policy Create overwrites a CRD that exists.
+  if (crdOnUpgrade === "create" && applier.decided && applier.with === "server-side") return false;
   const isAppliedOnInstall = isCrdInstalledByChart && config.controller === undefined && applier.decided && applier.with === "server-side";
   return !isAppliedOnInstall || hasLiveObjects(sources, file);
 }
@@ -225,6 +231,7 @@ export function buildSnapshot(
     ...(duplicate !== undefined && { duplicates: findDuplicates(documentCache, file, duplicate) }),
     ...(namespaceFlag !== undefined && { namespaceFlag }),
     ...findInLastRelease(facts.config, summary.key, manifestObject.value),
+    reinstall: findReinstall(live, target, summary.key, manifestObject.value),
     sharedWith:
       "live" in effectiveAnswer
         ? findOtherTrackingUnit(fallBackToOnlyController(live, file, facts.config), effectiveAnswer.live)

@@ -2,12 +2,14 @@
  * The JSON report of `check`. Lines and columns are 1-based, columns in UTF-16 units; `end` is exclusive. Missing values are
  * omitted, except `as`, `verdict` and `message`, which are null when unknown.
  */
+
 import type { ManagedFieldsEntry, PredictionCertainty } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { composeAdviceWithCommand, type Severity } from "../../shared/ownership/finding.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
+import type { UnitDecision } from "../deployers/deployer.ts";
 import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, PlanFinding } from "../model/plan.ts";
 import { type ActionCounts, countActions, listFindings, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
@@ -25,7 +27,10 @@ export interface JsonReport {
 /** One apply and what it does to each object. */
 export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonLocation {
   readonly source: ApplyUnit["source"]["kind"];
-  readonly objects: readonly (JsonLocation & Partial<NotCheckedReason> & { readonly object: ObjectKey; readonly action: PlanAction })[];
+  /** What the deployer starts; absent for an ordinary apply. */
+  readonly decision?: Pick<UnitDecision, "action" | "cause" | "reason">;
+  readonly objects: readonly (JsonLocation &
+    Partial<NotCheckedReason> & { readonly object: ObjectKey; readonly action: PlanAction } & JsonStepMarks)[];
   /** Effects of the apply beyond `objects` that were not checked. */
   readonly notChecked: readonly (JsonLocation & NotCheckedReason)[];
   /** Assumptions that the result rests on. Absent if there are none. */
@@ -33,6 +38,15 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
   /** Those that the user has accepted; absent if there are none. */
   readonly outOfScope?: readonly (JsonLocation & NotCheckedReason)[];
   readonly summary: ActionCounts;
+}
+
+interface JsonStepMarks {
+  /** Only a later apply takes the action. */
+  readonly deferred?: true;
+  /** A race decides whether the object is deleted or replaced. */
+  readonly uncertain?: true;
+  /** The object is deleted before the write that fails. */
+  readonly deletedFirst?: true;
 }
 
 export interface JsonLocation {
@@ -123,10 +137,14 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     name,
     tool,
     source: source.kind,
+    ...(plan.decision && { decision: { action: plan.decision.action, cause: plan.decision.cause, reason: plan.decision.reason } }),
     ...toJsonLocation(run, plan, declaredAt),
     objects: plan.objects.map((plannedObject) => ({
       object: toJsonKey(plannedObject.object),
       action: plannedObject.action,
+      ...(plannedObject.isDeferred && { deferred: true }),
+      ...(plannedObject.isUncertain && { uncertain: true }),
+      ...(plannedObject.isDeletedFirst && { deletedFirst: true }),
       ...toJsonLocation(run, plan, plannedObject),
       ...plannedObject.notChecked,
     })),

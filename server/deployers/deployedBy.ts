@@ -54,9 +54,11 @@ export function readDeployerConfig(
   return {
     controller,
     release,
-    isSuspended: [controller.value, readLiveController(liveObjects, target, controller)].some(
-      (object) => valueAt(object, "spec", "suspend") === true,
-    ),
+    decision: findDeployer({ controller })?.decide?.({
+      controller,
+      liveController: readLiveController(liveObjects, target, controller),
+      chart: chartRelease?.identity,
+    }),
     settings: settingsKey && getUpToDateLiveObject(liveObjects.answer(target, settingsKey)),
   };
 }
@@ -67,7 +69,7 @@ export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): bool
     a.release?.namespace === b.release?.namespace &&
     a.lastRelease === b.lastRelease &&
     isSameJson(a.upgradeFlags, b.upgradeFlags);
-  return a.controller === b.controller && a.isSuspended === b.isSuspended && a.settings === b.settings && isSameRelease;
+  return a.controller === b.controller && isSameJson(a.decision, b.decision) && a.settings === b.settings && isSameRelease;
 }
 
 /** Returns the key for reading a controller object from the cluster; undefined if its namespace is unknown. */

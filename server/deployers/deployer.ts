@@ -2,11 +2,11 @@
 
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../shared/manifest/setValue.ts";
-import type { ApplyPolicy, PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
+import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../shared/ownership/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import type { UpgradeFlags } from "../render/helm/release.ts";
+import type { ChartIdentity, UpgradeFlags } from "../render/helm/release.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject } from "./fieldHandover.ts";
 
@@ -19,6 +19,15 @@ export interface Deployer {
   readonly manager: string;
   /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
   matchesApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
+  /** The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be known. */
+  decide?(request: DecisionRequest): UnitDecision | undefined;
+  /** The apply stage: when the unit is applied, relative to the others of a commit. */
+  getOrdering?(controller: ControllerObject): UnitOrdering;
+  /**
+   * The apply stage: what one object's failure does to another step of the same apply. `stopped`: the step does not happen. `interrupted`:
+   * a replacement may end after the deletion.
+   */
+  getEffectOfFailure?(failure: ApplyStep, step: ApplyStep): "stopped" | "interrupted" | undefined;
   /** Chooses the apply method. `inferredMethod` is the one that this tool used before, for this object or its neighbours. */
   chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod;
   /** Whether the user's options make the deployer force conflicts. Only for deployers that don't always force. */
@@ -46,6 +55,49 @@ export interface Deployer {
   readonly migrationAdvice: MigrationAdvice;
 }
 
+export interface DecisionRequest {
+  /** The Kustomization, HelmRelease or Application, as the workspace has it. */
+  readonly controller: ControllerObject | undefined;
+  readonly liveController: Value | undefined;
+  /** The rendered chart, if the unit is one. */
+  readonly chart?: ChartIdentity | undefined;
+}
+
+/** What a deployer starts for a unit. After `nothing` and `blocked`, the unit's plan is that of a later apply. */
+export interface UnitDecision {
+  readonly action: "nothing" | "blocked" | "upgrade" | "reinstall";
+  /** Callers switch on this, never on the text of `reason`. */
+  readonly cause: "suspended" | "unchanged" | "changed" | "target-changed" | "retries-exhausted" | "waiting" | "missing-dependency";
+  /** A clause such as "Kustomization apps is suspended". */
+  readonly reason: string;
+  readonly nextStep?: string;
+  /** Set if the next release, now or later, begins by uninstalling the last one. */
+  readonly uninstall?: ReleaseUninstall;
+  /** Set if the chart's templates are in this repository, where they can change while its version does not. */
+  readonly isChartEditable?: boolean;
+  /** The objects whose drift the deployer corrects even though it starts nothing. */
+  readonly restoredObjects?: readonly ObjectKey[];
+}
+
+export interface UnitOrdering {
+  /** The controller objects that must be ready first. */
+  readonly dependencies: readonly ObjectKey[];
+  /** The objects that must be ready before the unit itself counts as ready. */
+  readonly awaitedObjects: readonly ObjectKey[] | "all";
+  /** Identifies the unit's source. A dependency with the same one must have applied the same revision. */
+  readonly revisionSource?: string;
+  /** The namespace that the deployer creates if it is missing. */
+  readonly createdNamespace?: string | undefined;
+}
+
+/** One object of an apply, with its planned action. */
+export interface ApplyStep {
+  readonly object: ObjectKey;
+  readonly action: string;
+  /** What the cluster has of the object. */
+  readonly live?: { readonly state: string };
+}
+
 /** What a user must know to move the tool's objects to server-side apply, and back. */
 export interface MigrationAdvice {
   /** How the tool migrates its objects by itself; absent if the user runs a command. */
@@ -55,7 +107,7 @@ export interface MigrationAdvice {
 }
 
 export interface CascadingDeletion {
-  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "preventPruneAdvice">;
+  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "preventPruneAdvice" | "sparedBy">;
   /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
   readonly managedObjectKeys: readonly ObjectKey[] | undefined;
   /** Set if the objects are deleted even when another apply unit has taken them over. */
@@ -70,8 +122,7 @@ export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "valu
 export interface DeployerConfig {
   /** The Kustomization, HelmRelease or Application, as the workspace has it. */
   readonly controller?: ControllerObject | undefined;
-  /** True if the controller object is suspended, in its file or in the cluster. */
-  readonly isSuspended?: boolean;
+  readonly decision?: UnitDecision | undefined;
   /** The deployer's live settings object (see `Deployer.getSettingsObjectKey`), if it could be read. */
   readonly settings?: Value | undefined;
   /** The Helm release, if the unit is a chart. */

@@ -24,13 +24,13 @@ const maxMissingObjects = 5_000;
 export function diffInventory(
   appliedKeys: readonly ObjectKey[],
   renderedKeys: readonly RenderedObjectKey[],
-  sourceKind: "chart" | "folder",
+  sourceKind: "chart" | "folder" | "assumed folder",
 ): InventoryDiff {
   const getId = sourceKind === "chart" ? getGroupKindAndName : getIdentityWithoutHash;
   const [appliedIndex, renderedIndex] = [indexObjectKeys(appliedKeys, getId), indexObjectKeys(renderedKeys, getId)];
   const addedKeys = renderedKeys.filter((candidate) => !appliedIndex.has(candidate));
   if (
-    sourceKind === "folder" &&
+    sourceKind === "assumed folder" &&
     addedKeys.length === renderedKeys.length &&
     addedKeys.some((candidate) => !appliedIndex.kinds.has(getGroupKind(candidate)))
   )

@@ -41,6 +41,12 @@ const clusterFailures: readonly KnownApplyError[] = [
 
 const toolFailures: readonly KnownApplyError[] = [
   {
+    pattern: /namespace not specified/g,
+    reason: "An object has no namespace, and Flux has no default",
+    advice: "Add metadata.namespace, or set targetNamespace in the Kustomization",
+    ruleCodes: ["namespace-required"],
+  },
+  {
     pattern: /the namespace from the provided object "(?<namespace>[\w-]{1,63})" does not match the namespace "(?<flag>[\w-]{1,63})"/g,
     reason: "The manifest says namespace {namespace}, and -n says {flag}",
     advice: "Drop the flag, or make the two agree",

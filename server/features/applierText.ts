@@ -6,7 +6,7 @@ import type { Applier, Snapshot } from "../../shared/ownership/snapshot.ts";
 export function describeApplierOfObject({ applier, policy }: Snapshot): string | undefined {
   if (!applier.decided) return undefined;
   if (policy?.pauseReason === undefined) return describeApplier(applier);
-  return `${describeApplier(applier)}, ${policy.pauseReason === "suspended" ? "but suspended" : "on a manual sync"}`;
+  return `${describeApplier(applier)}, ${{ suspended: "but suspended", "no upgrade": "at its next upgrade", "manual sync": "on a manual sync" }[policy.pauseReason]}`;
 }
 
 type DecidedApplier = Extract<Applier, { readonly decided: true }>;

@@ -2,14 +2,18 @@
  * Indexes the workspace's CRDs, Namespaces, and Flux and Argo CD objects. A full scan is slow, so queries don't wait for it to
  * finish. The scan for CRDs starts only when a kind is otherwise unknown or a namespace is missing.
  */
-import type { CustomKind } from "../../shared/schema/fromCrd.ts";
+
+import { type CustomKind, readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
+import type { EarlierResults } from "../model/plan.ts";
 
 export interface CrdLookup {
   /** Returns the kind from a workspace CRD; undefined if there is none or the scan is pending. */
   findCustomKind(apiVersion: string, kind: string): CustomKind | undefined;
+  /** Returns the kind from a CRD that the same commit applies first. `isNew`: the cluster does not have that CRD yet. */
+  findKindAppliedEarlier(apiVersion: string, kind: string): (CustomKind & { readonly isNew: boolean }) | undefined;
   /** Whether the workspace has a CRD for a kind; undefined until scanned. */
   hasCrdForKind(apiVersion: string, kind: string): boolean | undefined;
   /** Whether the workspace declares this Namespace; undefined until scanned. */
@@ -30,7 +34,13 @@ export interface CrdLookup {
 const maxCachedKinds = 5_000;
 
 /** `onGitOpsChange` is called when the Flux and Argo CD objects change while no caller is waiting for them. */
-export function createCrdLookup(graph: IncrementalGraph, files: WorkspaceFiles, onGitOpsChange: () => void): CrdLookup {
+export function createCrdLookup(
+  graph: IncrementalGraph,
+  files: WorkspaceFiles,
+  onGitOpsChange: () => void,
+  earlierResults?: EarlierResults,
+): CrdLookup {
+  const earlierKinds = (earlierResults?.crds ?? []).flatMap(({ crd, isNew }) => readCrdKinds(crd).map((kind) => ({ ...kind, isNew })));
   /** Lookup results by apiVersion and kind, including misses. */
   const resultsByKindId = graph.createInputTable<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
   const lookupsByKindId = new Map<string, Promise<void>>();
@@ -74,6 +84,8 @@ export function createCrdLookup(graph: IncrementalGraph, files: WorkspaceFiles, 
 
   return {
     scanWorkspace,
+    findKindAppliedEarlier: (apiVersion, kind) =>
+      earlierKinds.find((earlier) => earlier.apiVersion === apiVersion && earlier.kind === kind),
     findCustomKind: (apiVersion, kind) => files.findKindInExplicitCrds(apiVersion, kind) ?? lookUpCustomKind(apiVersion, kind)?.kind,
     hasCrdForKind(apiVersion, kind) {
       if (files.findKindInExplicitCrds(apiVersion, kind) !== undefined) return true;
@@ -81,6 +93,7 @@ export function createCrdLookup(graph: IncrementalGraph, files: WorkspaceFiles, 
       return result && result.kind !== undefined;
     },
     hasNamespace(name) {
+      if (earlierResults?.namespaces.includes(name)) return true;
       namespacesDependency.trackRead();
       return isScanned.get() ? files.hasNamespace(name) : undefined;
     },

@@ -35,6 +35,8 @@ export interface KindSchemaResolver {
 export interface KindSchemaResolverOptions {
   /** Looks up a kind in the workspace's CRDs. */
   readonly findWorkspaceCrdKind: (apiVersion: string, kind: string) => CustomKind | undefined;
+  /** Looks up a kind as the cluster will have it once an earlier step of the same commit is applied. */
+  readonly findKindAppliedEarlier?: (apiVersion: string, kind: string) => CustomKind | undefined;
   /** Called when a cluster's schema for a kind arrives or changes. */
   readonly onSchemaChange: () => void;
   readonly log: Log;
@@ -60,7 +62,7 @@ const maxCachedKinds = 500;
 
 export function createKindSchemaResolver(
   graph: IncrementalGraph,
-  { findWorkspaceCrdKind, onSchemaChange, log, isBatch = false }: KindSchemaResolverOptions,
+  { findWorkspaceCrdKind, findKindAppliedEarlier, onSchemaChange, log, isBatch = false }: KindSchemaResolverOptions,
 ): KindSchemaResolver {
   const requestsByKey = createLruCache<string, KindSchemaRequest>(maxCachedKinds);
   const clusterKinds = graph.createInputTable<ClusterKind>(isSameKind);
@@ -73,7 +75,10 @@ export function createKindSchemaResolver(
   function buildKindInfo(target: ClusterTarget, apiVersion: string, kind: string): KindInfo {
     const { type, source } = resolveSchema(target, apiVersion, kind);
     const description =
-      clusterKinds.get(getKindKey(target, apiVersion, kind)) ?? findBundledKind(apiVersion, kind) ?? findWorkspaceCrdKind(apiVersion, kind);
+      findKindAppliedEarlier?.(apiVersion, kind) ??
+      clusterKinds.get(getKindKey(target, apiVersion, kind)) ??
+      findBundledKind(apiVersion, kind) ??
+      findWorkspaceCrdKind(apiVersion, kind);
     const subresources = description?.subresources ?? [];
     const served = clusterKinds.get(getKindKey(target, apiVersion, kind))?.served;
     return {
@@ -91,7 +96,7 @@ export function createKindSchemaResolver(
   }
 
   function resolveSchema(target: ClusterTarget, apiVersion: string, kind: string): { type: SchemaType; source: KindInfo["schemaSource"] } {
-    const serverType = clusterKinds.get(getKindKey(target, apiVersion, kind))?.type;
+    const serverType = (findKindAppliedEarlier?.(apiVersion, kind) ?? clusterKinds.get(getKindKey(target, apiVersion, kind)))?.type;
     const bundledType = findBundledKind(apiVersion, kind)?.type;
     if (serverType !== undefined) return { type: serverType, source: "server" };
     if (bundledType !== undefined) return { type: bundledType, source: "bundled" };

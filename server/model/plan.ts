@@ -9,6 +9,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import type { LineIndex, Position } from "../../shared/manifest/lineIndex.ts";
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
+import type { PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { FinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import type {
@@ -25,12 +26,15 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
+import type { UnitDecision } from "../deployers/deployer.ts";
 import type { GitChanges } from "../files/gitChanges.ts";
 import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
 import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
   readonly unit: ApplyUnit;
+  /** What the deployer starts. Absent if it simply applies, or if its decision cannot be known. */
+  readonly decision?: UnitDecision;
   /** The unit's objects in apply order, followed by the objects that the apply deletes. */
   readonly objects: readonly PlannedObject[];
   /** Findings about the unit as a whole, such as a build that fails. An error means that the apply fails, whatever the objects' actions. */
@@ -84,6 +88,10 @@ export interface ObjectOutcome {
    * follows the findings, not the action.
    */
   readonly isFailureWaived?: true;
+  /** Set if the deployer deletes the live object before the write that fails. */
+  readonly isDeletedFirst?: true;
+  /** Set if the deployer undoes a change made in the cluster, even without an upgrade. */
+  readonly hasCorrectedDrift?: true;
   /** Why the object was not checked. Present if and only if `action` is `notChecked` or `outOfScope`. */
   readonly notChecked?: NotCheckedReason;
   readonly extent: ApplyExtent;
@@ -165,6 +173,12 @@ export interface DryRunReport {
 export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly object: ObjectKey;
   readonly action: PlanAction;
+  /** Set if only a later apply takes this action: the deployer starts nothing now, or a failure stops it first. */
+  readonly isDeferred?: true;
+  /** Set if a race decides whether the object is deleted or replaced. */
+  readonly isUncertain?: true;
+  /** Set for an object that the unit no longer has. `owner`: the object whose deletion takes it along. */
+  readonly removal?: { readonly owner: ObjectKey | undefined; readonly sparedBy: PrunePolicy["sparedBy"] };
   readonly verified?: DryRunReport;
   /** The input for further predictions, such as a migration. Must never be printed. Present only if `PlanOptions.snapshots` is set. */
   readonly snapshot?: Snapshot;
@@ -243,6 +257,13 @@ export interface FileRewrite {
   readonly resolved: readonly Finding[];
 }
 
+/** What the same commit applies before a unit. */
+export interface EarlierResults {
+  /** The CRDs that are created or changed. They take the place of the cluster's schemas. */
+  readonly crds: readonly { readonly crd: Value; readonly isNew: boolean }[];
+  readonly namespaces: readonly string[];
+}
+
 /** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */
 export interface PlanOptions {
   /** False leaves the findings of objects out, for callers that only summarize the plan. */
@@ -251,6 +272,7 @@ export interface PlanOptions {
   readonly fixes?: boolean;
   readonly snapshots?: boolean;
   readonly rewrite?: RewriteKind;
+  readonly earlierResults?: EarlierResults;
   /** Renders charts again to find the edit that leaves a field to its owner, and names it in the advice. */
   readonly advisesByRendering?: boolean;
   /** If given, states, fixes and snapshots are computed only for objects for which it returns true. */

@@ -63,6 +63,7 @@ export interface SessionOptions {
    * `found`: they were discovered in a tree that may hold alternative versions of an object.
    */
   readonly applySetMode?: "applied" | "found";
+  readonly earlierResults?: PlanOptions["earlierResults"];
   /** Allows objects in namespaces other than `--namespace`, as Helm does. */
   readonly allowsAnyNamespace?: boolean;
   /** The manifest of the last Helm release revision, as `helm get manifest` prints it. */

@@ -62,6 +62,7 @@ export function planRemovedObjects(
     return {
       object: key,
       action: isKept ? "unchanged" : "delete",
+      removal: { owner: removal.owner, sparedBy: removal.sparedBy },
       file,
       range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },
       findings,

@@ -66,6 +66,12 @@ export function formatActionCounts(counts: ActionCounts): string {
   return actions.flatMap((action) => (counts[action] === 0 ? [] : `${counts[action]} ${actionLabels[action]}`)).join(", ");
 }
 
+/** Says how many of the counted changes only a later apply makes; empty if none. */
+export function describeDeferredChanges(plans: readonly Plan[]): string {
+  const count = plans.reduce((sum, { objects }) => sum + objects.filter(({ isDeferred }) => isDeferred).length, 0);
+  return count === 0 ? "" : `${count === 1 ? "1 change waits" : `${count} changes wait`} for a later apply`;
+}
+
 /** Whether a finding means that its unit fails as a whole. That holds even if the user has downgraded it. */
 export function isUnitFailure({ severity, verdict }: UnitFinding): boolean {
   return severity === "error" || verdict === "fails";

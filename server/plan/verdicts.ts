@@ -37,7 +37,8 @@ export function prefixUnitName(unitName: string | undefined, text: string): stri
  */
 export function describeObjectVerdict(planned: PlannedObject, plans: readonly Plan[], unitName?: string): string {
   const { action, extent } = planned;
-  const subject = unitName === undefined ? "Apply" : `Apply of ${unitName}`;
+  const apply = planned.isDeferred ? "A later apply" : "Apply";
+  const subject = unitName === undefined ? apply : `${apply} of ${unitName}`;
   switch (action) {
     case "fail": {
       const counts = extent === undefined ? [] : listFailureCounts(extent);

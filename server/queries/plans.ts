@@ -8,6 +8,7 @@ import { listObjects } from "../analysis/fileObjects.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
+import { withDecisionForFile } from "../plan/decision.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { createUnrenderedGap, listOmittedObjectGaps, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
@@ -39,6 +40,7 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
     objectKeyAt: (uri, offset) => withObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
     async planUnit(unit, uris, options) {
       const fragments: PlanFragment[] = [];
+      let builtFile: OpenFile | undefined;
       for (const uri of uris) {
         const file = await getUpToDateFile(uri, true);
         if (file === undefined) continue;
@@ -48,6 +50,7 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
           getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) => dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
         };
         const build = builds.getPrerenderedBuild(file);
+        builtFile ??= build?.file;
         if (options.rewrite !== undefined)
           fragments.push({ rewrites: await planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
         for (const fragment of build === undefined
@@ -57,7 +60,7 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
           fragments.push({ ...fragment, objects });
         }
       }
-      return assemblePlan(unit, fragments);
+      return withDecisionForFile(assemblePlan(unit, fragments), context.sources.live, builtFile);
     },
   };
 }
@@ -105,7 +108,8 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     const fragments = listFragments(fileUnit);
     // An overlay that changes the file may be among what the index left out.
     const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
-    const plan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
+    const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
+    const plan = withDecisionForFile(assembledPlan, context.sources.live, build?.file ?? (fileUnit === plainManifest ? file : undefined));
     return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };
   });
 }

@@ -23,6 +23,8 @@ export interface Rendering {
   readonly hasPendingEdits?: true;
   /** Set if the rendering may be incomplete, because several sources could patch the Flux or Argo CD object that declares the unit. */
   readonly mayBeIncomplete?: true;
+  /** Set if the source that the deployer reads is known, and not just assumed to be this repository. */
+  readonly hasKnownSource?: boolean;
   /** Why rendering failed and `objects` is empty. */
   readonly refusal?: RenderProblem;
   /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */
@@ -33,6 +35,8 @@ export interface Rendering {
   readonly staleSources?: readonly StaleSource[];
   /** Assumptions that the user should know of, such as the version that a range resolved to. */
   readonly notes?: readonly string[];
+  /** The name and version in a chart's Chart.yaml. */
+  readonly chart?: { readonly name: string; readonly version: string };
   /** The contents of the files in a chart's `crds/` folders, which Helm installs once and never upgrades. */
   readonly crds?: readonly string[];
   /**

@@ -8,6 +8,7 @@ import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
+import { getDecisiveSnapshot } from "../../shared/ownership/decisiveWrite.ts";
 import { composeFindingMessage, type Finding, type FindingStatement } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { findDeployerVersionCaveat } from "../../shared/ownership/outcome.ts";
@@ -24,6 +25,7 @@ import { rules } from "./rules.ts";
  */
 export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
   if (snapshot.document.kind !== "objects") return [];
+  if (getDecisiveSnapshot(snapshot) !== snapshot) return checkSnapshot(getDecisiveSnapshot(snapshot));
   const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
   const findings = [...findingsByField.values()];
   return [...findings, ...reportUnexplainedFailure(snapshot, findings)].sort((a, b) => a.range.start - b.range.start);
@@ -50,6 +52,7 @@ function reportsFailure({ severity, verdict }: Pick<RuleFinding, "severity" | "v
 
 /** Whether any rule reports an error or predicts that the apply fails, regardless of the user's severities and suppressions. */
 export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
+  if (getDecisiveSnapshot(snapshot) !== snapshot) return doesAnyRuleReportFailure(getDecisiveSnapshot(snapshot));
   const ruleFindings: RuleFinding[] = [];
   for (const rule of specificRules)
     rule.check(snapshot, predict(snapshot), (ruleFinding) =>

@@ -1,6 +1,13 @@
+import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { isEntryAdoptedByApplier } from "../../shared/ownership/deployers.ts";
+import type { AdvisedCommand } from "../../shared/ownership/finding.ts";
 import { describeFieldGroup, groupByExistingAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
-import { type FieldLeftByEarlierApply, findFieldsLeftByEarlierApplies } from "../../shared/ownership/leftovers.ts";
+import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../shared/ownership/kubectlCommands.ts";
+import {
+  type FieldLeftByEarlierApply,
+  findFieldsLeftByEarlierApplies,
+  isPreviousDeployersEntry,
+} from "../../shared/ownership/leftovers.ts";
 import { getManagerDisplayName, writesWholeObjects } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { pluralize } from "../../shared/ownership/words.ts";
@@ -13,6 +20,9 @@ import type { Rule, RuleFinding } from "./rule.ts";
  *
  * Reported if no other manager owns the field and it is not a server default. After a migration from client-side apply, kubectl, Flux and
  * Argo CD take over the old `managedFields` entry and then remove the field. Other tools leave it.
+ *
+ * After a move to Flux, the same holds for the fields of the previous deployer, such as Helm. The finding then gives the command that hands
+ * them over to a Kustomization.
  *
  * A client-side apply removes only what it sent before. Fields set with `kubectl create` are never removed.
  *
@@ -38,6 +48,14 @@ function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLe
   const finding = { path: firstLeftover.path, managers, advice: `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun)}` };
   if (isEntryAdoptedByApplier(snapshot, firstLeftover.owner))
     return { ...finding, verdict: "changes", detail: `delete ${leftoverText}: ${snapshot.policy?.managerAdoption?.because}` };
+  if (isPreviousDeployersEntry(snapshot, firstLeftover.owner))
+    return {
+      ...finding,
+      verdict: "keeps",
+      detail: `delete ${describeFieldGroup(group, firstLeftover.live)}, left over from ${nameDeployer(snapshot, firstLeftover.owner)}`,
+      advice: `Add ${pronoun} to the file, or hand the old fields over so that the next apply deletes ${pronoun}`,
+      command: buildHandOverCommand(snapshot, firstLeftover.owner),
+    };
   if (firstLeftover.isFromClientSide)
     return { ...finding, verdict: "changes", detail: `delete ${leftoverText}, if kubectl applies it. Other tools leave it` };
   return {
@@ -46,6 +64,24 @@ function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLe
     detail: `delete ${leftoverText}`,
     advice: `Remove ${pronoun} with kubectl edit, or ${adviseAddingField(snapshot, pronoun)}`,
   };
+}
+
+/** Flux has two controllers, so its display name would not say which one is meant. */
+function nameDeployer({ names, policy }: Snapshot, owner: ManagedFieldsEntry): string {
+  const name = getManagerDisplayName(owner, names);
+  return name.startsWith(policy?.tool ?? "") ? owner.manager : name;
+}
+
+/** Builds the command that renames an entry to a name that the deployer adopts. Undefined if it adopts none. */
+function buildHandOverCommand(snapshot: Snapshot, owner: ManagedFieldsEntry): AdvisedCommand | undefined {
+  const [target, manager] = [toKubectlObjectTarget(snapshot), "kubectl-hand-over"];
+  if (target === undefined || !isEntryAdoptedByApplier(snapshot, { ...owner, manager })) return undefined;
+  const path = ["metadata", "managedFields", target.live.managedFields.indexOf(owner), "manager"];
+  const line = composePatchCommand(target, [
+    createPatchOperation("test", path, owner.manager),
+    createPatchOperation("replace", path, manager),
+  ]);
+  return line === undefined ? undefined : { line, purpose: "hand the old fields over", lacksContext: target.source.from === "file" };
 }
 
 /** Names what left the field behind, such as "an older release" or "older writes as old-cd". */

@@ -1,5 +1,5 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { hasNamespaceMismatch } from "../../shared/ownership/outcome.ts";
+import { hasNamespaceMismatch, lacksRequiredNamespace } from "../../shared/ownership/outcome.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { describeNamespaceOrigin } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -21,6 +21,25 @@ export const namespaceMismatch: Rule = {
       verdict: "fails",
       detail: `the file says namespace ${object.namespace ?? ""}, and -n says ${namespaceFlag}`,
       advice: "Drop the flag, or make the two agree",
+    });
+  },
+};
+
+/**
+ * A Flux Kustomization has no default namespace, so it fails on a namespaced object that names none: "namespace not specified".
+ *
+ * What to do: set `metadata.namespace`, `namespace` in the kustomization, or `targetNamespace` in the Kustomization.
+ */
+export const namespaceRequired: Rule = {
+  code: "namespace-required",
+  severity: "error",
+  check(snapshot, _prediction, report) {
+    if (!lacksRequiredNamespace(snapshot)) return;
+    report({
+      path: fieldPath("metadata", "namespace"),
+      verdict: "fails",
+      detail: `the object has no namespace, and ${snapshot.policy?.tool} has no default`,
+      advice: "Add metadata.namespace, or set targetNamespace in the Kustomization",
     });
   },
 };

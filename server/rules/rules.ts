@@ -24,11 +24,13 @@ import { losesClaims } from "./losesClaims.ts";
 import { lostItem } from "./lostItem.ts";
 import { missingMergeKey } from "./missingMergeKey.ts";
 import { movedItem } from "./movedItem.ts";
-import { namespaceMismatch, namespaceMissing, namespaceTerminating } from "./namespaces.ts";
+import { namespaceMismatch, namespaceMissing, namespaceRequired, namespaceTerminating } from "./namespaces.ts";
 import { nullValue } from "./nullValue.ts";
 import { overClaimed } from "./overClaimed.ts";
 import { partialKey } from "./partialKey.ts";
 import { randomValue } from "./randomValue.ts";
+import { recreatesObject } from "./recreatesObject.ts";
+import { reinstallsRelease } from "./reinstallsRelease.ts";
 import { releaseOwnership } from "./releaseOwnership.ts";
 import { removesField } from "./removesField.ts";
 import { removesObject } from "./removesObject.ts";
@@ -63,6 +65,7 @@ export const rules: readonly Rule[] = [
   unknownKind,
   releaseOwnership,
   namespaceMismatch,
+  namespaceRequired,
   namespaceMissing,
   namespaceTerminating,
   wrongType,
@@ -82,6 +85,8 @@ export const rules: readonly Rule[] = [
   applyConflict,
   excludedField,
   invalidField,
+  recreatesObject,
+  reinstallsRelease,
   takesOver,
   replacesList,
   imageRollback,

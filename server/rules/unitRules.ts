@@ -1,5 +1,6 @@
 import { buildFails } from "./buildFails.ts";
+import { deferredApply } from "./deferredApply.ts";
 import type { UnitRule } from "./rule.ts";
 
 /** The rules about a whole unit. `units/unitFindings.ts` holds the checks that report them. */
-export const unitRules: readonly UnitRule[] = [buildFails];
+export const unitRules: readonly UnitRule[] = [buildFails, deferredApply];

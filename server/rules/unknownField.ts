@@ -5,6 +5,7 @@ import {
   dropsUnknownFields,
   findValidationErrors,
   getSchemaErrorCertainty,
+  isDroppedByGoType,
   suggestFieldName,
 } from "../../shared/ownership/schemaProblems.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -14,7 +15,8 @@ import type { Rule } from "./rule.ts";
 
 /**
  * The kind has no field of this name, so the API server refuses the whole object. With Helm 3, and with Argo CD unless it applies
- * server-side, the server drops the field and the apply succeeds. Usually the name is misspelled, or the field is indented wrongly.
+ * server-side, the server drops the field and the apply succeeds. A Flux Kustomization drops it from a built-in kind before it sends the
+ * object. Usually the name is misspelled, or the field is indented wrongly.
  *
  * An error if the cluster's own schema lacks the field. A warning if only the built-in schema or a CustomResourceDefinition in the
  * workspace does, since the cluster may be newer.
@@ -25,10 +27,11 @@ export const unknownField: Rule = {
   code: "unknown-field",
   severity: "error",
   check(snapshot, _prediction, report) {
-    for (const { kind, path } of findValidationErrors(snapshot)) {
+    for (const problem of findValidationErrors(snapshot)) {
+      const { kind, path } = problem;
       if (kind !== "undeclared") continue;
       const suggestion = suggestFieldName(snapshot, path);
-      const isDroppedByServer = dropsUnknownFields(snapshot);
+      const isDroppedByServer = dropsUnknownFields(snapshot) || isDroppedByGoType(snapshot, problem);
       report({
         path,
         verdict: isDroppedByServer ? "note" : "fails",

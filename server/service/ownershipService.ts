@@ -9,14 +9,17 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createTargetResolver } from "../documents/targets.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusterAccess } from "../live/clusters.ts";
+import { readObjectKey } from "../live/liveStore.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
+import { getUnitOrdering } from "../plan/commit/unitOrder.ts";
 import { skipIfMeantForOtherCluster } from "../plan/otherEnvironment.ts";
 import { applyScope } from "../plan/scope.ts";
 import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
 import { filterUnitsByChangesAndShard } from "./affectedUnits.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
+import { type CommitContext, type CommitUnit, planCommit } from "./planCommit.ts";
 import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import { selectReleasesUsingInputs } from "./selectConfigured.ts";
@@ -61,9 +64,10 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTextsByPath }),
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
-    openSession: (rendered, { states, snapshots, detailsFor } = {}) =>
+    openSession: (rendered, { states, snapshots, detailsFor, earlierResults } = {}) =>
       createSession({
         ...options,
+        earlierResults,
         ...(loadSharedCluster && { cluster: loadSharedCluster }),
         files: getFilesForUnit(rendered),
         allowsAnyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
@@ -93,13 +97,24 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     await catalog.discover({ open: inputTextsByPath, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
   }
 
+  const getSession = (): Session => (generatorSession ??= planner.openSession(undefined));
+  const commitContext: CommitContext = {
+    getSettings: planner.getRuleConfig,
+    async isMissing(file, { apiVersion, kind, namespace = "", name }) {
+      // The commit may add it through a unit that is not part of this run.
+      if ((await files.index.getRepository(file)).findObjects(kind, name).length > 0) return false;
+      const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
+      const keys = (await getSession().listLiveObjects(file, resource)).map(readObjectKey).filter((key) => key.namespace === namespace);
+      return keys.length > 0 && !keys.some((key) => key.name === name);
+    },
+  };
+
   async function planWithGenerators(selection: UnitSelection, planOptions: PlanOptions) {
     const plannedSelection = await planSelectedUnit(planner, selection, planOptions);
-    const getSession = (): Session => (generatorSession ??= planner.openSession(undefined));
     const generatorPlans = await planGeneratorDeletions(planner, getSession, selection, plannedSelection.plan, planOptions).catch(
       (error: unknown) => [createCrashPlan(selection, error)],
     );
-    return { ...plannedSelection, generated: generatorPlans };
+    return { ...plannedSelection, selection, generated: generatorPlans };
   }
 
   return {
@@ -136,13 +151,22 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       const seenUnitIds = new Set([...selectionsByUnitId.keys(), ...units.map(({ id }) => id)]);
       const checkSharedCreations = createDuplicateCreationCheck(planner.getRuleConfig);
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
+      /** The units whose result depends on others. They are yielded last, once all are planned. */
+      const commitUnits: CommitUnit[] = [];
+      const finishPlan = (plan: Plan): Plan => {
+        const isFailingSharedOverlay = options.applySetMode === "found" && failsInSharedBase(workspace, plan);
+        const checkedPlan = checkSharedCreations(isFailingSharedOverlay ? skipIfMeantForOtherCluster(plan) : plan);
+        return hasOnlyEmptyInputs ? withEmptyInputGap(checkedPlan) : checkedPlan;
+      };
       let [doneCount, totalCount] = [0, units.length];
       for (let currentLevel = units; currentLevel.length > 0; ) {
         await indexFiles(currentLevel.flatMap(listEntryFiles));
         const nextLevel: ApplyUnit[] = [];
         const levelSelections = currentLevel.map((unit) => selectionsByUnitId.get(unit.id) ?? { unit, inputs: [], isWhole: true });
-        for await (const { plan, childUnits, generated } of mapConcurrently(levelSelections, maxUnitsAtOnce, (selection) =>
-          planWithGenerators(selection, planOptions),
+        for await (const { plan, childUnits, generated, selection, prerequisites = [] } of mapConcurrently(
+          levelSelections,
+          maxUnitsAtOnce,
+          (selection) => planWithGenerators(selection, planOptions),
         )) {
           if (signal?.aborted) return;
           for (const child of childUnits) {
@@ -152,13 +176,15 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
             totalCount++;
           }
           onProgress?.(++doneCount, totalCount);
-          const isFailingSharedOverlay = options.applySetMode === "found" && failsInSharedBase(workspace, plan);
-          const checkedPlan = checkSharedCreations(isFailingSharedOverlay ? skipIfMeantForOtherCluster(plan) : plan);
-          yield hasOnlyEmptyInputs ? withEmptyInputGap(checkedPlan) : checkedPlan;
+          const planAgain: CommitUnit["planAgain"] = async (earlierResults) =>
+            (await planSelectedUnit(planner, selection, { ...planOptions, earlierResults })).plan;
+          if (getUnitOrdering(plan.unit) === undefined) yield finishPlan(plan);
+          else commitUnits.push({ plan, prerequisites, planAgain });
           yield* generated;
         }
         currentLevel = nextLevel;
       }
+      for (const plan of await planCommit(commitUnits, commitContext)) if (!signal?.aborted) yield finishPlan(plan);
     },
     applyScope(plan, accepted = []) {
       const { source } = plan.unit;

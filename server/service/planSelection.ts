@@ -10,6 +10,7 @@ import { decodeText } from "../files/textEncoding.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
 import type { InputFileText, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
+import { listPrerequisites, type Prerequisite } from "../plan/commit/prerequisites.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { createSourceTexts } from "../plan/sourceTexts.ts";
 import { listFindings } from "../plan/summary.ts";
@@ -32,6 +33,7 @@ export interface PlannedSelection {
   readonly plan: Plan;
   /** The units that the planned unit's objects declare. */
   readonly childUnits: readonly ApplyUnit[];
+  readonly prerequisites?: readonly Prerequisite[];
 }
 
 export async function planSelectedUnit(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
@@ -102,6 +104,7 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
   };
   return {
     plan: options.snapshots && renderedUnit.release !== undefined ? { ...plan, release: renderedUnit.release } : plan,
+    prerequisites: plan.unit.deployer === undefined ? [] : listPrerequisites(plan, renderedUnit),
     childUnits: await planner.catalog.findChildUnits(selectsAllObjects ? renderedUnit : unitWithSelectedObjects),
   };
 }

@@ -27,7 +27,8 @@ export interface PollSchedulerOptions {
   readonly live: LiveObjectStore;
   readonly namespaces: NamespaceChecker;
   readonly pruning: PruneAnalyzer;
-  readonly listChartCrds: (file: OpenFile) => readonly Pick<ClusterObjectKey, "key">[];
+  /** Lists further objects that the file's plan depends on, once its own objects are known. */
+  readonly listRelatedObjects: (file: OpenFile) => readonly Pick<ClusterObjectKey, "key">[];
   readonly documentCache: DocumentCache;
   readonly analysis: FileAnalyzer;
   readonly waitUntilReady: () => Promise<void>;
@@ -92,7 +93,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
       await namespaces.fetch(listEagerReadKeys(file), ageMs);
       await pruning.render(file);
       await readUntilNoNewObjects(() => pruning.listPruneCandidates(file), fetchDueObjects);
-      await fetchDueObjects(options.listChartCrds(file));
+      await fetchDueObjects(options.listRelatedObjects(file));
     }
     if (options.keepsFresh) updateWatches();
   }

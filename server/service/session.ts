@@ -9,6 +9,7 @@ import { createFileAnalyzer } from "../analysis/analysis.ts";
 import { createApplierResolver } from "../analysis/appliers.ts";
 import { createChangeEvents } from "../analysis/changeEvents.ts";
 import { createPruneAnalyzer } from "../analysis/pruning.ts";
+import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
 import { createGraph, isSameJson } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import { createDocumentCache } from "../documents/documentCache.ts";
@@ -70,10 +71,11 @@ export function createSession(options: SessionOptions): Session {
   const getConfig = (): SessionConfig => configInput.get();
 
   const documentCache = createDocumentCache(graph, { recoversFromSyntaxErrors: keepsFresh, isBatch });
-  const crds = createCrdLookup(graph, disk, () => diskScanner.scan([]));
+  const crds = createCrdLookup(graph, disk, () => diskScanner.scan([]), options.earlierResults);
   // A kind that was missing may have been installed, so reread live objects when schemas change.
   const kinds = createKindSchemaResolver(graph, {
     findWorkspaceCrdKind: crds.findCustomKind,
+    findKindAppliedEarlier: crds.findKindAppliedEarlier,
     log,
     isBatch,
     onSchemaChange: () => scheduleAllLiveReads(maxLiveAgeMs.view),
@@ -192,7 +194,10 @@ export function createSession(options: SessionOptions): Session {
     live: liveStore,
     namespaces,
     pruning,
-    listChartCrds: (file) => listChartCrdsOfFile(snapshotSources, builds, file),
+    listRelatedObjects: (file) => [
+      ...listChartCrdsOfFile(snapshotSources, builds, file),
+      ...listObjectsAtRisk(liveStore, documentCache, file),
+    ],
     documentCache,
     analysis,
     waitUntilReady: diskScanner.whenIdle,

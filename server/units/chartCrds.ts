@@ -1,12 +1,14 @@
 /**
  * Finds the CRDs in a chart's `crds/` folders that an apply creates if the cluster lacks them. These CRDs are not part of the Helm release.
  */
+
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { createLruCache } from "../common/lruCache.ts";
+import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { parseCrds } from "../files/customKinds.ts";
@@ -24,8 +26,8 @@ export interface ChartCrd {
 type ChartCrdDependencies = Pick<SnapshotDependencies, "live" | "documentCache" | "pruning">;
 
 /**
- * Lists the chart's CRDs that the apply may create. For an upgrade by Flux, lists only those whose kinds the release needs and the cluster
- * lacks, so that checking an installed release normally reads and parses no CRDs.
+ * Lists the chart's CRDs that the apply may create or change. Unless Flux starts an upgrade, lists only those whose kinds the release needs
+ * and the cluster lacks, so that checking an installed release normally reads and parses no CRDs.
  */
 export function listChartCrds(sources: ChartCrdDependencies, build: UnitBuild): readonly ChartCrd[] {
   const { file, release, rendering, omittedObjectCount } = build;
@@ -35,7 +37,13 @@ export function listChartCrds(sources: ChartCrdDependencies, build: UnitBuild): 
   const isInstalled = isReleaseInstalled(sources, file);
   const isAbsent =
     liveAnswers.length === 0 || keysOfUnservedKinds.length > 0 || liveAnswers.some(({ answer }) => answer.state === "absent");
-  if (isInstalled ? release.upgradesCrds === undefined || keysOfUnservedKinds.length === 0 : !isAbsent || !installsCrds(release)) return [];
+  const { action = release.identity?.isLocal ? "upgrade" : "nothing" } =
+    readDeployerConfig(sources.live, file, build.deployer).decision ?? {};
+  const listsAll = !isInstalled || action === "upgrade" || action === "reinstall";
+  if (
+    isInstalled ? release.upgradesCrds === undefined || !(listsAll || keysOfUnservedKinds.length > 0) : !isAbsent || !installsCrds(release)
+  )
+    return [];
   return parseChartCrds(rendering.crds)
     .map(({ key, value }) => {
       const kinds = readCrdKindNames(value);
@@ -44,7 +52,7 @@ export function listChartCrds(sources: ChartCrdDependencies, build: UnitBuild): 
       );
       return { key, value, dependents };
     })
-    .filter(({ dependents }) => !isInstalled || dependents.length > 0);
+    .filter(({ dependents }) => listsAll || dependents.length > 0);
 }
 
 /** Lists the CRDs that an upgrade by the helm command leaves out, unless the user has chosen to skip them. */
@@ -83,7 +91,7 @@ interface ParsedChartCrd extends Omit<ChartCrd, "dependents"> {
 /** Cached by text, since each edit of a value renders the chart again, and large CRDs take seconds to parse. */
 const crdsByText = createLruCache<string, readonly ParsedChartCrd[]>(128);
 
-const parseChartCrds = memoize((texts: readonly string[]): readonly ParsedChartCrd[] => {
+export const parseChartCrds: (texts: readonly string[]) => readonly ParsedChartCrd[] = memoize((texts) => {
   const crds = texts.flatMap((text) => {
     const crdsOfFile =
       crdsByText.get(text) ??

@@ -12,7 +12,7 @@ export interface ApplyPolicy {
   /** The name shown to users: "Flux", "Argo CD", "Helm". */
   readonly tool: string;
   /** Why the deployer is not applying anything at present. */
-  readonly pauseReason?: "suspended" | "manual sync" | undefined;
+  readonly pauseReason?: "suspended" | "no upgrade" | "manual sync" | undefined;
   readonly ignore?: IgnoredFieldsPolicy | undefined;
   readonly managerAdoption?: ManagerAdoptionPolicy | undefined;
   readonly recreation?: ObjectRecreationPolicy | undefined;
@@ -22,6 +22,10 @@ export interface ApplyPolicy {
   readonly dropsUnknownFields?: boolean;
   /** Built-in kinds pass through their Go types before they are sent, which adds defaults and empty maps. */
   readonly roundTripsThroughGoTypes?: boolean;
+  /** The deployer has no default namespace, so a namespaced object must name one. */
+  readonly requiresNamespace?: boolean;
+  /** The manifest is the whole object, so fields that only another deployer owns are left over from it. */
+  readonly succeedsOtherDeployers?: boolean;
   /** After the apply, every field of the manifest that is not ignored is reset to the manifest's value. */
   readonly correctsDrift?: boolean;
   /** All labels that the deployer adds to the manifest. If absent, they are inferred from the field manager's name. */
@@ -83,6 +87,8 @@ export interface ManagerAdoptionPolicy {
   readonly includesLastAppliedOwners?: true;
   /** If set, the deployer adopts the entries even when it applies without force. */
   readonly adoptsWithoutForce?: true;
+  /** If set, the deployer first dry-runs the manifest with the entries as they are, and stops if the server refuses that. */
+  readonly followsDryRun?: true;
   /** The explanation shown to the user, such as "Flux removes what kubectl set". */
   readonly because: string;
 }
@@ -91,10 +97,22 @@ export interface ManagerAdoptionPolicy {
 export interface ObjectRecreationPolicy {
   /** The explanation shown to the user, such as "force: true in Kustomization apps tells Flux to do so". */
   readonly because: string;
+  /** `invalid`: also for any other change that fails validation. `reinstalled`: once, whatever changes. */
+  readonly when?: "invalid" | "reinstalled";
   /** True if the deployer recreates the object at every apply, regardless of what changed. */
   readonly recreatesOnEveryApply?: boolean;
   /** True if only some versions of the deployer recreate the object; `because` names them. */
   readonly dependsOnDeployerVersion?: boolean;
+}
+
+/** A change for which the deployer uninstalls the last release instead of upgrading it. */
+export interface ReleaseUninstall {
+  readonly release: { readonly name: string; readonly namespace: string };
+  /** The key path of the changed field in the deployer's object. */
+  readonly keys: readonly string[];
+  /** A clause such as "the release name changes from a to b". */
+  readonly reason: string;
+  readonly advice: string;
 }
 
 export interface HelmReleaseIdentity {
@@ -138,14 +156,16 @@ export interface PrunePolicy {
   readonly keepAnnotation: string;
   /** Set if `keepAnnotation` can be added to the live object by hand, because the deployer does not remove it. */
   readonly keepsManualAnnotation?: true;
+  /** Why the object is deleted, if the reason is not its absence from the apply unit's files. */
+  readonly cause?: string;
+  /** The kind of unit whose earlier apply of the object keeps it from being pruned, such as "Kustomization". */
+  readonly sparedBy?: string;
   /** Advice on preventing the deletion if no annotation can prevent it. */
   readonly preventPruneAdvice?: string;
 }
 
 export interface PrunedObject extends PrunePolicy {
   readonly live: Value;
-  /** Why the object is deleted, if the reason is not its absence from the apply unit's files. */
-  readonly cause?: string;
   /** Whether deleting the object also deletes the objects that it deployed. */
   readonly cascades?: boolean;
 }

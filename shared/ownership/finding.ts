@@ -19,6 +19,7 @@ const messagePrefixesByVerdict = {
   /** With the verdicts `changes`, `keeps` and `changesRepeatedly`, the statement's `detail` starts with a verb: "delete data.level: …". */
   changes: (apply: string) => `${apply} will `,
   losesData: (apply: string) => `Data loss: ${apply} will `,
+  mayLoseData: (apply: string) => `Data loss: ${apply} may `,
   keeps: (apply: string) => `${apply} won't `,
   changesRepeatedly: "Each apply will ",
   reverted: (apply: string) => `${apply} won't last: `,
@@ -54,6 +55,8 @@ export interface FindingStatement {
   readonly unitName?: string;
   /** The tool's own word for the apply. */
   readonly operation?: "Apply" | "Install" | "Upgrade" | "Sync" | undefined;
+  /** Set if the deployer does not make this change now, so that the finding is about a later apply. */
+  readonly isDeferred?: true;
   /** Extra sentences about the source file, appended to the message: "This file also serves staging". */
   readonly notes?: readonly string[];
 }
@@ -89,8 +92,9 @@ export function adviseFieldRemoval(result = "", removalTarget = "the line"): Adv
   return { advice: `Remove ${removalTarget}${result}`, removalResult: result };
 }
 
-export function composeFindingMessage({ verdict, detail, advice, unitName, operation, notes = [] }: FindingStatement): string {
-  return [composeMessagePrefix(verdict, unitName, operation) + detail, ...(advice === undefined ? [] : [advice]), ...notes].join(". ");
+export function composeFindingMessage({ verdict, detail, advice, unitName, operation, isDeferred, notes = [] }: FindingStatement): string {
+  const subject = isDeferred ? `A later ${(operation ?? "Apply").toLowerCase()}` : operation;
+  return [composeMessagePrefix(verdict, unitName, subject) + detail, ...(advice === undefined ? [] : [advice]), ...notes].join(". ");
 }
 
 /** The message without its advice, for outputs that print the advice separately. */

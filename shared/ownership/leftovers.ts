@@ -57,7 +57,10 @@ function computeFieldsLeftByEarlierApplies(snapshot: Snapshot): readonly FieldLe
     isEntryAdoptedByApplier(snapshot, entry) && (!isManualClient(entry.manager) || writesWholeObjects(entry.manager));
   const isFormerEntry = (entry: ManagedFieldsEntry): boolean =>
     applier.with === "server-side"
-      ? isClientSideEntry(entry) || isAppliersSecondaryEntry(snapshot, entry) || isMigrated(entry)
+      ? isClientSideEntry(entry) ||
+        isAppliersSecondaryEntry(snapshot, entry) ||
+        isMigrated(entry) ||
+        isPreviousDeployersEntry(snapshot, entry)
       : writesWholeObjects(entry.manager) || (applier.with === "client-side" && isApplyEntryOf(applier.manager, entry));
   const formerEntries = entries.filter((entry) => entry.apiVersion === object.apiVersion && isFormerEntry(entry));
   if (formerEntries.length === 0) return [];
@@ -85,6 +88,12 @@ function computeFieldsLeftByEarlierApplies(snapshot: Snapshot): readonly FieldLe
     }
   }
   return leftoversByPath.size === 0 || isPartialManifest(snapshot) ? [] : [...leftoversByPath.values()];
+}
+
+/** Whether the entry is that of another deploy tool, whose fields the applier never removes. */
+export function isPreviousDeployersEntry({ applier, policy }: Snapshot, { manager, subresource }: ManagedFieldsEntry): boolean {
+  if (!applier.decided || policy?.succeedsOtherDeployers !== true || subresource !== "" || manager === applier.manager) return false;
+  return /^(?:helm|helm-controller|kustomize-controller|argocd-controller|argocd-application-controller)$/.test(manager);
 }
 
 /** The enclosing item or map that the manifest omits entirely and in which no other manager owns a field. */

@@ -5,7 +5,7 @@ import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
 import { findMetadataTypeError } from "../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../manifest/placeholders.ts";
-import { findExclusiveFieldPairs } from "./excludedFields.ts";
+import { getDecisiveSnapshot, listInvalidPaths } from "./decisiveWrite.ts";
 import { findImmutableFieldChanges } from "./immutable.ts";
 import { findInvalidFields, formatValidationError } from "./invalidFields.ts";
 import { memoize } from "./memoize.ts";
@@ -23,6 +23,11 @@ import { findFieldsHelm3LeavesDrifted, unknownLastReleaseCaveat } from "./unpatc
 export type FinalApplyOutcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
 export const getFinalApplyOutcome: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snapshot) => {
+  const decisiveSnapshot = getDecisiveSnapshot(snapshot);
+  if (decisiveSnapshot !== snapshot) {
+    const outcome = getFinalApplyOutcome(decisiveSnapshot);
+    return outcome.verdict === "creates" ? { ...outcome, verdict: "changes" } : outcome;
+  }
   const caveat = findDeployerVersionCaveat(snapshot) ?? findOutdatedCrdCaveat(snapshot);
   return caveat === undefined
     ? getOutcomeGivenUnknownInputs(snapshot)
@@ -103,6 +108,7 @@ export function hasUnmodelledDeployerOptions({ policy }: Snapshot): boolean {
 
 /** Whether the deployer deletes the live object and creates it again. */
 export function isRecreatedByDeployer(snapshot: Snapshot): boolean {
+  if (getDecisiveSnapshot(snapshot).deletedFirst !== undefined) return snapshot.live.state === "live";
   const recreation = snapshot.live.state === "live" ? snapshot.policy?.recreation : undefined;
   return recreation !== undefined && (recreation.recreatesOnEveryApply === true || findImmutableFieldChanges(snapshot).length > 0);
 }
@@ -120,6 +126,7 @@ function isRefusedForEveryApplier(snapshot: Snapshot): boolean {
   if (isServerSideOrUnknownApplier(snapshot) && isList(valueAt(object.value, "metadata", "managedFields"))) return true;
   if (patchClearsResourceVersion(snapshot)) return true;
   if (findRemovedStoredVersions(snapshot).length > 0 || findFinalizersAddedWhileDeleting(snapshot).length > 0) return true;
+  if (lacksRequiredNamespace(snapshot)) return true;
   if (hasNamespaceMismatch(snapshot) || isKindMissingFromCluster(snapshot) || findMetadataTypeError(snapshot.object.value) !== undefined)
     return true;
   return findFatalValidationErrors(snapshot).some(
@@ -134,6 +141,17 @@ export function hasNamespaceMismatch({ object, kind, namespaceFlag }: Snapshot):
   return kind.namespaced && kind.schemaSource !== "deduced" && !hasPlaceholderAtOrBelow(object, path, kind.type);
 }
 
+/** Whether a namespaced object names no namespace, although its deployer has no default. */
+export function lacksRequiredNamespace({ object, kind, policy, rendered, live, applier }: Snapshot): boolean {
+  if (policy?.requiresNamespace !== true || object.namespace !== undefined || !kind.namespaced || kind.schemaSource === "deduced")
+    return false;
+  if (!applier.decided) return false;
+  if (rendered !== undefined) return rendered === "as deployed";
+  // If the deployer has applied a manifest that is checked as written, something that is not visible here supplies the namespace.
+  if (live.state !== "live") return live.state === "absent";
+  return !live.live.managedFields.some(({ manager }) => manager === applier.manager);
+}
+
 /** Whether the cluster lacks the kind and no CRD in the same apply defines it. */
 export function isKindMissingFromCluster({ live, definesKind = false }: Snapshot): boolean {
   return live.state === "noSuchKind" && live.source.from === "cluster" && !definesKind;
@@ -141,6 +159,7 @@ export function isKindMissingFromCluster({ live, definesKind = false }: Snapshot
 
 /** The rejected fields: immutable ones that change (unless the object is recreated), mutually exclusive ones and invalid ones. */
 export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
+  if (getDecisiveSnapshot(snapshot) !== snapshot) return listRefusedFields(getDecisiveSnapshot(snapshot));
   const { object, kind, live, applier, policy } = snapshot;
   if (!applier.decided || (live.state === "live" && live.stale !== undefined)) return [];
   const immutableChanges =
@@ -150,8 +169,7 @@ export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = m
   return [
     ...(failsOnMissingIgnoredFields(snapshot) ? findMissingIgnoredFields(snapshot) : []),
     ...immutableChanges.filter((change) => !mayResolveToLiveValue(object, change.path, kind.type, change.live)),
-    ...[...findExclusiveFieldPairs(snapshot), ...findInvalidFields(snapshot)].filter(
-      ({ path }) => !hasPlaceholderAtOrBelow(object, path, kind.type),
-    ),
-  ].map(({ path }) => path);
+  ]
+    .map(({ path }) => path)
+    .concat(listInvalidPaths(snapshot));
 });

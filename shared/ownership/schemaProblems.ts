@@ -54,7 +54,7 @@ const validateWithPlaceholders = memoize((snapshot: Snapshot): readonly SchemaPr
 /** The violations that make the apply fail. A patch may contain duplicate items, and unknown fields from Helm 3 are dropped. */
 export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaProblem[] {
   const problems = findValidationErrors(snapshot);
-  if (isServerSideOrUnknownApplier(snapshot)) return problems;
+  if (isServerSideOrUnknownApplier(snapshot)) return problems.filter((problem) => !isDroppedByGoType(snapshot, problem));
   return problems.filter(
     ({ kind }) => kind === "wrongType" || kind === "unreadable" || (kind === "undeclared" && !dropsUnknownFields(snapshot)),
   );
@@ -67,6 +67,21 @@ export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaPr
 export function dropsUnknownFields({ applier, policy }: Pick<Snapshot, "applier" | "policy">): boolean {
   return applier.decided && (applier.with === "helm3" || (applier.with !== "server-side" && policy?.dropsUnknownFields === true));
 }
+
+/**
+ * Whether an unknown field never reaches the server, because the deployer first converts the object to its Go type. An object that cannot
+ * be converted is sent as it is. Counterpart in Go: `UnstructuredListWithScheme` of Flux's pkg/ssa.
+ */
+export function isDroppedByGoType(snapshot: Snapshot, { kind, path }: SchemaProblem): boolean {
+  const { policy, object } = snapshot;
+  if (kind !== "undeclared" || policy?.roundTripsThroughGoTypes !== true || kindsSentAsWritten.includes(object.kind)) return false;
+  const bundledType = findBundledKind(object.apiVersion, object.kind)?.type;
+  // The deployer keeps a field of a newer Kubernetes, and an older server then refuses it.
+  if (bundledType === undefined || typeAtPath(bundledType, path) !== undefined) return false;
+  return findValidationErrors(snapshot).every((problem) => problem.kind !== "wrongType" && problem.kind !== "unreadable");
+}
+
+const kindsSentAsWritten: readonly string[] = ["Role", "ClusterRole", "CustomResourceDefinition", "APIService"];
 
 /** The number of errors is limited because locating each one takes time linear in the size of its map or list. */
 const maxValidationErrors = 100;
@@ -131,8 +146,9 @@ export function suggestFieldName({ object, kind }: Snapshot, path: FieldPath): s
 
 /** The intended paths of misspelled fields, so that they are not reported as removed. */
 export function listIntendedPathsOfTypos(snapshot: Snapshot): readonly FieldPath[] {
-  return findValidationErrors(snapshot).flatMap(({ kind, path }) => {
-    const intendedName = kind === "undeclared" ? suggestFieldName(snapshot, path) : undefined;
+  return findValidationErrors(snapshot).flatMap((problem) => {
+    const { kind, path } = problem;
+    const intendedName = kind === "undeclared" && !isDroppedByGoType(snapshot, problem) ? suggestFieldName(snapshot, path) : undefined;
     return intendedName === undefined ? [] : [[...path.slice(0, -1), field(intendedName)]];
   });
 }

@@ -8,12 +8,12 @@ import { normalizeAsGoClientSends } from "../apply/asStored.ts";
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
-import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
+import { comparePathElements, type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { childAt, difference, fieldSetFromPaths, hasAtOrBelow, isEmpty, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
-import { valueAtPath } from "../typed/atPath.ts";
+import { listValueChildren, valueAtPath } from "../typed/atPath.ts";
 import { mergeValidatedValues } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
@@ -24,6 +24,7 @@ import { withIgnoredFieldsFromLive } from "./ignoredFields.ts";
 import { memoize } from "./memoize.ts";
 import { findAppliersManagedFieldsEntry } from "./owners.ts";
 import { listHelmReleaseMetadata } from "./releaseOwnership.ts";
+import { findValidationErrors, isDroppedByGoType } from "./schemaProblems.ts";
 import { convertMaskedStringData } from "./secrets.ts";
 import type { LiveObject, LiveSource, Snapshot } from "./snapshot.ts";
 
@@ -49,7 +50,9 @@ export function isNormalizedByDeployer({ policy, object }: Snapshot): boolean {
 
 function buildSentObject(snapshot: Snapshot): Value {
   const { applier, live, policy } = snapshot;
-  let sentObject = withResolvedNamespace(snapshot);
+  let sentObject = findValidationErrors(snapshot)
+    .filter((problem) => isDroppedByGoType(snapshot, problem))
+    .reduce((object, { path }) => withoutUnknownField(object, path, snapshot.kind.type), withResolvedNamespace(snapshot));
   for (const [key, value] of policy?.trackingLabels ?? []) sentObject = setNestedValue(sentObject, ["metadata", "labels", key], value);
   for (const [key, value] of policy?.initialTrackingAnnotations ?? [])
     sentObject = setNestedValue(sentObject, ["metadata", "annotations", key], value);
@@ -68,6 +71,17 @@ function buildSentObject(snapshot: Snapshot): Value {
   return applierEntry !== undefined && isNormalizedByDeployer(snapshot)
     ? addDefaultsOwnedByApplier(snapshot, objectWithTracking, applierEntry, live.live)
     : objectWithTracking;
+}
+
+/** `removeItems` cannot do this, since it needs the removed field's type. */
+function withoutUnknownField(value: Value, [element, ...remainingPath]: FieldPath, type: SchemaType | undefined): Value {
+  if (element === undefined || !(isMap(value) || isList(value))) return value;
+  const children = listValueChildren(value, type).flatMap((child) => {
+    if (comparePathElements(child.element, element) !== 0) return child;
+    return remainingPath.length === 0 ? [] : { ...child, value: withoutUnknownField(child.value, remainingPath, child.type) };
+  });
+  if (isList(value)) return children.map((child) => child.value);
+  return new Map(children.map((child) => [child.element.kind === "field" ? child.element.name : "", child.value]));
 }
 
 /** The namespace in which the live object was looked up in the cluster; undefined if it is unknown or the object was read from a file. */

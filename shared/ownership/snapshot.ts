@@ -5,7 +5,7 @@ import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
-import type { ApplyPolicy, PrunedObject } from "./applyPolicy.ts";
+import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
 import type { Severity } from "./finding.ts";
 import type { RenderFacts } from "./renderFacts.ts";
 
@@ -22,6 +22,22 @@ export interface Snapshot {
   readonly possiblePolicies?: readonly (ApplyPolicy | undefined)[];
   /** For a new object: the live objects of the same kind that its apply unit applied earlier and no longer contains. */
   readonly replaces?: readonly PrunedObject[];
+  /** Set by `getDecisiveSnapshot` if the deployer deletes the live object before this creation. `refusedSnapshot`: its refused dry run. */
+  readonly deletedFirst?: { readonly live: Value; readonly because: string; readonly refusedSnapshot: Snapshot | undefined };
+  /** Set if the object declares a release, which this change uninstalls. `deletedObjects` lists only kinds that can hold data. */
+  readonly reinstall?:
+    | (ReleaseUninstall & {
+        readonly deletedObjects: readonly {
+          readonly key: {
+            readonly apiVersion: string;
+            readonly kind: string;
+            readonly namespace: string | undefined;
+            readonly name: string;
+          };
+          readonly live: Value | undefined;
+        }[];
+      })
+    | undefined;
   /**
    * Set if the object was rendered from a kustomization or chart. `as deployed`: including what Flux or Argo CD adds. `alone`: from the
    * kustomization's or chart's own files only.

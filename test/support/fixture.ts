@@ -25,8 +25,10 @@
  * In YAML, a missing apiVersion, kind (of the live object), metadata.name or metadata.namespace gets a default.
  */
 
+import { findReinstall } from "../../server/analysis/reinstalls.ts";
 import { findOtherTrackingUnit } from "../../server/deployers/otherUnit.ts";
 import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/deployers/policy.ts";
+import { readObjectKey } from "../../server/live/liveStore.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
@@ -102,6 +104,12 @@ export function readFixture(source: string): Fixture {
       ...snapshot(document, object, live, as, kind, config),
       ...namespaceOf(sections),
       levels,
+      reinstall: findReinstall(
+        { answer: (_, key) => (key.kind === object.kind ? live : { state: "pending" }) },
+        { kubeconfig: undefined, context: undefined, namespace: undefined },
+        readObjectKey(object.value),
+        object.value,
+      ),
       sharedWith: "live" in live ? findOtherTrackingUnit(config, live.live) : undefined,
       ...(unset !== undefined && { renderFacts: { unsetVariables: [{ names: [unset], keys }] } }),
       ...(randomField && { renderFacts: { unknownInputs: [{ name: randomInputName, fields: [randomField], incomplete: [] }] } }),

@@ -4,7 +4,7 @@
  */
 
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { countActions, formatActionCounts } from "../../plan/summary.ts";
+import { countActions, describeDeferredChanges, formatActionCounts } from "../../plan/summary.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
 import { describeFailures } from "../textReport.ts";
@@ -46,7 +46,7 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[]): strin
 
 function printHeadline({ plans, isComplete }: PlanRun): string {
   const counts = countActions(plans);
-  const otherActionsText = formatActionCounts({ ...counts, fail: 0 });
+  const otherActionsText = [formatActionCounts({ ...counts, fail: 0 }), describeDeferredChanges(plans)].filter(Boolean).join("; ");
   const outcome =
     counts.fail > 0
       ? `${describeFailures(plans, (count) => formatCount(count, "object"))}${otherActionsText && `; ${otherActionsText}`}`

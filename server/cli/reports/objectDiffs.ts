@@ -46,14 +46,15 @@ function printObjectDiff({ unit }: Plan, plannedObject: PlannedObject, useColor:
   const { action, states, object, applier } = plannedObject;
   if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete")) return undefined;
   const title = sanitizeLine(unit.source.kind === "files" ? formatObjectKey(object) : `${formatObjectKey(object)} of ${unit.name}`);
+  const label = `${labelByAction[action]}${plannedObject.isDeferred ? ", later" : plannedObject.isUncertain ? ", possibly" : ""}`;
   const printedStates = printBeforeAndAfter(states);
-  if (printedStates === undefined) return { action, title, text: `# ${title} (${labelByAction[action]}) is too large to show\n` };
+  if (printedStates === undefined) return { action, title, text: `# ${title} (${label}) is too large to show\n` };
   const lostOwnersByLine = findLostOwners(states, printedStates.before, applier?.decided ? applier.manager : undefined);
   const annotateLine = (line: number, text: string): string =>
     lostOwnersByLine.has(line) ? `${text}  # taken from ${lostOwnersByLine.get(line)}` : text;
   const text = printUnifiedDiff(
     { name: `${title} (${states.before === undefined ? "absent" : "live"})`, text: printedStates.before.text, show: annotateLine },
-    { name: `${title} (${labelByAction[action]})`, text: printedStates.after.text },
+    { name: `${title} (${label})`, text: printedStates.after.text },
     useColor,
   );
   return text === "" ? undefined : { action, title, text };

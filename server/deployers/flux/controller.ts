@@ -1,7 +1,11 @@
 /** Helpers shared by the deployers for Flux's kustomize-controller and helm-controller. */
+
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { ApplyPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import { type ApplyRequest, describeController, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
+import { type ApplyRequest, type ControllerObject, describeController, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
+
+export const kustomizeApiGroup = "kustomize.toolkit.fluxcd.io";
 
 /** Whether one of the objects has the label or annotation. Flux compares the value in any letter case. */
 export function hasLabelOrAnnotation(key: string, value: string, ...objects: readonly (Value | undefined)[]): boolean {
@@ -27,6 +31,27 @@ export function createOwnerLabels(
     [`${group}/name`, controller.name],
     [`${group}/namespace`, controller.namespace],
   ]);
+}
+
+export function getPauseReason({ decision }: ApplyRequest): ApplyPolicy["pauseReason"] {
+  if (decision?.cause === "suspended") return "suspended";
+  return decision?.action === "nothing" || decision?.action === "blocked" ? "no upgrade" : undefined;
+}
+
+/** Lists the objects that `spec.dependsOn` names. One with a `readyExpr` is left out, since that may replace the check. */
+export function readDependencies(controller: ControllerObject): readonly ObjectKey[] {
+  const references = listAt(controller.value, "spec", "dependsOn").filter((reference) => !stringAt(reference, "readyExpr"));
+  return references.map((reference) => resolveReference(reference, controller));
+}
+
+/** Completes a reference with the kind and namespace of the object that holds it. */
+export function resolveReference(reference: Value | undefined, { value, namespace }: ControllerObject): ObjectKey {
+  return {
+    apiVersion: stringAt(value, "apiVersion") ?? "",
+    kind: stringAt(reference, "kind") ?? stringAt(value, "kind") ?? "",
+    namespace: stringAt(reference, "namespace") || namespace,
+    name: stringAt(reference, "name") ?? "",
+  };
 }
 
 export function readInventory(liveController: Value): readonly ObjectKey[] {

@@ -1,24 +1,42 @@
 /** How helm-controller applies a HelmRelease. Counterpart in Go: its package `internal/action`. */
+
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
-import type { ApplyPolicy, HelmReleaseIdentity, ManagerAdoptionPolicy } from "../../../shared/ownership/applyPolicy.ts";
+import { findOwningHelmRelease, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
+import type {
+  ApplyPolicy,
+  HelmReleaseIdentity,
+  ManagerAdoptionPolicy,
+  ObjectRecreationPolicy,
+  PrunePolicy,
+} from "../../../shared/ownership/applyPolicy.ts";
 import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
 import type { ApplyMethod } from "../../../shared/ownership/snapshot.ts";
-import { type ApplyRequest, type CascadingDeletion, type Deployer, describeController } from "../deployer.ts";
+import {
+  type ApplyRequest,
+  type ApplyStep,
+  type CascadingDeletion,
+  type Deployer,
+  type DeployerConfig,
+  describeController,
+  isSameTrackingOwner,
+} from "../deployer.ts";
 import { findLastHelmApplyMethod, readHelmResourcePolicy } from "../helm/command.ts";
 import { isDeletedByUninstall } from "../helm/uninstall.ts";
 import { isKind } from "../locatedFields.ts";
 import {
   createOwnerLabels,
   findUnknownOptions,
+  getPauseReason,
   hasLabelOrAnnotation,
   listTargetClusterWarnings,
+  readDependencies,
   readOwnerLabels,
   readSameClusterInventory,
 } from "./controller.ts";
 import { handOverFromHelmRelease } from "./fieldHandover.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
+import { decideRelease } from "./releaseDecision.ts";
 
 const apiGroup = "helm.toolkit.fluxcd.io";
 const fieldManager = "helm-controller";
@@ -28,9 +46,16 @@ export const fluxHelmRelease: Deployer = {
   kind: "HelmRelease",
   manager: fieldManager,
   matchesApplier: (applier) => applier.manager === fieldManager,
+  decide: decideRelease,
+  getOrdering(controller) {
+    const spec = valueAt(controller.value, "spec");
+    const createdNamespace = valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined;
+    return { dependencies: readDependencies(controller), awaitedObjects: [], createdNamespace };
+  },
+  getEffectOfFailure,
   chooseApplyMethod,
   policy: createApplyPolicy,
-  getPrunePolicy: ({ controller }, live) => ({ tool: "Flux", unit: describeController(controller), ...readHelmResourcePolicy(live) }),
+  getPrunePolicy,
   findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   findCascadingDeletion,
   findHelmValuesKeyPath: () => ["spec", "values"],
@@ -57,6 +82,33 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
 const preventUninstallAdvice =
   'To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. "helm.sh/resource-policy: keep" helps only if the release renders it, by values or postRenderers';
 
+/** Helm resolves every kind before it writes. It goes on after a refused write, but then deletes nothing. */
+function getEffectOfFailure(failure: ApplyStep, step: ApplyStep): "stopped" | undefined {
+  return step.action === "delete" || failure.live?.state === "noSuchKind" ? "stopped" : undefined;
+}
+
+function getPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
+  const policy = { tool: "Flux", unit: describeController(config.controller), ...readHelmResourcePolicy(live) };
+  const [cause, uninstall] = [describeUninstall(config), config.decision?.uninstall];
+  if (cause === undefined || uninstall === undefined) return policy;
+  const notPrunedReason = isDeletedByUninstall(live) === false ? policy.notPrunedReason : undefined;
+  const { tool, unit, keepAnnotation } = policy;
+  return { tool, unit, keepAnnotation, notPrunedReason, cause, preventPruneAdvice: uninstall.advice };
+}
+
+function describeUninstall({ decision }: DeployerConfig): string | undefined {
+  return decision?.uninstall && `Flux uninstalls release ${decision.uninstall.release.name}, because ${decision.uninstall.reason}`;
+}
+
+function findRecreationPolicy(request: ApplyRequest): ObjectRecreationPolicy | undefined {
+  const { decision, live } = request;
+  const [because, owner] = [describeUninstall(request), live && findOwningHelmRelease(live.object)];
+  if (because === undefined || live === undefined || owner === undefined || decision?.uninstall === undefined) return undefined;
+  return isSameTrackingOwner(owner, decision.uninstall.release) && isDeletedByUninstall(live.object) !== false
+    ? { when: "reinstalled", because }
+    : undefined;
+}
+
 function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
   const spec = valueAt(request.controller?.value, "spec");
   // Drift correction writes Update entries, which look like a later client-side upgrade.
@@ -72,7 +124,7 @@ function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | 
 }
 
 function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
-  const { controller, manifest, isSuspended } = request;
+  const { controller, manifest } = request;
   const spec = valueAt(controller?.value, "spec");
   const controllerLabel = describeController(controller);
   const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(listAt(spec, "driftDetection", "ignore"), request);
@@ -82,8 +134,10 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
   const ignoreRuleReason = `driftDetection.ignore of ${controllerLabel} does not keep it during an upgrade`;
   return {
     tool: "Flux",
-    pauseReason: isSuspended ? "suspended" : undefined,
+    pauseReason: getPauseReason(request),
+    recreation: findRecreationPolicy(request),
     dropsUnknownFields: true,
+    succeedsOtherDeployers: true,
     correctsDrift,
     trackingLabels: ownerLabels && new Map(ownerLabels).set("app.kubernetes.io/managed-by", "Helm"),
     replaceOption: "upgrade.force",

@@ -1,9 +1,10 @@
 /** Finds and renders Flux HelmReleases. */
+
 import { createHash } from "node:crypto";
 import path from "node:path";
 import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { joinWithin, pathExists } from "../../files/repository.ts";
-import type { Release } from "../../render/helm/release.ts";
+import type { ChartIdentity, Release } from "../../render/helm/release.ts";
 import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import { throwRenderErrorAt } from "../../render/refusals.ts";
@@ -18,6 +19,7 @@ import { refuseUnknownOptions } from "../uncertainty.ts";
 import { listCommonMetadataEdits, runPostRenderer } from "./postRender.ts";
 import { readReleaseValues } from "./releaseValues.ts";
 import { findFluxSourceObject, findLocalFolder, mentionsFlux, openSourceFolder } from "./sources.ts";
+import { computeValuesDigest } from "./valuesDigest.ts";
 
 const isHelmRelease = (object: Value): boolean => isKind(object, "helm.toolkit.fluxcd.io", "HelmRelease");
 
@@ -50,23 +52,40 @@ export const helmReleaseDiscovery: UnitDiscovery = {
     const targetNamespace = stringAt(spec.value, "targetNamespace") || undefined;
     const chart = await resolveChart(spec, deployer?.namespace, workspace);
     const values = await readReleaseValues(spec, deployer?.namespace, workspace);
-    const crdUpgradePolicy = stringAt(spec.value, "upgrade", "crds") ?? "Skip";
+    const crdUpgradePolicy = stringAt(spec.value, "upgrade", "crds") || "Create";
     const { release, rendering } = await workspace.renderChart({
       ...chart,
       values: [...chart.values, ...values],
       flags: [],
-      name: shortenReleaseName(
-        stringAt(spec.value, "releaseName") || (targetNamespace === undefined ? name : `${targetNamespace}-${name}`),
-      ),
+      refusesDuplicateKeys: true,
+      name: composeReleaseName(name, stringAt(spec.value, "releaseName"), targetNamespace),
       namespace: targetNamespace ?? deployer?.namespace,
       ...(crdUpgradePolicy !== "Skip" && { upgradesCrds: crdUpgradePolicy === "Create" ? "create" : "replace" }),
       // The deprecated skipCRDs counts only where crds is not set.
       skipsCrds: (stringAt(spec.value, "install", "crds") || (valueAt(spec.value, "install", "skipCRDs") === true && "Skip")) === "Skip",
       skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
     });
-    return { release, rendering: await applyPostRenderers(rendering, object, release, workspace) };
+    const identity = rendering.chart && {
+      ...rendering.chart,
+      versionSuffix: classifyVersionSuffix(spec.value, chart),
+      valuesDigest: computeValuesDigest(values),
+      isLocal: chart.remote === undefined,
+    };
+    return {
+      release: { ...release, ...(identity && { identity }) },
+      rendering: await applyPostRenderers(rendering, object, release, workspace),
+    };
   },
 };
+
+function classifyVersionSuffix(spec: Value, { hasUnknownVersion }: ResolvedChart): ChartIdentity["versionSuffix"] {
+  if (!hasUnknownVersion) return undefined;
+  if (stringAt(spec, "chartRef", "kind") === "HelmChart") return "unknown";
+  const chartSpec = valueAt(spec, "chart", "spec");
+  const followsRevision =
+    stringAt(chartSpec, "reconcileStrategy") === "Revision" && stringAt(chartSpec, "sourceRef", "kind") !== "HelmRepository";
+  return followsRevision ? "revision" : "stable";
+}
 
 async function applyPostRenderers(
   chartRendering: Rendering,
@@ -190,10 +209,11 @@ function refuseMissingSource(reference: LocatedValue): never {
 const maxReleaseNameLength = 53;
 
 /**
- * Shortens a release name to 53 characters by truncating it and appending a hash.
- * Counterpart in Go: `ShortenName` of helm-controller.
+ * Names a HelmRelease's release. A name of more than 53 characters is truncated and gets a hash.
+ * Counterpart in Go: `GetReleaseName` and `ShortenName` of helm-controller.
  */
-function shortenReleaseName(name: string): string {
+export function composeReleaseName(objectName: string, releaseName: string | undefined, targetNamespace: string | undefined): string {
+  const name = releaseName || (targetNamespace === undefined ? objectName : `${targetNamespace}-${objectName}`);
   const hash = createHash("sha256").update(name).digest("hex").slice(0, 12);
   return name.length <= maxReleaseNameLength ? name : `${name.slice(0, maxReleaseNameLength - hash.length - 1)}-${hash}`;
 }

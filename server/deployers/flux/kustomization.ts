@@ -6,6 +6,7 @@ import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from 
 import { fluxManager } from "../../../shared/ownership/managers.ts";
 import {
   type ApplyRequest,
+  type ApplyStep,
   type CascadingDeletion,
   type Deployer,
   type DeployerConfig,
@@ -15,20 +16,24 @@ import {
 } from "../deployer.ts";
 import { isKind } from "../locatedFields.ts";
 import {
+  kustomizeApiGroup as apiGroup,
   createOwnerLabels,
   findUnknownOptions,
+  getPauseReason,
   hasLabelOrAnnotation,
   listTargetClusterWarnings,
+  readDependencies,
   readInventory,
   readOwnerLabels,
   readSameClusterInventory,
+  resolveReference,
 } from "./controller.ts";
 import { handOverFromKustomization } from "./fieldHandover.ts";
 import { selectIgnoredFields } from "./ignoreRules.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
+import { decideIfSuspended } from "./specAfterApply.ts";
 import { disablesSubstitution } from "./substitution.ts";
 
-const apiGroup = "kustomize.toolkit.fluxcd.io";
 const pruneDisabledAnnotation = `${apiGroup}/prune: disabled`;
 
 export const fluxKustomization: Deployer = {
@@ -36,6 +41,18 @@ export const fluxKustomization: Deployer = {
   kind: "Kustomization",
   manager: fluxManager,
   matchesApplier: ({ manager }) => manager === fluxManager,
+  decide: decideIfSuspended,
+  getOrdering(controller) {
+    const spec = valueAt(controller.value, "spec");
+    const { kind, namespace, name } = resolveReference(valueAt(spec, "sourceRef"), controller);
+    const healthChecks = listAt(spec, "healthChecks").map((reference) => resolveReference(reference, controller));
+    return {
+      dependencies: readDependencies(controller),
+      awaitedObjects: valueAt(spec, "wait") === true ? "all" : healthChecks,
+      revisionSource: [kind, namespace, name].join("/"),
+    };
+  },
+  getEffectOfFailure,
   chooseApplyMethod: () => "server-side",
   findSkipReason({ manifest, live }) {
     const isCreateOnly = live !== undefined && hasLabelOrAnnotation(`${apiGroup}/ssa`, "ifnotpresent", manifest);
@@ -47,6 +64,7 @@ export const fluxKustomization: Deployer = {
     unit: describeController(config.controller),
     notPrunedReason: findNoPruneReason(config, live),
     keepAnnotation: pruneDisabledAnnotation,
+    sparedBy: "Kustomization",
   }),
   findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
@@ -59,15 +77,28 @@ export const fluxKustomization: Deployer = {
   findCascadingDeletion,
 };
 
+/**
+ * Flux applies in three batches and prunes last. It dry-runs a whole batch before it applies any of it, but deletes under `force` during
+ * those dry runs. Counterpart in Go: `ApplyAllStaged`.
+ */
+function getEffectOfFailure(failure: ApplyStep, step: ApplyStep): "stopped" | "interrupted" | undefined {
+  const getBatch = ({ object: { kind } }: ApplyStep): number =>
+    ["CustomResourceDefinition", "Namespace", "ClusterRole"].includes(kind) ? 0 : kind.endsWith("Class") ? 1 : 2;
+  if (step.action !== "delete" && getBatch(step) < getBatch(failure)) return undefined;
+  return step.action === "replace" && getBatch(step) === getBatch(failure) ? "interrupted" : "stopped";
+}
+
 function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
-  const { controller, manifest, live, isSuspended } = request;
+  const { controller, manifest, live } = request;
   const controllerLabel = describeController(controller);
   const usesMergePolicy = hasLabelOrAnnotation(`${apiGroup}/ssa`, "merge", manifest, live?.object);
   const { selectors, areAllRulesEvaluated } = selectIgnoredFields(listAt(controller?.value, "spec", "ignore"), request);
   return {
     tool: "Flux",
-    pauseReason: isSuspended ? "suspended" : undefined,
+    pauseReason: getPauseReason(request),
     roundTripsThroughGoTypes: true,
+    requiresNamespace: controller !== undefined,
+    succeedsOtherDeployers: !usesMergePolicy,
     trackingLabels: createOwnerLabels(apiGroup, fluxManager, request),
     ignore: {
       liveValuePatchType: "json-patch",
@@ -96,6 +127,7 @@ const kubectlFieldAdoption: ManagerAdoptionPolicy = {
     { manager: "before-first-apply", isPrefix: true, operation: "Update" },
     { manager: fluxManager, isPrefix: true, operation: "Update" },
   ],
+  followsDryRun: true,
   because: "Flux removes what kubectl set",
 };
 
@@ -117,9 +149,9 @@ function findReconcileSkipReason(...objects: readonly (Value | undefined)[]): st
 
 function findRecreationPolicy({ controller, manifest, live }: ApplyRequest): ObjectRecreationPolicy | undefined {
   if (hasLabelOrAnnotation(`${apiGroup}/force`, "enabled", manifest, live?.object))
-    return { because: `${apiGroup}/force: enabled tells Flux to do so` };
+    return { when: "invalid", because: `${apiGroup}/force: enabled tells Flux to do so` };
   const isForced = valueAt(controller?.value, "spec", "force") === true;
-  return isForced ? { because: `force: true in ${describeController(controller)} tells Flux to do so` } : undefined;
+  return isForced ? { when: "invalid", because: `force: true in ${describeController(controller)} tells Flux to do so` } : undefined;
 }
 
 function findNoPruneReason({ controller }: DeployerConfig, liveObject: Value): string | undefined {
@@ -143,7 +175,7 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   const prunesOnDeletion = deletionPolicy === "MirrorPrune" ? valueAt(owner, "spec", "prune") === true : deletionPolicy !== "Orphan";
   if (!prunesOnDeletion || readInventory(owner).length === 0) return undefined;
   return {
-    policy: { tool: "Flux", keepAnnotation: pruneDisabledAnnotation },
+    policy: { tool: "Flux", keepAnnotation: pruneDisabledAnnotation, sparedBy: "Kustomization" },
     managedObjectKeys: readSameClusterInventory(owner),
     deletesObject(liveObject) {
       const tracker = readOwnerLabels(apiGroup, liveObject);

@@ -83,7 +83,9 @@ export const kustomizationDiscovery: UnitDiscovery = {
       workspace,
     );
     const edits = listCommonMetadataEdits(spec);
-    return { rendering: { ...rendering, objects: rendering.objects.map((item) => setFields(item, edits)) } };
+    const isGitSource = stringAt(source?.value, "kind") === "GitRepository";
+    const hasKnownSource = isGitSource || stringAt(spec.value, "sourceRef", "name") === "flux-system";
+    return { rendering: { ...rendering, hasKnownSource, objects: rendering.objects.map((item) => setFields(item, edits)) } };
   },
 };
 

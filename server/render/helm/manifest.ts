@@ -6,6 +6,7 @@ import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
 import { type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
+import { throwIfDuplicateKey } from "./duplicateKeys.ts";
 import { describeHelmFailure, toHelmRenderError } from "./failures.ts";
 import { separateHooks } from "./hooks.ts";
 import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
@@ -50,6 +51,7 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
     runAlongsideFirstHelmRun(inputs, rendering, runHelm, (run) => runHelmWithMarkers(inputs, candidateInputs, run, objectsPromise)),
     objectsPromise,
   ]);
+  if (inputs.release.refusesDuplicateKeys) throwIfDuplicateKey(objects, inputs);
   const probedObjects = maskSecretStoredValues(markUnknownFields(objects, probe, inputs), inputs.layers);
   const { declaredAt } = inputs.chart;
   const objectsWithTemplate = probedObjects.map((object, index) => ({ ...object, template: objects[index]?.template ?? "" }));

@@ -34,11 +34,15 @@ export interface Release {
   /** A first install leaves `crds/` out, as with `--skip-crds`. */
   readonly skipsCrds?: boolean;
   readonly includeHooks?: boolean;
+  /** The output passes through a post-renderer that refuses duplicate keys, as Flux's always does. */
+  readonly refusesDuplicateKeys?: boolean;
   readonly skipSchemaValidation?: boolean;
   /** The chart's own values.yaml is ignored, as with Flux's `valuesFiles`. */
   readonly replacesDefaults?: boolean;
   /** Flux appends a digest or a revision to the chart's version, so `.Chart.Version` is unknown. */
   readonly hasUnknownVersion?: boolean;
+  /** Set after rendering, by a deployer that upgrades only if this differs from the last release. */
+  readonly identity?: ChartIdentity;
   /** Overrides the cluster's capabilities. */
   readonly capabilities?: HelmCapabilities;
   /**
@@ -47,6 +51,17 @@ export interface Release {
   readonly rules?: ResolvedProjectConfig;
   /** The Flux or Argo CD object that declares the release. */
   readonly deployer?: DeployerObject;
+}
+
+/** What tells one release of a chart from the next. */
+export interface ChartIdentity {
+  readonly name: string;
+  readonly version: string;
+  /** What the deployer appends to the version: the source's revision, something that stays while the spec does, or something unknown. */
+  readonly versionSuffix: "revision" | "stable" | "unknown" | undefined;
+  readonly valuesDigest: string | undefined;
+  /** Whether the chart is in this repository. */
+  readonly isLocal: boolean;
 }
 
 /** Whether a first install creates the missing CRDs of `crds/`. */

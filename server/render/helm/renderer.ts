@@ -11,6 +11,7 @@ import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
 import { type ChartFile, createChartReader, getChartFileText } from "./chartFiles.ts";
+import { readChartMetadata } from "./dependencies.ts";
 import { listFieldSwitches } from "./fieldSwitches.ts";
 import { findHelmMajor } from "./helmVersion.ts";
 import { dependsOnOperation } from "./inputTexts.ts";
@@ -72,8 +73,10 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const { errors, crds = [] } = manifest;
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
     const notes = [...chart.notes, ...manifest.notes];
+    const metadata = readChartMetadata(chart.files, "");
     return {
       objects,
+      ...(metadata && { chart: { name: metadata.name, version: metadata.version } }),
       ...(leftOut.length > 0 && { leftOut }),
       ...(errors.length > 0 && { errors }),
       ...(notes.length > 0 && { notes }),

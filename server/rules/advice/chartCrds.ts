@@ -3,10 +3,11 @@ import { composeKubectlCommand } from "../../../shared/ownership/kubectlCommands
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 
 /** Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. */
-export function adviseApplyingChartCrds({ renderFacts, kind, live }: Snapshot): Advice | undefined {
+export function adviseApplyingChartCrds({ renderFacts, kind, live, keepsLiveCrd }: Snapshot): Advice | undefined {
   const crdUpgradePolicy = renderFacts?.crdOnUpgrade;
   if (crdUpgradePolicy === undefined || crdUpgradePolicy === "replace" || (kind.schemaSource !== "server" && live.state !== "noSuchKind"))
     return undefined;
+  if (crdUpgradePolicy === "create" && !keepsLiveCrd) return undefined;
   const source = "source" in live ? live.source : undefined;
   const apply =
     source && composeKubectlCommand({ source, namespace: undefined }, ["apply", "--server-side", "--force-conflicts", "-f", "-"]);

@@ -46,7 +46,7 @@ const ofText = [
   "yaml-problem",
 ];
 /** Rules about the live object's values, regardless of their owners. */
-const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "stale-resource-version"];
+const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "reinstalls-release", "stale-resource-version"];
 /** Rules about tracking labels and annotations. They need neither managedFields nor a schema. */
 const ofTracking = ["release-ownership", "shared-object"];
 /** Rules about the namespace of an absent object, and about an unknown kind. */
@@ -82,7 +82,7 @@ const situations: readonly Situation[] = [
   {
     title: "there is no live object",
     change: () => ({ live: { state: "absent", source: cluster } }),
-    speak: [...ofText, ...ofFirstSending, ...ofPlace, "null-value"],
+    speak: [...ofText, ...ofFirstSending, ...ofPlace, "invalid-field", "namespace-required", "null-value"],
   },
   {
     title: "a saved live object without its owners",
@@ -120,6 +120,7 @@ const situations: readonly Situation[] = [
       ...ofTracking,
       "apply-fails",
       "deployer-option",
+      "reinstalls-release",
       // For these kinds the text alone decides, or a table that lists them.
       ...["crd-list-type", "generate-name", "immutable-field", "injected-placeholder", "same-object-twice", "server-set-field"],
       ...["text-after-document-end", "write-only-field", "yaml-duplicate-key", "yaml-problem"],

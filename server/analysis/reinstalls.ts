@@ -1,0 +1,49 @@
+/** Finds out whether the change to a deployer's own object, such as a HelmRelease, makes it uninstall its release. No chart is needed. */
+import type { Value } from "../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
+import { toControllerObject } from "../deployers/deployer.ts";
+import { findCascadingDeletion, findDeployer } from "../deployers/registry.ts";
+import type { DocumentCache } from "../documents/documentCache.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+
+type LiveLookup = Pick<LiveObjectStore, "answer">;
+
+/** Only these kinds are read, since only they can hold data. */
+const kindsWithData: readonly string[] = [
+  "PersistentVolumeClaim",
+  "PersistentVolume",
+  "StatefulSet",
+  "Namespace",
+  "CustomResourceDefinition",
+];
+
+export function findReinstall(live: LiveLookup, target: ClusterTarget, key: ObjectKey, manifest: Value): Snapshot["reinstall"] {
+  const controller = toControllerObject(manifest);
+  const decide = findDeployer({ controller })?.decide;
+  const liveController = decide && getUpToDateLiveObject(live.answer(target, key));
+  const decision = liveController && decide?.({ controller, liveController });
+  if (!liveController || !decision || decision.uninstall === undefined || decision.action !== "reinstall") return undefined;
+  const cascade = findCascadingDeletion(liveController);
+  const deletedObjects = (cascade?.managedObjectKeys ?? [])
+    .filter(({ kind }) => kindsWithData.includes(kind))
+    .flatMap((memberKey) => {
+      const answer = live.answer(target, memberKey);
+      const object = getUpToDateLiveObject(answer);
+      return answer.state === "absent" || (object !== undefined && cascade?.deletesObject(object) === false)
+        ? []
+        : { key: memberKey, live: object };
+    });
+  return { ...decision.uninstall, deletedObjects };
+}
+
+/** Lists the objects that must be read to say whether the file's reinstalls lose data. */
+export function listObjectsAtRisk(live: LiveLookup, documentCache: DocumentCache, file: OpenFile): readonly { readonly key: ObjectKey }[] {
+  return file.parts.flatMap((part) =>
+    documentCache.summary(part).objects.flatMap(({ key }, index) => {
+      const manifest = key.kind === "HelmRelease" ? documentCache.document(part).objects[index]?.value : undefined;
+      return (manifest && findReinstall(live, file.target, key, manifest)?.deletedObjects) || [];
+    }),
+  );
+}

@@ -1,0 +1,57 @@
+/** Finds the units that never start, because one that they wait for fails or is suspended. */
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectKey } from "../../cluster/ports.ts";
+import type { UnitDecision } from "../../deployers/deployer.ts";
+import type { Plan } from "../../model/plan.ts";
+import { isCertainFailure, startsNothing } from "../decision.ts";
+import { willUnitFail } from "../summary.ts";
+import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+
+/** `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has one. */
+export function findBlockedUnits(
+  plans: readonly Plan[],
+  order: UnitOrder,
+  missingDependencies: ReadonlyMap<string, ObjectKey>,
+): ReadonlyMap<Plan, UnitDecision> {
+  const decisions = new Map<Plan, UnitDecision>();
+  /** A unit that only waits for its parent keeps its old object, which stays ready. */
+  const unreadyPlans = new Set<Plan>();
+
+  function describeUnreadiness(dependency: Plan, dependent: Plan): string | undefined {
+    if (dependency.decision?.cause === "suspended") {
+      const [source, dependentSource] = [dependency, dependent].map(({ unit }) => getUnitOrdering(unit)?.revisionSource);
+      return source !== undefined && source === dependentSource ? "is suspended" : undefined;
+    }
+    if (unreadyPlans.has(dependency) || dependency.decision?.action === "blocked") return "is blocked";
+    const isStarted = !decisions.has(dependency) && !startsNothing(dependency.decision);
+    return isStarted && (willUnitFail(dependency) || dependency.objects.some(isCertainFailure)) ? "will fail" : undefined;
+  }
+
+  function decide(plan: Plan): UnitDecision | undefined {
+    const block = (reason: string, isReady = false): UnitDecision => {
+      if (!isReady) unreadyPlans.add(plan);
+      return { action: "blocked", cause: "waiting", reason };
+    };
+    const trigger = order.findTrigger(plan);
+    if (trigger && (trigger.object.isDeferred || isCertainFailure(trigger.object) || decisions.has(trigger.parent)))
+      return block(`${describeUnit(trigger.parent)} does not apply ${describeUnit(plan)} now`, trigger.object.live?.state !== "absent");
+    const missing = missingDependencies.get(plan.unit.id);
+    const unsatisfiable = { cause: "missing-dependency", nextStep: "Correct dependsOn" } as const;
+    if (missing !== undefined) return { ...block(`it depends on ${formatObjectKey(missing)}, which does not exist`), ...unsatisfiable };
+    if (order.isAfterPruning(plan, plan)) return { ...block("its dependencies form a cycle"), ...unsatisfiable };
+    for (const dependency of order.listDependencies(plan)) {
+      const problem = describeUnreadiness(dependency, plan);
+      if (problem !== undefined) return block(`it waits for ${describeUnit(dependency)}, which ${problem}`);
+    }
+    return undefined;
+  }
+
+  // A unit has more predecessors than any of them, so this order decides them first.
+  const predecessorCounts = new Map(plans.map((plan) => [plan, plans.filter((other) => order.isAfter(plan, other)).length]));
+  for (const plan of plans.toSorted((a, b) => (predecessorCounts.get(a) ?? 0) - (predecessorCounts.get(b) ?? 0))) {
+    const decision = plan.decision?.cause === "suspended" ? undefined : decide(plan);
+    const uninstall = plan.decision?.uninstall;
+    if (decision !== undefined) decisions.set(plan, { ...decision, ...(uninstall && { uninstall }) });
+  }
+  return decisions;
+}

@@ -1,0 +1,91 @@
+/** Decides what happens to an object that one unit no longer has and another now applies. The order of the two decides. */
+import { rewordFinding } from "../../../shared/ownership/finding.ts";
+import type { ObjectKey } from "../../cluster/ports.ts";
+import { groupBy } from "../../common/groupBy.ts";
+import { getGroupKind } from "../../deployers/inventory.ts";
+import { findDeployer } from "../../deployers/registry.ts";
+import type { Plan, PlannedObject } from "../../model/plan.ts";
+import { sharedObject } from "../../rules/sharedObject.ts";
+import { isCertainFailure, markUncertain, startsNothing } from "../decision.ts";
+import { willUnitFail } from "../summary.ts";
+import { describeUnit, type UnitOrder } from "./unitOrder.ts";
+
+interface Move {
+  /** `kept`: the old unit leaves the object alone. `recreated`: it deletes it before the new unit creates it. */
+  readonly fate: "kept" | "recreated" | "deleted" | "raced";
+  readonly destination: Plan;
+}
+
+export function resolveMovedObjects(plans: readonly Plan[], order: UnitOrder): readonly Plan[] {
+  const arrivalsById = groupBy(
+    plans.flatMap((plan) => plan.objects.flatMap((object) => (object.live?.state === "live" ? { plan, object } : []))),
+    ({ plan, object }) => getObjectIdInPlan(plan, object),
+  );
+  /** The new entry of each changed object; undefined if it leaves its plan. */
+  const replacements = new Map<PlannedObject, PlannedObject | undefined>();
+
+  for (const origin of plans) {
+    const movesById = new Map<string, Move>();
+    const removals = origin.objects.filter(({ removal, isDeferred }) => removal !== undefined && !isDeferred);
+    const removalsById = new Map(removals.map((removed) => [getObjectId(removed.object), removed]));
+    /** An object that goes with its owner shares the owner's fate, unless the owner is deleted for good. */
+    const findMove = (removed: PlannedObject): Move | undefined => {
+      const owner = removed.removal?.owner && removalsById.get(getObjectId(removed.removal.owner));
+      const ownerMove = owner && findMove(owner);
+      if (ownerMove?.fate === "kept" || ownerMove?.fate === "raced") return ownerMove;
+      const id = getObjectId(removed.object);
+      const arrival = arrivalsById.get(id)?.find(({ plan }) => plan !== origin && order.sharesCluster(plan, origin));
+      if (movesById.has(id) || arrival === undefined) return movesById.get(id);
+      const move = { fate: decideFate(order, origin, removed, arrival.plan), destination: arrival.plan };
+      replacements.set(arrival.object, planArrival(arrival.object, move));
+      movesById.set(id, move);
+      return move;
+    };
+    for (const removed of removals) {
+      const move = findMove(removed);
+      if (move !== undefined) replacements.set(removed, planDeparture(removed, move));
+    }
+  }
+  return plans.map((plan) => ({
+    ...plan,
+    objects: plan.objects.flatMap((object) => (replacements.has(object) ? (replacements.get(object) ?? []) : object)),
+  }));
+}
+
+function decideFate(order: UnitOrder, origin: Plan, { action, removal }: PlannedObject, destination: Plan): Move["fate"] {
+  if (action !== "delete") return "kept";
+  if (startsNothing(destination.decision) || willUnitFail(destination) || destination.objects.some(isCertainFailure)) return "deleted";
+  if (order.isAfterPruning(destination, origin)) return "recreated";
+  const isSpared = removal?.sparedBy !== undefined && removal.sparedBy === findDeployer({ controller: destination.unit.deployer })?.kind;
+  if (!isSpared) return order.isAfter(destination, origin) ? "recreated" : "deleted";
+  return order.isAfter(origin, destination) ? "kept" : "raced";
+}
+
+function planDeparture(removed: PlannedObject, { fate, destination }: Move): PlannedObject | undefined {
+  const name = describeUnit(destination);
+  if (fate === "kept") return undefined;
+  if (fate === "raced") return markUncertain(removed, `It stays only if ${name} is applied first, and nothing orders the two`);
+  const note = fate === "recreated" ? `${name} then creates a new one` : `That ${name} now applies it does not protect it`;
+  return { ...removed, findings: removed.findings.map((finding) => rewordFinding(finding, { detail: `${finding.detail}. ${note}` })) };
+}
+
+function planArrival(object: PlannedObject, { fate }: Move): PlannedObject {
+  // The other unit gives the object up in this commit, so the two do not compete for it.
+  const findings = object.findings.filter(({ code }) => code !== sharedObject.code);
+  if (fate === "deleted" || (object.action !== "update" && object.action !== "unchanged")) return { ...object, findings };
+  // Even an object that is kept changes, since its tracking labels do.
+  return { ...object, findings, action: fate === "kept" ? "update" : "replace", ...(fate === "raced" && { isUncertain: true }) };
+}
+
+/** A chart's object may lack the namespace that an inventory names. */
+function getObjectIdInPlan({ unit: { source } }: Plan, { object, live }: PlannedObject): string {
+  const readNamespace =
+    live !== undefined && "source" in live && live.source.from === "cluster" ? { namespace: live.source.namespace } : undefined;
+  const releaseNamespace = source.kind === "chart" ? source.release.namespace : undefined;
+  return getObjectId({ ...object, ...(readNamespace ?? { namespace: object.namespace ?? releaseNamespace }) });
+}
+
+function getObjectId(key: ObjectKey): string {
+  const isClusterScoped = key.kind === "Namespace" || key.kind === "CustomResourceDefinition" || key.kind === "PersistentVolume";
+  return [getGroupKind(key), isClusterScoped ? "" : (key.namespace ?? ""), key.name].join("\n");
+}

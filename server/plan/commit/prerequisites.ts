@@ -1,0 +1,137 @@
+/** The CRDs and Namespaces that one unit of a commit creates or changes, and that the objects of another need. */
+import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
+import type { RenderedUnit } from "../../catalog/renderings.ts";
+import type { EarlierResults, Plan, PlannedObject } from "../../model/plan.ts";
+import { createFindingUnlessSuppressed } from "../../rules/check.ts";
+import { namespaceMissing } from "../../rules/namespaces.ts";
+import { unknownKind } from "../../rules/unknownKind.ts";
+import { parseChartCrds } from "../../units/chartCrds.ts";
+import { deferChangesAfterFailure, type RuleSettings } from "../decision.ts";
+import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+
+export interface Prerequisite {
+  /** The CRD; undefined for a Namespace. */
+  readonly crd: Value | undefined;
+  readonly name: string;
+  /** Whether the cluster is known to lack it. */
+  readonly isNew: boolean;
+  readonly isDeferred: boolean;
+  /** Whether the objects of its own unit can use it. Helm cannot map a kind whose new CRD is a template of the same release. */
+  readonly servesOwnUnit: boolean;
+}
+
+export interface ProvidedPrerequisite extends Prerequisite {
+  readonly provider: Plan;
+}
+
+/** Lists the CRDs and Namespaces that a unit creates or changes. */
+export function listPrerequisites(plan: Plan, { rendering, release }: RenderedUnit): readonly Prerequisite[] {
+  const createdNamespace = getUnitOrdering(plan.unit)?.createdNamespace;
+  const planned = plan.objects.flatMap(({ object: { kind, name }, action, isDeferred = false }): Prerequisite | readonly never[] => {
+    const [isNew, isChanged] = [action === "create", action === "update" || action === "replace"];
+    if (kind === "Namespace" && isNew) return { crd: undefined, name, isNew, isDeferred, servesOwnUnit: true };
+    if (kind !== "CustomResourceDefinition" || !(isNew || isChanged)) return [];
+    const isCrd = ({ value }: { readonly value: Value }): boolean =>
+      stringAt(value, "kind") === kind && stringAt(value, "metadata", "name") === name;
+    const template = rendering.objects.find(isCrd);
+    const crd = (template ?? (rendering.crds && parseChartCrds(rendering.crds).find(isCrd)))?.value;
+    return crd === undefined
+      ? []
+      : { crd, name, isNew, isDeferred, servesOwnUnit: release === undefined || template === undefined || isChanged };
+  });
+  if (createdNamespace === undefined) return planned;
+  return [...planned, { crd: undefined, name: createdNamespace, isNew: false, isDeferred: false, servesOwnUnit: true }];
+}
+
+type Timing = "before" | "racing" | "after";
+
+/** A prerequisite that some objects of a unit need. */
+export interface Need extends ProvidedPrerequisite {
+  readonly timing: Timing;
+  isNeededBy(object: PlannedObject): boolean;
+}
+
+/** Lists what a unit needs from the commit. Of several units that provide the same, the earliest counts. */
+export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisite[], order: UnitOrder): readonly Need[] {
+  const getTiming = ({ provider, servesOwnUnit }: ProvidedPrerequisite): Timing => {
+    if (provider === plan) return servesOwnUnit ? "before" : "after";
+    return order.isAfter(plan, provider) ? "before" : order.isAfter(provider, plan) ? "after" : "racing";
+  };
+  const needs = prerequisites
+    .filter(({ provider }) => order.sharesCluster(plan, provider))
+    .map((prerequisite) => ({ ...prerequisite, timing: getTiming(prerequisite), isNeededBy: createNeedTest(prerequisite) }))
+    .filter(({ isDeferred, timing, isNeededBy }) => !(isDeferred && timing === "racing") && plan.objects.some(isNeededBy));
+  const latestFirst = (["after", "racing", "before"] as const).flatMap((timing) => needs.filter((need) => need.timing === timing));
+  return [...new Map(latestFirst.map((need) => [`${need.crd === undefined} ${need.name}`, need])).values()];
+}
+
+function createNeedTest({ crd, name }: Prerequisite): Need["isNeededBy"] {
+  if (crd === undefined) return ({ live }) => live?.state === "absent" && live.source.from === "cluster" && live.source.namespace === name;
+  const kinds = readCrdKindNames(crd);
+  return ({ object, live }) =>
+    live !== undefined && kinds.some(({ apiVersion, kind }) => object.apiVersion === apiVersion && object.kind === kind);
+}
+
+/** What the unit must be planned with again; undefined if that would change nothing. */
+export function collectEarlierResults(plan: Plan, needs: readonly Need[]): EarlierResults | undefined {
+  const earlier = needs.filter(({ timing }) => timing !== "after");
+  const crds = earlier.flatMap(({ crd, isNew }) => (crd === undefined ? [] : { crd, isNew }));
+  const namespaces = earlier.flatMap(({ crd, name }) => (crd === undefined ? name : []));
+  const hasFailure = plan.objects.some(({ action }) => action === "fail");
+  return crds.length > 0 || (namespaces.length > 0 && hasFailure) ? { crds, namespaces } : undefined;
+}
+
+/** Reports the objects that are sent before their new CRD or Namespace exists, or may be. */
+export function reportLatePrerequisites(plan: Plan, needs: readonly Need[], getSettings: (file: string) => RuleSettings): Plan {
+  const lateNeeds = needs.filter(({ timing, isNew }) => timing !== "before" && isNew);
+  if (lateNeeds.length === 0) return plan;
+  const objects = plan.objects.map((plannedObject): PlannedObject => {
+    const ownNeeds = plannedObject.action === "fail" ? [] : lateNeeds.filter(({ isNeededBy }) => isNeededBy(plannedObject));
+    const need = ownNeeds.find(({ timing }) => timing === "after") ?? ownNeeds[0];
+    if (need === undefined) return plannedObject;
+    const { object, file, range } = plannedObject;
+    const finding = createFindingUnlessSuppressed(
+      { ...getSettings(file), text: "" },
+      need.crd === undefined ? namespaceMissing : unknownKind,
+      {
+        ...describeLateNeed(plan, need),
+        path: fieldPath("kind"),
+        range: { start: range.start, end: range.start },
+        unitName: plan.unit.name,
+      },
+    );
+    const findings = [...plannedObject.findings, ...(finding === undefined ? [] : [{ ...finding, object, file, related: [] }])];
+    if (need.timing === "racing") return { ...plannedObject, findings };
+    const { notChecked: _, ...outcome } = plannedObject;
+    return {
+      ...outcome,
+      findings,
+      action: "fail",
+      verdict: "refused",
+      notJudged: [],
+      ...(finding?.severity !== "error" && { isFailureWaived: true }),
+    };
+  });
+  return deferChangesAfterFailure({ ...plan, objects });
+}
+
+function describeLateNeed(plan: Plan, { crd, name, provider, timing }: Need) {
+  const subject = crd === undefined ? `namespace ${name}` : "its CRD";
+  if (timing === "racing")
+    return {
+      verdict: "possiblyFails",
+      severity: "warning",
+      detail: `${describeUnit(provider)} creates ${subject}, and nothing makes that happen first`,
+      advice: "Order the two with dependsOn, or push that change first",
+    } as const;
+  const isOwn = provider.unit.id === plan.unit.id;
+  return {
+    verdict: "fails",
+    detail: isOwn
+      ? "its CRD is a template of the same release"
+      : `${subject} comes from ${describeUnit(provider)}, which starts only after this apply`,
+    advice: isOwn ? "Move the CRD to the chart's crds/" : "Move the object to a Kustomization that is applied later",
+  } as const;
+}

@@ -1,0 +1,94 @@
+/** The order in which controllers apply the units of one commit, as far as their objects guarantee it. */
+import path from "node:path";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
+import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
+import type { ObjectKey } from "../../cluster/ports.ts";
+import { groupBy } from "../../common/groupBy.ts";
+import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import { describeController, type UnitOrdering } from "../../deployers/deployer.ts";
+import { findDeployer } from "../../deployers/registry.ts";
+import type { Plan, PlannedObject } from "../../model/plan.ts";
+
+/** Units are passed as the plans from which the order was created. */
+export interface UnitOrder {
+  /** The units that must be ready before this one starts. */
+  listDependencies(plan: Plan): readonly Plan[];
+  /** The dependencies that are not part of the run. */
+  listUnplannedDependencies(plan: Plan): readonly ObjectKey[];
+  /** The parent's change to the unit's own object, if the unit cannot act before that change. */
+  findTrigger(plan: Plan): { readonly parent: Plan; readonly object: PlannedObject } | undefined;
+  /** Whether `plan` starts only after `other` has applied its objects. */
+  isAfter(plan: Plan, other: Plan): boolean;
+  /** Whether `plan` starts only after `other` has also pruned. */
+  isAfterPruning(plan: Plan, other: Plan): boolean;
+  /** Whether both deploy to one cluster. A repository may hold the units of several. */
+  sharesCluster(plan: Plan, other: Plan): boolean;
+}
+
+export function getUnitOrdering({ deployer: controller }: ApplyUnit): UnitOrdering | undefined {
+  return controller && findDeployer({ controller })?.getOrdering?.(controller);
+}
+
+/** Names a plan's unit, such as "Kustomization apps". */
+export function describeUnit({ unit }: Plan): string {
+  return describeController(unit.deployer);
+}
+
+export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
+  const plansByUnitId = new Map(plans.map((plan) => [plan.unit.id, plan]));
+  const plansByKey = groupBy(plans, getUnitKey);
+  const childrenByParentId = groupBy(plans, ({ unit }) => unit.parent?.id ?? "");
+  const getRootFolder = memoize(({ unit }: Plan) => path.dirname((listUnitAndAncestors(unit).at(-1) ?? unit).declaredAt.file));
+
+  function findPlan(key: ObjectKey, dependent: Plan): Plan | undefined {
+    const candidates = plansByKey.get(formatKey(key)) ?? [];
+    return candidates.length === 1 ? candidates[0] : candidates.find((candidate) => getRootFolder(candidate) === getRootFolder(dependent));
+  }
+
+  const listAwaitedChildren = (plan: Plan): readonly Plan[] => {
+    const awaited = getUnitOrdering(plan.unit)?.awaitedObjects ?? [];
+    return (childrenByParentId.get(plan.unit.id) ?? []).filter(
+      (child) => awaited === "all" || awaited.some((key) => formatKey(key) === getUnitKey(child)),
+    );
+  };
+  const listDependencies = memoize((plan: Plan): readonly Plan[] => {
+    const direct = getUnitOrdering(plan.unit)?.dependencies.flatMap((key) => findPlan(key, plan) ?? []) ?? [];
+    return [...collectReachable(direct, listAwaitedChildren)];
+  });
+  const findTrigger = memoize((plan: Plan): ReturnType<UnitOrder["findTrigger"]> => {
+    const parent = plansByUnitId.get(plan.unit.parent?.id ?? "");
+    const object = parent?.objects.find(({ object: key, live }) => live !== undefined && formatKey(key) === getUnitKey(plan));
+    if (parent === undefined || object === undefined || parent === plan) return undefined;
+    // A Kustomization that exists follows its source by itself. A release changes only with its own object.
+    const isChanged = object.live?.state === "absent" || (plan.unit.source.kind === "chart" && ["update", "fail"].includes(object.action));
+    return isChanged ? { parent, object } : undefined;
+  });
+  const listPredecessors = (plan: Plan): readonly Plan[] => [...listDependencies(plan), ...[findTrigger(plan)?.parent ?? []].flat()];
+  const getAllPredecessors = memoize((plan: Plan) => collectReachable(listPredecessors(plan), listPredecessors));
+  const isAfter = (plan: Plan, other: Plan): boolean => getAllPredecessors(plan).has(other);
+
+  return {
+    listDependencies,
+    listUnplannedDependencies: (plan) => getUnitOrdering(plan.unit)?.dependencies.filter((key) => !plansByKey.has(formatKey(key))) ?? [],
+    findTrigger,
+    isAfter,
+    isAfterPruning: (plan, other) => [plan, ...getAllPredecessors(plan)].some((step) => listDependencies(step).includes(other)),
+    sharesCluster: (plan, other) => getRootFolder(plan) === getRootFolder(other) || isAfter(plan, other) || isAfter(other, plan),
+  };
+}
+
+function collectReachable(starts: readonly Plan[], listNext: (plan: Plan) => readonly Plan[]): ReadonlySet<Plan> {
+  const reached = new Set(starts);
+  // A Set also visits the items that are added during the loop.
+  for (const plan of reached) for (const next of listNext(plan)) reached.add(next);
+  return reached;
+}
+
+function getUnitKey({ unit: { deployer } }: Plan): string {
+  return formatKey({ kind: stringAt(deployer?.value, "kind") ?? "", namespace: deployer?.namespace, name: deployer?.name ?? "" });
+}
+
+function formatKey({ kind, namespace, name }: Omit<ObjectKey, "apiVersion">): string {
+  return [kind, namespace, name].join("\n");
+}

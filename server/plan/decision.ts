@@ -1,0 +1,99 @@
+/** Marks the changes of a plan that this apply does not make: the deployer starts nothing, or a failure stops it first. */
+
+import { rewordFinding } from "../../shared/ownership/finding.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { readDeployerConfig } from "../deployers/deployedBy.ts";
+import type { UnitDecision } from "../deployers/deployer.ts";
+import { findDeployer } from "../deployers/registry.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { Plan, PlannedObject } from "../model/plan.ts";
+import { deferredApply } from "../rules/deferredApply.ts";
+import { createUnitFinding } from "../units/unitFindings.ts";
+import { willUnitFail } from "./summary.ts";
+
+export type RuleSettings = Pick<Snapshot, "levels" | "ignores">;
+
+export function startsNothing(decision: UnitDecision | undefined): boolean {
+  return decision?.action === "nothing" || decision?.action === "blocked";
+}
+
+/** Adds the decision of the deployer that applies `file`, a rendering or a manifest with one deployer. */
+export function withDecisionForFile(plan: Plan, live: LiveObjectStore, file: OpenFile | undefined): Plan {
+  const [controller, ...otherControllers] = file?.deployers ?? [];
+  if (file === undefined || controller === undefined || otherControllers.length > 0) return plan;
+  return withDecision(plan, readDeployerConfig(live, file, controller).decision, file);
+}
+
+/** Adds the deployer's decision to a plan, and defers the changes that do not happen now. */
+export function withDecision(plan: Plan, decision: UnitDecision | undefined, settings: RuleSettings): Plan {
+  if (decision === undefined || !startsNothing(decision)) return deferChangesAfterFailure({ ...plan, ...(decision && { decision }) });
+  const objects = plan.objects.map((object) => (isDriftCorrected(decision, object) ? object : deferChange(object)));
+  const deferredObjects = objects.filter(({ isDeferred }) => isDeferred);
+  const isRoutine = decision.cause === "unchanged";
+  // A difference that no other field manager explains comes from the chart, so its author expects a release.
+  const losesEdit = isRoutine && decision.isChartEditable === true && deferredObjects.some(({ otherWrites }) => otherWrites === undefined);
+  const finding = createUnitFinding(
+    {
+      rule: deferredApply,
+      ...plan.unit.declaredAt,
+      verdict: "note",
+      detail: `${isRoutine ? `No upgrade of ${plan.unit.name} starts` : `Nothing of ${plan.unit.name} is applied`}: ${decision.reason}`,
+      advice: decision.nextStep,
+      ...((losesEdit || (decision.action === "blocked" && decision.cause !== "waiting")) && { severity: "warning" }),
+    },
+    settings,
+  );
+  const isWorthSaying = finding !== undefined && (!isRoutine || deferredObjects.length > 0);
+  const otherFindings = plan.findings.filter(({ code }) => code !== deferredApply.code);
+  return { ...plan, decision, objects, findings: isWorthSaying ? [finding, ...otherFindings] : otherFindings };
+}
+
+function isDriftCorrected({ restoredObjects }: UnitDecision, { action, object, hasCorrectedDrift }: PlannedObject): boolean {
+  if (restoredObjects === undefined) return false;
+  if (action === "create") return restoredObjects.some(({ kind, name }) => kind === object.kind && name === object.name);
+  return hasCorrectedDrift === true;
+}
+
+/** Whether the object's failure is certain enough to stop other changes. */
+export function isCertainFailure({ action, isFailureWaived, isDeferred }: PlannedObject): boolean {
+  return action === "fail" && !isFailureWaived && !isDeferred;
+}
+
+/** Defers what the deployer does not reach because an object, or the whole unit, fails. */
+export function deferChangesAfterFailure(plan: Plan): Plan {
+  const deployer = findDeployer({ controller: plan.unit.deployer });
+  // An uninstall comes before anything that can fail.
+  if (deployer?.getEffectOfFailure === undefined || plan.decision?.action === "reinstall") return plan;
+  if (willUnitFail(plan))
+    return { ...plan, objects: plan.objects.map((object) => (object.action === "fail" ? object : deferChange(object))) };
+  // One failure of each kind is enough, which keeps this linear.
+  const failures = [...new Map(plan.objects.filter(isCertainFailure).map((failure) => [failure.object.kind, failure])).values()];
+  if (failures.length === 0) return plan;
+  const objects = plan.objects.map((object): PlannedObject => {
+    const effects = object.action === "fail" ? [] : failures.map((failure) => deployer.getEffectOfFailure?.(failure, object));
+    if (effects.includes("stopped")) return deferChange(object);
+    return effects.includes("interrupted")
+      ? markUncertain(object, "Another object fails, so it may be deleted and not created again")
+      : object;
+  });
+  return { ...plan, objects };
+}
+
+function deferChange(object: PlannedObject): PlannedObject {
+  if (!["create", "update", "replace", "delete", "fail"].includes(object.action)) return object;
+  return { ...object, isDeferred: true, findings: object.findings.map((finding) => rewordFinding(finding, { isDeferred: true })) };
+}
+
+/** Marks a deletion or replacement as one that may not happen. `note` says on what that depends. */
+export function markUncertain(object: PlannedObject, note: string): PlannedObject {
+  const findings = object.findings.map((finding) =>
+    finding.verdict === "losesData" || finding.verdict === "changes"
+      ? rewordFinding(finding, {
+          ...(finding.verdict === "losesData" ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" }),
+          detail: `${finding.detail}. ${note}`,
+        })
+      : finding,
+  );
+  return { ...object, isUncertain: true, findings };
+}

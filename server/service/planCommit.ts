@@ -1,0 +1,57 @@
+/** Plans the units of one commit together, for deployers whose controllers apply them in a known order. */
+import type { ObjectKey } from "../cluster/ports.ts";
+import type { EarlierResults, Plan } from "../model/plan.ts";
+import { findBlockedUnits } from "../plan/commit/blockedUnits.ts";
+import { resolveMovedObjects } from "../plan/commit/movedObjects.ts";
+import { collectEarlierResults, listNeeds, type Prerequisite, reportLatePrerequisites } from "../plan/commit/prerequisites.ts";
+import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
+import { type RuleSettings, withDecision } from "../plan/decision.ts";
+
+/** A unit that was planned by itself, against the cluster as it is. */
+export interface CommitUnit {
+  readonly plan: Plan;
+  readonly prerequisites: readonly Prerequisite[];
+  planAgain(earlierResults: EarlierResults): Promise<Plan>;
+}
+
+export interface CommitContext {
+  getSettings(file: string): RuleSettings;
+  /** Whether it is certain that neither the file's repository nor its cluster has the object. */
+  isMissing(file: string, key: ObjectKey): Promise<boolean>;
+}
+
+export async function planCommit(units: readonly CommitUnit[], context: CommitContext): Promise<readonly Plan[]> {
+  const plans = await judgeAgainstEarlierUnits(units, context);
+  const order = createUnitOrder(plans);
+  const decisions = findBlockedUnits(plans, order, await findMissingDependencies(plans, order, context));
+  const decidedPlans = plans.map((plan) =>
+    decisions.has(plan) ? withDecision(plan, decisions.get(plan), context.getSettings(plan.unit.declaredAt.file)) : plan,
+  );
+  return resolveMovedObjects(decidedPlans, createUnitOrder(decidedPlans));
+}
+
+async function judgeAgainstEarlierUnits(units: readonly CommitUnit[], { getSettings }: CommitContext): Promise<readonly Plan[]> {
+  const order = createUnitOrder(units.map(({ plan }) => plan));
+  const provided = units.flatMap(({ plan, prerequisites }) => prerequisites.map((prerequisite) => ({ ...prerequisite, provider: plan })));
+  const plans: Plan[] = [];
+  for (const { plan, planAgain } of units) {
+    const needs = listNeeds(plan, provided, order);
+    const earlierResults = collectEarlierResults(plan, needs);
+    plans.push(reportLatePrerequisites(earlierResults === undefined ? plan : await planAgain(earlierResults), needs, getSettings));
+  }
+  return plans;
+}
+
+/** Finds, by unit ID, a dependency that will never exist. */
+async function findMissingDependencies(
+  plans: readonly Plan[],
+  order: UnitOrder,
+  { isMissing }: CommitContext,
+): Promise<ReadonlyMap<string, ObjectKey>> {
+  const missingByUnitId = new Map<string, ObjectKey>();
+  for (const plan of plans) {
+    for (const key of order.listUnplannedDependencies(plan))
+      if (await isMissing(plan.unit.declaredAt.file, key)) missingByUnitId.set(plan.unit.id, key);
+  }
+  return missingByUnitId;
+}
