@@ -1,0 +1,150 @@
+/** Compares our plan of a commit with what the real tool did. */
+import { exitCodes } from "../../server/cli/model.ts";
+import type { Plan, PlannedObject } from "../../server/model/plan.ts";
+import { willUnitFail } from "../../server/plan/summary.ts";
+import { compareFields, hasChanged } from "./compareFields.ts";
+import { clusterWideKinds, getAt, identify, type Manifest } from "./manifest.ts";
+import type { Outcome } from "./model.ts";
+import type { Prediction } from "./predict.ts";
+
+export interface Difference {
+  /** `loss`: a claim, Namespace or CRD was deleted or replaced, and the plan does not say so. */
+  readonly kind: "verdict" | "loss" | "object" | "value" | "owner";
+  readonly text: string;
+}
+
+export interface Comparison {
+  /** `notChecked`: no failure is predicted, and the plan admits a gap. */
+  readonly verdict: "agrees" | "differs" | "notChecked";
+  readonly gaps: readonly string[];
+  readonly differences: readonly Difference[];
+  readonly counts: { readonly objects: number; readonly values: number; readonly losses: number };
+}
+
+type Effect = "created" | "replaced" | "deleted" | "changed" | "untouched";
+
+/** An object in one plan. `isOpen`: the plan does not say what becomes of it, since it was not checked or its unit fails half-way. */
+interface Entry {
+  readonly planned: PlannedObject & { isDeferred?: true; isUncertain?: true; isDeletedFirst?: true };
+  readonly isOpen: boolean;
+}
+
+const preciousKinds = new Set(["PersistentVolumeClaim", "Namespace", "CustomResourceDefinition"]);
+
+/** The tools' own records, which no plan lists. */
+function isBookkeeping({ kind, type }: Manifest): boolean {
+  return kind === "HelmChart" || type === "helm.sh/release.v1";
+}
+
+export function compareOutcome(outcome: Outcome, prediction: Prediction): Comparison {
+  const gaps = listGaps(prediction);
+  const [predictsFailure, hasFailed] = [
+    [exitCodes.findings, exitCodes.usage].some((code) => code === prediction.exitCode),
+    outcome.errors.length > 0,
+  ];
+  const verdict = !predictsFailure && gaps.length > 0 ? "notChecked" : predictsFailure === hasFailed ? "agrees" : "differs";
+  const differences: Difference[] = [];
+  if (verdict === "differs") {
+    const text = hasFailed
+      ? `failed, predicted to succeed: ${outcome.errors[0]}`
+      : `succeeded, predicted to fail: ${describeFailure(prediction)}`;
+    differences.push({ kind: "verdict", text });
+  }
+  const index = (objects: readonly Manifest[]): ReadonlyMap<string, Manifest> =>
+    new Map(objects.filter((object) => !isBookkeeping(object)).map((object) => [identify(object.kind, object.metadata), object]));
+  const [before, after, entries] = [
+    index(outcome.before.objects),
+    index(outcome.after),
+    indexEntries(prediction.plans, outcome.commit.namespace),
+  ];
+  // After a wrong verdict everything else differs too, and a unit that was not checked has no objects. Only losses count then.
+  const comparesAll = predictsFailure === hasFailed && prediction.plans.length > 0;
+  const hasUnplannedUnit = prediction.plans.some((plan) => plan.gaps.length > 0 || willUnitFail(plan));
+  const counts = { objects: 0, values: 0, losses: 0 };
+  for (const name of new Set([...before.keys(), ...after.keys(), ...entries.keys()])) {
+    const [old, real, own] = [before.get(name), after.get(name), entries.get(name) ?? []];
+    const effect = findEffect(old, real);
+    const isLost = old !== undefined && (effect === "deleted" || effect === "replaced");
+    if (isLost && preciousKinds.has(old.kind)) counts.losses++;
+    if (["created", "replaced", "deleted"].includes(effect)) counts.objects++;
+    if (isLost && listContainers(old, before).some((container) => entries.get(container)?.some(announcesLoss))) continue;
+    const expected = listExpectedEffects(own, old !== undefined);
+    const text = `${name} was ${effect}, predicted ${own.map(describeEntry).join(" and ") || "nothing"}`;
+    if (isLost && preciousKinds.has(old.kind) && !own.some(announcesLoss)) differences.push({ kind: "loss", text });
+    else if (!comparesAll || own.some(({ isOpen }) => isOpen) || (own.length === 0 && hasUnplannedUnit)) continue;
+    else if (!expected.includes(effect)) differences.push({ kind: "object", text });
+    else {
+      const [entry, ...others] = own.filter(({ planned }) => !planned.isDeferred && planned.action !== "delete");
+      const states = entry?.planned.states;
+      if (states?.after === undefined || others.length > 0 || real === undefined || (isLost && states.before !== undefined)) continue;
+      const { changedValues, values, owners } = compareFields(states, states.after, isLost ? undefined : old, real);
+      counts.values += changedValues;
+      differences.push(...values.map((difference) => ({ kind: "value" as const, text: `${name} ${difference}` })));
+      differences.push(...owners.map((difference) => ({ kind: "owner" as const, text: `${name} ${difference}` })));
+    }
+  }
+  return { verdict, gaps, differences, counts };
+}
+
+function listGaps({ plans, exitCode }: Prediction): readonly string[] {
+  const reasons = plans.flatMap(({ gaps, objects }) => [...gaps, ...objects.flatMap(({ notChecked }) => notChecked ?? [])]);
+  return [...new Set(reasons.map(({ reason }) => reason)), ...(exitCode === exitCodes.unreachable ? ["the cluster did not answer"] : [])];
+}
+
+function describeFailure({ plans, stderr }: Prediction): string {
+  const findings = plans.flatMap((plan) => [...(plan.findings ?? []), ...plan.objects.flatMap((object) => object.findings)]);
+  const error = findings.find(({ severity }) => severity === "error");
+  return error === undefined ? stderr.trim() : `${error.code}: ${error.message}`;
+}
+
+function indexEntries(plans: readonly Plan[], defaultNamespace: string): ReadonlyMap<string, readonly Entry[]> {
+  const entries = new Map<string, Entry[]>();
+  for (const plan of plans) {
+    const objects: readonly Entry["planned"][] = plan.objects;
+    const fails = willUnitFail(plan) || objects.some(({ action }) => action === "fail");
+    for (const planned of objects) {
+      const { kind, namespace = clusterWideKinds.has(kind) ? undefined : defaultNamespace } = planned.object;
+      const name = identify(kind, { ...planned.object, namespace });
+      const isOpen = !planned.isDeferred && (fails || planned.action === "notChecked");
+      entries.set(name, [...(entries.get(name) ?? []), { planned, isOpen }]);
+    }
+  }
+  return entries;
+}
+
+function describeEntry({ planned: { action, isDeferred, isUncertain } }: Entry): string {
+  return `${isUncertain ? "maybe " : ""}${action}${isDeferred ? " later" : ""}`;
+}
+
+function findEffect(before: Manifest | undefined, after: Manifest | undefined): Effect {
+  if (before === undefined || after === undefined) return after !== undefined ? "created" : before !== undefined ? "deleted" : "untouched";
+  if (before.metadata.uid !== after.metadata.uid) return "replaced";
+  return hasChanged(before, after) ? "changed" : "untouched";
+}
+
+function announcesLoss({ planned }: Entry): boolean {
+  return !planned.isDeferred && (planned.action === "delete" || planned.action === "replace" || planned.isDeletedFirst === true);
+}
+
+/** The Namespace and the CRD whose deletion takes an object along. */
+function listContainers({ kind, metadata }: Manifest, objects: ReadonlyMap<string, Manifest>): readonly string[] {
+  const definitions = [...objects].filter(([, object]) => getAt(object, "spec.names.kind") === kind).map(([name]) => name);
+  return [`Namespace ${metadata.namespace}`, ...definitions];
+}
+
+/** The effects that agree with all that the plans say of one object. Whether an update changes anything is left to its values. */
+function listExpectedEffects(entries: readonly Entry[], exists: boolean): readonly Effect[] {
+  const acting = entries.filter(({ planned }) => !planned.isDeferred);
+  const actions = new Set(acting.map(({ planned }) => planned.action));
+  if (acting.length === 0) return ["untouched"];
+  if (acting.some(({ planned }) => planned.isUncertain)) return ["replaced", "deleted", "changed", "untouched"];
+  // If one unit deletes what another applies, the object is lost either way, and only their timing decides whether it comes back.
+  if (actions.has("delete")) return actions.size > 1 ? ["replaced", "deleted"] : [exists ? "deleted" : "untouched"];
+  if (actions.has("replace")) return acting[0]?.planned.object.kind === "Namespace" ? ["replaced", "deleted"] : ["replaced"];
+  if (actions.has("create")) return ["created"];
+  return actions.has("update")
+    ? ["changed", "untouched"]
+    : acting.some(({ planned }) => planned.states?.after) && exists
+      ? ["changed", "untouched"]
+      : ["untouched"];
+}

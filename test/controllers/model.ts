@@ -1,0 +1,74 @@
+/** The types of the comparison with real deployment tools. A new tool implements `Tool` and is listed in `tools/index.ts`. */
+import type { ClusterClient } from "../cluster/connect.ts";
+import type { Draft, Step } from "./generate/draft.ts";
+import type { Json, Manifest } from "./manifest.ts";
+
+/** The texts of a repository by path. */
+export type Files = Readonly<Record<string, string>>;
+
+/** Determines a scenario. Each step draws its own random numbers, so leaving one out does not alter the others. */
+export interface Recipe {
+  readonly seed: number;
+  readonly steps: readonly string[];
+}
+
+/** A repository before and after a commit, and what happens to the cluster in between. */
+export interface Scenario {
+  /** Starts the name of each of its namespaces and is part of each cluster-wide name, so that many scenarios share a cluster. */
+  readonly id: string;
+  readonly recipe: Recipe;
+  readonly before: Commit;
+  readonly after: Commit;
+  readonly disturbances: Draft["disturbances"];
+}
+
+export interface Commit {
+  readonly files: Files;
+  /** Where objects go that name no namespace. */
+  readonly namespace: string;
+  /** The arguments of our `check`. */
+  readonly checkArguments: readonly string[];
+  /** The command that deploys the commit, unless a controller does. */
+  readonly command?: readonly string[];
+}
+
+/** The paths of the programs that a run uses, by name. */
+export type Programs = Readonly<Record<string, string>>;
+
+export interface Tool {
+  readonly name: string;
+  /** The setups, disturbances and changes that scenarios of this tool are made of. */
+  readonly steps: readonly Step[];
+  /** The name of the Helm program with which we render its charts. */
+  readonly renderer?: "helm3" | "helm4";
+  print(draft: Draft): Commit;
+  /** Builds or finds its programs. Called while the network is still reachable. */
+  findPrograms(): Programs | { readonly notProvided: string };
+  start(cluster: ClusterClient, programs: Programs): Promise<RunningTool>;
+}
+
+export interface RunningTool {
+  /** Deploys one commit of each scenario and waits until the tool is done. Returns the tool's errors by scenario id. */
+  deploy(scenarios: readonly Scenario[], commit: "before" | "after"): Promise<ReadonlyMap<string, readonly string[]>>;
+  stop(): Promise<void>;
+}
+
+/** What the API server serves to one scenario. */
+export interface ClusterState {
+  readonly objects: readonly Manifest[];
+  /** The responses to /version, discovery and the OpenAPI documents of custom resources, by path. */
+  readonly documents: Readonly<Record<string, Json>>;
+}
+
+/** A played scenario: all that is needed to plan the commit again and compare, without a cluster or the tool. */
+export interface Outcome {
+  readonly tool: string;
+  readonly recipe: Recipe;
+  readonly commit: Commit;
+  /** The files that the commit changed or removed, as they were. */
+  readonly previousFiles: Files;
+  readonly before: ClusterState;
+  readonly after: readonly Manifest[];
+  /** The tool's errors; none if it succeeded. */
+  readonly errors: readonly string[];
+}

@@ -1,0 +1,106 @@
+/** Plays scenarios with a real tool on a new cluster. Each step is taken for all of them together, which is what makes it quick. */
+import { createCluster } from "../../server/cluster/cluster.ts";
+import { createCliRequestLimits } from "../../server/cluster/model.ts";
+import type { ClusterClient } from "../cluster/connect.ts";
+import { startServer } from "../cluster/server.ts";
+import { readDocuments, readObjects } from "./clusterState.ts";
+import { type Comparison, compareOutcome } from "./compare.ts";
+import { buildScenario } from "./generate/scenario.ts";
+import type { Outcome, Programs, Recipe, RunningTool, Scenario, Tool } from "./model.ts";
+import { type Prediction, predict } from "./predict.ts";
+import { mapConcurrently, startController } from "./processes.ts";
+
+export interface Played {
+  readonly outcome: Outcome;
+  readonly comparison: Comparison;
+}
+
+/** Plays one batch. It may be called again, also with a seed that it has played. */
+export type Play = (recipes: readonly Recipe[]) => Promise<readonly Played[]>;
+
+const storageClass = {
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  provisioner: "example.test/none",
+  allowVolumeExpansion: true,
+};
+
+/** Starts a cluster with the tool, for the time of `work`. `programs.kubernetes` is the folder of the server's programs. */
+export async function withCluster<T>(tool: Tool, programs: Programs, work: (play: Play) => Promise<T>): Promise<T> {
+  const cluster = await startServer(programs.kubernetes);
+  // Without these two controllers, a deleted Namespace or claim would stay for ever.
+  const flags = [
+    "--controllers=namespace-controller,persistentvolumeclaim-protection-controller",
+    "--secure-port=0",
+    "--leader-elect=false",
+  ];
+  const manager = startController(
+    `${programs.kubernetes}/kube-controller-manager`,
+    [...flags, `--kubeconfig=${cluster.kubeconfig}`],
+    cluster,
+  );
+  let running: RunningTool | undefined;
+  try {
+    await cluster.create({ ...storageClass, metadata: { name: "fast" } });
+    const started = await tool.start(cluster, programs);
+    running = started;
+    const playsBySeed = new Map<number, number>();
+    const toScenario = (recipe: Recipe): Scenario => {
+      const plays = playsBySeed.get(recipe.seed) ?? 0;
+      playsBySeed.set(recipe.seed, plays + 1);
+      return buildScenario(tool, recipe, `s${recipe.seed}${plays === 0 ? "" : `x${plays}`}`);
+    };
+    return await work((recipes) => playBatch(tool, started, cluster, programs, recipes.map(toScenario)));
+  } finally {
+    await Promise.all([running?.stop(), manager.stop()]);
+    await cluster.stop();
+  }
+}
+
+async function playBatch(
+  tool: Tool,
+  running: RunningTool,
+  cluster: ClusterClient,
+  programs: Programs,
+  scenarios: readonly Scenario[],
+): Promise<readonly Played[]> {
+  const timed = async <T>(step: string, work: Promise<T>): Promise<T> => {
+    const start = performance.now();
+    const result = await work;
+    console.error(`${tool.name}: ${step} ${scenarios.length} scenarios in ${Math.round((performance.now() - start) / 1000)} s`);
+    return result;
+  };
+  const setupErrors = [...(await timed("deployed", running.deploy(scenarios, "before"))).values()].flat();
+  if (setupErrors.length > 0) throw new Error(`the generator made a first commit that fails:\n${setupErrors.join("\n")}`);
+  await mapConcurrently(scenarios, async ({ disturbances }) => {
+    for (const disturb of disturbances) await disturb(cluster);
+  });
+  const [objectsBefore, documents] = [await readObjects(cluster), await readDocuments(cluster)];
+  const predictions = await timed("planned", predictAll(tool, cluster, programs, scenarios));
+  const errors = await timed("committed", running.deploy(scenarios, "after"));
+  const objectsAfter = await readObjects(cluster);
+  return predictions.map(([{ id, recipe, before, after }, prediction]) => {
+    const outcome: Outcome = {
+      ...{ tool: tool.name, recipe, commit: after, after: objectsAfter(id), errors: errors.get(id) ?? [] },
+      previousFiles: Object.fromEntries(Object.entries(before.files).filter(([name, text]) => after.files[name] !== text)),
+      before: { objects: objectsBefore(id), documents: documents(id) },
+    };
+    return { outcome, comparison: compareOutcome(outcome, prediction) };
+  });
+}
+
+async function predictAll(
+  { renderer }: Tool,
+  { kubeconfig, kubectlPath }: ClusterClient,
+  programs: Programs,
+  scenarios: readonly Scenario[],
+): Promise<readonly (readonly [Scenario, Prediction])[]> {
+  // One client for the batch saves reading discovery and the schemas for each commit.
+  const cluster = createCluster({ limits: createCliRequestLimits(120_000) });
+  const context = { cluster, kubeconfig, kubectl: kubectlPath, helm: renderer && programs[renderer] };
+  try {
+    return await mapConcurrently(scenarios, async (scenario) => [scenario, await predict(scenario.after, context)] as const);
+  } finally {
+    cluster.dispose();
+  }
+}

@@ -1,0 +1,69 @@
+/** Plans a commit as `check` does, in this process. */
+import { join } from "node:path";
+import type { CheckOptions } from "../../server/cli/arguments.ts";
+import { checkCommand } from "../../server/cli/commands/check.ts";
+import { chooseExitCode } from "../../server/cli/exitCode.ts";
+import { type CliEnvironment, exitCodes } from "../../server/cli/model.ts";
+import { planInputs } from "../../server/cli/planInputs.ts";
+import { parseCommandLine } from "../../server/cli/program.ts";
+import type { Cluster } from "../../server/cluster/ports.ts";
+import { toolPathEnvVariables } from "../../server/files/findTool.ts";
+import type { Plan } from "../../server/model/plan.ts";
+import { withFiles } from "./folders.ts";
+import type { Commit } from "./model.ts";
+
+export interface Prediction {
+  readonly plans: readonly Plan[];
+  readonly exitCode: number;
+  readonly stderr: string;
+}
+
+/** The cluster that a commit is planned against, and the programs that render it. */
+export interface PlanningContext {
+  readonly cluster: Cluster;
+  readonly kubeconfig: string;
+  readonly kubectl: string;
+  readonly helm: string | undefined;
+}
+
+/** Runs `work` in a checkout of the commit, with the environment of a command line. */
+export function withCheckout<T>(
+  { files }: Commit,
+  { cluster, kubeconfig, kubectl, helm }: PlanningContext,
+  print: (text: string) => void,
+  work: (environment: CliEnvironment, clusterFlags: readonly string[]) => Promise<T>,
+): Promise<T> {
+  return withFiles({ ...files, [join(".git", "config")]: "" }, (cwd) =>
+    work(
+      {
+        cwd,
+        variables: { PATH: "", [toolPathEnvVariables.kubectl]: kubectl, [toolPathEnvVariables.helm]: helm },
+        isStdoutTerminal: false,
+        stdout: print,
+        stderr: print,
+        stdin: async () => Buffer.alloc(0),
+        now: Date.now,
+        cluster: async () => ({ ...cluster, dispose: () => undefined }),
+        version: () => "0.0.0",
+      },
+      ["--kubeconfig", kubeconfig],
+    ),
+  );
+}
+
+/** Stops short of printing, because no report holds both the verdicts and each object's values and owners. */
+export function predict(commit: Commit, context: PlanningContext): Promise<Prediction> {
+  const texts: string[] = [];
+  return withCheckout(
+    commit,
+    context,
+    (text) => texts.push(text),
+    async (environment, clusterFlags) => {
+      const invocation = parseCommandLine(["check", ...commit.checkArguments, ...clusterFlags], [checkCommand]);
+      if (invocation.kind !== "run") throw new Error(`check refuses ${commit.checkArguments.join(" ")}: ${JSON.stringify(invocation)}`);
+      const options = invocation.options as CheckOptions;
+      const run = await planInputs(options, environment, { states: true });
+      return { plans: run?.plans ?? [], exitCode: run ? chooseExitCode(run, options) : exitCodes.usage, stderr: texts.join("") };
+    },
+  );
+}

@@ -1,0 +1,66 @@
+/** Starts the controllers, and waits for them. */
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { openSync, readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { basename, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createSemaphore } from "../../server/common/semaphore.ts";
+import type { ClusterAddress } from "../cluster/connect.ts";
+
+export interface Controller {
+  signal(signal: "SIGSTOP" | "SIGCONT"): void;
+  /** Throws with the end of its log if it has ended. */
+  assertRunning(): void;
+  stop(): Promise<void>;
+}
+
+/** Starts a controller against the cluster. It ends with this process at the latest. */
+export function startController(program: string, args: readonly string[], cluster: ClusterAddress): Controller {
+  const log = join(cluster.folder, `${basename(program)}.log`);
+  const output = openSync(log, "a");
+  const env = { KUBECONFIG: cluster.kubeconfig, HOME: cluster.folder, TMPDIR: cluster.folder, GOGC: "400" };
+  const child = spawn(program, args, { env, stdio: ["ignore", output, output] });
+  const exited = once(child, "exit");
+  const kill = (): void => void child.kill("SIGKILL");
+  process.once("exit", kill);
+  return {
+    signal: (signal) => void child.kill(signal),
+    assertRunning() {
+      if (child.exitCode !== null || child.signalCode !== null)
+        throw new Error(`${program} ended:\n${readFileSync(log, "utf8").slice(-3000)}`);
+    },
+    async stop() {
+      process.off("exit", kill);
+      kill();
+      await exited;
+    },
+  };
+}
+
+/** Runs a script below test/ that builds or installs programs, and returns the folder that it prints. */
+export function runInstallScript(script: string, ...args: readonly string[]): string {
+  return execFileSync("sh", [join(import.meta.dirname, "..", script), ...args], {
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "inherit"],
+  }).trim();
+}
+
+const patienceMs = 120_000;
+
+/** Polls until nothing is pending. Throws after two minutes without progress. */
+export async function waitForAll(listPending: () => Promise<readonly string[]>): Promise<void> {
+  const seen = new Set<string>();
+  let deadline = 0;
+  for (let pending = await listPending(); pending.length > 0; pending = await listPending()) {
+    if (!seen.has(pending.join())) deadline = Date.now() + patienceMs;
+    seen.add(pending.join());
+    if (Date.now() > deadline) throw new Error(`still waiting for:\n${pending.join("\n")}`);
+    await sleep(500 + 40 * Math.min(pending.length, 100));
+  }
+}
+
+export function mapConcurrently<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
+  const slots = createSemaphore(availableParallelism() + 1);
+  return Promise.all(items.map((item) => slots.run(() => work(item))));
+}

@@ -1,0 +1,59 @@
+/** Plans a recorded commit again and compares it with the recorded outcome. */
+import { chmodSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Comparison, compareOutcome } from "../compare.ts";
+import { withFiles, writeFiles } from "../folders.ts";
+import type { Files, Outcome } from "../model.ts";
+import { type PlanningContext, predict } from "../predict.ts";
+import { withRecordedCluster } from "./recordedCluster.ts";
+
+export type Renderers = Pick<PlanningContext, "helm" | "kubectl">;
+
+export async function replay(outcome: Outcome, renderers: Renderers): Promise<Comparison> {
+  return compareOutcome(
+    outcome,
+    await withRecordedCluster(outcome.before, (context) => predict(outcome.commit, { ...context, ...renderers })),
+  );
+}
+
+/**
+ * A stand-in for helm or kubectl that prints what the real one printed for the same arguments, files and input. Equal calls are numbered,
+ * because a chart with random values is rendered twice. With `real`, it records.
+ */
+function printStandIn(store: string, real: string | undefined): string {
+  const onMissing =
+    real === undefined ? `touch "${store}/missing"; exit 1` : `"${real}" "$@" <"$input" >"$call.out" 2>"$call.err"; echo $? >"$call.code"`;
+  return `#!/bin/sh
+PATH=/usr/bin:/bin
+input="${store}/input.$$"
+cat >"$input"
+key=$({ echo "$*" | sed "s|$PWD||g"; find . -type f | LC_ALL=C sort | xargs cat "$input"; } | cksum)
+number=1
+until mkdir "${store}/\${key% *}-$number" 2>/dev/null; do number=$((number + 1)); done
+call="${store}/\${key% *}-$number"
+[ -e "$call.code" ] || { ${onMissing}; }
+cat "$call.out"
+cat "$call.err" >&2
+read -r code <"$call.code"
+exit "$code"
+`;
+}
+
+/** Replays with recorded renderings, or records them if the real programs are given. */
+export function replayWithRenderings(
+  outcome: Outcome,
+  recorded: Files,
+  real?: Renderers,
+): Promise<{ readonly comparison: Comparison; readonly renderings: Files }> {
+  return withFiles(recorded, async (store) => {
+    writeFiles(store, { helm: printStandIn(store, real?.helm), kubectl: printStandIn(store, real?.kubectl) });
+    const standIns = { helm: join(store, "helm"), kubectl: join(store, "kubectl") };
+    for (const file of Object.values(standIns)) chmodSync(file, 0o755);
+    const comparison = await replay(outcome, standIns);
+    const names = readdirSync(store).sort();
+    if (names.includes("missing"))
+      throw new Error("Helm or kustomize now gets other input than was recorded. Run: npm run test:controllers -- --replay --record");
+    const outputs = names.filter((name) => /\.(?:out|err|code)$/.test(name));
+    return { comparison, renderings: Object.fromEntries(outputs.map((name) => [name, readFileSync(join(store, name), "utf8")])) };
+  });
+}

@@ -1,0 +1,171 @@
+/** `npm run test:controllers`: compares our plans of generated commits with what the real tools do. CONTRIBUTING.md has the options. */
+import { spawnSync } from "node:child_process";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { runCommandLine } from "../../server/cli/run.ts";
+import { completeSteps, drawRecipe } from "./generate/scenario.ts";
+import type { Outcome, Programs, Recipe, Tool } from "./model.ts";
+import { pinnedSteps } from "./pinned.ts";
+import { type Played, withCluster } from "./play.ts";
+import { withCheckout } from "./predict.ts";
+import { mapConcurrently, runInstallScript } from "./processes.ts";
+import { withRecordedCluster } from "./replay/recordedCluster.ts";
+import {
+  readKnownDifferences,
+  readRecordings,
+  toRecordingFile,
+  writeCase,
+  writeKnownDifferences,
+  writeRecordings,
+} from "./replay/recordings.ts";
+import { type Renderers, replay, replayWithRenderings } from "./replay/replay.ts";
+import { describeCase, describeFigures, listDeviations, nameCase } from "./report.ts";
+import { shrink, toSignature } from "./shrink.ts";
+import { findHelmPrograms } from "./tools/helm.ts";
+import { findTool, tools } from "./tools/index.ts";
+
+const { values: options, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    tool: { type: "string", multiple: true },
+    seed: { type: "string" },
+    commits: { type: "string", default: "8" },
+    steps: { type: "string", multiple: true },
+    shrink: { type: "string", default: "5" },
+    out: { type: "string", default: join(tmpdir(), "field-ownership-differences") },
+    record: { type: "boolean", default: false },
+    replay: { type: "boolean", default: false },
+  },
+});
+const chosenTools = options.tool?.map(findTool) ?? tools;
+/** A cluster gets slower with each CRD, so a long run takes a new one after this many commits. */
+const batchSize = 60;
+/** Carries the programs into the network namespace, where nothing can be installed. */
+const programsVariable = "TEST_CONTROLLERS_PROGRAMS";
+
+function readCount(name: "seed" | "commits" | "shrink"): number {
+  const text = options[name] ?? "1";
+  if (!/^\d{1,9}$/.test(text)) throw new Error(`--${name} needs a whole number of at most 9 digits`);
+  return Number(text);
+}
+
+function findKubernetes(): string {
+  return runInstallScript("cluster/condaPrograms.sh", "kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd");
+}
+
+function toRenderers({ tool }: Outcome, programs: Programs): Renderers {
+  return { kubectl: `${programs.kubernetes}/kubectl`, helm: programs[findTool(tool).renderer ?? ""] };
+}
+
+/** Installs the programs, then runs this script again where only loopback exists, since a controller may listen or reach out anywhere. */
+function runInNetworkNamespace(): number {
+  const kubernetes = findKubernetes();
+  const programsByTool: Record<string, Programs> = {};
+  for (const tool of chosenTools) {
+    const programs = options.replay ? findHelmPrograms() : tool.findPrograms();
+    if ("notProvided" in programs) {
+      console.log(`${tool.name} is NOT run: ${programs.notProvided}. npm test replays its recorded outcomes.`);
+      if (options.tool !== undefined) return 1;
+    } else programsByTool[tool.name] = { kubernetes, ...programs };
+  }
+  const flags = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
+  const command = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh", process.execPath, ...process.argv.slice(1)];
+  const env = { ...process.env, [programsVariable]: JSON.stringify(programsByTool) };
+  const { status, error } = spawnSync("unshare", [...flags, ...command], { stdio: "inherit", env });
+  if (error !== undefined) console.error(`This suite needs Linux with unshare and ip: ${error.message}`);
+  return status ?? 1;
+}
+
+function listRecipes(tool: Tool): readonly Recipe[] {
+  const seed = readCount("seed");
+  const written = options.steps ?? (options.seed === undefined ? pinnedSteps[tool.name] : undefined) ?? [];
+  return [
+    ...written.map((names, index) => ({ seed: seed + index, steps: completeSteps(tool, names.split(",")) })),
+    ...Array.from({ length: options.steps ? 0 : readCount("commits") }, (_, index) => drawRecipe(tool, seed + written.length + index)),
+  ];
+}
+
+function hasNewDifference({ outcome, comparison }: Played): boolean {
+  const known = readKnownDifferences()[nameCase(outcome)] ?? [];
+  return listDeviations({ ...comparison, gaps: [] }).some((line) => !known.includes(line));
+}
+
+async function playLive(tool: Tool, programs: Programs): Promise<readonly Played[]> {
+  const [recipes, played] = [listRecipes(tool), [] as Played[]];
+  for (let start = 0; start < recipes.length; start += batchSize) {
+    played.push(...(await withCluster(tool, programs, (play) => play(recipes.slice(start, start + batchSize)))));
+    writeRecordings(
+      toRecordingFile(tool.name, options.out),
+      played.map(({ outcome }) => outcome),
+    );
+  }
+  for (const one of played.filter(({ comparison }) => listDeviations(comparison).length > 0)) {
+    writeCase(join(options.out, tool.name, String(one.outcome.recipe.seed)), one);
+    console.log(describeCase(one));
+  }
+  const byKind = new Map(played.filter(hasNewDifference).map((one) => [one.comparison.differences.map(toSignature).join(), one]));
+  const toShrink = [...byKind.values()].slice(0, options.record ? 0 : readCount("shrink"));
+  for (const one of toShrink.length > 0 ? await withCluster(tool, programs, (play) => shrink(tool, play, toShrink)) : []) {
+    const folder = join(options.out, tool.name, `${one.outcome.recipe.seed}-shrunk`);
+    writeCase(folder, one);
+    console.log(`Shrunk, in ${folder}: ${describeCase(one)}`);
+  }
+  return played;
+}
+
+/** Replays recordings with the real renderers. For a single one, it also prints all that `diff` says. */
+async function playRecorded(outcomes: readonly Outcome[], programs: Programs): Promise<readonly Played[]> {
+  const played = await mapConcurrently(outcomes, async (outcome) => ({
+    outcome,
+    comparison: await replay(outcome, toRenderers(outcome, programs)),
+  }));
+  for (const outcome of outcomes.length === 1 ? outcomes : []) {
+    await withRecordedCluster(outcome.before, (context) =>
+      withCheckout(outcome.commit, { ...context, ...toRenderers(outcome, programs) }, console.log, (environment, flags) =>
+        runCommandLine(["diff", ...outcome.commit.checkArguments, ...flags], environment),
+      ),
+    );
+  }
+  for (const one of played) if (listDeviations(one.comparison).length > 0) console.log(describeCase(one));
+  return played;
+}
+
+/** Makes these outcomes the ones that `npm test` replays, with today's renderings and differences. */
+async function record(tool: Tool, played: readonly Played[], programs: Programs): Promise<void> {
+  const results = await mapConcurrently(played, async ({ outcome, comparison }) => {
+    const result = await replayWithRenderings(outcome, {}, toRenderers(outcome, programs));
+    const deviations = listDeviations(result.comparison);
+    if (deviations.join() !== listDeviations(comparison).join())
+      throw new Error(`The replay differs from the live plan:\n${describeCase({ outcome, comparison: result.comparison })}`);
+    return { recording: { ...outcome, renderings: result.renderings }, deviations };
+  });
+  writeRecordings(
+    toRecordingFile(tool.name),
+    results.map(({ recording }) => recording),
+  );
+  const differing = results.filter(({ deviations }) => deviations.length > 0);
+  writeKnownDifferences(tool.name, Object.fromEntries(differing.map(({ recording, deviations }) => [nameCase(recording), deviations])));
+}
+
+async function runTools(programsByTool: Readonly<Record<string, Programs>>): Promise<number> {
+  const named = positionals.flatMap(readRecordings);
+  const all: Played[] = [];
+  for (const [name, programs] of Object.entries(programsByTool)) {
+    const tool = findTool(name);
+    const readOutcomes = (): readonly Outcome[] =>
+      positionals.length > 0 ? named.filter((outcome) => outcome.tool === name) : readRecordings(toRecordingFile(name));
+    const played = options.replay ? await playRecorded(readOutcomes(), programs) : await playLive(tool, programs);
+    if (played.length === 0) continue;
+    if (options.record) await record(tool, played, programs);
+    console.log(describeFigures(name, played));
+    all.push(...played);
+  }
+  const failed = all.filter(hasNewDifference).length;
+  console.log(`${all.length - failed} passed, ${failed} failed`);
+  return failed > 0 ? 1 : 0;
+}
+
+if (positionals.length > 0 && !options.replay) throw new Error(`${positionals[0]}: only --replay takes paths`);
+const programsText = process.env[programsVariable];
+process.exitCode = programsText === undefined ? runInNetworkNamespace() : await runTools(JSON.parse(programsText));

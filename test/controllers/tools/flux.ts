@@ -1,0 +1,186 @@
+/** Flux's kustomize-controller, alone or with helm-controller. */
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { parseAllDocuments } from "yaml";
+import type { ClusterClient } from "../../cluster/connect.ts";
+import { findScenarioId, listObjects } from "../clusterState.ts";
+import { applicationSteps } from "../generate/applicationSteps.ts";
+import { chartSteps } from "../generate/chartSteps.ts";
+import { kustomizationSteps, releaseSteps, unitSteps } from "../generate/fluxSteps.ts";
+import { identify, type Manifest } from "../manifest.ts";
+import type { Files, Programs, RunningTool, Tool } from "../model.ts";
+import { type Controller, mapConcurrently, runInstallScript, startController, waitForAll } from "../processes.ts";
+import { bootstrapFile, printFluxRepository } from "./fluxRepository.ts";
+import { type Sources, sourceDefinitions, startSources } from "./fluxSources.ts";
+import { findCondition, isDue, type Progress, readKustomizationProgress, readReleaseProgress, requestAnnotation } from "./fluxStatus.ts";
+import { findHelmPrograms } from "./helm.ts";
+
+function findKustomizeController(): Programs {
+  return { "kustomize-controller": join(runInstallScript("controllers/kustomizeController/build.sh"), "kustomize-controller") };
+}
+
+export const kustomizeController: Tool = {
+  name: "kustomize-controller",
+  steps: [...applicationSteps, ...unitSteps, ...kustomizationSteps],
+  print: printFluxRepository,
+  findPrograms: findKustomizeController,
+  start: (cluster, programs) => startFlux(cluster, programs["kustomize-controller"] ?? ""),
+};
+
+export const helmController: Tool = {
+  name: "helm-controller",
+  renderer: "helm4",
+  steps: [...applicationSteps, ...chartSteps, ...unitSteps, ...releaseSteps],
+  print: printFluxRepository,
+  findPrograms() {
+    const program = process.env.TEST_HELM_CONTROLLER;
+    if (!program) return { notProvided: "TEST_HELM_CONTROLLER does not name its program" };
+    for (const file of [program, `${program}.crds.yaml`])
+      if (!existsSync(file)) throw new Error(`TEST_HELM_CONTROLLER: ${file} is missing`);
+    return { ...findKustomizeController(), ...findHelmPrograms(), "helm-controller": resolve(program) };
+  },
+  start: (cluster, programs) => startFlux(cluster, programs["kustomize-controller"] ?? "", programs["helm-controller"]),
+};
+
+interface Flux {
+  readonly cluster: ClusterClient;
+  readonly sources: Sources;
+  readonly kustomize: Controller;
+  readonly helm: Controller | undefined;
+}
+
+/** The commit that each scenario's GitRepository points to, by scenario id. */
+type Heads = ReadonlyMap<string, { readonly revision: string; readonly files: Files }>;
+
+const controllerFlags = ["--metrics-addr=0", "--health-addr=0", "--requeue-dependency=10h", "--kube-api-qps=200", "--kube-api-burst=400"];
+
+async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmProgram?: string): Promise<RunningTool> {
+  const programs = helmProgram === undefined ? [kustomizeProgram] : [kustomizeProgram, helmProgram];
+  const definitions = programs.flatMap((program) => parseManifests(readFileSync(`${program}.crds.yaml`, "utf8")));
+  for (const definition of [...sourceDefinitions, ...definitions]) await cluster.create(definition);
+  await waitForAll(async () =>
+    (await listObjects(cluster, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"))
+      .filter((definition) => findCondition(definition, "Established")?.status !== "True")
+      .map(({ metadata }) => metadata.name),
+  );
+  const flux: Flux = {
+    cluster,
+    sources: await startSources(cluster),
+    kustomize: startController(kustomizeProgram, [...controllerFlags, "--no-remote-bases"], cluster),
+    helm: helmProgram === undefined ? undefined : startController(helmProgram, controllerFlags, cluster),
+  };
+  return {
+    async deploy(scenarios, commit) {
+      const toRevision = (id: string): string => `main@sha1:${createHash("sha1").update(`${id} ${commit}`).digest("hex")}`;
+      const heads: Heads = new Map(scenarios.map(({ id, [commit]: { files } }) => [id, { revision: toRevision(id), files }]));
+      if (commit === "before") await mapConcurrently(scenarios, ({ before }) => bootstrap(cluster, before.files));
+      // A commit may change a chart and its HelmRelease. Paused, helm-controller sees both at once, not in either order.
+      flux.helm?.signal("SIGSTOP");
+      const errors = await reconcileKustomizations(flux, heads);
+      if (flux.helm !== undefined) errors.push(...(await reconcileReleases(flux, flux.helm, heads, commit)));
+      return new Map(scenarios.map(({ id }) => [id, errors.filter((object) => findScenarioId(object) === id).map(describeError)]));
+    },
+    async stop() {
+      await Promise.all([flux.kustomize.stop(), flux.helm?.stop()]);
+      flux.sources.stop();
+    },
+  };
+}
+
+function parseManifests(text: string): readonly Manifest[] {
+  return parseAllDocuments(text).flatMap((document) => document.toJS() ?? []);
+}
+
+function describeError(object: Manifest): string {
+  return `${identify(object.kind, object.metadata)}: ${findCondition(object, "Ready")?.message}`;
+}
+
+async function bootstrap(cluster: ClusterClient, files: Files): Promise<void> {
+  for (const body of parseManifests(files[bootstrapFile] ?? "")) {
+    const path = await cluster.pathOf(body);
+    await cluster.must({ method: "PATCH", path, body, manager: "kustomize-controller", contentType: "application/apply-patch+yaml" });
+  }
+}
+
+/** Lists the objects of the scenarios that are being deployed, each with its scenario's commit. */
+async function listWithHeads(
+  { cluster }: Flux,
+  heads: Heads,
+  path: string,
+): Promise<{ object: Manifest; revision: string; files: Files }[]> {
+  return (await listObjects(cluster, path)).flatMap((object) => {
+    const head = heads.get(findScenarioId(object) ?? "");
+    return head === undefined ? [] : { object, ...head };
+  });
+}
+
+/** Waits until each object has been seen done since its last change of generation, and returns those that failed. */
+async function waitForProgress(
+  controller: Controller,
+  read: () => Promise<readonly (readonly [Manifest, Progress])[]>,
+): Promise<Manifest[]> {
+  const failures = new Map<string, Manifest>();
+  let current: readonly string[] = [];
+  const toKey = ({ metadata }: Manifest): string => `${metadata.uid} ${metadata.generation}`;
+  await waitForAll(async () => {
+    controller.assertRunning();
+    const entries = await read();
+    current = entries.map(([object]) => toKey(object));
+    // A controller retries after some errors, so a failed object is pending again from time to time.
+    for (const [object, progress] of entries) {
+      if (progress === "failed") failures.set(toKey(object), object);
+      else if (progress !== "pending") failures.delete(toKey(object));
+    }
+    return entries
+      .filter(([object, progress]) => progress === "pending" && !failures.has(toKey(object)))
+      .map(([object]) => describeError(object));
+  });
+  return current.flatMap((key) => failures.get(key) ?? []);
+}
+
+async function requestReconciliation({ cluster }: Flux, object: Manifest, request: string): Promise<void> {
+  const body = { metadata: { annotations: { [requestAnnotation]: request } } };
+  const { status, text } = await cluster.request({
+    method: "PATCH",
+    path: await cluster.pathOf(object),
+    body,
+    manager: "flux",
+    contentType: "application/merge-patch+json",
+  });
+  // Its parent may have pruned it since it was listed.
+  if (status !== 200 && status !== 404) throw new Error(text);
+}
+
+async function reconcileKustomizations(flux: Flux, heads: Heads): Promise<Manifest[]> {
+  for (const { object, revision, files } of await listWithHeads(flux, heads, "/apis/source.toolkit.fluxcd.io/v1/gitrepositories"))
+    await flux.sources.publishCommit(object, revision, files);
+  return waitForProgress(flux.kustomize, async () => {
+    const units = await listWithHeads(flux, heads, "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations");
+    return mapConcurrently(units, async ({ object, revision }) => {
+      const siblings = units.filter((unit) => unit.revision === revision).map((unit) => unit.object);
+      // A short interval for retries would keep the server busy with units that are still waiting, so each is woken when it is its turn.
+      if (isDue(object, siblings, revision)) await requestReconciliation(flux, object, String(object.metadata.resourceVersion));
+      return [object, readKustomizationProgress(object, siblings, revision)] as const;
+    });
+  });
+}
+
+async function reconcileReleases(flux: Flux, helm: Controller, heads: Heads, request: string): Promise<Manifest[]> {
+  const listReleases = (): ReturnType<typeof listWithHeads> => listWithHeads(flux, heads, "/apis/helm.toolkit.fluxcd.io/v2/helmreleases");
+  /** Returns the HelmCharts whose artifact was current already. */
+  async function publishCharts(): Promise<readonly Manifest[]> {
+    const current: Manifest[] = [];
+    for (const { object, revision, files } of await listWithHeads(flux, heads, "/apis/source.toolkit.fluxcd.io/v1/helmcharts"))
+      if (!(await flux.sources.publishChart(object, revision, files))) current.push(object);
+    return current;
+  }
+  await publishCharts();
+  // The request stands for the next interval, at which drift is corrected even if the commit starts no upgrade.
+  for (const { object } of await listReleases()) await requestReconciliation(flux, object, request);
+  helm.signal("SIGCONT");
+  return waitForProgress(helm, async () => {
+    const charts = await publishCharts();
+    return (await listReleases()).map(({ object }) => [object, readReleaseProgress(object, charts, request)]);
+  });
+}
