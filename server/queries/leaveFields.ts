@@ -5,7 +5,7 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { type Finding, rewordFinding } from "../../shared/ownership/finding.ts";
+import { type FindingStatement, rewordFinding } from "../../shared/ownership/finding.ts";
 import { getForceConflictsOption } from "../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -21,7 +21,7 @@ import { fitTextIntoTitle } from "../fixes/titles.ts";
 import type { PlannedFinding, PlannedFix, PlannedObject } from "../model/plan.ts";
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import type { FileEdits } from "../model/unowned.ts";
-import { applyConflict } from "../rules/applyConflict.ts";
+import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import type { TextsByPath } from "../units/fixes/leave/candidate.ts";
 import { type LeavingResult, leaveFieldToOwner } from "../units/fixes/leave/leaveField.ts";
@@ -45,8 +45,7 @@ interface LeavableField {
 interface SearchedField extends LeavableField {
   readonly unit: RenderedUnit;
   readonly result: LeavingResult;
-  /** Whether forcing the whole unit would overwrite an injected value or lose data. */
-  readonly isForceHarmful: boolean;
+  readonly forceFlags: string | undefined;
 }
 
 type MenuEntry = Pick<PlannedFix, "id" | "preferred" | "copies" | "isShared" | "edits">;
@@ -63,6 +62,7 @@ export async function addLeaveFixes(
   const { version } = file;
   let menu = fixes;
   for (const { finding, ...field } of listLeavableFields(context, file, build, range).slice(0, maxFieldSearches)) {
+    if (file.version !== version) break;
     const isForFinding = ({ findings }: LocatedFix): boolean =>
       findings.some(({ document, item, path }) => document === finding.document && item === finding.item && equalPaths(path, finding.path));
     const ownFixes = menu.filter(isForFinding);
@@ -133,7 +133,7 @@ export async function addLeaveFixesToObjects(
       furtherFiles,
     });
     return {
-      ...(wantsAdvice && field.isCertain ? rewordFinding(finding, { advice: adviseOnChartField(searched, finding) }) : finding),
+      ...(wantsAdvice && field.isCertain ? rewordFinding(finding, adviseOnChartField(searched)) : finding),
       ...(finding.fixes && { fixes: mergeIntoMenu(context, searched, finding.fixes, toPlannedFix) }),
     };
   }
@@ -189,11 +189,13 @@ async function searchUnlessRemovable(
   fixes: readonly MenuEntry[],
 ): Promise<SearchedField | undefined> {
   if (hasSufficientRemoval(build, fixes) || build?.rendering.hasPendingEdits) return undefined;
+  const { version } = file;
   const unit = build ?? (await findDeployersUnit(context, file, field.snapshot));
   if (unit === undefined) return undefined;
-  const isForceHarmful = listObjectFindings(context.analysis, build?.file ?? file).some(({ forceDamage }) => forceDamage !== undefined);
-  const result = await leaveFieldToOwner(unit, field.snapshot, field.conflict, collectUnrenderedTexts(context, unit));
-  return { ...field, unit, result, isForceHarmful };
+  const texts = collectUnrenderedTexts(context, unit);
+  const result = await leaveFieldToOwner(unit, field.snapshot, field.conflict, texts, () => file.version !== version);
+  const hasNoWay = "reason" in result && result.instruction === undefined;
+  return { ...field, unit, result, forceFlags: build && hasNoWay ? findForceFlags(context, build, field) : undefined };
 }
 
 /** The unit of the Flux or Argo CD object that applies a plain manifest. */
@@ -246,10 +248,9 @@ function mergeIntoMenu<Entry extends MenuEntry>(
 }
 
 function listRefusalEntries(searched: SearchedField, reason: string, fixes: readonly MenuEntry[]): readonly NewEntry[] {
-  const { snapshot, conflict } = searched;
+  const { snapshot, conflict, forceFlags: flags } = searched;
   const [name, ownerNames] = [formatShortFieldPath(conflict.path.slice(-1)), formatOwnerNames(snapshot, conflict.managers)];
   const entry = { preferred: false, files: [] };
-  const flags = findForceFlags(searched);
   const forceTitle = fitTextIntoTitle(
     `${name} to ${formatShortValue(conflict.sent ?? null, 12)}`,
     (text) => `Copy Helm's force flags (resets ${text})`,
@@ -267,20 +268,28 @@ function listRefusalEntries(searched: SearchedField, reason: string, fixes: read
   ];
 }
 
-/** Helm's force flags, if nothing else lets the upgrade of a chart that the user cannot edit succeed. */
-function findForceFlags({ snapshot, conflict, unit, isForceHarmful }: SearchedField): string | undefined {
+/**
+ * Helm's force flags, as the last resort for a chart that the user cannot edit. They take every conflict of the release, so they are not
+ * offered if they would delete claims, or do damage of another kind elsewhere.
+ */
+function findForceFlags({ analysis }: QueryContext, build: UnitBuild, { snapshot, conflict }: LeavableField): string | undefined {
   const { applier } = snapshot;
-  const option = applier.decided && !isForceHarmful && unit.release !== undefined ? getForceConflictsOption(applier.manager) : undefined;
-  return option?.tool === "helm" && findContestedField(snapshot, conflict.path)?.taken === false ? option.text : undefined;
+  const option = applier.decided && build.release !== undefined ? getForceConflictsOption(applier.manager) : undefined;
+  if (option?.tool !== "helm" || findContestedField(snapshot, conflict.path)?.taken !== false) return undefined;
+  const statedDamage = isInjectedValue(snapshot, conflict) ? describeForceDamage(snapshot, conflict) : undefined;
+  const hasOtherDamage = listObjectFindings(analysis, build.file).some(
+    ({ forceDamage }) => forceDamage !== undefined && forceDamage !== statedDamage,
+  );
+  return hasOtherDamage ? undefined : option.text;
 }
 
-function adviseOnChartField(searched: SearchedField, { code }: Pick<Finding, "code">): string {
-  const { snapshot, conflict, result } = searched;
+function adviseOnChartField({ snapshot, conflict, result, forceFlags }: SearchedField): Partial<FindingStatement> {
   const ownerNames = formatOwnerNames(snapshot, conflict.managers);
   if (!("reason" in result))
-    return `To leave it to ${ownerNames}, ${result.instruction}${result.drawback === undefined ? "" : ` (${result.drawback})`}`;
-  const flags = code === applyConflict.code ? findForceFlags(searched) : undefined;
+    return { advice: `To leave it to ${ownerNames}, ${result.instruction}${result.drawback === undefined ? "" : ` (${result.drawback})`}` };
+  if (result.instruction !== undefined) return { advice: `To leave it to ${ownerNames}, ${result.instruction}` };
+  const refusal = `No edit leaves it to ${ownerNames}: ${result.reason}`;
+  if (forceFlags === undefined) return { advice: refusal };
   const reset = `resets it to ${formatShortValue(conflict.sent ?? null, 40)} until ${ownerNames} writes it again`;
-  const forceAdvice = flags === undefined ? "" : `. An upgrade with ${flags} succeeds, but ${reset}`;
-  return `No edit leaves it to ${ownerNames}: ${result.reason}${forceAdvice}`;
+  return { advice: `${refusal}. An upgrade with ${forceFlags} succeeds, but ${reset}`, isForceLastResort: true };
 }

@@ -46,6 +46,8 @@ export interface FindingStatement {
   readonly dataLoss?: boolean | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
   readonly forceDamage?: string | undefined;
+  /** Set if no edit resolves the conflict, and the advice names force together with its damage. */
+  readonly isForceLastResort?: boolean;
   /**
    * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is to remove the field;
    * it is kept separately because a patch removes a field in another way.

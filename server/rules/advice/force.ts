@@ -38,7 +38,7 @@ export function advisesForce({ advice = "" }: Pick<Finding, "advice">): boolean 
 export function createForceAdviceFilter(findings: readonly Pick<Finding, "forceDamage">[]): <F extends Finding>(finding: F) => F {
   const damage = findings.find(({ forceDamage }) => forceDamage !== undefined)?.forceDamage;
   return (finding) => {
-    if (damage === undefined || !advisesForce(finding)) return finding;
+    if (damage === undefined || finding.isForceLastResort || !advisesForce(finding)) return finding;
     const advice =
       finding.forceDamage === undefined
         ? `Use the live value, or resolve the other conflict first: force would also ${damage}`

@@ -31,8 +31,8 @@ export interface FieldLeaving extends FoundEdit {
   readonly isPreferred: boolean;
 }
 
-/** `reason` says why no file is changed, phrased to end a sentence. */
-export type LeavingResult = FieldLeaving | { readonly reason: string };
+/** `reason` says why no file is changed, phrased to end a sentence. `instruction` is an edit that the user can make by hand. */
+export type LeavingResult = FieldLeaving | { readonly reason: string; readonly instruction?: string };
 
 /** Editors ask for quick fixes whenever the cursor moves, and a search renders the unit several times. */
 const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<SearchResult>>());
@@ -43,16 +43,18 @@ export async function leaveFieldToOwner(
   snapshot: Snapshot,
   field: OwnedField,
   earlierTexts: TextsByPath,
+  isOutdated: () => boolean = () => false,
 ): Promise<LeavingResult> {
   const { path, managers } = field;
   const { command, resetValue, reasonToKeep } = predictRemoval(snapshot, field);
-  const request = { snapshot, path, reasonToKeep, ownerNames: formatOwnerNames(snapshot, managers) };
+  const request = { snapshot, path, reasonToKeep, isOutdated, ownerNames: formatOwnerNames(snapshot, managers) };
   const { kind, namespace, name } = snapshot.object;
   const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
   const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, request.ownerNames]);
   const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
+  if (isOutdated()) getSearchCache(unit.rendering).delete(key);
   if ("reason" in edit) return edit;
-  if (edit.helmFlag !== undefined) return { reason: `the release has no values file: ${edit.instruction}` };
+  if (edit.helmFlag !== undefined) return { reason: `the release has no values file: ${edit.instruction}`, instruction: edit.instruction };
 
   const { otherUnitNames, keepsField } = edit;
   const otherUnits = otherUnitNames.length > 1 ? formatCount(otherUnitNames.length, "other") : otherUnitNames[0];

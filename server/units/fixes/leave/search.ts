@@ -22,6 +22,8 @@ import { listOverlayEdits } from "./overlayEdits.ts";
 export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path" | "ownerNames"> {
   /** Why the field must stay in the rendering, if it must. Only an ignore rule can then leave it. */
   readonly reasonToKeep: string | undefined;
+  /** Stops the search once the user has typed on. */
+  readonly isOutdated: () => boolean;
 }
 
 export interface FoundEdit extends CandidateEdit {
@@ -35,13 +37,14 @@ export interface FoundEdit extends CandidateEdit {
 export type SearchResult = FoundEdit | { readonly reason: string };
 
 const maxTrials = 16;
+const textChangedReason = "the text has changed";
 
 /** `earlierTexts` are edits that the result builds on. */
 export async function searchLeavingEdit(knownUnit: RenderedUnit, request: SearchRequest, earlierTexts: TextsByPath): Promise<SearchResult> {
   // The known rendering may hold only some objects, and no source locations.
   const unit = { ...knownUnit, ...(await knownUnit.renderEdited({ texts: earlierTexts, trace: "fields" })), name: knownUnit.name };
   const field = findRenderedField(unit, request);
-  if (field === undefined) return { reason: unit.rendering.refusal?.message ?? "the text has changed" };
+  if (field === undefined) return { reason: unit.rendering.refusal?.message ?? textChangedReason };
   const candidates = listCandidates(field, request)
     .map((candidate): FoundEdit => {
       const sharedFiles = [...candidate.texts.keys()].filter((file) => file !== candidate.neutralFile);
@@ -51,6 +54,7 @@ export async function searchLeavingEdit(knownUnit: RenderedUnit, request: Search
     .sort((a, b) => Number(a.otherUnitNames.length > 0) - Number(b.otherUnitNames.length > 0));
   let sideEffectReason: string | undefined;
   for (const candidate of candidates.slice(0, maxTrials)) {
+    if (request.isOutdated()) return { reason: textChangedReason };
     const { texts, helmFlag, chartValue, keepsField, additions = [] } = candidate;
     const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects", helmFlag });
     if (hasNewProblem(unit, edited) || !hasAdditions(unit, edited, additions)) continue;
