@@ -96,6 +96,8 @@ export interface FileConfig {
   /** Severity overrides and suppressions from the settings and `.field-ownership.yaml`. */
   readonly levels: SeverityByRuleCode;
   readonly ignores: readonly RuleSuppression[];
+  /** The causes and kinds that need not be checked. */
+  readonly outOfScope: readonly string[];
   /** The configured descriptions of field manager names. */
   readonly names: ManagerNameSettings;
   /** The Flux or Argo CD objects in the workspace that apply the file. */
@@ -169,6 +171,9 @@ export class OpenFile implements FileConfig {
   }
   get levels(): SeverityByRuleCode {
     return this.config.get().levels;
+  }
+  get outOfScope(): readonly string[] {
+    return this.config.get().outOfScope;
   }
   get ignores(): readonly RuleSuppression[] {
     return this.config.get().ignores;

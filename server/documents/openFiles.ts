@@ -54,6 +54,7 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
       configWarnings: [...(rules?.warnings ?? []), ...disk.listGlobProblems()],
       levels: targets.resolveSeverities(path, rules),
       ignores: targets.listActiveIgnores(rules),
+      outOfScope: rules?.outOfScope ?? [],
       names: { aliases: rules?.aliases ?? {}, us: rules?.us ?? [] },
       deployers: path === undefined ? [] : disk.listAppliedFolders(path).flatMap(({ deployer }) => deployer ?? []),
     };

@@ -14,7 +14,7 @@ import { type StatusBarParams, type StatusBarState, statusNotification } from ".
 import { composeMessageWithCommand } from "../../shared/ownership/finding.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import { limitInformationFindings } from "../features/foldFindings.ts";
-import type { LocatedFinding, Session } from "../model/session.ts";
+import type { Session, ShownFinding } from "../model/session.ts";
 import { describeUnexpectedError } from "../render/refusals.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { createConnectionLog } from "./log.ts";
@@ -138,10 +138,10 @@ export function createEditorResultPublisher(
 }
 
 /** Applies `foldFindings` to each object's findings. */
-function foldFindingsPerObject(findings: readonly LocatedFinding[]): readonly LocatedFinding[] {
-  const findingsByObject = new Map<string, LocatedFinding[]>();
+function foldFindingsPerObject(findings: readonly ShownFinding[]): readonly ShownFinding[] {
+  const findingsByObject = new Map<string, ShownFinding[]>();
   for (const finding of findings) {
-    const objectId = `${finding.document} ${finding.item}`;
+    const objectId = finding.object === undefined ? "" : `${finding.document} ${finding.item}`;
     const objectFindings = findingsByObject.get(objectId);
     if (objectFindings === undefined) findingsByObject.set(objectId, [finding]);
     else objectFindings.push(finding);

@@ -1,4 +1,5 @@
 /** Converts findings, fixes and lenses to LSP types, and LSP requests to ours, including offsets to and from line and UTF-16 column. */
+
 import { pathToFileURL } from "node:url";
 import {
   type CodeAction,
@@ -39,10 +40,10 @@ import type {
   DryRunProposal,
   DryRunReport,
   ExplainedWrite,
-  LocatedFinding,
   LocatedFix,
   LocatedLens,
   LocatedStatusMenu,
+  ShownFinding,
 } from "../model/session.ts";
 import { getViewObjectId } from "../views/identity.ts";
 
@@ -69,7 +70,7 @@ export const diagnosticSource = "field-ownership";
  */
 export function toDiagnostic(
   document: TextDocument,
-  finding: LocatedFinding,
+  finding: ShownFinding,
   ruleDocsUrl?: string,
   openDocuments: ReadonlyMap<string, TextDocument> = new Map(),
 ): Diagnostic {

@@ -14,7 +14,7 @@ import {
 } from "../../shared/protocol/units.ts";
 import { printBeforeAndAfter } from "../features/stateDiff.ts";
 import type { PlanFinding } from "../model/plan.ts";
-import type { LocatedFinding, Session } from "../model/session.ts";
+import type { Session, ShownFinding } from "../model/session.ts";
 import { countActions, formatActionCounts } from "../plan/summary.ts";
 import { listFindingsForEditor } from "../views/findings.ts";
 import { getViewFindingId, getViewObjectId, toFileLocation } from "../views/identity.ts";
@@ -112,6 +112,6 @@ export function createUnitTreeHandlers(
  * Builds a key to deduplicate findings. `scope` is the name of the rendered unit, since the finding may be shown in any of its files, or
  * the file's path if the file is applied as written.
  */
-function getFindingKey(finding: LocatedFinding | PlanFinding, scope: string | undefined): string {
+function getFindingKey(finding: ShownFinding | PlanFinding, scope: string | undefined): string {
   return JSON.stringify([scope, finding.object && getViewObjectId(finding.object), getViewFindingId(finding)]);
 }

@@ -127,6 +127,9 @@ export interface LocatedFinding extends Finding {
   readonly item: number;
 }
 
+/** A finding that an open file shows: about one of its objects, or about a whole unit. */
+export type ShownFinding = LocatedFinding | (Omit<LocatedFinding, "object" | "document" | "item"> & { readonly object?: undefined });
+
 /** One object of a file, with its live object. */
 export interface ObjectReport extends ObjectOutcome {
   readonly object: ObjectKey;
@@ -224,7 +227,7 @@ export interface Session {
   /** Invalidates all caches and rereads objects, schemas and files. */
   refresh(): void;
 
-  getDiagnostics(uri: string): Promise<readonly LocatedFinding[]>;
+  getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
   getObjects(uri: string): Promise<readonly ObjectReport[]>;
   getSkipped(uri: string): Promise<readonly SkippedDocument[]>;
   getSnapshots(uri: string): Promise<readonly LocatedSnapshot[]>;

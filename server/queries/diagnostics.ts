@@ -4,11 +4,14 @@ import { parsePathRules } from "../../shared/manifest/pathRules.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { OpenFile } from "../documents/openFile.ts";
+import type { UnitFinding } from "../model/plan.ts";
 import type { LocatedFinding, Session } from "../model/session.ts";
+import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { advisesForce, createForceAdviceFilter } from "../rules/advice/force.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { listChartLineNotes, listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
+import { listUnitFindings } from "../units/unitFindings.ts";
 import type { QueryContext } from "./context.ts";
 
 /** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
@@ -56,7 +59,7 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
     async getDiagnostics(uri) {
       await waitUntilReadyWhileTyping();
       const file = (await loadFileObjectsEarly(uri)) ?? (await analyzeWithoutWaiting(uri, false));
-      return file === undefined ? [] : listShownFindings(context, file);
+      return file === undefined ? [] : [...listUnitFindingsIn(context, file), ...listShownFindings(context, file)];
     },
     getRuleWarnings: (uri) => openFiles.get(uri)?.configWarnings ?? [],
     async getRulesProblems(uri) {
@@ -64,6 +67,14 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
       return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];
     },
   };
+}
+
+/** Lists the findings about whole units that are located in a file. */
+function listUnitFindingsIn({ builds, sources }: QueryContext, file: OpenFile): readonly UnitFinding[] {
+  return builds
+    .listUnits(file)
+    .flatMap(({ build, failed }) => (build ? listUnitFindings(sources, build) : failed ? planRenderProblems(failed, file).findings : []))
+    .filter((finding) => finding.file === file.path);
 }
 
 /** Lists the findings of a file's own objects, and of the units that it is a source of. */

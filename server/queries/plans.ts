@@ -14,6 +14,7 @@ import { createUnrenderedGap, listOmittedObjectGaps, planUnitRendering } from ".
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
+import { applyScope } from "../plan/scope.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
@@ -109,7 +110,12 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     // An overlay that changes the file may be among what the index left out.
     const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
     const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
-    const plan = withDecisionForFile(assembledPlan, context.sources.live, build?.file ?? (fileUnit === plainManifest ? file : undefined));
+    const decidedPlan = withDecisionForFile(
+      assembledPlan,
+      context.sources.live,
+      build?.file ?? (fileUnit === plainManifest ? file : undefined),
+    );
+    const plan = applyScope(decidedPlan, () => [...file.outOfScope, ...(build?.file.outOfScope ?? [])]);
     return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };
   });
 }

@@ -1,6 +1,7 @@
 /** Renders and plans one unit in a session of its own, so that a broken unit cannot affect another and its memory is freed at once. */
 
 import { dirname } from "node:path";
+import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
@@ -109,8 +110,8 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
   };
 }
 
-function isManifestAppliedAsWritten({ catalog, files }: Planner, { path = "" }: InputFileText): boolean {
-  return files.getRole(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1;
+function isManifestAppliedAsWritten({ catalog, files }: Planner, { path = "", text }: InputFileText): boolean {
+  return !isLockedByGitCrypt(text) && files.getRole(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1;
 }
 
 async function planPlainManifests(planner: Planner, { unit, inputs }: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {

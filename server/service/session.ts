@@ -32,6 +32,7 @@ import { createQueries } from "../queries/queries.ts";
 import { createDryRuns } from "../queries/verifications.ts";
 import { createBuilds, extendAnalysisWithBuilds } from "../units/builds.ts";
 import { listChartCrds, listChartCrdsOfFile } from "../units/chartCrds.ts";
+import { listUnitFindings } from "../units/unitFindings.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
 /** The interval at which the schemas of visible kinds are revalidated. */
@@ -182,9 +183,10 @@ export function createSession(options: SessionOptions): Session {
     if (pruning.invalidate()) scheduleAllLiveReads(maxLiveAgeMs.edit);
   });
   const waitForDiskScan = (): Promise<void> => diskScanner.whenIdleOrTimeout(diskTimeoutMs);
-  const analysisWithBuilds = extendAnalysisWithBuilds(graph, analysis, builds, (build) =>
-    listChartCrds(snapshotSources, build).map(({ key }) => liveStore.answer(build.file.target, key).state),
-  );
+  const analysisWithBuilds = extendAnalysisWithBuilds(graph, analysis, builds, (build) => [
+    ...listChartCrds(snapshotSources, build).map(({ key }) => liveStore.answer(build.file.target, key).state),
+    ...listUnitFindings(snapshotSources, build).map(({ message }) => message),
+  ]);
   const changeEvents = createChangeEvents(graph, {
     analysis: analysisWithBuilds,
     listFiles: openFiles.listAll,

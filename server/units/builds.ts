@@ -329,12 +329,12 @@ function applyPendingEdits(rendering: Rendering, files: readonly OpenFile[]): Re
   return files.reduce((updatedRendering, { path = "", text }) => applyEditToRendering(updatedRendering, path, text), rendering);
 }
 
-/** Extends an analysis so that a file's dependencies include its units, and the live state of their charts' CRDs. */
+/** Extends an analysis so that a file's dependencies include its units, and the what their CRDs and unit findings read from the cluster. */
 export function extendAnalysisWithBuilds(
   graph: IncrementalGraph,
   analysis: FileAnalyzer,
   builds: UnitBuilds,
-  listCrdStates: (build: UnitBuild) => readonly string[],
+  listLiveStates: (build: UnitBuild) => readonly string[],
 ): FileAnalyzer {
   const deriveDependencies = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(() => {
@@ -342,8 +342,9 @@ export function extendAnalysisWithBuilds(
       return [
         analysis.dependencies(file),
         builds.listOverlayPaths(file),
+        ...[file.levels, file.ignores, file.outOfScope],
         ...units.flatMap(listUnitParts),
-        ...listBuilds(units).flatMap((build) => [analysis.dependencies(build.file), ...listCrdStates(build)]),
+        ...listBuilds(units).flatMap((build) => [analysis.dependencies(build.file), ...listLiveStates(build)]),
       ];
     }, hasSameElements),
   );

@@ -1,4 +1,5 @@
 /** Preview Apply: turns plans into one diff per object, with the choices for each conflict. */
+
 import type { LiveObjectUnavailable } from "../../shared/messages.ts";
 import { composeShortHeadline } from "../../shared/ownership/finding.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
@@ -8,7 +9,7 @@ import { deducedType } from "../../shared/schema/deduced.ts";
 import { composeDiff } from "../features/diffDocuments.ts";
 import type { ObjectBeforeAndAfter } from "../features/stateDiff.ts";
 import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
-import { countActions, formatActionCounts } from "../plan/summary.ts";
+import { countActions, formatActionCounts, isUnitFailure } from "../plan/summary.ts";
 import { describeObjectVerdict, getPlaceName, getUnitName } from "../plan/verdicts.ts";
 import { applyConflict } from "../rules/applyConflict.ts";
 import { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation } from "./identity.ts";
@@ -62,6 +63,8 @@ function explainEmptyPreview(plans: readonly Plan[], isForSingleObject: boolean)
   const objects = isForSingleObject ? [] : plans.flatMap((plan) => plan.objects);
   if (objects.some(({ live }) => live?.state === "off" && live.connect !== undefined))
     return { problem: "Connect to the cluster to preview the apply", next: "connect" };
+  const failure = plans.flatMap(({ findings }) => findings).find(isUnitFailure);
+  if (failure !== undefined) return { problem: toSanitizedLine(failure.message) };
   const reason = (objects[0]?.notChecked ?? plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut])[0])?.reason;
   if (reason !== undefined) return { problem: toSanitizedLine(`Not checked: ${reason}`) };
   return { problem: isForSingleObject ? "This object is no longer in the source" : "There is no Kubernetes object to preview here" };

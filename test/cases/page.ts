@@ -20,7 +20,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/cluster/ports.ts";
 import { findKindInCrds, parseCrds } from "../../server/files/customKinds.ts";
-import type { LocatedFinding, LocatedFix, Session } from "../../server/model/session.ts";
+import type { LocatedFix, Session, ShownFinding } from "../../server/model/session.ts";
 import type { ManagerIdentity, ObjectWithManagedFields } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { has as holds, iteratePaths } from "../../shared/fieldpath/set.ts";
@@ -164,7 +164,7 @@ function inOrder(value: Value): Value {
 }
 
 /** The line with the diagnostic's range in brackets, the message, related locations and fixes. */
-async function findingText(finding: LocatedFinding, { session, uri, text }: Asked): Promise<string> {
+async function findingText(finding: ShownFinding, { session, uri, text }: Asked): Promise<string> {
   const { severity, code, message, certainty, range, related } = finding;
   expectActionable(finding);
   const unsure = certainty.kind === "certain" ? "" : ` (server decides: ${certainty.reason})`;
@@ -177,7 +177,7 @@ async function findingText(finding: LocatedFinding, { session, uri, text }: Aske
   ].join("\n");
 }
 
-function isSame(a: LocatedFinding, b: LocatedFinding): boolean {
+function isSame(a: ShownFinding, b: ShownFinding): boolean {
   return a.code === b.code && a.range.start === b.range.start && a.range.end === b.range.end;
 }
 

@@ -4,7 +4,7 @@ import path from "node:path";
 import type { CodeAction, Diagnostic } from "vscode-languageserver/node";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
-import type { LocatedFinding, Session } from "../../server/model/session.ts";
+import type { Session, ShownFinding } from "../../server/model/session.ts";
 import { openSession } from "../../server/service/factory.ts";
 import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
@@ -39,7 +39,7 @@ export function findingsFor(
   text: string,
   apply: { readonly force: "on" | "off" },
   tree: Readonly<Record<string, string>> = {},
-): Promise<readonly LocatedFinding[]> {
+): Promise<readonly ShownFinding[]> {
   return asked(kubeconfig, text, { apply }, (session, uri) => session.getDiagnostics(uri), tree);
 }
 

@@ -10,7 +10,7 @@ import { listKustomizationFiles } from "../../server/catalog/renderings.ts";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
-import type { LocatedFinding, LocatedFix, Session } from "../../server/model/session.ts";
+import type { LocatedFix, Session, ShownFinding } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
@@ -181,7 +181,7 @@ async function asked<T>(overlay: string, ask: (session: Session, files: readonly
 
 interface Found {
   readonly file: string;
-  readonly finding: LocatedFinding;
+  readonly finding: ShownFinding;
   readonly fixes: readonly LocatedFix[];
 }
 

@@ -28,7 +28,7 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
     "Check an overlay that CI applies server-side": "-k overlays/prod --server-side --field-manager ci",
     "Check a Helm upgrade": "--helm charts/web --release web --values prod.yaml -n shop",
   },
-  notes: "Exit codes: 0 no errors, 1 an apply will fail or a finding is an error, 2 bad usage or input, 3 cluster unreachable.",
+  notes: "Exit codes: 0 no errors, 1 an apply will fail or a finding is an error, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     ...planFlags.flags,
     { name: "verify", description: "also run a server-side dry run (needs the patch permission)" },

@@ -56,7 +56,7 @@ async function findingsIn({ session, open }: SessionFixture, text: string): Prom
   session.setVisible([uri]);
   await session.getDiagnostics(uri);
   await session.waitForLiveReads(uri);
-  return session.getDiagnostics(uri);
+  return (await session.getDiagnostics(uri)).filter((finding) => finding.object !== undefined);
 }
 
 const keyOf = ({ document, code, path: at }: LocatedFinding): string => `${document} ${code} ${printPath(at)}`;

@@ -49,7 +49,7 @@ function start(answers: Readonly<Record<string, number | ObjectReadResult>>) {
   };
   const { session, open } = startSession({}, { cluster, keepsFresh: true, now: () => clock.now });
   const codes = async (): Promise<readonly string[]> =>
-    (await session.getDiagnostics("web.yaml")).map(({ code, object }) => `${object.name} ${code}`);
+    (await session.getDiagnostics("web.yaml")).map(({ code, object }) => `${object?.name} ${code}`);
   return {
     session,
     open: (text: string) => open("web.yaml", text),

@@ -10,6 +10,7 @@ const surroundings: FileConfig = {
   levels: {},
   names: { aliases: {}, us: [] },
   ignores: [],
+  outOfScope: [],
   deployers: [],
 };
 const graph = createGraph();
