@@ -59,6 +59,7 @@ const mayImport: Record<string, readonly string[]> = {
     "shared/messages.ts",
     "shared/protocol/",
     "shared/settings.ts",
+    "shared/manifest/applyEdits.ts",
     "shared/manifest/couldBeManifest.ts",
     "vscode",
     "vscode-languageclient",

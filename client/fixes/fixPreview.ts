@@ -1,10 +1,10 @@
 /** Previews fixes as a diff of a file and its fixed text. The file changes only when the user clicks the diff's write button. */
 import path from "node:path";
 import * as vscode from "vscode";
+import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { type CopyToClipboardParams, copyToClipboardCommand, type PreviewFixesParams, previewFixesCommand } from "../../shared/messages.ts";
 import { notify } from "../plainText.ts";
 import { createReadOnlyTextProvider } from "../readOnlyTexts.ts";
-import { applyOffsetEdits } from "./fixedText.ts";
 
 /** The URI scheme of the diff's fixed side. The menus in package.json refer to it. */
 const scheme = "field-ownership-fixed";
@@ -137,9 +137,9 @@ async function findUnchangedDocument({ uri, version }: PreviewFixesParams): Prom
 function applyFixToText(document: vscode.TextDocument, edits: PreviewFixesParams["edits"]): string {
   const offsetEdits = edits.map(({ range, newText }) => {
     const { start, end } = toEditorRange(range);
-    return { start: document.offsetAt(start), end: document.offsetAt(end), newText };
+    return { range: { start: document.offsetAt(start), end: document.offsetAt(end) }, newText };
   });
-  return applyOffsetEdits(document.getText(), offsetEdits);
+  return applyEdits(document.getText(), offsetEdits);
 }
 
 function toEditorRange({ start, end }: PreviewFixesParams["edits"][number]["range"]): vscode.Range {

@@ -11,7 +11,7 @@ import { toReleaseRequest } from "../deployers/helm/configuredRelease.ts";
 import { createReleaseUnit } from "../deployers/helm/discovery.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { findReleasesConfiguredByFile, hasContentFromFile } from "./configuredUnits.ts";
-import { findInnerUnits, isAppliedAlone, replacesIncluders } from "./innerUnits.ts";
+import { findInnerUnits, judgeInnerUnit } from "./innerUnits.ts";
 import type { UnitCatalog } from "./model.ts";
 import type { OpenFileUnitQueries, RenderedInnerUnit, RenderedUnit, UnitLookup } from "./renderings.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
@@ -41,12 +41,11 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
     const replacingUnits: ApplyUnit[] = [];
     const innerUnits: RenderedInnerUnit[] = [];
     for (const inner of outerUnits.length > maxCandidateUnits ? [] : findInnerUnits(files, file, outerUnits).slice(-maxCandidateUnits)) {
-      const includerRenderings = await Promise.all(inner.includers.map(async (unit) => (await render(unit, openTexts)).rendering));
-      const isReplacing = replacesIncluders(inner, includerRenderings);
-      const renderedUnit = isReplacing || inner.isRenamed ? await render(inner.unit, openTexts) : undefined;
-      if (renderedUnit === undefined || renderedUnit.rendering.refusal !== undefined) continue;
-      if (isReplacing) replacingUnits.push(inner.unit);
-      else innerUnits.push({ ...renderedUnit, isAppliedAlone: (objects) => isAppliedAlone(inner, objects, includerRenderings) });
+      const verdict = await judgeInnerUnit(inner, async (unit) => (await render(unit, openTexts)).rendering);
+      if (verdict === true) replacingUnits.push(inner.unit);
+      if (typeof verdict === "boolean") continue;
+      const renderedUnit = await render(inner.unit, openTexts);
+      if (renderedUnit.rendering.refusal === undefined) innerUnits.push({ ...renderedUnit, isAppliedAlone: verdict });
     }
     const unitLookup = await chooseUnit(file, [...outerUnits, ...replacingUnits], openTexts);
     return unitLookup && innerUnits.length > 0 ? { ...unitLookup, innerUnits } : unitLookup;

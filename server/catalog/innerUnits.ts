@@ -39,8 +39,19 @@ export function findInnerUnits(files: WorkspaceFiles, file: string, units: reado
   });
 }
 
+/** Whether an included overlay is a unit of its own, or the test by which its live objects decide that. */
+export async function judgeInnerUnit(
+  inner: InnerUnit,
+  render: (unit: ApplyUnit) => Promise<Rendering>,
+): Promise<boolean | ((objects: readonly ObjectInCluster[]) => boolean)> {
+  const includerRenderings = await Promise.all(inner.includers.map(render));
+  // If the overlay is what breaks its includers, they report it.
+  if (replacesIncluders(inner, includerRenderings)) return (await render(inner.unit)).refusal === undefined;
+  return inner.isRenamed && ((objects) => isAppliedAlone(inner, objects, includerRenderings));
+}
+
 /** Whether an overlay is checked alone because nothing that includes it can be built. A base is not: it may be incomplete without them. */
-export function replacesIncluders({ isEnvironment, isPassedOn }: InnerOverlay, includerRenderings: readonly Rendering[]): boolean {
+function replacesIncluders({ isEnvironment, isPassedOn }: InnerOverlay, includerRenderings: readonly Rendering[]): boolean {
   return includerRenderings.every(
     ({ refusal }) => refusal !== undefined && (isPassedOn || (isEnvironment && ["broken", "failed"].includes(refusal.code))),
   );
@@ -55,13 +66,9 @@ export interface ObjectInCluster {
  * Whether the cluster has an object of the overlay that none of its includers renders. An environment's object that may not be read counts
  * too, so that it is reported as not checked. An object without a namespace is often shared, and proves nothing.
  */
-export function isAppliedAlone(
-  overlay: InnerOverlay,
-  objects: readonly ObjectInCluster[],
-  includerRenderings: readonly Rendering[],
-): boolean {
+function isAppliedAlone(overlay: InnerOverlay, objects: readonly ObjectInCluster[], includerRenderings: readonly Rendering[]): boolean {
   // An includer that cannot be built may be the one that puts the objects into the context's namespace.
-  if (!overlay.isRenamed || (!overlay.choosesIdentity && includerRenderings.some(({ refusal }) => refusal !== undefined))) return false;
+  if (!overlay.choosesIdentity && includerRenderings.some(({ refusal }) => refusal !== undefined)) return false;
   const renderedIds = new Set(
     includerRenderings.flatMap((rendering) => rendering.objects.map(({ value }) => getId(value, getNamespace(value)))),
   );

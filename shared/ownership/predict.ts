@@ -27,7 +27,7 @@ import { getLiveWithAdoptedEntries } from "./deployers.ts";
 import { getManagerDisplayName } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { isEntryOfApplier, isSelfConflict } from "./owners.ts";
-import { findFatalValidationErrors, findMistypedPlaceholders, getValidationErrorPath } from "./schemaProblems.ts";
+import { findFatalValidationErrors, findMistypedPlaceholders, getValidationErrorPath, isUnderPatchDirective } from "./schemaProblems.ts";
 import { convertMaskedStringData } from "./secrets.ts";
 import { getClusterLookupNamespace, getNormalizedSentObject, getSentObject } from "./sentObject.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
@@ -140,6 +140,8 @@ function computePrediction(
       if (outcome.path !== undefined && hasPlaceholderAtOrBelow(snapshot.object, outcome.path, kind.type)) {
         return createUndecidedPrediction(`${formatShortFieldPath(outcome.path)} is only known at apply time`);
       }
+      if (outcome.path !== undefined && isUnderPatchDirective(outcome.path))
+        return createUndecidedPrediction("it looks like a patch or a test assertion, not like a manifest");
       return {
         ...createPrediction("refused"),
         serverMessage: outcome.message,

@@ -86,7 +86,8 @@ const kindsSentAsWritten: readonly string[] = ["Role", "ClusterRole", "CustomRes
 /** The number of errors is limited because locating each one takes time linear in the size of its map or list. */
 const maxValidationErrors = 100;
 
-function isUnderPatchDirective(path: FieldPath): boolean {
+/** Whether a path has a key such as `$patch`, or an expression of a test assertion. Such a file is rarely applied as it is. */
+export function isUnderPatchDirective(path: FieldPath): boolean {
   return path.some((element) => element.kind === "field" && /^[$(]/.test(element.name));
 }
 
