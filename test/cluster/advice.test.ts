@@ -45,6 +45,23 @@ test("an autoscaler keeps its replicas under plain kubectl apply, and other remo
   expect(await read("deployment/advised", ".spec.minReadySeconds")).toBe("");
 });
 
+test.each([
+  ["of the same API version", "autoscaling/v2"],
+  ["of another API version", "autoscaling/v1"],
+])("a conflict with the applier's older entry %s is cured", async (_, oldVersion) => {
+  const name = `advised-${oldVersion.slice(-2)}`;
+  const autoscaler = (apiVersion: string, max: number): string =>
+    `# field-manager: ci\napiVersion: ${apiVersion}\nkind: HorizontalPodAutoscaler\nmetadata: {name: ${name}}\nspec: {maxReplicas: ${max}, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: a}}\n`;
+  const flags = ["--server-side", "--field-manager=ci"];
+  await must("kubectl", ["create", "-f-", "--field-manager=ci"], { input: autoscaler(oldVersion, 3) });
+  await apply(autoscaler("autoscaling/v2", 3), ...flags);
+  const changed = autoscaler("autoscaling/v2", 4);
+  await expect(apply(changed, ...flags)).rejects.toThrow("conflict");
+  await runAdvice(changed, "self-conflict");
+  await apply(changed, ...flags);
+  expect(await read(`hpa/${name}`, ".spec.maxReplicas")).toBe("4");
+});
+
 test("a binding is recreated", async () => {
   const before = manifests.binding.replace("NAME", "advised");
   await apply(before);

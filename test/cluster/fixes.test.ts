@@ -50,9 +50,13 @@ describe.each(fixScenarios)("$fix: $title", (scenario) => {
     expect(differences(before, changed).filter((place) => !noted.test(place))).toHaveLength(scenario.changes?.length ?? 0);
 
     const after = fix?.text ?? "";
+    const applier = /^# field-manager: (\S+)/.exec(after)?.[1] ?? "";
+    if (scenario.forcesOnce) {
+      expect(await applyNow(cluster, after, applier, false)).toContain('"Conflict"');
+      await applyNow(cluster, after, applier, true);
+    }
     const findings = await findingsFor(cluster.kubeconfig, after, apply);
     expect(findings.map((finding) => finding.code).filter((found) => found === code)).toEqual([]);
-    const applier = /^# field-manager: (\S+)/.exec(after)?.[1] ?? "";
     expect(await applyNow(cluster, after, applier, force)).not.toContain('"Failure"');
     const live = parse((await readLive(cluster, manifest)) ?? "");
     for (const [path, value] of scenario.holds) expect([path, at(live, path)]).toEqual([path, value]);

@@ -9,6 +9,8 @@ export interface FixScenario extends Pick<Scenario, "title" | "definitions" | "h
   /** The applier; undefined if it is unknown before the fix. */
   readonly manager: string | undefined;
   readonly force?: true;
+  /** The fix says that one forced apply is still needed. */
+  readonly forcesOnce?: true;
   /** Other names of the applier. */
   readonly us?: readonly string[];
   /** The code of the finding. */

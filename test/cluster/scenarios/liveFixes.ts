@@ -63,6 +63,24 @@ export const liveFixes: readonly FixScenario[] = [
     ],
   },
   {
+    title: "an atomic list keeps the file's new item and gets the operator's",
+    history: [
+      { by: "ci", apply: deployment("fi-merge", { pod: "tolerations: [{key: spot}]" }) },
+      { by: "pool-operator", merge: "spec: {template: {spec: {tolerations: [{key: spot}, {key: gpu}]}}}" },
+    ],
+    manifest: deployment("fi-merge", { pod: "tolerations: [{key: spot}, {key: mine}]" }),
+    manager: "ci",
+    code: "apply-conflict",
+    fix: "merge-items (then force once)",
+    forcesOnce: true,
+    holds: [
+      [
+        ["spec", "template", "spec", "tolerations"],
+        [{ key: "spot" }, { key: "mine" }, { key: "gpu" }],
+      ],
+    ],
+  },
+  {
     title: "the live items of an atomic list become co-owned",
     history: [
       { by: "ops", apply: deployment("fi-list", { pod: "tolerations: [{key: gpu, operator: Exists}, {key: spot, operator: Exists}]" }) },
