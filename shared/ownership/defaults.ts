@@ -297,8 +297,11 @@ export function compareLiveValueWithDefault(snapshot: Snapshot, path: FieldPath)
   const { live, kind } = snapshot;
   if (live.state !== "live") return "unknown";
   const value = valueAtPath(live.live.object, path, kind.type);
-  if (getLiveSiblings(snapshot, path) === undefined || value === undefined) return "other";
-  const liveDefault = findDefaultOfLiveField(snapshot, path);
+  const siblings = getLiveSiblings(snapshot, path);
+  if (siblings === undefined || value === undefined) return "other";
+  // A Job gets its default of completions only if parallelism is unset, which then gets its own default in the same write.
+  const sentSiblings = siblings.get("parallelism") === 1 ? new Map([...siblings].filter(([key]) => key !== "parallelism")) : siblings;
+  const liveDefault = findServerDefault(snapshot, path, sentSiblings);
   if (liveDefault === "unknown") return "unknown";
   return liveDefault !== "none" && equalValues(liveDefault.value, value) ? "default" : "other";
 }
