@@ -25,7 +25,7 @@ type Effect = "created" | "replaced" | "deleted" | "changed" | "untouched";
 
 /** An object in one plan. `isOpen`: the plan does not say what becomes of it, since it was not checked or its unit fails half-way. */
 interface Entry {
-  readonly planned: PlannedObject & { isDeferred?: true; isUncertain?: true; isDeletedFirst?: true };
+  readonly planned: PlannedObject;
   readonly isOpen: boolean;
 }
 
@@ -100,7 +100,7 @@ function describeFailure({ plans, stderr }: Prediction): string {
 function indexEntries(plans: readonly Plan[], defaultNamespace: string): ReadonlyMap<string, readonly Entry[]> {
   const entries = new Map<string, Entry[]>();
   for (const plan of plans) {
-    const objects: readonly Entry["planned"][] = plan.objects;
+    const { objects } = plan;
     const fails = willUnitFail(plan) || objects.some(({ action }) => action === "fail");
     for (const planned of objects) {
       const { kind, namespace = clusterWideKinds.has(kind) ? undefined : defaultNamespace } = planned.object;
@@ -142,9 +142,6 @@ function listExpectedEffects(entries: readonly Entry[], exists: boolean): readon
   if (actions.has("delete")) return actions.size > 1 ? ["replaced", "deleted"] : [exists ? "deleted" : "untouched"];
   if (actions.has("replace")) return acting[0]?.planned.object.kind === "Namespace" ? ["replaced", "deleted"] : ["replaced"];
   if (actions.has("create")) return ["created"];
-  return actions.has("update")
-    ? ["changed", "untouched"]
-    : acting.some(({ planned }) => planned.states?.after) && exists
-      ? ["changed", "untouched"]
-      : ["untouched"];
+  const hasValues = acting.some(({ planned }) => planned.states?.after !== undefined);
+  return actions.has("update") || hasValues ? ["changed", "untouched"] : ["untouched"];
 }

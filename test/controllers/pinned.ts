@@ -8,7 +8,8 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "drop-short-names,read-release",
     "add-kind-with-definition",
     "claim-kept,remove-claim",
-    "autoscaled,drop-replicas,job,read-release",
+    "autoscaled,drop-replicas,read-release",
+    "job,bump-image",
   ],
   helm4: [
     "autoscaled,bump-image",
