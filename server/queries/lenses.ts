@@ -2,11 +2,13 @@
  * The code lenses of an open file: a verdict above each object that the apply affects, one for all unchanged objects, and one for each
  * release, kustomization and unchecked unit.
  */
+
 import { formatCount } from "../../shared/ownership/words.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
+import { startsNothing } from "../plan/decision.ts";
 import { formatActionCounts, rankByUrgency, summarize } from "../plan/summary.ts";
 import { describeObjectVerdict, describeSummary, getUnitName } from "../plan/verdicts.ts";
 import { isOwnUnit } from "../units/fileUnits.ts";
@@ -61,7 +63,10 @@ function formatReleaseTitle(plan: Plan, name: string): string {
   const summary = summarize([plan]);
   const { outcome, counts, extent } = summary;
   const isFirstInstall = counts.create > 0 && counts.create === plan.objects.length;
-  const subject = `${plan.unit.tool === "argo" ? "Sync" : isFirstInstall ? "Install" : "Upgrade"} of ${name}`;
+  const helmOperation = plan.decision?.action === "reinstall" ? "Reinstall" : isFirstInstall ? "Install" : "Upgrade";
+  const operation = plan.unit.tool === "argo" ? "Sync" : helmOperation;
+  const isLater = startsNothing(plan.decision) && plan.objects.some(({ isDeferred }) => isDeferred);
+  const subject = `${isLater ? `A later ${operation.toLowerCase()}` : operation} of ${name}`;
   if (outcome === "unchanged" || outcome === "notChecked") return `${subject}: ${describeSummary(summary)}`;
   if (outcome !== "fail") return `${subject}: ${formatActionCounts({ ...counts, unchanged: 0 })}`;
   const errorCount = extent.errors + extent.conflicts;

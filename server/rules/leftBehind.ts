@@ -1,7 +1,12 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { isEntryAdoptedByApplier } from "../../shared/ownership/deployers.ts";
 import type { AdvisedCommand } from "../../shared/ownership/finding.ts";
-import { describeFieldGroup, groupByExistingAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
+import {
+  describeFieldGroup,
+  formatFieldPaths,
+  groupByExistingAncestor,
+  type NonEmptyArray,
+} from "../../shared/ownership/groupByAncestor.ts";
 import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../shared/ownership/kubectlCommands.ts";
 import {
   type FieldLeftByEarlierApply,
@@ -11,6 +16,7 @@ import {
 import { getManagerDisplayName, writesWholeObjects } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { pluralize } from "../../shared/ownership/words.ts";
+import { listValueChildren, typeAtPath } from "../../shared/typed/atPath.ts";
 import { adviseAddingField } from "./advice/charts.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
@@ -52,7 +58,7 @@ function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLe
     return {
       ...finding,
       verdict: "keeps",
-      detail: `delete ${describeFieldGroup(group, firstLeftover.live)}, left over from ${nameDeployer(snapshot, firstLeftover.owner)}`,
+      detail: `delete ${describeLeftoverItems(snapshot, group)}, left over from ${nameDeployer(snapshot, firstLeftover.owner)}`,
       advice: `Add ${pronoun} to the file, or hand the old fields over so that the next apply deletes ${pronoun}`,
       command: buildHandOverCommand(snapshot, firstLeftover.owner),
     };
@@ -64,6 +70,14 @@ function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLe
     detail: `delete ${leftoverText}`,
     advice: `Remove ${pronoun} with kubectl edit, or ${adviseAddingField(snapshot, pronoun)}`,
   };
+}
+
+/** Names the items of a list or map that the file lacks as a whole, since the file never showed them. */
+function describeLeftoverItems({ kind }: Snapshot, group: NonEmptyArray<FieldLeftByEarlierApply>): string {
+  const [{ path, live }] = group;
+  const children = group.length === 1 ? listValueChildren(live, typeAtPath(kind.type, path)) : [];
+  if (children.length === 0 || path.at(-1)?.kind !== "field") return describeFieldGroup(group, live);
+  return formatFieldPaths(children.map(({ element }) => ({ path: [...path, element] })));
 }
 
 /** Flux has two controllers, so its display name would not say which one is meant. */

@@ -94,8 +94,10 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     const tracedUnit = await render("fields");
     return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
   });
+  // Other units refer to this one by its object as built, whose namespace and dependencies a parent may set.
+  const { deployer, source } = renderedUnit.unit;
   const plan = withUnusedInputs(
-    sessionPlan,
+    deployer === undefined ? sessionPlan : { ...sessionPlan, unit: { ...sessionPlan.unit, deployer, source } },
     renderedUnit,
     inputs.filter(({ path }) => !unchangedPaths.has(path)),
   );

@@ -73,8 +73,8 @@ function computeFieldsLeftByEarlierApplies(snapshot: Snapshot): readonly FieldLe
   const leftoversByPath = new Map<string, FieldLeftByEarlierApply>();
   for (const owner of formerEntries) {
     for (const leaf of iteratePaths(leaves(recursiveDifference(owner.fields, kind.resetFields)))) {
-      if (isMetadataAddedByManager(owner.manager, leaf, snapshot.policy) || hasAtOrBelow(sentLeaves, leaf) || wasSentEmpty(snapshot, leaf))
-        continue;
+      const policy = isPreviousDeployersEntry(snapshot, owner) ? undefined : snapshot.policy;
+      if (isMetadataAddedByManager(owner.manager, leaf, policy) || hasAtOrBelow(sentLeaves, leaf) || wasSentEmpty(snapshot, leaf)) continue;
       const isClientSide = isClientSideEntry(owner);
       if (isClientSide && (lastAppliedObject === undefined || valueAtPath(lastAppliedObject, leaf, kind.type) === undefined)) continue;
       const otherManagerEntries = entries.filter(
@@ -91,8 +91,10 @@ function computeFieldsLeftByEarlierApplies(snapshot: Snapshot): readonly FieldLe
 }
 
 /** Whether the entry is that of another deploy tool, whose fields the applier never removes. */
-export function isPreviousDeployersEntry({ applier, policy }: Snapshot, { manager, subresource }: ManagedFieldsEntry): boolean {
+export function isPreviousDeployersEntry({ applier, policy, object }: Snapshot, { manager, subresource }: ManagedFieldsEntry): boolean {
   if (!applier.decided || policy?.succeedsOtherDeployers !== true || subresource !== "" || manager === applier.manager) return false;
+  // These tools also write finalizers and operations to their own objects, which they did not deploy.
+  if (/(?:fluxcd|argoproj)\.io\//.test(object.apiVersion)) return false;
   return /^(?:helm|helm-controller|kustomize-controller|argocd-controller|argocd-application-controller)$/.test(manager);
 }
 

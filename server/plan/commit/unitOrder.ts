@@ -1,4 +1,5 @@
 /** The order in which controllers apply the units of one commit, as far as their objects guarantee it. */
+
 import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
@@ -8,6 +9,7 @@ import { groupBy } from "../../common/groupBy.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { describeController, type UnitOrdering } from "../../deployers/deployer.ts";
 import { findDeployer } from "../../deployers/registry.ts";
+import { isWithin } from "../../files/findFiles.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 
 /** Units are passed as the plans from which the order was created. */
@@ -36,14 +38,31 @@ export function describeUnit({ unit }: Plan): string {
 }
 
 export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
-  const plansByUnitId = new Map(plans.map((plan) => [plan.unit.id, plan]));
   const plansByKey = groupBy(plans, getUnitKey);
-  const childrenByParentId = groupBy(plans, ({ unit }) => unit.parent?.id ?? "");
-  const getRootFolder = memoize(({ unit }: Plan) => path.dirname((listUnitAndAncestors(unit).at(-1) ?? unit).declaredAt.file));
+  const declarationsByKey = groupBy(
+    plans.flatMap((parent) =>
+      parent.objects.flatMap((object) => (object.live && plansByKey.has(formatKey(object.object)) ? { parent, object } : [])),
+    ),
+    ({ object }) => formatKey(object.object),
+  );
+  /** Finds the unit's own object in another plan. `ApplyUnit.parent` is set only where that parent changes the object. */
+  const findDeclaration = memoize((plan: Plan) => {
+    const candidates = declarationsByKey.get(getUnitKey(plan))?.filter(({ parent }) => parent !== plan) ?? [];
+    const sameFile = candidates.filter(({ object }) => object.file === plan.unit.declaredAt.file);
+    return candidates.find(({ parent }) => parent.unit.id === plan.unit.parent?.id) ?? (sameFile.length === 1 ? sameFile[0] : undefined);
+  });
+  const childrenByParentId = groupBy(plans, (plan) => findDeclaration(plan)?.parent.unit.id ?? "");
+  const getRootFolder = memoize((plan: Plan) => {
+    const { unit } = [...collectReachable([plan], (child) => [findDeclaration(child)?.parent ?? []].flat())].at(-1) ?? plan;
+    return path.dirname((listUnitAndAncestors(unit).at(-1) ?? unit).declaredAt.file);
+  });
+  // A bootstrap object lies one folder below the other objects of its cluster.
+  const haveSameRoot = (a: Plan, b: Plan): boolean =>
+    isWithin(getRootFolder(a), getRootFolder(b)) || isWithin(getRootFolder(b), getRootFolder(a));
 
   function findPlan(key: ObjectKey, dependent: Plan): Plan | undefined {
     const candidates = plansByKey.get(formatKey(key)) ?? [];
-    return candidates.length === 1 ? candidates[0] : candidates.find((candidate) => getRootFolder(candidate) === getRootFolder(dependent));
+    return candidates.length === 1 ? candidates[0] : candidates.find((candidate) => haveSameRoot(candidate, dependent));
   }
 
   const listAwaitedChildren = (plan: Plan): readonly Plan[] => {
@@ -57,9 +76,8 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     return [...collectReachable(direct, listAwaitedChildren)];
   });
   const findTrigger = memoize((plan: Plan): ReturnType<UnitOrder["findTrigger"]> => {
-    const parent = plansByUnitId.get(plan.unit.parent?.id ?? "");
-    const object = parent?.objects.find(({ object: key, live }) => live !== undefined && formatKey(key) === getUnitKey(plan));
-    if (parent === undefined || object === undefined || parent === plan) return undefined;
+    const { parent, object } = findDeclaration(plan) ?? {};
+    if (parent === undefined || object === undefined) return undefined;
     // A Kustomization that exists follows its source by itself. A release changes only with its own object.
     const isChanged = object.live?.state === "absent" || (plan.unit.source.kind === "chart" && ["update", "fail"].includes(object.action));
     return isChanged ? { parent, object } : undefined;
@@ -74,7 +92,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     findTrigger,
     isAfter,
     isAfterPruning: (plan, other) => [plan, ...getAllPredecessors(plan)].some((step) => listDependencies(step).includes(other)),
-    sharesCluster: (plan, other) => getRootFolder(plan) === getRootFolder(other) || isAfter(plan, other) || isAfter(other, plan),
+    sharesCluster: (plan, other) => haveSameRoot(plan, other) || isAfter(plan, other) || isAfter(other, plan),
   };
 }
 

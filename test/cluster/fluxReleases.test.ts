@@ -1,0 +1,87 @@
+/** What helm-controller decides for a HelmRelease, with charts that the real Helm renders. The cluster objects were recorded. */
+import path from "node:path";
+import { describe, expect, inject, test } from "vitest";
+import { checkFleet, type Edits } from "../support/fleet.ts";
+
+const check = (name: string, edits: Edits = {}) => checkFleet(name, edits, { path: path.join(inject("deployers"), "helm4") });
+const releaseFile = "apps/base/shop/release.yaml";
+const storageOption = "  storageNamespace: flux-system\n";
+
+describe("a reinstall", () => {
+  const replaced = ["shop: replace Deployment web", "shop: replace PersistentVolumeClaim data", "shop: replace Service web"];
+
+  test.each<[string, Edits]>([
+    ["storageNamespace", {}],
+    ["releaseName", { [releaseFile]: [storageOption, "  releaseName: store\n"] }],
+    ["targetNamespace, which renames the release", { [releaseFile]: [storageOption, "  targetNamespace: shop\n"] }],
+    ["the chart's name", { [releaseFile]: [storageOption, ""], "charts/shop/Chart.yaml": ["name: shop", "name: store"] }],
+  ])("follows a change of %s", async (_, edits) => {
+    const { changes, decisions, report } = await check("release-reinstall", edits);
+    expect([changes.toSorted(), decisions]).toEqual([replaced, { shop: "reinstall" }]);
+    expect(report.findings.filter(({ dataLoss }) => dataLoss).map(({ object }) => object?.name)).toContain("data");
+  });
+
+  test("into another namespace deletes the old objects", async () => {
+    const { changes, findings } = await check("release-reinstall", { [releaseFile]: [storageOption, "  targetNamespace: flux-system\n"] });
+    expect(changes).toEqual(expect.arrayContaining(["shop: create PersistentVolumeClaim data", "shop: delete PersistentVolumeClaim data"]));
+    expect(findings).toContainEqual(
+      expect.stringMatching(/Data loss: .*delete PersistentVolumeClaim shop\/data.*Flux uninstalls release shop/),
+    );
+  });
+
+  test("is not needed with chartNameChangeStrategy: InPlaceUpdate", async () => {
+    const { decisions } = await check("release-reinstall", {
+      [releaseFile]: [/ {2}storageNamespace.*?\n(.*upgrade:\n)/s, "$1    chartNameChangeStrategy: InPlaceUpdate\n"],
+      "charts/shop/Chart.yaml": ["name: shop", "name: store"],
+    });
+    expect(decisions).toEqual({ shop: "upgrade" });
+  });
+});
+
+describe("changed templates", () => {
+  test("start no upgrade while the version stays", async () => {
+    const { changes, decisions, findings } = await check("no-upgrade-happens");
+    expect(changes).toEqual(["shop: update Deployment web (deferred)", "shop: delete Service web (deferred)"]);
+    expect(decisions).toEqual({ shop: "nothing" });
+    expect(findings).toContainEqual(expect.stringMatching(/^warning deferred-apply: No upgrade of shop starts.*raise the version/));
+  });
+
+  test.each<[string, Edits]>([
+    ["a new version", { "charts/shop/Chart.yaml": ["1.0.0", "1.0.1"] }],
+    ["other values", { [releaseFile]: ["1.0.1", "1.0.2"] }],
+    ["commonMetadata", { [releaseFile]: [/$/, "  commonMetadata: {labels: {team: a}}\n"] }],
+    ["reconcileStrategy: Revision", { [releaseFile]: ["      sourceRef:", "      reconcileStrategy: Revision\n      sourceRef:"] }],
+  ])("are released with %s", async (_, edits) => {
+    const { changes, decisions } = await check("no-upgrade-happens", edits);
+    expect([changes.at(-1), decisions]).toEqual(["shop: delete Service web", { shop: "upgrade" }]);
+  });
+
+  test("start no upgrade if the same values move to a ConfigMap", async () => {
+    const values = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: values}\ndata: {values.yaml: 'tag: 1.0.1'}\n";
+    const edit = [/ {2}values:.*/s, `  valuesFrom: [{kind: ConfigMap, name: values}]\n${values}`] as const;
+    expect((await check("no-upgrade-happens", { [releaseFile]: edit })).decisions).toEqual({ shop: "nothing" });
+  });
+});
+
+test("a duplicate key fails the post-rendering", async () => {
+  const { code, report } = await check("duplicate-key-in-chart");
+  expect(report.findings.filter(({ severity }) => severity === "error")).toMatchObject([
+    { code: "build-fails", file: "charts/shop/templates/deployment.yaml", range: { start: { line: 7 } } },
+  ]);
+  expect(code).toBe(1);
+});
+
+describe("a changed CRD in crds/", () => {
+  test("is applied before its resources", async () => {
+    const { code, changes } = await check("chart-crds-upgraded");
+    expect(changes).toEqual(
+      expect.arrayContaining(["shop: update CustomResourceDefinition widgets.acme.example.test", "shop: update Widget one"]),
+    );
+    expect(code).toBe(0);
+  });
+
+  test("stays with crds: Skip", async () => {
+    const { changes } = await check("chart-crds-upgraded", { [releaseFile]: ["  upgrade:\n", "  upgrade:\n    crds: Skip\n"] });
+    expect(changes).toContain("shop: fail Widget one");
+  });
+});

@@ -1,0 +1,92 @@
+/** The Kustomizations of one commit, planned together. In these repositories `apps` depends on `infra`. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { checkFleet, type Edits } from "../../support/fleet.ts";
+
+const readCase = (file: string): string => readFileSync(path.join(import.meta.dirname, "../../data/flux", file), "utf8");
+const unordered: Edits = { "clusters/prod/apps.yaml": [/ {2}dependsOn:\n.*\n/, ""] };
+const reversed: Edits = { ...unordered, "clusters/prod/infra.yaml": [/$/, "  dependsOn: [{name: apps}]\n"] };
+
+describe("a CRD", () => {
+  const isNew: Edits = { "live.yaml": [/^.*"kind":"(?:CustomResourceDefinition|Widget)","metadata".*\n/gm, ""] };
+  const check = (edits: Edits = {}) => checkFleet("crd-and-field-together", edits);
+
+  test("that is changed first accepts the new field", async () => {
+    const { code, changes, findings } = await check();
+    expect(changes).toEqual(
+      expect.arrayContaining(["apps: update Widget one", "infra: update CustomResourceDefinition widgets.acme.example.test"]),
+    );
+    expect([code, findings]).toEqual([0, []]);
+  });
+
+  test("that is changed afterwards does not", async () => {
+    const { changes, decisions } = await check(reversed);
+    expect(changes).toContain("apps: fail Widget one");
+    expect(decisions).toEqual({ infra: "blocked" });
+  });
+
+  test.each([
+    ["before", {}, "create", []],
+    ["in a race with", unordered, "create", [expect.stringMatching(/^warning unknown-kind: Apply of apps may fail/)]],
+    ["after", reversed, "fail", [expect.stringMatching(/^error unknown-kind: .*starts only after this apply/)]],
+  ])("that is created %s its first resource", async (_, edits, action, expected) => {
+    const { changes, findings } = await check({ ...isNew, ...edits });
+    expect(changes).toContain(`apps: ${action} Widget one`);
+    expect(findings.filter((finding) => finding.includes("unknown-kind"))).toEqual(expected);
+  });
+});
+
+test("a Namespace that only the parent's build names exists before the child", async () => {
+  const { code, report } = await checkFleet("namespace-from-overlay", {}, { isFleet: false });
+  expect(report.units.flatMap(({ objects }) => objects.map(({ action }) => action))).toEqual(Array(4).fill("create"));
+  expect([code, report.findings]).toEqual([0, []]);
+});
+
+describe("a claim that moves from apps to infra", () => {
+  const claim = readCase("force-deletes-claim/apps/base/web/pvc.yaml")
+    .replace("2Gi", "5Gi")
+    .replace("name: data", "name: data\n  namespace: shop");
+  const move = async (edits: Edits) => {
+    const { changes, findings } = await checkFleet("force-deletes-claim", {
+      "apps/base/web/pvc.yaml": null,
+      "apps/base/web/kustomization.yaml": ["- pvc.yaml\n", ""],
+      "infrastructure/namespaces.yaml": [/$/, `---\n${claim}`],
+      ...edits,
+    });
+    return { changes: changes.toSorted(), findings: findings.filter((finding) => finding.startsWith("warning")) };
+  };
+
+  test("is kept if infra is applied first", async () => {
+    expect(await move({})).toEqual({ changes: ["infra: update PersistentVolumeClaim data"], findings: [] });
+  });
+
+  test("is lost if apps is applied first", async () => {
+    expect(await move(reversed)).toEqual({
+      changes: ["apps: delete PersistentVolumeClaim data", "infra: replace PersistentVolumeClaim data"],
+      findings: [expect.stringMatching(/Data loss: .* will delete .*Kustomization infra then creates a new one/)],
+    });
+  });
+
+  test("may be lost if nothing orders them", async () => {
+    expect(await move(unordered)).toEqual({
+      changes: ["apps: delete PersistentVolumeClaim data (uncertain)", "infra: replace PersistentVolumeClaim data (uncertain)"],
+      findings: [expect.stringMatching(/Data loss: .* may delete .*only if Kustomization infra is applied first/)],
+    });
+  });
+
+  test("is lost if infra is suspended", async () => {
+    const { changes } = await move({ ...unordered, "clusters/prod/infra.yaml": [/$/, "  suspend: true\n"] });
+    expect(changes).toContain("apps: delete PersistentVolumeClaim data");
+  });
+});
+
+test.each<[string, Edits, string]>([
+  ["is suspended", { "clusters/prod/infra.yaml": [/$/, "  suspend: true\n"] }, "it waits for Kustomization infra, which is suspended"],
+  ["is misspelled", { "clusters/prod/apps.yaml": ["name: infra", "name: infar"] }, "flux-system/infar, which does not exist"],
+  ["depends on it", { "clusters/prod/infra.yaml": [/$/, "  dependsOn: [{name: apps}]\n"] }, "its dependencies form a cycle"],
+])("a unit is blocked if its dependency %s", async (_, edits, reason) => {
+  const { changes, report } = await checkFleet("unknown-field-dropped", edits);
+  expect(changes).toEqual(["apps: update Deployment web (deferred)"]);
+  expect(report.units.find(({ name }) => name === "apps")?.decision?.reason).toContain(reason);
+});
