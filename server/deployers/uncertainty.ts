@@ -16,6 +16,7 @@ export function refuseUnknownOptions(options: LocatedValue | undefined, label: s
         option,
         `${label}.${name} may change what is applied, and is not modelled`,
         "Check its spelling, or check the tool's own output with -f -",
+        "plugin",
       );
   }
 }

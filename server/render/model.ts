@@ -140,7 +140,7 @@ export function appendToPointer(parentPointer: string, name: string): string {
 
 /**
  * Why rendering produced no result. `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`, `encrypted`: the input was refused without
- * running anything. `kubectl`: it is needed but missing or not allowed. `failed`: the renderer ran and reported an error.
+ * running anything. `plugin` also stands for an option that is not modelled. `kubectl`: it is needed but missing or not allowed. `failed`: the renderer ran and reported an error.
  */
 export interface RenderProblem {
   readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "encrypted" | "kubectl" | "failed";

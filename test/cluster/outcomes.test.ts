@@ -47,6 +47,13 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     expect(await project.check("--helm chart -n books --live live.yaml")).toMatchObject({ code: 2, ...failure });
   });
 
+  test("values that do not parse are reported at their line", async () => {
+    const project = createChart(helm, { "prod.yaml": "a: 1\nb: c: d\n" });
+    expect((await project.tryHelm("template shop chart -f prod.yaml")).code).toBe(1);
+    const { findings } = await project.check("--helm chart --release shop --values prod.yaml");
+    expect(findings).toEqual(["prod.yaml:2 error build-fails"]);
+  });
+
   test.each([
     ["required", '{{ required "set the host" .Values.host }}'],
     ["a missing map", "{{ .Values.ingress.host }}"],

@@ -34,7 +34,7 @@ const checkOutputAdvice = 'Check the output of "argocd app manifests" with -f -'
 
 export async function renderApplication(application: LocatedValue, workspace: UnitWorkspace): Promise<RenderingWithRelease> {
   const hydrator = fieldAt(application, "spec", "sourceHydrator");
-  if (hydrator !== undefined) throwRenderErrorAt(hydrator, "sourceHydrator is not modelled", checkOutputAdvice);
+  if (hydrator !== undefined) throwRenderErrorAt(hydrator, "sourceHydrator is not modelled", checkOutputAdvice, "plugin");
   const multiSources = itemsAt(application, "spec", "sources");
   const sources = multiSources.length > 0 ? multiSources : [fieldAt(application, "spec", "source") ?? []].flat();
   const sourceRenderings: RenderingWithRelease[] = [];

@@ -113,7 +113,7 @@ function refuseUnsupportedRelease(releaseEntry: LocatedValue, { isBuildOutput, s
     findMatchingStringPaths(value, (text) => expandReleasePlaceholders(text, value).includes("{{")).some(([key]) => key !== "hooks") ||
     findMatchingStringPaths(valueAt(value, "values") ?? null, (text) => text.includes("{{")).some((keys) => keys.length > 1);
   if ((usesTemplates && !isBuildOutput) || stringsAt(value, "values").some((file) => file.endsWith(".gotmpl")))
-    throwRenderErrorAt(releaseEntry, "the release uses templates, and helmfile is never run", helmfileBuildAdvice);
+    throwRenderErrorAt(releaseEntry, "the release uses templates, and helmfile is never run", helmfileBuildAdvice, "plugin");
   const installedField = fieldAt(releaseEntry, "installed");
   if (installedField?.value === false)
     throwRenderErrorAt(installedField, "helmfile uninstalls this release if it exists", "Remove the entry once the release is gone");
@@ -196,7 +196,7 @@ async function readValuesEntry(
     return [...readInlineValues(entry, workspace), ...findUnknownHelmValues(entry.value, secretReferenceOrigin, hasSecretReference)];
   const name = expandReleasePlaceholders(entry.value, release);
   if (/[*?[]|:\/\/|::/.test(name))
-    throwRenderErrorAt(entry, "only helmfile resolves patterns and addresses of values files", helmfileBuildAdvice);
+    throwRenderErrorAt(entry, "only helmfile resolves patterns and addresses of values files", helmfileBuildAdvice, "plugin");
   const file = path.resolve(state.folder, name);
   const text = await workspace.readText(file, workspace.repository.top);
   if (text === undefined) {

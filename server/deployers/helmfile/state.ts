@@ -63,6 +63,7 @@ function parseUntemplatedYaml(file: string, text: string | undefined, errorLocat
       errorLocation,
       `${path.basename(file)} is not a plain YAML file of this repository, and helmfile is never run`,
       helmfileBuildAdvice,
+      "plugin",
     );
   // Template control flow (`if`, `range`) can be written in YAML comments, where it would not cause a parse error.
   if (text === undefined || /# ?\{\{-? ?(?:if|range)\b/.test(text)) return refuseAsTemplate();

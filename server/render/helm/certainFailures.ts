@@ -32,7 +32,16 @@ export function judgeHelmFailure(
     return inputs.capabilities.kubeVersion === undefined
       ? problem
       : { ...problem, failure: { detail: quotedError }, nextStep: "Use a version of the chart that supports this cluster" };
-  if (/failed to parse values\d{3}\.yaml|cannot load values\.yaml/.test(error)) return { ...problem, failure: { detail: quotedError } };
+  const unparsableLayer = inputs.layers.find(({ name }) => error.includes(`failed to parse ${name}`));
+  if (unparsableLayer !== undefined) {
+    const start = createLineIndex(unparsableLayer.text).offsetAt({
+      line: Number(/yaml: line (\d{1,9})/.exec(error)?.[1] ?? 1) - 1,
+      column: 0,
+    });
+    return hasUnresolvedValues(inputs) || unparsableLayer.text.includes("{{")
+      ? problem
+      : { ...problem, range: { start, end: start }, failure: { detail: quotedError } };
+  }
   if (hasUnresolvedValues(inputs)) return problem;
   const hasUnknownValues = inputs.layers.some(({ unknown }) => unknown !== undefined);
 

@@ -5,6 +5,7 @@
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, listScalars, type Value } from "../../../shared/fieldpath/value.ts";
+import { parseDocumentTrees } from "../../../shared/manifest/documents.ts";
 import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
 import { appendToPointer, type Rendering } from "../model.ts";
@@ -27,7 +28,10 @@ export async function addStoredValues(
   const { valuesPolicy: policy, flags } = release;
   const defaultLayers = layers.filter(({ name }) => name.startsWith("chart/"));
   const userLayers = layers.slice(defaultLayers.length);
-  const isEmpty = (layer: ValuesLayer): boolean => !layer.unknown && layer.documents().every(({ value }) => isMap(value) && !value.size);
+  const isEmpty = (layer: ValuesLayer): boolean =>
+    !layer.unknown &&
+    layer.documents().every(({ value }) => isMap(value) && !value.size) &&
+    parseDocumentTrees(layer.content).error === undefined;
   if (release.operation === "install" || policy === "reset") return { layers };
 
   const lastRelease = await readLastRelease?.(release);
