@@ -13,7 +13,7 @@ import { valueAtPath } from "../typed/atPath.ts";
 import { withDefaults } from "./defaults.ts";
 import { isPartialManifest, predictObjectAfterApply } from "./droppedFields.ts";
 import { memoize } from "./memoize.ts";
-import { listRefusedPaths, predict, widenMergeKeyToListItem } from "./predict.ts";
+import { dropRefusedFields, listRefusedPaths, predict, widenMergeKeyToListItem } from "./predict.ts";
 import { getSentObject } from "./sentObject.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { listRequiredFields, validateBuiltInStruct, validateMetadata } from "./validation/builtIn.ts";
@@ -71,8 +71,10 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
  */
 function predictClientSideCreation(snapshot: Snapshot): Value | undefined {
   const { object, kind } = snapshot;
-  if (predict(snapshot).verdict !== "creates") return undefined;
-  const sentObject = getSentObject(snapshot);
+  // One refused field must not hide the other problems.
+  const acceptedSnapshot = predict(snapshot).verdict === "refused" ? dropRefusedFields(snapshot) : snapshot;
+  if (acceptedSnapshot === undefined || predict(acceptedSnapshot).verdict !== "creates") return undefined;
+  const sentObject = getSentObject(acceptedSnapshot);
   return findBundledKind(object.apiVersion, object.kind) === undefined
     ? withoutNulls(sentObject)
     : normalizeAsServerStores(sentObject, null, kind.type);

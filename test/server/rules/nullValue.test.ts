@@ -53,7 +53,7 @@ describe("no finding", () => {
     ["text that does not parse", "kind: Deployment\nspec: {replicas: null\n"],
   ])("%s", (_, manifest) => checkDiagnostics(`\n//- manifest\n${manifest}`));
   test.each(["with=client-side", "manager=auto"])("%s", (options) =>
-    checkDiagnostics(`\n//- manifest ${options}\nkind: Deployment\nspec: {replicas: null}\n//- live state=absent\n`),
+    checkDiagnostics(`\n//- manifest ${options}\nkind: Deployment\nspec: {replicas: null}\n`),
   );
 });
 
