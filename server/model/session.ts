@@ -153,12 +153,6 @@ export interface SkippedDocument {
   readonly nextStep?: string;
 }
 
-export interface LocatedSnapshot {
-  readonly snapshot: Snapshot;
-  /** Offset of the snapshot's document in the file. */
-  readonly start: number;
-}
-
 /** The Helm release that a chart is rendered as. */
 export type RenderedHelmRelease = NonNullable<RenderedUnit["release"]>;
 
@@ -229,8 +223,6 @@ export interface Session {
 
   getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
   getObjects(uri: string): Promise<readonly ObjectReport[]>;
-  getSkipped(uri: string): Promise<readonly SkippedDocument[]>;
-  getSnapshots(uri: string): Promise<readonly LocatedSnapshot[]>;
   /** Returns the plans of the units that a file belongs to or declares. A shared kustomize base gets one plan per candidate overlay. */
   getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
   readonly listLiveObjects: ListLiveObjects;
@@ -258,8 +250,6 @@ export interface Session {
   getFixAll(uri: string, isExplicit: boolean): Promise<LocatedFix | undefined>;
   /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
   getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval | undefined>;
-  /** Warnings, with locations, about ineffective entries in the file's `.field-ownership.yaml`. */
-  getRuleWarnings(uri: string): readonly string[];
   /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
   getRulesProblems(uri: string): Promise<readonly ProjectConfigProblem[]>;
   /** Returns the code lenses of each object that is compared with a live object. */

@@ -17,7 +17,7 @@ import type { QueryContext } from "./context.ts";
 /** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
 const maxObjectsLoadedEarly = 10;
 
-export type DiagnosticQueries = Pick<Session, "getDiagnostics" | "getRuleWarnings" | "getRulesProblems">;
+export type DiagnosticQueries = Pick<Session, "getDiagnostics" | "getRulesProblems">;
 
 export function createDiagnosticQueries(context: QueryContext): DiagnosticQueries {
   const { openFiles, analysis, builds, sources, changeEvents, waitUntilReadyWhileTyping, typingPauseMs, isVisible, analyzeWithoutWaiting } =
@@ -61,7 +61,6 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
       const file = (await loadFileObjectsEarly(uri)) ?? (await analyzeWithoutWaiting(uri, false));
       return file === undefined ? [] : [...listUnitFindingsIn(context, file), ...listShownFindings(context, file)];
     },
-    getRuleWarnings: (uri) => openFiles.get(uri)?.configWarnings ?? [],
     async getRulesProblems(uri) {
       const file = openFiles.get(uri);
       return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];

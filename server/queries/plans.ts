@@ -5,6 +5,7 @@
 
 import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
+import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
@@ -15,6 +16,7 @@ import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { applyScope } from "../plan/scope.ts";
+import { summarize } from "../plan/summary.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
@@ -78,7 +80,17 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
 
 /** Like `planOpenFile`, but cheap enough for each keystroke, since no finding of an object is located. */
 export function outlineFileUnits(context: QueryContext, file: OpenFile): readonly PlannedFileUnit[] {
-  return planFileUnits(context, file, { objectFindings: false }, false);
+  const units = planFileUnits(context, file, { objectFindings: false }, false);
+  return units.map((unit) => (unit.plan.unit.source.kind === "files" ? { ...unit, plan: keepLastAnswer(unit.plan, file) } : unit));
+}
+
+/** Leaves out the gaps of half-typed documents, whose objects are planned from their last valid parse, unless that gives an all-clear. */
+function keepLastAnswer(plan: Plan, { parts }: OpenFile): Plan {
+  if (plan.gaps.length + plan.leftOut.length === 0) return plan;
+  const halfTypedOffsets = new Set(parts.filter(({ lastValidParse }) => lastValidParse != null).map(({ start }) => start));
+  const isKept = ({ range, file }: SourceLocation): boolean => file !== plan.unit.declaredAt.file || !halfTypedOffsets.has(range.start);
+  const lastAnswer = { ...plan, gaps: plan.gaps.filter(isKept), leftOut: plan.leftOut.filter(isKept) };
+  return summarize([lastAnswer]).outcome === "unchanged" ? plan : lastAnswer;
 }
 
 function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptions, isSaved: boolean): readonly PlannedFileUnit[] {

@@ -1,17 +1,14 @@
 import type { FileAnalyzer } from "../analysis/analysis.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import type { LocatedSnapshot, ObjectReport, Session } from "../model/session.ts";
-import { listSkippedDocuments } from "../plan/skipping.ts";
-import { findUnitProblem } from "../units/fileUnits.ts";
-import { listDocumentsFromFile, listOmittedContent, mapRangesToSource } from "../units/sourceLocations.ts";
+import type { ObjectReport, Session } from "../model/session.ts";
+import { listDocumentsFromFile, mapRangesToSource } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
-export type ObjectReportQueries = Pick<Session, "getObjects" | "getSkipped" | "getSnapshots">;
+export type ObjectReportQueries = Pick<Session, "getObjects">;
 
 export function createObjectReportQueries(context: QueryContext): ObjectReportQueries {
-  const { analysis, builds, sources, withFile } = context;
+  const { analysis, builds, withFile } = context;
 
   return {
     getObjects: (uri) =>
@@ -21,18 +18,6 @@ export function createObjectReportQueries(context: QueryContext): ObjectReportQu
           ? listObjectReports(analysis, file)
           : mapRangesToSource(build, file, listObjectReports(analysis, build.file, listDocumentsFromFile(build, file)));
       }),
-    getSkipped: (uri) =>
-      withFile(uri, [], (file) => {
-        const build = builds.getBuild(file);
-        const appliedFile = build?.file ?? file;
-        const skippedDocuments = appliedFile.parts.flatMap((yamlDocument) =>
-          listSkippedDocuments(sources, appliedFile, yamlDocument, findUnitProblem(builds.listUnits(file))),
-        );
-        return build === undefined
-          ? skippedDocuments
-          : [...mapRangesToSource(build, file, skippedDocuments), ...listOmittedContent(build, file)];
-      }),
-    getSnapshots: (uri) => withFile(uri, [], (file) => listSnapshots(analysis, file)),
   };
 }
 
@@ -46,11 +31,4 @@ function listObjectReports(analysis: FileAnalyzer, file: OpenFile, yamlDocuments
         ? { ...outcome, object: summary.key, range: shiftRange(range, yamlDocument.start), live: snapshot.live }
         : [];
     });
-}
-
-function listSnapshots(analysis: FileAnalyzer, file: OpenFile): readonly LocatedSnapshot[] {
-  return listObjects(analysis, file).flatMap((object) => {
-    const snapshot = analysis.getSnapshot(object);
-    return snapshot === undefined ? [] : [{ snapshot, start: object.yamlDocument.start }];
-  });
 }

@@ -16,8 +16,8 @@ import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import { findDocumentAt, type OpenFile, type YamlDocument } from "../documents/openFile.ts";
 import type { PlannedFinding } from "../model/plan.ts";
-import type { LocatedFinding, LocatedLens, RelatedLocation, SkippedDocument } from "../model/session.ts";
-import { type FieldSource, findFieldSource, gapCauseByRefusalCode, hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
+import type { LocatedFinding, LocatedLens, RelatedLocation } from "../model/session.ts";
+import { type FieldSource, findFieldSource, hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import { invalidValues } from "../rules/invalidValues.ts";
 import { namespaceMissing } from "../rules/namespaces.ts";
 import type { UnitBuild } from "./builds.ts";
@@ -199,17 +199,6 @@ export function mapRangesToSource<T extends { readonly range: Range }>(
     const range = source !== undefined && source.file === file.path ? source.value : undefined;
     return range === undefined ? [] : [{ ...item, range }];
   });
-}
-
-/** Lists the file's content that the build omits, with reasons. */
-export function listOmittedContent({ rendering }: UnitBuild, file: OpenFile): readonly SkippedDocument[] {
-  const omissionsInFile = (rendering.leftOut ?? []).filter((omission) => omission.file === file.path);
-  return omissionsInFile.map((omission) => ({
-    range: omission.range,
-    reason: omission.message,
-    broken: false,
-    cause: gapCauseByRefusalCode[omission.code],
-  }));
 }
 
 /** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */
