@@ -3,6 +3,7 @@ import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { leaves, size } from "../../shared/fieldpath/set.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { isPlatformManager, isUsersOwnManager } from "../../shared/ownership/managers.ts";
+import { findAppliersManagedFieldsEntry } from "../../shared/ownership/owners.ts";
 import { type FieldConflict, listOverwrittenFields, predict } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
@@ -60,6 +61,8 @@ function reportPlatformFields(snapshot: Snapshot, report: (finding: RuleFinding)
   });
 }
 
+const maxFilledInFields = 4;
+
 /** Lists the fields that the manifest changes and that a platform sets, if that platform wrote most of the object. */
 function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] {
   const { live, applier, names } = snapshot;
@@ -68,7 +71,8 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
     isPlatformManager(manager) && !isUsersOwnManager(manager, names.us) && !(applier.decided && applier.manager === manager);
   if (!entries.some(isPlatform)) return [];
   const platformLead = entries.reduce((lead, entry) => lead + (isPlatform(entry) ? 1 : -1) * size(leaves(entry.fields)), 0);
-  if (platformLead <= 0) return [];
+  // An operator can outweigh the applier of a small object just by filling in a field or two.
+  if (platformLead <= (findAppliersManagedFieldsEntry(snapshot) === undefined ? 0 : maxFilledInFields)) return [];
   // Which values differ does not depend on the tool, so an undecided applier can be replaced by any.
   const forcingApplier = { decided: true, manager: "kubectl", with: "server-side", force: true, inferred: true, evidence: "" } as const;
   const contestedFields = applier.decided
