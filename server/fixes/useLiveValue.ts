@@ -1,14 +1,15 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { compareCollections } from "../../shared/ownership/changeText.ts";
 import { findNotationDifferences } from "../../shared/ownership/compareValues.ts";
 import { findImmutableFieldChanges } from "../../shared/ownership/immutable.ts";
 import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
+import { listClaimTemplateNames } from "../rules/advice/dataLoss.ts";
 import type { Fix } from "./fix.ts";
 import { rewriteValue } from "./rewriteValue.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
@@ -28,6 +29,7 @@ export const useLiveValue: Fix = {
     if (change?.live === undefined || change.live === null || change.sent === undefined || snapshot.object.kind === "Secret") return [];
     const { live, sent } = change;
     if (isSpecificToLiveObject(snapshot, code, path, live)) return [];
+    if (code === "immutable-field" && leavesMountWithoutClaim(snapshot, path)) return [];
     const notationCauses = findNotationDifferences(snapshot, path, live, sent);
     const isEquivalent = notationCauses !== undefined;
     // 80 and "80" are not always equivalent: in a port field, one is a number and the other a name.
@@ -45,6 +47,17 @@ export const useLiveValue: Fix = {
         };
   },
 };
+
+/** Whether the file mounts a claim template that the live StatefulSet lacks. Restoring the templates alone would leave that mount empty. */
+function leavesMountWithoutClaim({ object, live }: Snapshot, path: FieldPath): boolean {
+  if (!printPath(path).startsWith(".spec.volumeClaimTemplates")) return false;
+  const liveNames = listClaimTemplateNames(getUpToDateLiveObject(live));
+  const newNames = listClaimTemplateNames(object.value).filter((name) => !liveNames.includes(name));
+  return ["containers", "initContainers"]
+    .flatMap((list) => listAt(object.value, "spec", "template", "spec", list))
+    .flatMap((container) => [...listAt(container, "volumeMounts"), ...listAt(container, "volumeDevices")])
+    .some((mount) => newNames.includes(stringAt(mount, "name") ?? ""));
+}
 
 /** Whether the live value is specific to this instance of the object, such as an injected value or a generated name. */
 export function isSpecificToLiveObject(snapshot: Snapshot, code: string, path: FieldPath, liveValue: Value): boolean {

@@ -149,11 +149,11 @@ export function getItemIdentity(item: Value): string {
   return (typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined) ?? getItemDisplayName(item);
 }
 
-/** A message suffix that names the changed keys: " in schema and served". */
+/** A message suffix that names the changed keys: " (its schema and served)". */
 function describeChangedKeys(live: Value, sent: Value): string {
   if (!isMap(live) || !isMap(sent)) return "";
   const keys = [...sent].filter(([key, value]) => !isSubsetOfLive(value, live.get(key) ?? null)).map(([key]) => key);
-  return keys.length === 0 ? "" : ` in ${formatList(keys)}`;
+  return keys.length === 0 ? "" : ` (its ${formatList(keys)})`;
 }
 
 /**

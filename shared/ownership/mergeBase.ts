@@ -40,6 +40,7 @@ export function hasOwnChange(snapshot: Snapshot, { path, live, sent }: FieldValu
 }
 
 function findBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): { readonly base: Value; readonly proof: BaseProof } {
+  if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return { base: null, proof: "none" };
   const recordedManifest = readRecordedManifest(snapshot);
   if (recordedManifest !== undefined) return { base: valueAtPath(recordedManifest, path, snapshot.kind.type) ?? null, proof: "applied" };
   // Which text was applied is not recorded, so take the one that is closest to the live value.
@@ -57,6 +58,15 @@ function findBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): {
   return { base: closest.base, proof: fits ? "likely" : "none" };
 }
 
+/** Items are paired in quadratic time. */
+const maxMergedItems = 500;
+
+function isTooLargeToMerge(value: Value | undefined): boolean {
+  if (!isList(value) && !isMap(value)) return false;
+  const children = [...value.values()];
+  return children.length > maxMergedItems || children.some(isTooLargeToMerge);
+}
+
 /** A list's items, or a map's entries as named items. */
 function toItems(value: Value | undefined): ValueList {
   if (!isMap(value)) return isList(value) ? value : [];
@@ -69,10 +79,11 @@ function toItems(value: Value | undefined): ValueList {
   );
 }
 
-/** The file's list or map with the other managers' changes merged in; undefined for other values. */
+/** The file's list or map with the other managers' changes merged in; undefined for other values and very long lists. */
 export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange): Value | undefined {
   const { path, live, sent } = change;
   if (!(isList(live) && isList(sent)) && !(isMap(live) && isMap(sent))) return undefined;
+  if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return undefined;
   const { base, proof } = findBase(snapshot, change);
   const lastStep = path.at(-1);
   return mergeThreeWays({ base, file: sent, live }, proof, lastStep?.kind === "field" ? lastStep.name : "");

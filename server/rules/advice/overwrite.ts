@@ -2,6 +2,7 @@ import { isList, isMap } from "../../../shared/fieldpath/value.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/droppedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
+import { attributeCollectionChanges } from "../../../shared/ownership/mergeBase.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRequiredField } from "../../../shared/ownership/withoutField.ts";
@@ -19,7 +20,10 @@ export function adviseOnOverwrite(snapshot: Snapshot, conflict: FieldConflict): 
     return { advice: "Use the same value in both. To deploy it from one place only, first protect it from pruning in the other" };
   return (
     (areAllAutomaticWriters(managers) ? adviseLeavingToController(snapshot, conflict) : undefined) ?? {
-      advice: "To keep the live value, copy it into the file",
+      // Copying a whole list would undo the user's own change of it.
+      advice: attributeCollectionChanges(snapshot, conflict)?.lacks.length
+        ? "To keep what is removed, add it to the file"
+        : "To keep the live value, copy it into the file",
     }
   );
 }

@@ -129,6 +129,14 @@ test("force is not offered where fewer replicas delete claims", () => {
   expect(fixIds(fixture)).toEqual(["use-live-value", "drop-field"]);
 });
 
+test("a renamed claim template is not restored without its mount", () => {
+  const spec = (name: string, mount: string, owner = ""): string =>
+    `spec:${owner}\n  template: {spec: {containers: [{name: db, image: db, volumeMounts: [{name: ${mount}, mountPath: /data}]}]}}\n  volumeClaimTemplates: [{metadata: {${owner === "" ? "$0" : ""}name: ${name}}}]\n`;
+  const fixture = (mount: string): string =>
+    `\n//- manifest\nkind: StatefulSet\n${spec("new", mount)}//- live\n${spec("old", "old", " # @ci")}`;
+  expect([fixIds(fixture("new")), fixIds(fixture("old"))]).toEqual([[], ["use-live-value"]]);
+});
+
 describe("while an injected caBundle conflicts", () => {
   const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  namespace: pay\n";
   const owner =

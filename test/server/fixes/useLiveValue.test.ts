@@ -159,7 +159,7 @@ spec:
     - { key: dedicated, operator: Exists }
     - { key: gpu }
 `.replace(before.includes("gpu") ? "" : "    - { key: gpu }\n", ""),
-    "use-live-value (adds dedicated)",
+    before.includes("gpu") ? "use-live-value (adds dedicated)" : "merge-items add dedicated",
     `kind: Pod\nspec:\n  tolerations:${after}`,
   ),
 );

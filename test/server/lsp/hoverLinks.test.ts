@@ -76,7 +76,7 @@ test("an outdated fix link is rejected with a reason", async () => {
 
 test("other editors get the fix names as plain text", async () => {
   const { lastLine } = await start({});
-  expect(await lastLine()).toBe("Remove from file · Use the live value 5 (pins a moving value)");
+  expect(await lastLine()).toBe("Remove from file · Use the live value 5 \\(pins a moving value\\)");
 });
 
 test("an untrusted workspace gets no links", async () => {

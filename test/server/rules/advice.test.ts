@@ -42,3 +42,35 @@ test("a name that would end the quoted command gets no command", () => {
   const advice = adviceFor("manager=ci", `kind: StorageClass\n${name}provisioner: b`, `${name}provisioner: a # @setup`);
   expect(advice).toMatch(/delete it and apply again$/);
 });
+
+const statefulSet = (claim: string, policy: string, more = ""): string =>
+  `spec:${more}\n  persistentVolumeClaimRetentionPolicy: {${policy}: Delete}\n  volumeClaimTemplates: [{metadata: {name: ${claim}}}]`;
+
+test("a deployer's force is not advised where deleting takes the claims along", () => {
+  const [manifest, live] = [
+    statefulSet("data", "whenDeleted", "\n  serviceName: b"),
+    statefulSet("data", "whenDeleted", " # @setup\n  serviceName: a"),
+  ];
+  const advice = adviceFor("manager=kustomize-controller", `kind: StatefulSet\n${manifest}`, live);
+  expect(advice).toContain("--cascade=orphan");
+  expect(advice).not.toContain("force");
+});
+
+test("recreating is not advised where the file's replica count would delete claims", () => {
+  const [manifest, live] = [
+    statefulSet("data", "whenScaled", "\n  serviceName: b"),
+    statefulSet("data", "whenScaled", " # @setup\n  serviceName: a\n  replicas: 3"),
+  ];
+  expect(adviceFor("manager=ci", `kind: StatefulSet\n${manifest}`, live)).toMatch(/^Keep the live value, or set replicas: 3[^`]*$/);
+});
+
+test.each([
+  ["manager=kustomize-controller", "kustomize.toolkit.fluxcd.io/force: enabled"],
+  ["manager=argocd-controller", 'argocd.argoproj.io/sync-options: "Force=true,Replace=true"'],
+])("a claim that the deployer recreates is data loss: %s", (options, annotation) => {
+  const manifest = `kind: PersistentVolumeClaim\nmetadata: {name: web, namespace: shop, annotations: {${annotation}}}\nspec:\n  storageClassName: b`;
+  const { snapshots } = readFixture(`//- manifest ${options} force=on\n${manifest}\n//- live\nspec:\n  storageClassName: a # @setup\n`);
+  expect(snapshots.flatMap(checkSnapshot)).toContainEqual(
+    expect.objectContaining({ code: "immutable-field", severity: "warning", dataLoss: true }),
+  );
+});

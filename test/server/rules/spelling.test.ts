@@ -107,7 +107,7 @@ data:
     checkDiagnostics(widget('  wait: 61s\n  ^^^^ error apply-conflict 💡 live "1m", file "61s")', "  wait: 1m", "other"));
     checkDiagnostics(
       policy(
-        "  ingress:\n  ^^^^^^^ error apply-conflict 💡 changes the item 80 in ports\n  - ports:\n    - port: 80\n      protocol: UDP",
+        "  ingress:\n  ^^^^^^^ error apply-conflict 💡 changes the item 80 (its ports)\n  - ports:\n    - port: 80\n      protocol: UDP",
         "other",
       ),
     );

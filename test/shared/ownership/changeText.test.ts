@@ -33,7 +33,7 @@ test.each([
     'the file is missing the item "dedicated" and adds the item "spot"',
   ],
   ['[{"from":[{"ipBlock":{"cidr":"10.20.0.0/16"}}]}]', "[]", text, 'the file is missing the item "10.20.0.0/16"'],
-  ['[{"name":"v1","served":true}]', '[{"name":"v1","served":false}]', text, "the file changes the item v1 in served"],
+  ['[{"name":"v1","served":true}]', '[{"name":"v1","served":false}]', text, "the file changes the item v1 (its served)"],
   ['[{"name":"a","extra":1}]', '[{"name":"a"}]', text, "the file changes the item a without extra"],
 ])("%s → %s", (live, sent, type, words) => {
   const of = { object: { apiVersion: "example.dev/v1", kind: "Widget" }, kind: { type, schemaSource: "server" } } as const;
