@@ -38,6 +38,7 @@ const userSettings = {
   "workbench.secondarySideBar.defaultVisibility": "hidden",
   "workbench.layoutControl.enabled": false,
   "workbench.activityBar.location": "hidden",
+  "workbench.quickOpen.closeOnFocusLost": false,
   "window.commandCenter": false,
   "window.dialogStyle": "custom",
   "editor.minimap.enabled": false,

@@ -23,6 +23,7 @@ export interface Page {
   readonly mouse: { move(x: number, y: number): Promise<void> };
   goto(url: string, options: Patience): Promise<unknown>;
   locator(selector: string, options?: { readonly hasText: string | RegExp }): Locator;
+  evaluate(script: string): Promise<string>;
   screenshot(options: { readonly path: string }): Promise<unknown>;
   /** The page and all that is embedded in it, such as web views. */
   frames(): readonly { evaluate(script: string): Promise<string> }[];

@@ -21,6 +21,19 @@ import type { Page } from "./playwright.ts";
 const repository = path.resolve(import.meta.dirname, "../..");
 const screenshots = path.join(repository, "out/screenshots");
 const suiteMilliseconds = 900_000;
+/** Resolves once no line, lens or light bulb has moved or changed for longer than VS Code's delays. Frames are counted too, as a busy page draws none. */
+const standsStillScript = `new Promise((resolve) => {
+  const readLayout = () => JSON.stringify(
+    [...document.querySelectorAll(".view-line, .codelens-decoration, .lightBulbWidget, .codicon-gutter-lightbulb")]
+      .map((element) => [element.getBoundingClientRect().y, element.textContent]));
+  let [layout, since, frames] = ["", 0, 0];
+  const check = (now) => {
+    if (readLayout() !== layout) [layout, since, frames] = [readLayout(), now, 0];
+    if (++frames > 10 && now - since > 450) resolve("");
+    else requestAnimationFrame(check);
+  };
+  requestAnimationFrame(check);
+})`;
 
 const folder = mkdtempSync(path.join(tmpdir(), "field-ownership-editor-"));
 process.once("exit", () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
@@ -127,6 +140,7 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
       await page.mouse.move(0, 0); // a mouse that is there already would open no hover
       await locate(selector, text).hover({ timeout: Number(timeout) });
     },
+    standsStill: () => page.evaluate(standsStillScript),
     picture: (name) => page.screenshot({ path: path.join(screenshots, `${name}.png`) }),
     webViewText: async () => (await inFrames("document.body.innerText")).join("\n"),
     decorationTexts: () =>

@@ -17,7 +17,7 @@ import {
   workspaceFile,
   writeFile,
 } from "./editor.ts";
-import { insist, picture, shows, statusBar } from "./page.ts";
+import { picture, shows, statusBar } from "./page.ts";
 import { removeUnownedSteps } from "./removeUnowned.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -117,12 +117,10 @@ export const run: () => Promise<void> = suite({
   "disconnecting stops the checks": async () => {
     await open("web.yaml");
     await eventually("a status", async () => assert.match(await statusBar(), /· admin$/));
-    await insist(async () => {
-      void vscode.commands.executeCommand("fieldOwnership.disconnect");
-      await shows(row, "admin");
-      await picture("disconnect");
-      await typeInMenu("admin");
-    });
+    void vscode.commands.executeCommand("fieldOwnership.disconnect");
+    await shows(row, "admin");
+    await picture("disconnect");
+    await typeInMenu("admin");
     await eventually("the offer", async () => assert.equal(await statusBar(), "not connected · admin"));
   },
 });

@@ -1,7 +1,7 @@
 /** What the tests do in the editor. */
 import path from "node:path";
 import * as vscode from "vscode";
-import { click, hoverOver, insist, picture, press, shows, textOf, type } from "./page.ts";
+import { click, hoverOver, picture, press, shows, standsStill, textOf, type } from "./page.ts";
 import { eventually } from "./suite.ts";
 
 export const extensionId = "field-ownership.kubernetes-field-ownership";
@@ -51,16 +51,33 @@ export function putCaret(document: vscode.TextDocument, text: string): void {
   editor.revealRange(editor.selection, vscode.TextEditorRevealType.InCenter);
 }
 
-/** Opens the hover at a text of the active editor, as by keyboard, until it says this; then clicks on that link in it, if any. */
-export function openHover(document: vscode.TextDocument, text: string, expected: string, link?: string): Promise<void> {
-  return insist(async () => {
-    putCaret(document, text);
-    await showHover(expected);
-    if (link !== undefined) await click(".monaco-hover a", link);
-  });
+/** Opens the hover at a text of the active editor, as by keyboard, and waits until it says this; then clicks on that link in it, if any. */
+export async function openHover(document: vscode.TextDocument, text: string, expected: string, link?: string): Promise<void> {
+  putCaret(document, text);
+  await settle(document);
+  await showHover(expected);
+  if (link !== undefined) await click(".monaco-hover a", link);
 }
 
-/** The same at the cursor, once. */
+/** Waits until the server has answered for the document's lenses, and the editor has drawn them. */
+export async function settle(document: vscode.TextDocument): Promise<void> {
+  await vscode.commands.executeCommand("vscode.executeCodeLensProvider", document.uri);
+  await standsStill();
+}
+
+/**
+ * Opens the quick fix menu at a text, and waits until its first row says this. A move of the cursor makes VS Code look for code actions
+ * 250 ms later, which cancels a request by keyboard that is still waiting for its answer.
+ */
+export async function openQuickFixes(document: vscode.TextDocument, text: string, expected: string): Promise<void> {
+  putCaret(document, text);
+  await fixes(document, text);
+  await settle(document);
+  await press("Control+.");
+  await shows(".action-widget .monaco-list-row.focused", expected);
+}
+
+/** Opens the hover at the cursor. */
 export async function showHover(expected: string): Promise<void> {
   await vscode.commands.executeCommand("editor.action.showHover", { focus: "noAutoFocus" });
   await shows(".monaco-hover .hover-contents", expected);
@@ -107,8 +124,9 @@ export async function applyFix(document: vscode.TextDocument, text: string, titl
 export async function openLiveObject(file: string, text: string): Promise<vscode.TextDocument> {
   const manifest = await open(file);
   putCaret(manifest, text);
-  return await eventually("the live object", async () => {
-    await vscode.commands.executeCommand("fieldOwnership.openLiveObject");
+  await hover(manifest, text, "Set by");
+  await vscode.commands.executeCommand("fieldOwnership.openLiveObject");
+  return await eventually("the live object", () => {
     const shown = vscode.window.activeTextEditor?.document;
     return shown?.uri.scheme === "field-ownership" && shown;
   });
@@ -136,22 +154,18 @@ export const appliedAs = (manager: string): Promise<unknown> => shows(`.statusba
 export const statusItem = '.statusbar-item[id$="fieldOwnership.status"]';
 
 /** Puts the mouse on the status item until its tooltip says this. */
-export function showTooltip(status: string, expected: string): Promise<void> {
-  return insist(async () => {
-    await hoverOver(statusItem, status);
-    await shows(".monaco-hover", expected);
-  });
+export async function showTooltip(status: string, expected: string): Promise<void> {
+  await hoverOver(statusItem, status);
+  await shows(".monaco-hover", expected);
 }
 
 /** A row of the open menu. A closing menu stays visible for a moment, but takes no keys. */
 export const row = ".quick-input-widget:not(.quick-input-widget-closing) .monaco-list-row";
 
 /** Opens the status item's menu with a click, and clicks on one row after the other. */
-export function chooseInMenu(status: string, ...rows: readonly string[]): Promise<void> {
-  return insist(async () => {
-    await click(statusItem, status);
-    for (const text of rows) await click(row, text);
-  });
+export async function chooseInMenu(status: string, ...rows: readonly string[]): Promise<void> {
+  await click(statusItem, status);
+  for (const text of rows) await click(row, text);
 }
 
 /** Chooses a row of the open menu by keyboard. */

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import { extensionId, openHover, squiggles } from "./editor.ts";
-import { brokenPictures, click, insist, picture, shows, webViewText } from "./page.ts";
+import { brokenPictures, click, picture, shows, webViewText } from "./page.ts";
 import { showsDecoration, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -18,22 +18,17 @@ async function openSample(): Promise<void> {
   await vscode.commands.executeCommand("workbench.action.openWalkthrough", `${extensionId}#start`);
   await shows(".gettingStartedContainer", "Will my apply work?");
   await picture("walkthrough");
-  await insist(async () => {
-    await click(".gettingStartedContainer .monaco-button", "Open Sample");
-    await eventually("another window, which ends this one", () => false);
-  });
+  await click(".gettingStartedContainer .monaco-button", "Open Sample");
+  await eventually("another window, which ends this one", () => false);
 }
 
 const activeFile = (): string | undefined => vscode.window.activeTextEditor?.document.uri.path.split("/").at(-1);
 
 const tests = suite({
   "the sample opens at its first conflict, with the walkthrough beside it": async () => {
-    // A new window opens it by itself, too: whichever comes second may find the editor busy with the first.
-    await insist(async () => {
-      await vscode.commands.executeCommand("fieldOwnership.openSample");
-      await eventually("the file", () => assert.equal(activeFile(), "storefront.yaml"));
-      await shows(".gettingStartedContainer", "See why the apply will fail");
-    });
+    await vscode.commands.executeCommand("fieldOwnership.openSample");
+    await eventually("the file", () => assert.equal(activeFile(), "storefront.yaml"));
+    await shows(".gettingStartedContainer", "See why the apply will fail");
     const document = vscode.window.activeTextEditor?.document;
     assert.ok(document);
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
@@ -54,11 +49,9 @@ const tests = suite({
 
   "the walkthrough's last button connects the manifest beside it": async () => {
     await vscode.commands.executeCommand("fieldOwnership.openSample");
-    await insist(async () => {
-      await click(".gettingStartedContainer .step-title", "Connect to your cluster");
-      await click(".gettingStartedContainer .monaco-button", "Connect to Cluster");
-      await shows(toast, "Cannot connect: ");
-    });
+    await click(".gettingStartedContainer .step-title", "Connect to your cluster");
+    await click(".gettingStartedContainer .monaco-button", "Connect to Cluster");
+    await shows(toast, "Cannot connect: ");
     await picture("connect-from-walkthrough");
     await vscode.commands.executeCommand("notifications.clearAll");
   },
@@ -85,4 +78,9 @@ const tests = suite({
   },
 });
 
-export const run = (): Promise<void> => (vscode.workspace.workspaceFolders === undefined ? openSample() : tests());
+export async function run(): Promise<void> {
+  if (vscode.workspace.workspaceFolders === undefined) return openSample();
+  // The new window opens the sample by itself, which must be over before a test closes it.
+  await shows(".gettingStartedContainer", "See why the apply will fail");
+  await tests();
+}

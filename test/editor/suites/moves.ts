@@ -4,7 +4,7 @@ import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
 import { agreeToConnect, open, pictures, row, showTooltip, squiggles, statusItem, workspaceFile } from "./editor.ts";
-import { click, insist, shows, statusBar } from "./page.ts";
+import { click, shows, statusBar } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -16,11 +16,9 @@ export const run: () => Promise<void> = suite({
     await agreeToConnect("admin");
     await eventually("the answer", async () => assert.equal(await statusBar(), "no change · admin"));
     await showTooltip("no change", "Helm's last release isn't read");
-    await insist(async () => {
-      await click(statusItem, "admin");
-      await shows(row, "Helm's last release");
-      await pictures("menu-helm-release");
-    });
+    await click(statusItem, "admin");
+    await shows(row, "Helm's last release");
+    await pictures("menu-helm-release");
     await click(row, "Helm's last release");
     await eventually("the removal", async () => assert.equal(await statusBar(), "1 field would change · admin"));
     assert.match(squiggles(document).join(), /spec/);

@@ -1,34 +1,17 @@
 /** Actions on the page that shows the editor. The suite runs inside of that editor, so it asks the runner to do them. */
-import { performance } from "node:perf_hooks";
 import { env } from "node:process";
 
 /** How long something is waited for, in ms. It is long because it only matters where a test fails. */
-export let patience: number = Number(env.EDITOR_TEST_PATIENCE_MS ?? 60_000);
-
-/**
- * Retries the steps until all succeed in one go. For actions that the editor may drop, where waiting does not help: it hides a
- * hover requested while the mouse moves or something scrolls, and closes a menu when the focus moves.
- */
-export async function insist<T>(steps: () => Promise<T>): Promise<T> {
-  const whole = patience;
-  const end = performance.now() + whole;
-  try {
-    for (patience = 8_000; ; patience *= 2) {
-      try {
-        return await steps();
-      } catch (error) {
-        if (performance.now() > end) throw error;
-        await note(`once more, because of: ${error instanceof Error ? error.message.split("\n", 1)[0] : error}`);
-        await press("Escape"); // what the last try left open
-      }
-    }
-  } finally {
-    patience = whole;
-  }
-}
+export const patience: number = Number(env.EDITOR_TEST_PATIENCE_MS ?? 60_000);
 
 /** The text of our item in the status bar, "" if there is none. */
 export const statusBar = (): Promise<string> => ask("statusBar").then(String);
+
+/**
+ * Waits until the editors have stopped moving. VS Code draws lenses and looks for code actions at least 250 ms after a change. Until then
+ * a click may miss its lens, and the shift or the lookup closes a hover or the quick fix menu.
+ */
+export const standsStill = (): Promise<unknown> => ask("standsStill");
 
 /** Presses keys as Playwright names them, one combination after the other. */
 export async function press(...combinations: readonly string[]): Promise<void> {

@@ -1,7 +1,7 @@
 /** Takes the pictures of the README and the walkthrough, which scripts/pictures.ts then cuts out. */
 import * as vscode from "vscode";
-import { applyFix, findings, hover, open, putCaret, showHover } from "./editor.ts";
-import { hides, insist, picture, press, shows } from "./page.ts";
+import { applyFix, findings, hover, open, putCaret, settle, showHover } from "./editor.ts";
+import { hides, picture, press, shows } from "./page.ts";
 import { lens, showsDecoration, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -29,21 +29,18 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   putCaret(document, "replicas:");
   await vscode.commands.executeCommand("revealLine", { lineNumber: 5, at: "top" });
   await shows(".squiggly-error", "");
+  await settle(document);
   await picture(`sample-${name}`);
 
-  await insist(async () => {
-    await showHover("kube-controller-manager");
-    await shows(".monaco-hover .action-container", "Quick Fix... (");
-    await picture(`why-${name}`);
-  });
+  await showHover("kube-controller-manager");
+  await shows(".monaco-hover .action-container", "Quick Fix... (");
+  await picture(`why-${name}`);
   await press("Escape");
   await hides(".monaco-hover .hover-contents", "kube-controller-manager");
 
-  await insist(async () => {
-    await vscode.commands.executeCommand("editor.action.quickFix");
-    await shows(".action-widget .monaco-list-row", "Remove");
-    await picture(`solve-${name}`);
-  });
+  await vscode.commands.executeCommand("editor.action.quickFix");
+  await shows(".action-widget .monaco-list-row", "Remove");
+  await picture(`solve-${name}`);
   await press("Escape");
   await hides(".action-widget .monaco-list-row", "Remove");
 

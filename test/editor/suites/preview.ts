@@ -1,7 +1,6 @@
 /** Helpers for tests of Preview Apply and the owner decorations. */
 import assert from "node:assert/strict";
-import * as vscode from "vscode";
-import { click, decorationTexts, insist, shows } from "./page.ts";
+import { click, decorationTexts, hides, shows, standsStill } from "./page.ts";
 import { eventually } from "./suite.ts";
 
 export const lens = ".codelens-decoration a:visible";
@@ -10,12 +9,16 @@ const previewLine = ".monaco-diff-editor .editor.modified .view-line:visible";
 /** Waits until the right side of a diff has a line with this text. */
 export const showsInPreview = (text: string): Promise<unknown> => shows(previewLine, text);
 
+export async function clickLens(text: string, selector = lens): Promise<void> {
+  await shows(selector, text);
+  await standsStill();
+  await click(selector, text);
+}
+
 /** Clicks on a verdict lens, which the preview repeats in its first line. */
-export function openPreview(verdict: string, expected: string = verdict): Promise<void> {
-  return insist(async () => {
-    if (!vscode.window.tabGroups.activeTabGroup.activeTab?.label.startsWith("Preview Apply")) await click(lens, verdict);
-    await showsInPreview(expected);
-  });
+export async function openPreview(verdict: string, expected: string = verdict): Promise<void> {
+  await clickLens(verdict);
+  await showsInPreview(expected);
 }
 
 /**
@@ -23,8 +26,10 @@ export function openPreview(verdict: string, expected: string = verdict): Promis
  * least 250 ms after the text, and until then still shows the choices of a conflict that is resolved.
  */
 export async function chooseInPreview(tooltip: string, result: string): Promise<void> {
-  await click(`${lens}[title*=${JSON.stringify(tooltip)}]`, "");
+  const choice = `${lens}[title*=${JSON.stringify(tooltip)}]`;
+  await clickLens("", choice);
   await showsInPreview(result);
+  await hides(choice, "");
 }
 
 export function showsDecoration(pattern: RegExp): Promise<void> {

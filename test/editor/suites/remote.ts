@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
-import { chooseInMenu, open, putCaret, row, squiggles, statusItem, workspaceFile } from "./editor.ts";
-import { click, hides, hoverOver, insist, picture, press, shows, textsOf } from "./page.ts";
+import { chooseInMenu, open, openQuickFixes, putCaret, row, settle, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { click, hides, hoverOver, picture, press, shows, textsOf } from "./page.ts";
 import { lens } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -11,11 +11,10 @@ const settings = (): vscode.WorkspaceConfiguration => vscode.workspace.getConfig
 /** Opens the hover at a squiggle. The version line does not show which field is meant, so the finding must name it. */
 async function showsFinding(document: vscode.TextDocument, text: string, field: string): Promise<void> {
   await shows(".editor-instance :is(.squiggly-error, .squiggly-warning)", "");
-  await insist(async () => {
-    putCaret(document, text);
-    await vscode.commands.executeCommand("editor.action.showHover", { focus: "noAutoFocus" });
-    await shows(".monaco-hover .marker", field);
-  });
+  putCaret(document, text);
+  await settle(document);
+  await vscode.commands.executeCommand("editor.action.showHover", { focus: "noAutoFocus" });
+  await shows(".monaco-hover .marker", field);
 }
 
 export const run: () => Promise<void> = suite({
@@ -52,11 +51,8 @@ export const run: () => Promise<void> = suite({
     await eventually("the conflict", () => assert.deepEqual(squiggles(document), ["4: 1.0.0"]));
     await showsFinding(document, "1.0.0", "size");
     await picture("helm-charts-conflict");
-    await insist(async () => {
-      putCaret(document, "1.0.0");
-      await press("Control+.");
-      await shows(".action-widget .monaco-list-row.focused", "size");
-    });
+    await press("Escape");
+    await openQuickFixes(document, "1.0.0", "size");
     await picture("helm-charts-fixes");
     await press("Enter");
     await eventually("the override", () => assert.match(document.getText(), /^ {4}valuesInline:\n {6}size: other\n/m));
@@ -91,6 +87,18 @@ export const run: () => Promise<void> = suite({
     await press("Enter");
     await revoked;
     assert.deepEqual(settings().get("fetch.allowedHosts"), []);
+  },
+
+  "a host that is needed and not allowed stays in the menu": async () => {
+    await open("flux/sessions.yaml");
+    await click(statusItem, "");
+    await shows(row, "Allow fetching…");
+    await picture("fetch-in-menu");
+    await click(row, "Allow fetching…");
+    await shows(row, "not allowed yet");
+    await picture("fetch-hosts");
+    await press("Enter");
+    await eventually("the host", () => assert.match(String(settings().get("fetch.allowedHosts")), /^127\.0\.0\.1:\d+$/));
     await settings().update("tools.helm", undefined, vscode.ConfigurationTarget.Global);
   },
 });

@@ -4,8 +4,8 @@ import { execFileSync } from "node:child_process";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import type { ClusterClient } from "../../cluster/connect.ts";
-import { findings, hover, open, openHover, pictures, putCaret, workspaceFile, writeFile } from "./editor.ts";
-import { click, createInEmptyCluster, hides, insist, picture, press, shows } from "./page.ts";
+import { findings, hover, open, openHover, openQuickFixes, pictures, workspaceFile, writeFile } from "./editor.ts";
+import { click, createInEmptyCluster, hides, picture, press, shows } from "./page.ts";
 import { eventually } from "./suite.ts";
 
 const manifest = `apiVersion: apps/v1
@@ -78,16 +78,15 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       assert.match(await hover(document, "args:", "kubectl edit"), /atomic list, owned as a whole/);
       await openHover(document, "replicas:", "kube-controller-manager");
       await picture("export-hover");
-      await insist(async () => {
-        putCaret(document, "kind:");
-        await press("Escape", "Control+.");
-        await shows(".action-widget .monaco-list-row.focused", "Turn into a manifest");
-        await press("Enter");
-        await shows(fieldRow, "Defaults");
-      });
+      await press("Escape");
+      await openQuickFixes(document, "kind:", "Turn into a manifest");
+      await press("Enter");
+      await shows(fieldRow, "Defaults");
       await pictures("turn-into-manifest");
       await press("Control+Enter");
-      await eventually("the saved manifest", () => !document.getText().includes("uid:") && !document.isDirty);
+      await eventually("the manifest", () => !document.getText().includes("uid:"));
+      assert.equal(document.isDirty, true);
+      await document.save();
       await hides(fieldRow, "Defaults");
       await eventually("no error", () => assert.deepEqual(listErrors(document), []));
       await picture("export-as-manifest");

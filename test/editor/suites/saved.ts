@@ -15,12 +15,13 @@ import {
   openHover,
   putCaret,
   row,
+  settle,
   squiggles,
   statusItem,
   workspaceFile,
   writeFile,
 } from "./editor.ts";
-import { click, insist, note, picture, press, shows, statusBar } from "./page.ts";
+import { click, note, picture, press, shows, statusBar } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
 const conflicts = ["11: replicas", "23: tolerations", "30: image", "33: value"];
@@ -122,14 +123,12 @@ export const run: () => Promise<void> = suite({
     await eventually("both verdicts", async () =>
       assert.equal(await statusBar(), "delivery/prod: 4 apply conflicts · delivery/staging: not checked"),
     );
-    await insist(async () => {
-      await click(statusItem, "delivery/staging");
-      await click(row, "Part of");
-      await shows(row, "delivery/staging");
-      await picture("overlays");
-      await click(row, "delivery/prod");
-      await click(row, "All files in delivery/base");
-    });
+    await click(statusItem, "delivery/staging");
+    await click(row, "Part of");
+    await shows(row, "delivery/staging");
+    await picture("overlays");
+    await click(row, "delivery/prod");
+    await click(row, "All files in delivery/base");
     await eventually("one verdict", async () => assert.equal(await statusBar(), "delivery/prod: 4 apply conflicts · live/deployment.yaml"));
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
@@ -145,14 +144,12 @@ export const run: () => Promise<void> = suite({
     const document = await open("delivery/templates/web.yaml");
     await eventually("the status", async () => assert.equal(await statusBar(), "chart: name its release"));
     assert.deepEqual(squiggles(document), []);
-    await insist(async () => {
-      await click(statusItem, "chart: name its release");
-      await picture("chart");
-      await click(row, "Release");
-      await shows(".quick-input-widget", "Its name, as helm list shows it");
-      await press("Enter");
-      await click(row, "Only the chart's own");
-    });
+    await click(statusItem, "chart: name its release");
+    await picture("chart");
+    await click(row, "Release");
+    await shows(".quick-input-widget", "Its name, as helm list shows it");
+    await press("Enter");
+    await click(row, "Only the chart's own");
     await eventually("the release", async () => {
       const rules = await vscode.workspace.fs.readFile(workspaceFile(".field-ownership.yaml"));
       assert.equal(new TextDecoder().decode(rules), "paths:\n- path: delivery/**\n  release: delivery\n");
@@ -178,13 +175,12 @@ export const run: () => Promise<void> = suite({
     const settings = vscode.workspace.getConfiguration("editor", document);
     await settings.update("codeActionsOnSave", { "source.fixAll.fieldOwnership": "explicit" }, vscode.ConfigurationTarget.Workspace);
     try {
-      // A busy editor may save without the fixes.
-      const saved = await eventually("the fixed text", async () => {
-        putCaret(document, "replicas:");
-        await vscode.commands.executeCommand("editor.action.insertLineBefore");
-        await vscode.commands.executeCommand("workbench.action.files.save");
-        return document.getText().includes("minReadySeconds: 5\n") && document.getText();
-      });
+      putCaret(document, "replicas:");
+      await vscode.commands.executeCommand("editor.action.insertLineBefore");
+      await settle(document);
+      await vscode.commands.executeCommand("workbench.action.files.save");
+      const saved = document.getText();
+      assert.match(saved, /minReadySeconds: 5\n/);
       assert.equal(document.isDirty, false);
       // Fields of other owners stay in the file, because it must still create the object in a new cluster.
       for (const theirs of ["replicas: 2", "tolerations:", "storefront:1.5.0", "value: info"]) assert.ok(saved.includes(theirs), theirs);
@@ -218,7 +214,9 @@ export const run: () => Promise<void> = suite({
       // As from the command palette, without a mouse.
       await vscode.commands.executeCommand("fieldOwnership.writeFixes");
       await eventually("the fixed text", () => /\n {2}minReadySeconds: 5\n {2}selector/.test(document.getText()));
-      await eventually("the file alone, saved", () => tabs() === opened && !document.isDirty);
+      await eventually("the file alone", () => tabs() === opened);
+      assert.equal(document.isDirty, true);
+      await document.save();
     } finally {
       await vscode.workspace.fs.delete(workspaceFile("shop/shown.yaml"));
     }

@@ -1,6 +1,6 @@
 /** A minimal test runner for the extension host of a real editor. */
 import { performance } from "node:perf_hooks";
-import { commands } from "vscode";
+import { commands, ViewColumn, window, workspace } from "vscode";
 import { patience, picture, report } from "./page.ts";
 
 /** Longer than one step may take. */
@@ -12,17 +12,18 @@ export type Tests = Readonly<Record<string, () => Promise<void>>>;
 export function suite(tests: Tests): () => Promise<void> {
   return async () => {
     for (const [name, test] of Object.entries(tests)) {
+      await commands.executeCommand("workbench.action.closeQuickOpen");
       await commands.executeCommand("workbench.action.closeAllEditors");
       const start = performance.now();
       const failure = await failureOf(test);
       if (failure !== "") await picture(`failed ${name}`.replaceAll(/\W+/g, "-"));
       await report(name, Math.round(performance.now() - start), failure);
-      await commands.executeCommand("workbench.action.files.revert");
+      await revertAll();
     }
   };
 }
 
-/** Polls `probe` until it neither throws (for example a failed assertion) nor returns false. */
+/** Waits for a state: polls `probe` until it neither throws nor returns false. A probe only looks, so that no lost action is repeated. */
 export async function eventually<T>(what: string, probe: () => T | Promise<T>): Promise<Exclude<T, false>> {
   const milliseconds = patience;
   const end = performance.now() + milliseconds;
@@ -40,6 +41,14 @@ export async function eventually<T>(what: string, probe: () => T | Promise<T>): 
 }
 
 export const sleep = (milliseconds: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, milliseconds));
+
+/** A fix leaves its files unsaved, also in background tabs, and closing those would ask. */
+async function revertAll(): Promise<void> {
+  for (const document of workspace.textDocuments.filter(({ isDirty }) => isDirty)) {
+    await window.showTextDocument(document, ViewColumn.One);
+    await commands.executeCommand("workbench.action.revertAndCloseActiveEditor");
+  }
+}
 
 async function failureOf(test: () => Promise<void>): Promise<string> {
   try {

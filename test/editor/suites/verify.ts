@@ -9,6 +9,7 @@ import {
   pictures,
   placeOf,
   row,
+  settle,
   showTooltip,
   squiggles,
   statusItem,
@@ -16,8 +17,8 @@ import {
   workspaceFile,
   writeFile,
 } from "./editor.ts";
-import { click, hides, insist, picture, press, serverLeaves, serverReturns, shows, statusBar, textOf, textsOf, type } from "./page.ts";
-import { lens, openPreview, showsInPreview } from "./preview.ts";
+import { click, hides, picture, press, serverLeaves, serverReturns, shows, statusBar, textOf, textsOf, type } from "./page.ts";
+import { clickLens, lens, openPreview, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -52,10 +53,8 @@ const check = "Try a dry run";
 
 /** Clicks on the lens for a check and agrees. */
 async function agreeToCheck(): Promise<void> {
-  await insist(async () => {
-    await click(lens, check);
-    await shows(dialog, "Send a dry run to ");
-  });
+  await clickLens(check);
+  await shows(dialog, "Send a dry run to ");
   await click(`${dialog} .monaco-button`, "Send");
 }
 
@@ -65,13 +64,11 @@ export const run: () => Promise<void> = suite({
     await open("stack.yaml");
     await eventually("the offer", async () => assert.equal(await statusBar(), "not connected · admin"));
     assert.deepEqual(await lenses(), []);
-    await insist(async () => {
-      await click(statusItem, "not connected");
-      await shows(`${row}.focused`, "Connect…");
-      await pictures("menu-not-connected");
-      await press("Enter");
-      await shows(dialog, "Connect to admin?");
-    });
+    await click(statusItem, "not connected");
+    await shows(`${row}.focused`, "Connect…");
+    await pictures("menu-not-connected");
+    await press("Enter");
+    await shows(dialog, "Connect to admin?");
     await agreeToConnect("admin");
     await eventually("lenses", async () => assert.deepEqual(await lenses(), ["Apply would create it", check, conflict, check]));
     await pictures("lenses");
@@ -90,31 +87,27 @@ export const run: () => Promise<void> = suite({
     await eventually("the answer", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
     await showTooltip("1 apply conflict", "Read-only: never applies anything");
     await pictures("status-tooltip");
-    await insist(async () => {
-      await click(statusItem, "1 apply conflict");
-      await shows(row, "Applied by");
-      await pictures("menu");
-      await press("Enter");
-      await eventually("the cursor is there", () => assert.equal(vscode.window.activeTextEditor?.selection.active.line, 6));
-    });
+    await click(statusItem, "1 apply conflict");
+    await shows(row, "Applied by");
+    await pictures("menu");
+    await press("Enter");
+    await eventually("the cursor is there", () => assert.equal(vscode.window.activeTextEditor?.selection.active.line, 6));
   },
 
   "the field manager is chosen by keyboard and written into .field-ownership.yaml, which keeps its comments": async () => {
     await writeFile(".field-ownership.yaml", "# who applies what\npaths:\n- path: other.yaml # not this one\n  manager: ops\n");
     await open("web.yaml");
-    await insist(async () => {
-      void vscode.commands.executeCommand("fieldOwnership.showMenu");
-      await typeInMenu("Applied by");
-      await shows(row, "Another name…");
-      await pictures("menu-applied-by");
-      await typeInMenu("Another");
-      await shows(".quick-input-widget", "sends as --field-manager");
-      await type("ci-bot");
-      await press("Enter");
-      await shows(row, "Only web.yaml");
-      await picture("menu-for-which-files");
-      await typeInMenu("Only");
-    });
+    void vscode.commands.executeCommand("fieldOwnership.showMenu");
+    await typeInMenu("Applied by");
+    await shows(row, "Another name…");
+    await pictures("menu-applied-by");
+    await typeInMenu("Another");
+    await shows(".quick-input-widget", "sends as --field-manager");
+    await type("ci-bot");
+    await press("Enter");
+    await shows(row, "Only web.yaml");
+    await picture("menu-for-which-files");
+    await typeInMenu("Only");
     const expected =
       "# who applies what\npaths:\n- path: other.yaml # not this one\n  manager: ops\n- path: web.yaml\n  manager: ci-bot\n  applyWith: server-side\n";
     await eventually("the rule is saved", async () => assert.equal(await textOfFile(".field-ownership.yaml"), expected));
@@ -132,59 +125,49 @@ export const run: () => Promise<void> = suite({
     await writeFile("anywhere.yaml", settings("data:\n  a: b\n").replace("  namespace: default\n", ""));
     await open("anywhere.yaml");
     await eventually("the answer", async () => assert.equal(await statusBar(), "1 new object · admin"));
-    await insist(async () => {
-      await click(statusItem, "1 new object");
-      await click(row, "Compared with");
-      await shows(row, "Another namespace…");
-      await pictures("menu-namespace");
-      await click(row, "Another namespace…");
-      await shows(".quick-input-widget", "Used for objects without a namespace");
-      await type("kube-system");
-      await press("Enter");
-      await click(row, "Only anywhere.yaml");
-    });
+    await click(statusItem, "1 new object");
+    await click(row, "Compared with");
+    await shows(row, "Another namespace…");
+    await pictures("menu-namespace");
+    await click(row, "Another namespace…");
+    await shows(".quick-input-widget", "Used for objects without a namespace");
+    await type("kube-system");
+    await press("Enter");
+    await click(row, "Only anywhere.yaml");
     const expected = "paths:\n- path: anywhere.yaml\n  namespace: kube-system";
     await eventually("the rule is saved", async () => assert.equal((await textOfFile(".field-ownership.yaml")).trimEnd(), expected));
     // The file is shown before it is saved: VS Code would ask.
     await vscode.workspace.saveAll();
     await vscode.commands.executeCommand("workbench.action.closeEditorsInOtherGroups");
     await open("anywhere.yaml");
-    await insist(async () => {
-      await click(statusItem, "1 new object");
-      await shows(row, "admin / kube-system");
-    });
+    await click(statusItem, "1 new object");
+    await shows(row, "admin / kube-system");
     await press("Escape");
     await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
   },
 
   "another context is chosen for this machine, connected after consent, and reset": async () => {
-    await insist(async () => {
-      await open("web.yaml");
-      await click(statusItem, "1 apply conflict · admin");
-      await typeInMenu("Compared with");
-      await shows(row, "nobody");
-      await pictures("menu-compared-with");
-      await click(row, "nobody");
-    });
+    await open("web.yaml");
+    await click(statusItem, "1 apply conflict · admin");
+    await typeInMenu("Compared with");
+    await shows(row, "nobody");
+    await pictures("menu-compared-with");
+    await click(row, "nobody");
     await agreeToConnect("nobody");
     await eventually("the state", async () => assert.equal(await statusBar(), "no access to nobody"));
-    await insist(async () => {
-      await click(statusItem, "no access");
-      await shows(`${row}.focused`, "Compared with");
-      await picture("menu-no-access");
-      await press("Enter");
-      await click(row, "Use the configured context");
-    });
+    await click(statusItem, "no access");
+    await shows(`${row}.focused`, "Compared with");
+    await picture("menu-no-access");
+    await press("Enter");
+    await click(row, "Use the configured context");
     await eventually("as before", async () => assert.equal(await statusBar(), "1 apply conflict · admin"));
     assert.equal(vscode.workspace.getConfiguration("fieldOwnership").get("cluster.context"), "");
   },
 
   "a dry run asks first, naming object, context, manager and server; cancelling sends nothing": async () => {
     await open("web.yaml");
-    await insist(async () => {
-      await click(lens, check);
-      await shows(`${dialog} .monaco-button`, "Send");
-    });
+    await clickLens(check);
+    await shows(`${dialog} .monaco-button`, "Send");
     const question = await textOf(dialog, "Send a dry run to admin?");
     assert.match(question, /Deployment default\/web is sent to https:\/\/127\.0\.0\.1:\d+ as a dry run by team-cd\./);
     await pictures("check");
@@ -242,15 +225,14 @@ export const run: () => Promise<void> = suite({
     await document.save();
     await configuration.update("verify.onSave", true, vscode.ConfigurationTarget.Global);
     assert.equal(await dryRuns(), before);
-    // The setting reaches the server asynchronously, so a save may arrive first.
-    await insist(async () => {
-      await edit(document, "CHF", "CHF1");
-      await document.save();
-      await eventually("the lens tells it", async () =>
-        assert.deepEqual(await lenses(), ["Apply would create it", "Confirmed by the cluster"]),
-      );
-    });
-    assert.ok((await dryRuns()) > before);
+    // The server fetches the setting after it is told of the change. Two round trips later, it has it.
+    for (let trip = 0; trip < 2; trip++) await settle(document);
+    await edit(document, "CHF", "CHF1");
+    await document.save();
+    await eventually("the lens tells it", async () =>
+      assert.deepEqual(await lenses(), ["Apply would create it", "Confirmed by the cluster"]),
+    );
+    assert.equal(await dryRuns(), before + 1);
     await configuration.update("verify.onSave", undefined, vscode.ConfigurationTarget.Global);
   },
 
@@ -291,10 +273,8 @@ export const run: () => Promise<void> = suite({
       assert.match(await hover(document, "replicas:", "Possibly outdated, last read "), /Live 5, file 3/);
       await showTooltip("unreachable", "last read");
       await pictures("unreachable");
-      await insist(async () => {
-        await click(statusItem, "unreachable");
-        await shows(`${row}.focused`, "Compared with");
-      });
+      await click(statusItem, "unreachable");
+      await shows(`${row}.focused`, "Compared with");
       await press("Escape");
     } finally {
       await serverReturns();

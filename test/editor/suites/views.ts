@@ -4,8 +4,8 @@ import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
 import { agreeToConnect, open, pictures, placeOf, putCaret, row, statusItem, typeInMenu, workspaceFile } from "./editor.ts";
-import { click, hides, insist, picture, press, shows, statusBar, textsOf, type } from "./page.ts";
-import { chooseInPreview, lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
+import { click, hides, picture, press, shows, statusBar, textsOf, type } from "./page.ts";
+import { chooseInPreview, clickLens, lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -22,17 +22,8 @@ function showsLine(pattern: RegExp): Promise<void> {
   });
 }
 
-/** A choice leaves its file unsaved in a background tab, and closing that would ask. */
-const reverting = (test: () => Promise<void>) => (): Promise<void> =>
-  test().finally(async () => {
-    for (const document of vscode.workspace.textDocuments.filter(({ isDirty }) => isDirty)) {
-      await vscode.window.showTextDocument(document, vscode.ViewColumn.One);
-      await executeCommand("workbench.action.files.revert");
-    }
-  });
-
 export const run: () => Promise<void> = suite({
-  "the sample's conflicts are resolved from the preview alone, each as one undo step": reverting(async () => {
+  "the sample's conflicts are resolved from the preview alone, each as one undo step": async () => {
     const document = await open("shop/storefront.yaml");
     const original = document.getText();
     await openPreview("Apply will fail (4 apply conflicts)");
@@ -47,20 +38,18 @@ export const run: () => Promise<void> = suite({
     await open("shop/storefront.yaml");
     for (let step = 0; step < 4; step++) await executeCommand("undo");
     await eventually("the original text", () => assert.equal(document.getText(), original));
-  }),
+  },
 
   "force copies what the apply needs, and changes no file": async () => {
     const document = await open("shop/network-policy.yaml");
     await openPreview("Apply will fail");
-    await insist(async () => {
-      await click(lens, "Force (copy command)");
-      await eventually("the clipboard", async () => assert.match(await vscode.env.clipboard.readText(), /--force-conflicts/));
-    });
+    await clickLens("Force (copy command)");
+    await eventually("the clipboard", async () => assert.match(await vscode.env.clipboard.readText(), /--force-conflicts/));
     await picture("preview-force");
     assert.equal(document.isDirty, false);
   },
 
-  "the preview works by keyboard, and follows typing": reverting(async () => {
+  "the preview works by keyboard, and follows typing": async () => {
     const document = await open("shop/storefront.yaml");
     await executeCommand("workbench.action.quickOpen", ">Field Ownership: Preview Apply");
     await shows(`${row}.focused`, "Preview Apply");
@@ -75,7 +64,7 @@ export const run: () => Promise<void> = suite({
     edit.insert(document.uri, placeOf(document, "  selector:"), "  minReadySeconds: 7\n");
     await vscode.workspace.applyEdit(edit);
     await showsInPreview("minReadySeconds: 7");
-  }),
+  },
 
   "a note names the manager of the current line, and the toggle those of all lines": async () => {
     putCaret(await open("shop/storefront.yaml"), "replicas:");
@@ -90,7 +79,6 @@ export const run: () => Promise<void> = suite({
   "the view leads to a field's source line by keyboard, and to the live object if the file lacks it": async () => {
     await open("shop/storefront.yaml");
     await executeCommand("fieldOwnership.units.focus");
-    await click(".pane-header.expanded", "workspace");
     await click(`${node}:has-text("Deployment storefront") .monaco-tl-twistie`, "");
     await click(node, "the autoscaler");
     await shows(node, "replicas");
@@ -156,13 +144,13 @@ export const run: () => Promise<void> = suite({
     await showsLine(/replicas: 3/);
   },
 
-  "a conflict in one overlay is resolved in that overlay, from the preview": reverting(async () => {
+  "a conflict in one overlay is resolved in that overlay, from the preview": async () => {
     const base = await open("base/api.yaml");
     await openPreview("Apply of prod will fail");
     await chooseInPreview("prod", "Apply of prod would change nothing");
     await shows(lens, "Save kustomization.yaml");
     assert.equal(base.isDirty, false);
-  }),
+  },
 
   "a unit of several objects opens the multi-file diff, with creations and deletions": async () => {
     await open("orders/kustomization.yaml");
@@ -172,26 +160,24 @@ export const run: () => Promise<void> = suite({
     await pictures("preview-unit");
   },
 
-  "a template's conflict is in Problems and the menu, a hostile name stays text, and a choice edits the values": reverting(async () => {
+  "a template's conflict is in Problems and the menu, a hostile name stays text, and a choice edits the values": async () => {
     const document = await open("chart/templates/config.yaml");
     await eventually("the closed file's finding", () => assert.equal(errorsIn("chart/values.yaml"), 1));
     putCaret(document, "level:");
     await showsDecoration(/\$\(zap\)\[x\]\(command:a\)\\" sets this/);
     await click(`${node}:has-text("ConfigMap blog") .monaco-tl-twistie`, "");
     await shows(`${node} .label-name`, "(zap)");
-    await insist(async () => {
-      await click(statusItem, "1 apply conflict");
-      await shows(row, "(zap)");
-      await pictures("chart-menu");
-      await click(row, "Preview apply");
-    });
+    await click(statusItem, "1 apply conflict");
+    await shows(row, "(zap)");
+    await pictures("chart-menu");
+    await click(row, "Preview apply");
     await showsInPreview("$(zap)");
     await shows(lens, "Use the live value");
     assert.deepEqual(await textsOf(".codicon-zap"), []);
     await picture("chart-preview");
     await chooseInPreview("Use the live value", "would change nothing");
     assert.equal((await vscode.workspace.openTextDocument(workspaceFile("chart/values.yaml"))).getText(), "level: debug\n");
-  }),
+  },
 
   "Check Workspace fills the view and Problems while no file is open": async () => {
     await executeCommand("fieldOwnership.checkWorkspace");
@@ -202,10 +188,8 @@ export const run: () => Promise<void> = suite({
     await pictures("workspace");
     await click(node, "Deployment api");
     await shows(lens, "Apply of prod");
-    await insist(async () => {
-      await click(`${node}.selected .action-label[aria-label^="Preview Apply"]`, "");
-      await showsInPreview("Apply of prod will fail");
-    });
+    await click(`${node}.selected .action-label[aria-label^="Preview Apply"]`, "");
+    await showsInPreview("Apply of prod will fail");
     await eventually("no duplicates", () => assert.deepEqual(counts(), [4, 1, 1]));
     await executeCommand("workbench.action.closeAllEditors");
     await executeCommand("fieldOwnership.clearWorkspaceCheck");

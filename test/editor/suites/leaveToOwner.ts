@@ -1,0 +1,110 @@
+/** Leaving `replicas` to the autoscaler with the first quick fix, as steps of a suite that is connected and has kubectl and Helm on its PATH. */
+import assert from "node:assert/strict";
+import { exec } from "node:child_process";
+import { promisify } from "node:util";
+import * as vscode from "vscode";
+import { open, openQuickFixes, settle, squiggles, workspaceFile, writeFile } from "./editor.ts";
+import { picture, press } from "./page.ts";
+import { eventually, type Tests } from "./suite.ts";
+
+const deployment = (name: string, replicas: string): string => `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: ${name}
+spec:
+${replicas}
+  selector:
+    matchLabels: {app: web}
+  template:
+    metadata:
+      labels: {app: web}
+    spec:
+      containers:
+        - name: web
+          image: example.org/web:1
+`;
+
+interface Setup {
+  /** The name of the Deployment, and of the folder that holds its files. */
+  readonly name: string;
+  readonly files: Readonly<Record<string, string>>;
+  readonly deployCommand: string;
+  /** The file and the text at which the finding is reported. */
+  readonly findingAt: readonly [file: string, text: string];
+  readonly fixTitle: string;
+  /** Whether the fix also copies a command to run before the next apply. */
+  readonly copiesCommand?: true;
+}
+
+async function leaveReplicas({ name, files, deployCommand, findingAt: [file, text], fixTitle, copiesCommand }: Setup): Promise<void> {
+  const run = async (command: string): Promise<string> => (await promisify(exec)(command, { cwd: workspaceFile(name).fsPath })).stdout;
+  const autoscale = (replicas: number): Promise<string> =>
+    run(
+      `kubectl patch deployment/${name} --subresource=scale --field-manager=kube-controller-manager -p '{"spec":{"replicas":${replicas}}}'`,
+    );
+  const deployAndCount = (): Promise<string> => run(`${deployCommand} >&2 && kubectl get deployment/${name} -o jsonpath={.spec.replicas}`);
+
+  for (const [path, content] of Object.entries(files)) await writeFile(`${name}/${path}`, content);
+  await run(deployCommand);
+  await autoscale(5);
+  const document = await open(`${name}/${file}`);
+  await eventually("the finding", () => assert.equal(squiggles(document).length, 1));
+  await vscode.env.clipboard.writeText("");
+  await openQuickFixes(document, text, fixTitle);
+  await picture(`leave-${name}-menu`);
+  await press("Enter");
+  await eventually("the edit", () => vscode.workspace.textDocuments.some(({ isDirty }) => isDirty));
+  const command = copiesCommand && (await eventually("the command", async () => (await vscode.env.clipboard.readText()) || false));
+  await settle(document);
+  await picture(`leave-${name}-edited`);
+  if (command) await run(command);
+  await eventually("no finding", () => assert.deepEqual(squiggles(document), []));
+  await vscode.workspace.saveAll();
+
+  assert.equal(await deployAndCount(), "5");
+  await autoscale(7);
+  assert.equal(await deployAndCount(), "7");
+}
+
+export const leaveToOwnerSteps: Tests = {
+  "under plain kubectl apply, the first fix removes replicas and copies the command that keeps the count": () =>
+    leaveReplicas({
+      name: "plain",
+      files: { "web.yaml": deployment("plain", "  replicas: 2") },
+      deployCommand: "kubectl apply -f web.yaml",
+      findingAt: ["web.yaml", "replicas"],
+      fixTitle: "Remove replicas",
+      copiesCommand: true,
+    }),
+
+  "in an overlay, the first fix removes its replicas entry and patches the field out of the shared base": () =>
+    leaveReplicas({
+      name: "overlay",
+      files: {
+        "base/kustomization.yaml": "resources:\n- web.yaml\n",
+        "base/web.yaml": deployment("overlay", "  replicas: 1"),
+        "dev/kustomization.yaml": "namespace: dev\nresources:\n- ../base\n",
+        "prod/kustomization.yaml": "namespace: default\nresources:\n- ../base\nreplicas:\n- name: overlay\n  count: 2\n",
+      },
+      deployCommand: "kubectl apply --server-side --field-manager=ci -k prod",
+      findingAt: ["prod/kustomization.yaml", "count"],
+      fixTitle: "replicas",
+    }),
+
+  "in a local chart, the first fix sets the value that switches replicas off": () =>
+    leaveReplicas({
+      name: "local",
+      files: {
+        ".field-ownership.yaml": "paths:\n- {path: '**', release: local, namespace: default}\n",
+        "Chart.yaml": "apiVersion: v2\nname: local\nversion: 1.0.0\n",
+        "values.yaml": "replicaCount: 2\nautoscaling:\n  enabled: false\n",
+        "templates/web.yaml": deployment(
+          "local",
+          "  {{- if not .Values.autoscaling.enabled }}\n  replicas: {{ .Values.replicaCount }}\n  {{- end }}",
+        ),
+      },
+      deployCommand: "helm upgrade --install local .",
+      findingAt: ["values.yaml", "replicaCount"],
+      fixTitle: "autoscaling.enabled",
+    }),
+};
