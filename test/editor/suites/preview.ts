@@ -9,7 +9,7 @@ const previewLine = ".monaco-diff-editor .editor.modified .view-line:visible";
 /** Waits until the right side of a diff has a line with this text. */
 export const showsInPreview = (text: string): Promise<unknown> => shows(previewLine, text);
 
-export async function clickLens(text: string, selector = lens): Promise<void> {
+export async function clickLens(text: string, selector: string = lens): Promise<void> {
   await shows(selector, text);
   await standsStill();
   await click(selector, text);
