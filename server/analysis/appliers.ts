@@ -149,6 +149,9 @@ export function createApplierResolver(
     if (trackingDeployer !== undefined) return trackingDeployer;
     // If only one of the candidate deployers exists in this cluster, it applies the object, even if another deployer applied it last.
     const deployersInCluster = deployers.filter(isInCluster);
+    // So does a file's only deployer if the commit creates it, as when it is renamed.
+    const [onlyKey] = deployers.length === 1 ? deployers.map(getControllerKey) : [];
+    if (onlyKey !== undefined && live.answer(target, onlyKey).state === "absent") return deployers[0];
     return deployersInCluster.length === 1 ? deployersInCluster[0] : findTrackingController(deployersInCluster, object);
   }
 

@@ -86,7 +86,8 @@ export function getSettingsObjectKey(controller: DeployerObject): ObjectKey | un
 export function readLiveController(liveObjects: LiveObjectLookup, target: ClusterTarget, controller: DeployerObject): Value | undefined {
   const key = getControllerKey(controller);
   const liveController = key && getUpToDateLiveObject(liveObjects.answer(target, key));
-  return liveController !== undefined && joinSourcePaths(liveController) === joinSourcePaths(controller.value) ? liveController : undefined;
+  if (liveController === undefined || controller.changesFolder) return liveController;
+  return joinSourcePaths(liveController) === joinSourcePaths(controller.value) ? liveController : undefined;
 }
 
 /** Whether the live controller object matches the folders of another object with the same name, rather than this one's. */

@@ -12,6 +12,8 @@ export interface DeployerObject {
   readonly value: Value;
   /** All objects with this name in the workspace, including this one. There may be one per cluster. */
   readonly sameName: ReadonlySet<Value>;
+  /** Set if the commit points the live object at this folder, so that another path there does not mean another cluster. */
+  readonly changesFolder?: true;
 }
 
 export interface GitOpsObject extends DeployerObject {

@@ -9,7 +9,7 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { getDecisiveSnapshot } from "../../shared/ownership/decisiveWrite.ts";
-import { composeFindingMessage, type Finding, type FindingStatement } from "../../shared/ownership/finding.ts";
+import { composeFindingMessage, type Finding, type FindingStatement, rewordFinding } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { findDeployerVersionCaveat } from "../../shared/ownership/outcome.ts";
 import { listSnapshotsPerApplier } from "../../shared/ownership/possibleAppliers.ts";
@@ -28,7 +28,9 @@ export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize
   if (getDecisiveSnapshot(snapshot) !== snapshot) return checkSnapshot(getDecisiveSnapshot(snapshot));
   const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
   const findings = [...findingsByField.values()];
-  return [...findings, ...reportUnexplainedFailure(snapshot, findings)].sort((a, b) => a.range.start - b.range.start);
+  return [...findings, ...reportUnexplainedFailure(snapshot, findings)]
+    .map((finding) => deferIfPaused(snapshot, finding))
+    .sort((a, b) => a.range.start - b.range.start);
 });
 
 const specificRules = rules.filter((rule) => rule !== applyFails);
@@ -96,6 +98,15 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
     });
   }
   return findingsByField;
+}
+
+/** While the deployer starts nothing, a finding is about a later apply, and nothing fails now. */
+function deferIfPaused({ policy, levels }: Snapshot, finding: Finding): Finding {
+  if (policy?.pauseReason === undefined || policy.pauseReason === "manual sync") return finding;
+  if (finding.severity === "error")
+    return { ...rewordFinding(finding, { isDeferred: true }), severity: finding.code in levels ? "error" : "warning" };
+  // Drift is corrected without an upgrade.
+  return policy.correctsDrift && policy.pauseReason === "no upgrade" ? finding : rewordFinding(finding, { isDeferred: true });
 }
 
 /** Downgrades an error to a warning if the failure depends on the deployer's version. */

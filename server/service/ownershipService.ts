@@ -109,6 +109,14 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     },
   };
 
+  function bindPlanAgain(selection: UnitSelection, planOptions: PlanOptions): CommitUnit["planAgain"] {
+    return async (earlierResults, changesFolder) => {
+      const { deployer } = selection.unit;
+      const unit = changesFolder && deployer ? { ...selection.unit, deployer: { ...deployer, changesFolder } } : selection.unit;
+      return (await planSelectedUnit(planner, { ...selection, unit }, { ...planOptions, ...(earlierResults && { earlierResults }) })).plan;
+    };
+  }
+
   async function planWithGenerators(selection: UnitSelection, planOptions: PlanOptions) {
     const plannedSelection = await planSelectedUnit(planner, selection, planOptions);
     const generatorPlans = await planGeneratorDeletions(planner, getSession, selection, plannedSelection.plan, planOptions).catch(
@@ -176,10 +184,8 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
             totalCount++;
           }
           onProgress?.(++doneCount, totalCount);
-          const planAgain: CommitUnit["planAgain"] = async (earlierResults) =>
-            (await planSelectedUnit(planner, selection, { ...planOptions, earlierResults })).plan;
           if (getUnitOrdering(plan.unit) === undefined) yield finishPlan(plan);
-          else commitUnits.push({ plan, prerequisites, planAgain });
+          else commitUnits.push({ plan, prerequisites, planAgain: bindPlanAgain(selection, planOptions) });
           yield* generated;
         }
         currentLevel = nextLevel;

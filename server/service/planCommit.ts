@@ -3,7 +3,13 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import type { EarlierResults, Plan } from "../model/plan.ts";
 import { findBlockedUnits } from "../plan/commit/blockedUnits.ts";
 import { resolveMovedObjects } from "../plan/commit/movedObjects.ts";
-import { collectEarlierResults, listNeeds, type Prerequisite, reportLatePrerequisites } from "../plan/commit/prerequisites.ts";
+import {
+  collectEarlierResults,
+  isPointedAtOtherFolder,
+  listNeeds,
+  type Prerequisite,
+  reportLatePrerequisites,
+} from "../plan/commit/prerequisites.ts";
 import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
 import { type RuleSettings, withDecision } from "../plan/decision.ts";
 
@@ -11,7 +17,7 @@ import { type RuleSettings, withDecision } from "../plan/decision.ts";
 export interface CommitUnit {
   readonly plan: Plan;
   readonly prerequisites: readonly Prerequisite[];
-  planAgain(earlierResults: EarlierResults): Promise<Plan>;
+  planAgain(earlierResults: EarlierResults | undefined, changesFolder: boolean): Promise<Plan>;
 }
 
 export interface CommitContext {
@@ -37,7 +43,9 @@ async function judgeAgainstEarlierUnits(units: readonly CommitUnit[], { getSetti
   for (const { plan, planAgain } of units) {
     const needs = listNeeds(plan, provided, order);
     const earlierResults = collectEarlierResults(plan, needs);
-    plans.push(reportLatePrerequisites(earlierResults === undefined ? plan : await planAgain(earlierResults), needs, getSettings));
+    const changesFolder = isPointedAtOtherFolder(plan, order);
+    const currentPlan = earlierResults !== undefined || changesFolder ? await planAgain(earlierResults, changesFolder) : plan;
+    plans.push(reportLatePrerequisites(currentPlan, needs, getSettings));
   }
   return plans;
 }

@@ -30,6 +30,7 @@ export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, 
       before.rendered === after.rendered &&
       isSameJson([before.renderFacts, before.rules], [after.renderFacts, after.rules]) &&
       before.unit?.id === after.unit?.id &&
+      isSameJson(getChartIdentity(before), getChartIdentity(after)) &&
       isSameDeployer(before.deployer, after.deployer),
   );
 
@@ -89,4 +90,9 @@ function recoverDirectiveComments({ sources }: RenderedObject, { files }: Render
     ...(manager === undefined ? [] : [`# field-manager: ${manager}\n`]),
     ...(applyWith === undefined ? [] : [`# apply-with: ${applyWith}\n`]),
   ].join("");
+}
+
+/** A new chart version changes the deployer's decision, even if it renders the same objects. */
+function getChartIdentity({ unit }: FileApplyContext): unknown {
+  return unit?.source.kind === "chart" ? unit.source.release.identity : undefined;
 }

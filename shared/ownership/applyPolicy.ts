@@ -22,6 +22,8 @@ export interface ApplyPolicy {
   readonly dropsUnknownFields?: boolean;
   /** Built-in kinds pass through their Go types before they are sent, which adds defaults and empty maps. */
   readonly roundTripsThroughGoTypes?: boolean;
+  /** The deployer's object is known, and with it all that the deployer adds to the manifest. */
+  readonly hasKnownConfig?: boolean;
   /** The deployer has no default namespace, so a namespaced object must name one. */
   readonly requiresNamespace?: boolean;
   /** The manifest is the whole object, so fields that only another deployer owns are left over from it. */

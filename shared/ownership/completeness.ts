@@ -66,7 +66,8 @@ export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "part
   if (!applier.decided) return "complete";
   if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
   if (!applier.inferred || applier.with !== "server-side") return "complete";
-  if (applier.manager === kubectlManager && !containsPlaceholder(object)) return "complete";
+  const isSentAsWritten = applier.manager === kubectlManager || (snapshot.policy?.hasKnownConfig && snapshot.rendered === undefined);
+  if (isSentAsWritten && !containsPlaceholder(object)) return "complete";
   // A placeholder in a rendered chart is a generated value, and not a sign of a later templating step.
   const isFullyRendered = snapshot.rendered !== undefined || !containsPlaceholder(object);
   if (snapshot.policy?.release !== undefined && forcesConflicts(applier.manager, applier.with) !== true && isFullyRendered)

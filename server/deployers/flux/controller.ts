@@ -19,14 +19,16 @@ export function readOwnerLabels(group: string, liveObject: Value | undefined): T
   return name === undefined ? undefined : { name, namespace };
 }
 
-/** The owner labels for an existing object that the controller applies for the first time. */
+/** The owner labels for an existing object that this Kustomization or HelmRelease applies for the first time. */
 export function createOwnerLabels(
   group: string,
   manager: string,
   { controller, live }: ApplyRequest,
 ): ReadonlyMap<string, string> | undefined {
-  if (controller?.namespace === undefined || live === undefined || live.managedFields.some((entry) => entry.manager === manager))
-    return undefined;
+  if (controller?.namespace === undefined || live === undefined) return undefined;
+  const tracker = readOwnerLabels(group, live.object);
+  const isTakenOver = tracker !== undefined && !isSameTrackingOwner(tracker, controller);
+  if (!isTakenOver && live.managedFields.some((entry) => entry.manager === manager)) return undefined;
   return new Map([
     [`${group}/name`, controller.name],
     [`${group}/namespace`, controller.namespace],
@@ -35,7 +37,7 @@ export function createOwnerLabels(
 
 export function getPauseReason({ decision }: ApplyRequest): ApplyPolicy["pauseReason"] {
   if (decision?.cause === "suspended") return "suspended";
-  return decision?.action === "nothing" || decision?.action === "blocked" ? "no upgrade" : undefined;
+  return decision?.action === "nothing" ? "no upgrade" : undefined;
 }
 
 /** Lists the objects that `spec.dependsOn` names. One with a `readyExpr` is left out, since that may replace the check. */

@@ -97,6 +97,7 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
     tool: "Flux",
     pauseReason: getPauseReason(request),
     roundTripsThroughGoTypes: true,
+    hasKnownConfig: controller !== undefined,
     requiresNamespace: controller !== undefined,
     succeedsOtherDeployers: !usesMergePolicy,
     trackingLabels: createOwnerLabels(apiGroup, fluxManager, request),

@@ -18,8 +18,10 @@ export interface UnitOrder {
   listDependencies(plan: Plan): readonly Plan[];
   /** The dependencies that are not part of the run. */
   listUnplannedDependencies(plan: Plan): readonly ObjectKey[];
-  /** The parent's change to the unit's own object, if the unit cannot act before that change. */
-  findTrigger(plan: Plan): { readonly parent: Plan; readonly object: PlannedObject } | undefined;
+  /** The unit's own object in the plan of the unit that applies it. */
+  findDeclaration(plan: Plan): { readonly parent: Plan; readonly object: PlannedObject } | undefined;
+  /** Like `findDeclaration`, but only if the unit cannot act before its parent has changed that object. */
+  findTrigger: UnitOrder["findDeclaration"];
   /** Whether `plan` starts only after `other` has applied its objects. */
   isAfter(plan: Plan, other: Plan): boolean;
   /** Whether `plan` starts only after `other` has also pruned. */
@@ -45,7 +47,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     ),
     ({ object }) => formatKey(object.object),
   );
-  /** Finds the unit's own object in another plan. `ApplyUnit.parent` is set only where that parent changes the object. */
+  // `ApplyUnit.parent` is not enough: it is set only where that parent changes the object.
   const findDeclaration = memoize((plan: Plan) => {
     const candidates = declarationsByKey.get(getUnitKey(plan))?.filter(({ parent }) => parent !== plan) ?? [];
     const sameFile = candidates.filter(({ object }) => object.file === plan.unit.declaredAt.file);
@@ -89,6 +91,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
   return {
     listDependencies,
     listUnplannedDependencies: (plan) => getUnitOrdering(plan.unit)?.dependencies.filter((key) => !plansByKey.has(formatKey(key))) ?? [],
+    findDeclaration,
     findTrigger,
     isAfter,
     isAfterPruning: (plan, other) => [plan, ...getAllPredecessors(plan)].some((step) => listDependencies(step).includes(other)),

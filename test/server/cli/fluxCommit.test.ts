@@ -17,7 +17,7 @@ describe("a CRD", () => {
     expect(changes).toEqual(
       expect.arrayContaining(["apps: update Widget one", "infra: update CustomResourceDefinition widgets.acme.example.test"]),
     );
-    expect([code, findings]).toEqual([0, []]);
+    expect([code, findings.filter((finding) => !finding.startsWith("information"))]).toEqual([0, []]);
   });
 
   test("that is changed afterwards does not", async () => {
@@ -89,4 +89,24 @@ test.each<[string, Edits, string]>([
   const { changes, report } = await checkFleet("unknown-field-dropped", edits);
   expect(changes).toEqual(["apps: update Deployment web (deferred)"]);
   expect(report.units.find(({ name }) => name === "apps")?.decision?.reason).toContain(reason);
+});
+
+test("a unit that is pointed at another folder still has its deletions", async () => {
+  const { changes, code } = await checkFleet("force-deletes-claim", {
+    "clusters/prod/apps.yaml": ["./apps/prod", "./teams/shop"],
+    "apps/prod/kustomization.yaml": null,
+    "teams/shop/kustomization.yaml": readCase("force-deletes-claim/apps/prod/kustomization.yaml").replace("../base", "../../apps/base"),
+    "apps/base/web/kustomization.yaml": ["- pvc.yaml\n", ""],
+    "apps/base/web/pvc.yaml": null,
+  });
+  expect([code, changes]).toEqual([0, ["apps: delete PersistentVolumeClaim data"]]);
+});
+
+test("a renamed unit races with the deletion of the old one, and relabels what it keeps", async () => {
+  const { changes, run } = await checkFleet("suspended", {
+    "clusters/prod/apps.yaml": ["name: apps", "name: shop"],
+    "live.yaml": ["    suspend: true\n", ""],
+  });
+  expect(changes).toEqual(expect.arrayContaining(["flux-system: delete Service web (uncertain)", "shop: replace Service web (uncertain)"]));
+  expect((await run("diff")).stdout).toMatch(/^\+ +kustomize.toolkit.fluxcd.io\/name: shop$/m);
 });

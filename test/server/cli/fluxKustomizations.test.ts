@@ -97,6 +97,12 @@ describe("a suspended Kustomization", () => {
     expect((await run("diff")).stdout).toContain("(after apply, later)");
   });
 
+  test("does not fail now", async () => {
+    const { code, findings } = await checkFleet("suspended", { [deploymentFile]: [/replicas: \d+/, "replicas: two"] });
+    expect(findings).toContainEqual(expect.stringMatching(/^warning wrong-type: A later apply of apps will fail/));
+    expect(code).toBe(0);
+  });
+
   test.each<[string, Edits]>([
     ["the file says suspend: false", { "clusters/prod/apps.yaml": [/$/, "  suspend: false\n"] }],
     ["kubectl suspended it, whose fields its parent removes", { "live.yaml": ["manager: flux\n", "manager: kubectl-patch\n"] }],
