@@ -5,7 +5,7 @@ import { describeLikelyApplier, formatObjectKey } from "../../shared/ownership/w
 import { groupBy } from "../common/groupBy.ts";
 import { describeApplier } from "../features/applierText.ts";
 import type { LiveStatus, Plan } from "../model/plan.ts";
-import { listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
+import { listReasonsNotChecked, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import type { PlanRun } from "./model.ts";
 
 /** Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather than a cluster. */
@@ -99,12 +99,15 @@ function describeNotChecked(live: LiveStatus, savedLivePath: string | undefined)
   }
 }
 
+/** Says "not checked" only of what the summary counts as such. A hook or a document without an object is "not compared". */
 function noteSkippedDocuments(plan: Plan, getFileName: PlanRun["getFileName"]): StderrNote[] {
+  const uncheckedReasons = new Set(listReasonsNotChecked([plan]));
   return listSkippedInputs(plan)
     .filter(({ broken }) => broken !== true)
     .map(({ file, range, reason, nextStep }) => ({
       group: reason,
       subject: `${getFileName(file)}:${plan.texts.positionAt(file, range.start).line + 1}`,
-      text: (subjectText) => `not checked: ${subjectText}; ${reason}${nextStep === undefined ? "" : `. ${nextStep}`}`,
+      text: (subjectText) =>
+        `${uncheckedReasons.has(reason) ? "not checked" : "not compared"}: ${subjectText}; ${reason}${nextStep === undefined ? "" : `. ${nextStep}`}`,
     }));
 }

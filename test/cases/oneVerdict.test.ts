@@ -36,8 +36,10 @@ async function showEverywhere({ manifest, live, manager, force = false }: Input)
     open("a.yaml", manifest);
     await session.waitForLiveReads("a.yaml");
     const plans = await session.getPlans("a.yaml", { states: true, snapshots: true });
-    const check = async (format: string): Promise<string> =>
-      (await cli(`check -f a.yaml -o ${format}${force ? " --force-conflicts" : ""}`, { cwd: root, client: createCluster() })).stdout;
+    const run = (format: string): ReturnType<typeof cli> =>
+      cli(`check -f a.yaml -o ${format}${force ? " --force-conflicts" : ""}`, { cwd: root, client: createCluster() });
+    const check = async (format: string): Promise<string> => (await run(format)).stdout;
+    const { stdout: text, stderr } = await run("text");
     const hovers = await Promise.all([...manifest.matchAll(/^kind:/gm)].map(({ index }) => session.hoverAt("a.yaml", index)));
     return {
       plans,
@@ -47,7 +49,8 @@ async function showEverywhere({ manifest, live, manager, force = false }: Input)
       diagnostics: await session.getDiagnostics("a.yaml"),
       tree: buildUnitTree(plans.map((plan) => ({ unit: plan.unit, sourcedPlans: [{ plan }] }))),
       preview: JSON.stringify(buildPreview(plans, { uri: "a.yaml" })),
-      text: await check("text"),
+      text,
+      stderr,
       json: JSON.parse(await check("json")) as JsonReport,
       check,
     };
@@ -82,7 +85,7 @@ describe("all recorded cases", () => {
   afterAll(() => expect([...icons]).toEqual(expect.arrayContaining(["unchanged", "changes", "fails", "information"])));
 
   test.each(inputs)("%s", async (_, input) => {
-    const { plans, status, lenses, hovers, diagnostics, tree, preview, text, json } = await showEverywhere(input);
+    const { plans, status, lenses, hovers, diagnostics, tree, preview, text, stderr, json } = await showEverywhere(input);
     icons.add(status?.icon);
     const objects = plans.flatMap((plan) => plan.objects);
     const hasGap = plans.some(({ gaps, leftOut }) => gaps.length > 0 || leftOut.some(({ broken }) => broken));
@@ -94,6 +97,8 @@ describe("all recorded cases", () => {
     if (!isAllClear) expect([status?.text, ...lenses, ...hovers, preview].join("\n")).not.toMatch(/no change|would change nothing/i);
     if (text.includes("no findings"))
       expect([hasGap, objects.filter(({ action }) => ["fail", "notChecked"].includes(action))]).toEqual([false, []]);
+
+    if (text.includes("no findings")) expect(stderr).not.toMatch(/^not checked/m);
 
     expect(json.units.flatMap((unit) => unit.objects.map(({ action }) => action))).toEqual(objects.map(({ action }) => action));
     expect(diagnostics.map(({ code }) => code).sort()).toEqual(objects.flatMap(({ findings }) => findings.map(({ code }) => code)).sort());
@@ -115,7 +120,8 @@ test("an object that Argo CD recreates on each sync is to be replaced", async ()
 });
 
 test("a hook beside an unchanged object is to be created", async () => {
-  const { status, lenses, hovers, tree, text } = await showEverywhere(readInput("hook"));
+  const { status, lenses, hovers, tree, text, stderr } = await showEverywhere(readInput("hook"));
+  expect(stderr).not.toContain("not checked");
   expect(status).toMatchObject({ icon: "changes", text: "1 to create · test" });
   expect(lenses).toEqual(["ConfigMap settings is unchanged · 1 to create"]);
   expect(hovers[0]).toContain("ConfigMap settings is unchanged · 1 to create");

@@ -72,7 +72,7 @@ describe("the examples", () => {
     const { code, stdout, stderr } = await cli("check -R -f examples --live examples/live");
     expect(code).toBe(1);
     expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n$/);
-    expect(stderr).toMatch(/^not checked: examples[\\/]live[\\/]configmap\.yaml:1 and 4 more; .*live object/m);
+    expect(stderr).toMatch(/^not compared: examples[\\/]live[\\/]configmap\.yaml:1 and 4 more; .*live object/m);
   });
 });
 

@@ -46,7 +46,7 @@ test.each<[string, Readonly<Record<string, string>>, RegExp]>([
 
 test("an unparsable file that is not a manifest is skipped", async () => {
   const { root } = folderWith({ "m/tsconfig.json": "{ // ours\n", "m/good.yaml": manifest, "live/other.yaml": "" });
-  expect((await check(root, "check", "-f", "m", "--live", "live")).stderr).toContain("not checked: m/tsconfig.json:1");
+  expect((await check(root, "check", "-f", "m", "--live", "live")).stderr).toContain("not compared: m/tsconfig.json:1");
 });
 
 test("devices and pipes found in a folder are errors, and are not read", async () => {
