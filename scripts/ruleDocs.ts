@@ -115,6 +115,8 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
       return ["## Example", manifestText(options), yaml(lines.map(markAsComment)), ...lines.flatMap(messageOf)];
     case "live":
       return ["The live object, with who set each field:", yaml(lines)];
+    case "random":
+      return [`The chart generates \`${lines.join("")}\` with \`randAlphaNum\`.`];
     case "watched":
       return ["Earlier states of the live object, in order:", yaml(lines)];
     case "deployer":

@@ -28,7 +28,7 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
       "ignored-field",
       "deployer-option",
     ],
-    ...["shared-object", "same-object-twice"],
+    ...["release-blocked", "removed-api", "drops-values", "skipped-crds", "existing-hook", "shared-object", "same-object-twice"],
   ],
   Lists: ["duplicate-item", "missing-merge-key", "partial-key", "lost-item", "moved-item", "reorders-list"],
   "Apply methods": [

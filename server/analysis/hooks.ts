@@ -1,52 +1,76 @@
-/**
- * Decides whether an object with a hook annotation is a hook. That depends on the tool: Argo CD honours its own annotation and Helm's, Helm
- * only its own, and kubectl and Flux Kustomizations apply the object like any other.
- */
+/** Decides whether an object with a hook annotation is a hook. That depends on the tool that applies it: see `Deployer.runsHook`. */
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
-import { stringAt } from "../../shared/fieldpath/value.ts";
-import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { kubectlClientSideManager } from "../../shared/ownership/managers.ts";
+import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
+import { readDeployerConfig } from "../deployers/deployedBy.ts";
+import type { Deployer } from "../deployers/deployer.ts";
+import { helmCliDeployer } from "../deployers/helm/command.ts";
+import { deployers, findDeployer } from "../deployers/registry.ts";
+import type { DocumentCache } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile } from "../documents/openFile.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 
-type HookRunner = "argo" | "helm" | "none";
+interface HookSources {
+  readonly live: LiveObjectStore;
+  readonly documentCache: Pick<DocumentCache, "summary">;
+}
+
+/** How many of a file's documents are asked who applies an object that does not exist yet. */
+const maxNeighbours = 20;
 
 /** Explains why an object is not compared with a live object: it has no name to look up, or it is a hook. Undefined if it is compared. */
-export function explainUncompared(live: LiveObjectStore, file: OpenFile, summary: ObjectSummary): string | undefined {
-  const { namelessReason, hook } = summary;
-  if (namelessReason !== undefined || hook === undefined) return namelessReason;
-  const runner = findHookRunner(live, file, summary);
-  return runner === "argo" || (runner === "helm" && hook.isForHelm) ? hook.description : undefined;
+export function explainUncompared(sources: HookSources, file: OpenFile, summary: ObjectSummary): string | undefined {
+  return summary.namelessReason ?? (isHook(sources, file, summary) ? summary.hook?.description : undefined);
 }
 
-/** Takes the tool from the configured field manager, else from the file's deployers, else from the last apply of the live object. */
-function findHookRunner(live: LiveObjectStore, file: OpenFile, { key, directives }: ObjectSummary): HookRunner {
+export function isHook(sources: HookSources, file: OpenFile, summary: ObjectSummary): boolean {
+  const { hook } = summary;
+  if (hook === undefined) return false;
+  const tools = listPossibleTools(sources, file, summary);
+  // Without a known tool, kubectl is assumed, except for a test or an object that Argo CD is told to skip.
+  return tools.length === 0 ? hook.isNeverDeployed : tools.every((deployer) => deployer?.runsHook?.(hook));
+}
+
+/**
+ * Takes the tool from the configured field manager, else from the file's deployers or release, else from the last apply of the live object
+ * or its neighbours. An undefined entry is kubectl or another tool without hooks.
+ */
+function listPossibleTools(
+  { live, documentCache }: HookSources,
+  file: OpenFile,
+  { key, directives }: ObjectSummary,
+): readonly (Deployer | undefined)[] {
   const { manager = file.applier.manager, applyWith = file.applier.with } = { ...file.head, ...directives };
-  if (applyWith === "helm3") return "helm";
-  if (manager !== undefined) return getManagerRunner(manager);
-  const [deployerRunner, ...otherRunners] = new Set(file.deployers.map(getDeployerRunner));
-  if (deployerRunner !== undefined && otherRunners.length === 0) return deployerRunner;
-  const answer = live.answer(file.target, key);
-  // Without a live object there is nothing to conflict with, so the annotation is taken at its word.
-  if (answer.state === "absent") return "argo";
-  const applyEntries = "live" in answer ? answer.live.managedFields.filter(isWrittenByApply) : [];
-  const lastEntry = applyEntries.toSorted((a, b) => (a.time ?? "").localeCompare(b.time ?? "")).at(-1);
-  const liveRunner = getManagerRunner(lastEntry?.manager ?? "");
+  if (applyWith === "helm3") return [helmCliDeployer];
+  if (manager !== undefined) return [findDeployerOfManager(manager)];
+  const [unitDeployer, ...otherDeployers] = new Set(file.deployers.map((controller) => findDeployer({ controller })));
+  if (unitDeployer !== undefined && otherDeployers.length === 0) return [unitDeployer];
   // Helm has no kubectl-style client-side apply, so that setting means `helm template | kubectl apply`.
-  return liveRunner === "helm" && applyWith === "client-side" ? "none" : liveRunner;
+  const unlessPiped = (deployer: Deployer | undefined): Deployer | undefined =>
+    deployer === helmCliDeployer && applyWith === "client-side" ? undefined : deployer;
+  const releaseDeployer = findDeployer(readDeployerConfig(live, file, undefined));
+  if (releaseDeployer !== undefined) return [unlessPiped(releaseDeployer)];
+  const answer = live.answer(file.target, key);
+  if (answer.state !== "absent") return [unlessPiped(findDeployerOfManager(findLastApplier(answer) ?? ""))];
+  const [neighbourApplier] = file.parts
+    .slice(0, maxNeighbours)
+    .flatMap((document) => documentCache.summary(document).objects.slice(0, 1))
+    .flatMap((neighbour) => findLastApplier(live.answer(file.target, neighbour.key)) ?? []);
+  if (neighbourApplier !== undefined) return [unlessPiped(findDeployerOfManager(neighbourApplier))];
+  return applyWith === undefined ? [] : [undefined];
 }
 
-function getManagerRunner(manager: string): HookRunner {
-  if (manager.includes("argocd")) return "argo";
-  return isHelmManager(manager) ? "helm" : "none";
+function findDeployerOfManager(manager: string): Deployer | undefined {
+  return deployers.find((deployer) => deployer.matchesApplier({ manager, with: "server-side" }));
 }
 
-function getDeployerRunner({ tool, value }: DeployerObject): HookRunner {
-  if (tool === "argo") return "argo";
-  return stringAt(value, "kind") === "HelmRelease" ? "helm" : "none";
+function findLastApplier(answer: LiveLookupResult): string | undefined {
+  const applyEntries = "live" in answer ? answer.live.managedFields.filter(isWrittenByApply) : [];
+  return applyEntries.toSorted((a, b) => (a.time ?? "").localeCompare(b.time ?? "")).at(-1)?.manager;
 }
 
 function isWrittenByApply({ manager, operation, subresource }: ManagedFieldsEntry): boolean {
-  return subresource === "" && (operation === "Apply" || manager === kubectlClientSideManager || getManagerRunner(manager) !== "none");
+  return (
+    subresource === "" && (operation === "Apply" || manager === kubectlClientSideManager || findDeployerOfManager(manager) !== undefined)
+  );
 }

@@ -1,5 +1,7 @@
 /** Chooses source locations for findings about removed objects, which no longer appear in any file. */
+
 import type { Value } from "../../shared/fieldpath/value.ts";
+import { readHookEvents } from "../../shared/manifest/helmMetadata.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { PrunedObject } from "../../shared/ownership/applyPolicy.ts";
 import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
@@ -14,6 +16,7 @@ import { escapeMarkdown } from "../features/markdown.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { LocatedFinding, LocatedHover } from "../model/session.ts";
 import { createDisablingValueFinder, type DisablingChartValue } from "../render/helm/disablingValue.ts";
+import { plansHooks } from "../render/helm/hooks.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import { describePrunedObjects, explainPrunedObject, removesObject } from "../rules/removesObject.ts";
 import { findChartOfLiveObject, type IncludedChart, listIncludedCharts, locateChartLine } from "./chartLines.ts";
@@ -63,7 +66,11 @@ export interface RemovalFindings {
 export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   const { path, rendering, release, unit } = renderedUnit;
   const { files } = rendering;
-  const objects = rendering.objects.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file }));
+  // A hook is not part of its release, so Helm deletes an object that turns into one.
+  const members = rendering.objects.filter(
+    ({ value }) => release === undefined || !plansHooks(release) || readHookEvents(value) === undefined,
+  );
+  const objects = members.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file }));
   const file = files.has(path) ? path : release === undefined ? objects[0]?.file : undefined;
   // The file of a deployer object may hold other documents above it.
   const isDeclaration = file === undefined || (unit.declaration !== undefined && file === unit.declaredAt.file);

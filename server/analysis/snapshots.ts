@@ -44,7 +44,7 @@ export interface SnapshotDependencies {
   readonly pruning: PruneAnalyzer;
   /** See `Snapshot.namespaceFlag`. */
   readonly namespaceFlag: string | undefined;
-  readonly releases: Pick<HelmReleaseStore, "complete">;
+  readonly releases: Pick<HelmReleaseStore, "complete" | "findLast" | "getRevisions" | "fetchRevisions">;
   /** The approximate time in epoch milliseconds, tracked as a graph input. */
   readonly clock: () => number;
 }
@@ -77,10 +77,11 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
  * Resolves an object's applier; undefined if the object is neither compared nor validated. Separate from the other facts because
  * it needs the parsed text and the full live object, which a clock tick should not reload.
  */
-export function resolveObjectApplier({ live, appliers }: SnapshotDependencies, object: LocatedObject): ResolvedApplier | undefined {
+export function resolveObjectApplier(sources: SnapshotDependencies, object: LocatedObject): ResolvedApplier | undefined {
+  const { live, appliers } = sources;
   const { file, summary } = object;
   if (isLiveDumpWithoutFindings(live, file, summary) || file.role.kind !== "manifest") return undefined;
-  const evidence = explainUncompared(live, file, summary);
+  const evidence = explainUncompared(sources, file, summary);
   if (evidence !== undefined)
     return { applier: { decided: false, ask: false, candidates: [], evidence }, deployerIndex: -1, timestamps: [] };
   const answer = live.answer(file.target, summary.key);
@@ -108,7 +109,7 @@ export function collectSnapshotFacts(
   const now = sources.clock();
   const { file, yamlDocument, objectIndex, summary } = object;
   const { key } = summary;
-  const uncomparedReason = explainUncompared(live, file, summary);
+  const uncomparedReason = explainUncompared(sources, file, summary);
   // A hook, or an object whose name is not yet known, can be validated but has no live object to compare with.
   if (uncomparedReason !== undefined)
     return {
@@ -169,8 +170,11 @@ function keepsLiveCrd(sources: SnapshotDependencies, { file, summary }: LocatedO
   return !isAppliedOnInstall || hasLiveObjects(sources, file);
 }
 
+/** Hooks do not count, since they outlive their release. */
 function hasLiveObjects({ live, documentCache }: SnapshotDependencies, file: OpenFile): boolean {
-  return file.parts.some((part) => documentCache.summary(part).objects.some(({ key }) => "live" in live.answer(file.target, key)));
+  return file.parts.some((part) =>
+    documentCache.summary(part).objects.some(({ key, hook }) => hook === undefined && "live" in live.answer(file.target, key)),
+  );
 }
 
 export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | undefined): boolean {

@@ -41,6 +41,8 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
 }
 
 interface JsonStepMarks {
+  /** The object is a hook of a Helm release. `summary` counts it only if it loses data or is invalid. */
+  readonly hook?: true;
   /** Only a later apply takes the action. */
   readonly deferred?: true;
   /** A race decides whether the object is deleted or replaced. */
@@ -142,6 +144,7 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     objects: plan.objects.map((plannedObject) => ({
       object: toJsonKey(plannedObject.object),
       action: plannedObject.action,
+      ...(plannedObject.hook && { hook: true }),
       ...(plannedObject.isDeferred && { deferred: true }),
       ...(plannedObject.isUncertain && { uncertain: true }),
       ...(plannedObject.isDeletedFirst && { deletedFirst: true }),

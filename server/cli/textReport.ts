@@ -106,8 +106,12 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { files, errors, warnings, information } = countRunTotals(run);
   const { counts, isConclusive } = summarize(run.plans);
   const objectCount = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
+  const hookCount = run.plans.flatMap(({ objects }) =>
+    objects.filter(({ hook, isDeferred }) => hook?.isCounted === false && !isDeferred),
+  ).length;
   const outcome = [
     formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }) + formatNotCheckedReasons(run.plans),
+    hookCount > 0 ? `${formatCount(hookCount, "hook")} to run` : "",
     describeOutOfScope(run.plans) ?? "",
   ]
     .filter(Boolean)

@@ -9,6 +9,7 @@ import type { DeployerObject } from "../files/gitOps.ts";
 import type { ChartIdentity, UpgradeFlags } from "../render/helm/release.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject } from "./fieldHandover.ts";
+import type { HookRequest, HookRun, PreflightFinding, PreflightRequest } from "./preflight.ts";
 
 export interface Deployer {
   /** The Kubernetes kind that configures this deployer, such as "Application"; undefined for a command-line tool. */
@@ -21,6 +22,12 @@ export interface Deployer {
   matchesApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
   /** The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be known. */
   decide?(request: DecisionRequest): UnitDecision | undefined;
+  /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
+  preflight?(request: PreflightRequest): readonly PreflightFinding[];
+  /** Whether the tool honours an object's hook annotation. Otherwise it applies the object like any other. */
+  runsHook?(hook: { readonly isForHelm: boolean }): boolean;
+  /** The apply stage: what the tool does with a hook of a release. */
+  predictHook?(request: HookRequest): HookRun;
   /** The apply stage: when the unit is applied, relative to the others of a commit. */
   getOrdering?(controller: ControllerObject): UnitOrdering;
   /**
@@ -149,6 +156,10 @@ export interface TrackingOwner {
   readonly name: string;
   /** The namespace of the tracking unit; undefined if the tool does not record it. */
   readonly namespace: string | undefined;
+}
+
+export function startsNothing(decision: UnitDecision | undefined): boolean {
+  return decision?.action === "nothing" || decision?.action === "blocked";
 }
 
 /** Formats a controller object's kind and name, such as "Kustomization apps" or "Application shop". */

@@ -5,6 +5,7 @@
 
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
+import { readHookEvents } from "../../shared/manifest/helmMetadata.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
@@ -247,13 +248,15 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
   const key = { apiVersion, kind, namespace, name: name ?? "" };
   const placeholder = [apiVersion, kind, namespace ?? "", name ?? ""].find(nameContainsPlaceholder);
   const hookDescription = describeHelmOrArgoHook(value);
-  const isForHelm = stringAt(value, "metadata", "annotations", "helm.sh/hook") !== undefined;
+  const helmEvents = readHookEvents(value);
+  const isNeverDeployed =
+    helmEvents?.startsWith("test") === true || stringAt(value, "metadata", "annotations", "argocd.argoproj.io/hook") === "Skip";
   return {
     key,
     id: getObjectId(key),
     directives,
     namelessReason: explainMissingName(placeholder, name, generateName),
-    ...(hookDescription !== undefined && { hook: { description: hookDescription, isForHelm } }),
+    ...(hookDescription !== undefined && { hook: { description: hookDescription, isForHelm: helmEvents !== undefined, isNeverDeployed } }),
     definedNamespaceAndKindIds: listDefinedNamespaceAndKindIds(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
     isLiveDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),

@@ -64,7 +64,7 @@ export interface ObjectSummary {
   /** Why the object has no name by which to look up a live object; undefined if it has one. */
   readonly namelessReason: string | undefined;
   /** Set if the object has a hook annotation. Whether it is a hook depends on the tool that applies it; see `explainUncompared`. */
-  readonly hook?: { readonly description: string; readonly isForHelm: boolean };
+  readonly hook?: { readonly description: string; readonly isForHelm: boolean; readonly isNeverDeployed: boolean };
   /** The IDs of the namespace or CRD kinds that this object creates; see `toNamespaceId` and `toKindId`. */
   readonly definedNamespaceAndKindIds: readonly string[];
   /** Whether the object has a UID, which only the API server sets. */

@@ -8,7 +8,11 @@ const missingKind = {
 };
 
 const clusterFailures: readonly KnownApplyError[] = [
-  { pattern: /no matches for kind "(?<kind>\w{1,63})" in (?:version|group) "(?<version>[\w./-]{1,300})"/g, ...missingKind },
+  {
+    pattern:
+      /no matches for kind(?<!current release manifest.{0,400}) "(?<kind>\w{1,63})" in (?:version|group) "(?<version>[\w./-]{1,300})"/g,
+    ...missingKind,
+  },
   { pattern: /API could not find (?:version "\w{1,63}" of )?(?<version>[\w.-]{1,253})\/(?<kind>\w{1,63}) for requested/g, ...missingKind },
   {
     pattern: /namespaces "(?<namespace>[\w-]{1,63})" not found/g,
@@ -59,10 +63,17 @@ const toolFailures: readonly KnownApplyError[] = [
     ruleCodes: ["yaml-problem"],
   },
   {
+    pattern: /unable to build kubernetes objects from current release manifest/g,
+    reason: "The last Helm release was stored with an API version that the cluster no longer serves",
+    advice: "Correcting the chart is not enough. Rewrite the stored release with the helm mapkubeapis plugin",
+    ruleCodes: ["removed-api"],
+  },
+  {
     pattern: /another operation \(install\/upgrade\/rollback\) is in progress/g,
     reason: "The Helm release is pending: another install, upgrade or rollback is running, or was interrupted",
     advice:
       "Wait if one is running. Otherwise find the last deployed revision with helm history, and helm rollback to it. Do not uninstall: that deletes the release's objects",
+    ruleCodes: ["release-blocked"],
   },
   {
     pattern: /has no deployed releases/g,

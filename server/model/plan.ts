@@ -179,6 +179,8 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly isUncertain?: true;
   /** Set for an object that the unit no longer has. `owner`: the object whose deletion takes it along. */
   readonly removal?: { readonly owner: ObjectKey | undefined; readonly sparedBy: PrunePolicy["sparedBy"] };
+  /** Set for a hook of a Helm release. Every upgrade runs it, so its action counts as a change only if it fails or loses data. */
+  readonly hook?: { readonly isCounted: boolean };
   readonly verified?: DryRunReport;
   /** The input for further predictions, such as a migration. Must never be printed. Present only if `PlanOptions.snapshots` is set. */
   readonly snapshot?: Snapshot;

@@ -3,7 +3,7 @@
 import { rewordFinding } from "../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
-import type { UnitDecision } from "../deployers/deployer.ts";
+import { startsNothing, type UnitDecision } from "../deployers/deployer.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
@@ -13,10 +13,6 @@ import { createUnitFinding } from "../units/unitFindings.ts";
 import { willUnitFail } from "./summary.ts";
 
 export type RuleSettings = Pick<Snapshot, "levels" | "ignores">;
-
-export function startsNothing(decision: UnitDecision | undefined): boolean {
-  return decision?.action === "nothing" || decision?.action === "blocked";
-}
 
 /** Adds the decision of the deployer that applies `file`, a rendering or a manifest with one deployer. */
 export function withDecisionForFile(plan: Plan, live: LiveObjectStore, file: OpenFile | undefined): Plan {
@@ -29,7 +25,7 @@ export function withDecisionForFile(plan: Plan, live: LiveObjectStore, file: Ope
 export function withDecision(plan: Plan, decision: UnitDecision | undefined, settings: RuleSettings): Plan {
   if (decision === undefined || !startsNothing(decision)) return deferChangesAfterFailure({ ...plan, ...(decision && { decision }) });
   const objects = plan.objects.map((object) => (isDriftCorrected(decision, object) ? object : deferChange(object)));
-  const deferredObjects = objects.filter(({ isDeferred }) => isDeferred);
+  const deferredObjects = objects.filter(({ isDeferred, hook }) => isDeferred && hook === undefined);
   const isRoutine = decision.cause === "unchanged";
   // A difference that no other field manager explains comes from the chart, so its author expects a release.
   const losesEdit = isRoutine && decision.isChartEditable === true && deferredObjects.some(({ otherWrites }) => otherWrites === undefined);

@@ -3,6 +3,7 @@
 import { formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { getObjectId } from "../documents/targets.ts";
 import { toolPathEnvVariables } from "../files/findTool.ts";
 import type { Gap, Plan, PlannedObject, PlanOptions, UnitFinding } from "../model/plan.ts";
 import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../render/model.ts";
@@ -10,6 +11,7 @@ import { buildFails } from "../rules/buildFails.ts";
 import { removesField } from "../rules/removesField.ts";
 import { listRenderProblems, locateRenderProblem } from "../units/buildFailures.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { predictReleaseHooks } from "../units/releaseHooks.ts";
 import { locateObjectSource, mapFindingToSource } from "../units/sourceLocations.ts";
 import { listUnitFindings } from "../units/unitFindings.ts";
 import { type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
@@ -32,23 +34,25 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
       return text === undefined ? [] : selectFixesForFinding(context.fixesAt(context.fileAt(file, text), range, build), code, file);
     },
   });
+  const plannedObjects = withHookActions(context, build, fragment.objects ?? []);
+  const members = plannedObjects.filter(({ hook }) => hook === undefined);
   const storedValuesReport = reportStoredHelmValues(
     build,
-    fragment.objects ?? [],
+    members,
     (context.sources.pruning.getRemovals(build.file)?.objects.length ?? 0) > 0,
   );
-  const isFirstInstall = fragment.objects?.every(({ live }) => live === undefined || live.state === "absent") === true;
+  const isFirstInstall = members.every(({ live }) => live === undefined || live.state === "absent");
   const leftOut = build.rendering.leftOut?.filter(({ isUpgradeOnly }) => !(isUpgradeOnly && isFirstInstall)) ?? [];
   const findings = listUnitFindings(context.sources, build);
   const renderGaps = listRenderGaps({ ...build, rendering: { ...build.rendering, leftOut } }, findings);
   return {
     ...fragment,
-    objects: [...planChartCrds(context, build, fragment.objects ?? [], options), ...(fragment.objects ?? [])],
+    objects: [...planChartCrds(context, build, members, options), ...plannedObjects],
     findings,
     notes: [
       ...(build.rendering.notes ?? []),
       ...storedValuesReport.notes,
-      ...noteOtherHelmMajor(build, fragment.objects ?? []),
+      ...noteOtherHelmMajor(build, members),
       ...(fragment.notes ?? []),
     ],
     gaps: [
@@ -56,9 +60,22 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
       ...renderGaps,
       ...listOmittedObjectGaps(build),
       ...storedValuesReport.gaps,
-      ...listMissingSecretKeyGaps(fragment.objects ?? []),
+      ...listMissingSecretKeyGaps(members),
     ],
   };
+}
+
+/** Marks the release's hooks, each with what the deployer does to an existing object of its name. */
+function withHookActions({ sources }: PlanContext, build: UnitBuild, objects: readonly PlannedObject[]): readonly PlannedObject[] {
+  const hooksByKey = new Map(predictReleaseHooks(build, sources).map((hook) => [getObjectId(hook.key), hook]));
+  if (hooksByKey.size === 0) return objects;
+  return objects.map((object) => {
+    const hook = object.unnamed === undefined ? undefined : hooksByKey.get(getObjectId(object.object));
+    if (hook === undefined) return object;
+    if (object.action !== "create") return { ...object, hook: { isCounted: true } };
+    // A hook that fails is already counted through its finding, which fails the whole unit.
+    return { ...object, action: hook.action, hook: { isCounted: hook.finding !== undefined && hook.action !== "fail" } };
+  });
 }
 
 /** Explains differences that may come only from the version of Helm. A release that was last applied client-side is taken for Helm 3's. */

@@ -78,7 +78,7 @@ export function planFile(
       const outcome = analyzedDocuments[document]?.outcomes[object.objectIndex];
       if (outcome === undefined) continue;
       const reason =
-        explainUncompared(sources.live, file, object.summary) === undefined
+        explainUncompared(sources, file, object.summary) === undefined
           ? undefined
           : skipReasonsByOffset.get(object.range.start + yamlDocument.start);
       attachedReasons.add(reason);

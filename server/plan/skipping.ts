@@ -9,7 +9,7 @@ import type { ManifestDocument, Range } from "../../shared/manifest/model.ts";
 import { parsePathRules } from "../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { explainUncompared } from "../analysis/hooks.ts";
+import { explainUncompared, isHook } from "../analysis/hooks.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
@@ -62,9 +62,12 @@ export function listSkippedDocuments(
   }
   const skippedObjects = objects.flatMap((object, item) => {
     const isLiveObjectView = isLiveDumpWithoutFindings(live, file, object) || file.role.kind === "savedLive";
-    const reason = isLiveObjectView ? "this is a live object" : explainUncompared(live, file, object);
+    const reason = isLiveObjectView ? "this is a live object" : explainUncompared({ live, documentCache }, file, object);
     // A hook or an object with a generated name is new each time, so it cannot conflict.
-    const isApplied = !isLiveObjectView && Object.values(object.key).some((name = "") => nameContainsPlaceholder(name));
+    const isApplied =
+      !isLiveObjectView &&
+      Object.values(object.key).some((name = "") => nameContainsPlaceholder(name)) &&
+      !isHook({ live, documentCache }, file, object);
     return reason === undefined
       ? []
       : [

@@ -54,7 +54,7 @@ export function countActions(plans: readonly Plan[]): ActionCounts {
     const { objects, gaps, leftOut, outOfScope } = plan;
     if (willUnitFail(plan)) counts.fail++;
     counts.outOfScope += outOfScope.length;
-    for (const { action } of objects) counts[action]++;
+    for (const { action, hook } of objects) if (hook?.isCounted !== false) counts[action]++;
     counts.notChecked += gaps.length + leftOut.filter(({ broken }) => broken).length;
   }
   return counts;
@@ -107,6 +107,6 @@ export function listSkippedInputs({ gaps, leftOut, objects }: Plan): readonly (O
   return [
     ...gaps,
     ...leftOut,
-    ...objects.flatMap(({ unnamed, file, range }) => (unnamed === undefined ? [] : { reason: unnamed, file, range })),
+    ...objects.flatMap(({ unnamed, hook, file, range }) => (unnamed === undefined || hook ? [] : { reason: unnamed, file, range })),
   ];
 }

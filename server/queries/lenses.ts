@@ -5,10 +5,10 @@
 
 import { formatCount } from "../../shared/ownership/words.ts";
 import { shiftRange } from "../analysis/locations.ts";
+import { startsNothing } from "../deployers/deployer.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
-import { startsNothing } from "../plan/decision.ts";
 import { formatActionCounts, rankByUrgency, summarize } from "../plan/summary.ts";
 import { describeObjectVerdict, describeSummary, getUnitName } from "../plan/verdicts.ts";
 import { isOwnUnit } from "../units/fileUnits.ts";

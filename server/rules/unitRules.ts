@@ -1,6 +1,15 @@
 import { buildFails } from "./buildFails.ts";
 import { deferredApply } from "./deferredApply.ts";
+import { dropsValues, existingHook, releaseBlocked, removedApi, skippedCrds } from "./helmRelease.ts";
 import type { UnitRule } from "./rule.ts";
 
 /** The rules about a whole unit. `units/unitFindings.ts` holds the checks that report them. */
-export const unitRules: readonly UnitRule[] = [buildFails, deferredApply];
+export const unitRules: readonly UnitRule[] = [
+  buildFails,
+  deferredApply,
+  releaseBlocked,
+  removedApi,
+  existingHook,
+  dropsValues,
+  skippedCrds,
+];

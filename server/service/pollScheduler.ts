@@ -29,6 +29,7 @@ export interface PollSchedulerOptions {
   readonly pruning: PruneAnalyzer;
   /** Lists further objects that the file's plan depends on, once its own objects are known. */
   readonly listRelatedObjects: (file: OpenFile) => readonly Pick<ClusterObjectKey, "key">[];
+  readonly fetchReleaseRevisions: (file: OpenFile) => Promise<void>;
   readonly documentCache: DocumentCache;
   readonly analysis: FileAnalyzer;
   readonly waitUntilReady: () => Promise<void>;
@@ -91,7 +92,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
     if (options.isVisible(file)) {
       await fetchDueObjects([...listEagerlyReadObjects(file), ...listDeployerObjects(file)]);
       await namespaces.fetch(listEagerReadKeys(file), ageMs);
-      await pruning.render(file);
+      await Promise.all([pruning.render(file), options.fetchReleaseRevisions(file)]);
       await readUntilNoNewObjects(() => pruning.listPruneCandidates(file), fetchDueObjects);
       await fetchDueObjects(options.listRelatedObjects(file));
     }

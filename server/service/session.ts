@@ -31,7 +31,8 @@ import type { Session, SessionOptions } from "../model/session.ts";
 import { createQueries } from "../queries/queries.ts";
 import { createDryRuns } from "../queries/verifications.ts";
 import { createBuilds, extendAnalysisWithBuilds } from "../units/builds.ts";
-import { listChartCrds, listChartCrdsOfFile } from "../units/chartCrds.ts";
+import { listChartCrds } from "../units/chartCrds.ts";
+import { fetchReleaseRevisions, listReleaseReads } from "../units/preflight.ts";
 import { listUnitFindings } from "../units/unitFindings.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
@@ -196,8 +197,9 @@ export function createSession(options: SessionOptions): Session {
     live: liveStore,
     namespaces,
     pruning,
+    fetchReleaseRevisions: (file) => fetchReleaseRevisions(snapshotSources, builds, file),
     listRelatedObjects: (file) => [
-      ...listChartCrdsOfFile(snapshotSources, builds, file),
+      ...listReleaseReads(snapshotSources, builds, file),
       ...listObjectsAtRisk(liveStore, documentCache, file),
     ],
     documentCache,

@@ -14,7 +14,7 @@ import type { OpenFile } from "../documents/openFile.ts";
 import { parseCrds } from "../files/customKinds.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import { installsCrds } from "../render/helm/release.ts";
-import type { UnitBuild, UnitBuilds } from "./builds.ts";
+import type { UnitBuild } from "./builds.ts";
 
 export interface ChartCrd {
   readonly key: ObjectKey;
@@ -74,13 +74,6 @@ function isReleaseInstalled(sources: ChartCrdDependencies, file: OpenFile): bool
   return (
     listLiveAnswers(sources, file).some(({ answer }) => "live" in answer) || (sources.pruning.getRemovals(file)?.objects.length ?? 0) > 0
   );
-}
-
-/** Lists the chart CRDs whose live state is needed to plan a build's rendered file. */
-export function listChartCrdsOfFile(sources: ChartCrdDependencies, builds: UnitBuilds, file: OpenFile): readonly ChartCrd[] {
-  const sourceFileBuilds = builds.listSourceFiles(file).flatMap(builds.listAllBuilds);
-  const build = [builds.getPrerenderedBuild(file), ...sourceFileBuilds].find((candidate) => candidate?.file === file);
-  return build === undefined ? [] : listChartCrds(sources, build);
 }
 
 interface ParsedChartCrd extends Omit<ChartCrd, "dependents"> {

@@ -6,12 +6,14 @@ import type { UnitFinding } from "../model/plan.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import { listBuildFailures } from "./buildFailures.ts";
 import type { UnitBuild } from "./builds.ts";
+import { runPreflight } from "./preflight.ts";
+import { listHookFindings } from "./releaseHooks.ts";
 import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 
 /** A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already holds. */
 type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly UnitFindingDraft[];
 
-const unitChecks: readonly UnitCheck[] = [(build) => listBuildFailures(build)];
+const unitChecks: readonly UnitCheck[] = [(build) => listBuildFailures(build), runPreflight, listHookFindings];
 
 export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {
   return unitChecks

@@ -2,6 +2,7 @@
 import { listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 
 export const managedByLabel = "app.kubernetes.io/managed-by";
+export const hookAnnotation = "helm.sh/hook";
 export const releaseNameAnnotation = "meta.helm.sh/release-name";
 export const releaseNamespaceAnnotation = "meta.helm.sh/release-namespace";
 
@@ -17,12 +18,17 @@ export function readReleaseAnnotations(object: Value | undefined): HelmReleaseRe
   return name === undefined || namespace === undefined ? undefined : { name, namespace };
 }
 
+/** The events on which Helm runs an object, such as "pre-install,pre-upgrade"; undefined if it is no hook. */
+export function readHookEvents(object: Value | undefined): string | undefined {
+  return stringAt(object, "metadata", "annotations", hookAnnotation);
+}
+
 /**
  * Returns the Helm release that an object belongs to. Undefined for hooks, and for objects such as ReplicaSets onto which a controller
  * copied the release annotations.
  */
 export function findOwningHelmRelease(object: Value): HelmReleaseRef | undefined {
-  if (stringAt(object, "metadata", "annotations", "helm.sh/hook") !== undefined) return undefined;
+  if (readHookEvents(object) !== undefined) return undefined;
   const annotationManagers = listAt(object, "metadata", "managedFields")
     .filter((entry) => valueAt(entry, "fieldsV1", "f:metadata", "f:annotations", `f:${releaseNameAnnotation}`) !== undefined)
     .map((entry) => stringAt(entry, "manager") ?? "");

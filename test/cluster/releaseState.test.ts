@@ -63,15 +63,3 @@ test("a dependency that charts/ lacks gets a note until it is built", async () =
   await project.helm("dependency build chart");
   expect((await project.check(checkLine)).stderr).not.toContain("charts/ lacks");
 });
-
-test("hooks are named in a note, and are no objects of the release", async () => {
-  const hook = (kind: string, events: string): string =>
-    `---\napiVersion: v1\nkind: ${kind}\nmetadata:\n  name: hook\n  annotations: {helm.sh/hook: "${events}"}\n`;
-  const project = await createProject(
-    configMap("web", "helm.sh/hook") + hook("ServiceAccount", "pre-upgrade,test") + hook("Secret", "test"),
-  );
-  await project.helm("install shop chart");
-  const { code, actions, stderr } = await project.check(checkLine);
-  expect([code, actions]).toEqual([0, { "ConfigMap web": "unchanged" }]);
-  expect(stderr).toContain("note: the chart's hooks (ServiceAccount) are not checked");
-});

@@ -28,6 +28,7 @@ export const argoApplicationDeployer: Deployer = {
   kind: "Application",
   manager: argoManager,
   matchesApplier: ({ manager }) => manager === argoManager || manager === "argocd-application-controller",
+  runsHook: () => true,
   chooseApplyMethod,
   policy: createApplyPolicy,
   getPrunePolicy: (config, live) => ({

@@ -21,6 +21,8 @@ import {
   isSameTrackingOwner,
 } from "../deployer.ts";
 import { findLastHelmApplyMethod, readHelmResourcePolicy } from "../helm/command.ts";
+import { predictHelmHook } from "../helm/hooks.ts";
+import { findRemovedApis } from "../helm/preflight.ts";
 import { isDeletedByUninstall } from "../helm/uninstall.ts";
 import { isKind } from "../locatedFields.ts";
 import {
@@ -47,6 +49,13 @@ export const fluxHelmRelease: Deployer = {
   manager: fieldManager,
   matchesApplier: (applier) => applier.manager === fieldManager,
   decide: decideRelease,
+  // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.
+  preflight(request) {
+    const { value, namespace } = request.release.deployer ?? {};
+    return findRemovedApis(request, stringAt(value, "spec", "storageNamespace") ?? namespace);
+  },
+  runsHook: ({ isForHelm }) => isForHelm,
+  predictHook: predictHelmHook,
   getOrdering(controller) {
     const spec = valueAt(controller.value, "spec");
     const createdNamespace = valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined;

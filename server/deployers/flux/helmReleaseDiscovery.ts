@@ -63,6 +63,7 @@ export const helmReleaseDiscovery: UnitDiscovery = {
       ...(crdUpgradePolicy !== "Skip" && { upgradesCrds: crdUpgradePolicy === "Create" ? "create" : "replace" }),
       // The deprecated skipCRDs counts only where crds is not set.
       skipsCrds: (stringAt(spec.value, "install", "crds") || (valueAt(spec.value, "install", "skipCRDs") === true && "Skip")) === "Skip",
+      skipsHooksOn: (["install", "upgrade"] as const).filter((operation) => valueAt(spec.value, operation, "disableHooks") === true),
       skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
     });
     const identity = rendering.chart && {

@@ -5,11 +5,16 @@ import { isHelmManager, readReleaseAnnotations } from "../../../shared/manifest/
 import type { ApplyPolicy, ManagerAdoptionPolicy, PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ApplyRequest, Deployer } from "../deployer.ts";
+import { predictHelmHook } from "./hooks.ts";
+import { runHelmPreflight } from "./preflight.ts";
 
 export const helmCliDeployer: Deployer = {
   kind: undefined,
   manager: "helm",
   matchesApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
+  preflight: runHelmPreflight,
+  runsHook: ({ isForHelm }) => isForHelm,
+  predictHook: predictHelmHook,
   chooseApplyMethod,
   isForced: ({ upgradeFlags }) => upgradeFlags?.forceConflicts === true,
   policy: createApplyPolicy,

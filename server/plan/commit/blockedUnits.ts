@@ -2,8 +2,9 @@
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import type { UnitDecision } from "../../deployers/deployer.ts";
+import { startsNothing } from "../../deployers/deployer.ts";
 import type { Plan } from "../../model/plan.ts";
-import { isCertainFailure, startsNothing } from "../decision.ts";
+import { isCertainFailure } from "../decision.ts";
 import { willUnitFail } from "../summary.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 

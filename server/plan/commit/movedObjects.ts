@@ -2,11 +2,12 @@
 import { rewordFinding } from "../../../shared/ownership/finding.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { groupBy } from "../../common/groupBy.ts";
+import { startsNothing } from "../../deployers/deployer.ts";
 import { getGroupKind } from "../../deployers/inventory.ts";
 import { findDeployer } from "../../deployers/registry.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 import { sharedObject } from "../../rules/sharedObject.ts";
-import { isCertainFailure, markUncertain, startsNothing } from "../decision.ts";
+import { isCertainFailure, markUncertain } from "../decision.ts";
 import { willUnitFail } from "../summary.ts";
 import { describeUnit, type UnitOrder } from "./unitOrder.ts";
 

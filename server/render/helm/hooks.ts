@@ -1,32 +1,35 @@
-/** Separates hooks from Helm's output. Helm deletes and creates them on each run, so they are no objects of the release. */
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+/** Selects the hooks that an install or upgrade runs. Helm prints all of a chart's hooks, including tests and those of an uninstall. */
+
+import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { hookAnnotation, readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
 import type { Release } from "./release.ts";
 import { parseHelmOutput } from "./yaml.ts";
 
-const hookAnnotation = "helm.sh/hook";
+/** Whether the hooks of the release's operation are objects of its rendering. */
+export function plansHooks({ operation, skipsHooksOn }: Release): boolean {
+  return operation !== "template" && skipsHooksOn?.includes(operation ?? "upgrade") !== true;
+}
 
-/** Returns the output without hooks, and a note if an install or upgrade may run any. With `includeHooks` they are applied as objects. */
-export function separateHooks(
-  output: string,
-  { operation, includeHooks }: Release,
-): { readonly output: string; readonly notes: readonly string[] } {
+/**
+ * Returns the output without the hooks that do not run. A tool that only templates the chart runs hooks by its own rules, so they are left
+ * out with a note, unless `includeHooks` applies them as objects.
+ */
+export function selectHooks(output: string, release: Release): { readonly output: string; readonly notes: readonly string[] } {
+  const { operation = "upgrade", includeHooks } = release;
   if (includeHooks || !output.includes(hookAnnotation)) return { output, notes: [] };
-  const eventPattern = new RegExp(`\\b(?:pre|post)-${operation === "install" ? operation : "(?:install|upgrade)"}\\b`, "i");
-  const kinds = new Set<string>();
+  const eventPattern = new RegExp(`\\b(?:pre|post)-${operation === "template" ? "(?:install|upgrade)" : operation}\\b`, "i");
+  const uncheckedKinds = new Set<string>();
   const keptDocuments = splitDocuments(output).filter(({ text }) => {
     const [object, ...otherObjects] = text.includes(hookAnnotation) ? parseHelmOutput(text).objects : [];
-    const events = object && otherObjects.length === 0 ? readEvents(object.locatedValue.value) : undefined;
-    if (events !== undefined && eventPattern.test(events)) kinds.add(stringAt(object?.locatedValue.value, "kind") ?? "");
-    return events === undefined;
+    const events = object && otherObjects.length === 0 ? readHookEvents(object.locatedValue.value) : undefined;
+    if (events === undefined) return true;
+    if (operation === "template" && eventPattern.test(events)) uncheckedKinds.add(stringAt(object?.locatedValue.value, "kind") ?? "");
+    return plansHooks(release) && eventPattern.test(events);
   });
   return {
     output: keptDocuments.map(({ text }) => text).join(""),
-    notes: kinds.size === 0 ? [] : [`the chart's hooks (${formatList([...kinds].sort())}) are not checked`],
+    notes: uncheckedKinds.size === 0 ? [] : [`the chart's hooks (${formatList([...uncheckedKinds].sort())}) are not checked`],
   };
-}
-
-function readEvents(object: Value): string | undefined {
-  return stringAt(object, "metadata", "annotations", hookAnnotation);
 }

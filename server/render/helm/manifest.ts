@@ -8,7 +8,7 @@ import { type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplat
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import { throwIfDuplicateKey } from "./duplicateKeys.ts";
 import { describeHelmFailure, toHelmRenderError } from "./failures.ts";
-import { separateHooks } from "./hooks.ts";
+import { selectHooks } from "./hooks.ts";
 import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
@@ -42,7 +42,7 @@ interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" |
 export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): Promise<ReleaseManifest> {
   const candidateInputs = findUnknownInputsCached(inputs);
   const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
-    const { output, notes } = separateHooks(result.output, inputs.release);
+    const { output, notes } = selectHooks(result.output, inputs.release);
     return { ...result, output, notes: [...result.notes, ...notes], ...parseHelmOutput(output) };
   });
   const objectsPromise = rendering.then(({ objects }) => objects);

@@ -33,7 +33,10 @@ export interface Release {
   readonly upgradesCrds?: "create" | "replace";
   /** A first install leaves `crds/` out, as with `--skip-crds`. */
   readonly skipsCrds?: boolean;
+  /** All hooks are applied as ordinary objects. */
   readonly includeHooks?: boolean;
+  /** The operations that run no hooks, as with `--no-hooks`. */
+  readonly skipsHooksOn?: readonly ("install" | "upgrade")[];
   /** The output passes through a post-renderer that refuses duplicate keys, as Flux's always does. */
   readonly refusesDuplicateKeys?: boolean;
   readonly skipSchemaValidation?: boolean;

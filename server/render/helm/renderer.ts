@@ -1,6 +1,7 @@
 /** Renders a release: reads the chart and its values, runs Helm on copies of them, and locates the objects or all their fields. */
 
 import { createHash } from "node:crypto";
+import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createLruCache, type LruCache } from "../../common/lruCache.ts";
 import { getFields, type LocatedValue, listItems, locateValue, refuseLockedFile } from "../locatedValues.ts";
@@ -100,7 +101,9 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         ];
         const mayBeInstall =
           requestedRelease.operation === undefined && dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers });
-        const hasRelease = mayBeInstall ? await options.hasRelease?.().catch(() => undefined) : undefined;
+        const hasHooks =
+          requestedRelease.operation === undefined && [...templates.values()].some(({ content }) => content.includes(hookAnnotation));
+        const hasRelease = mayBeInstall || hasHooks ? await options.hasRelease?.().catch(() => undefined) : undefined;
         const isInstall = hasRelease === false;
         const release: Release = isInstall ? { ...requestedRelease, operation: "install" } : requestedRelease;
         const { layers, ...storedValuesFacts } = await addStoredValues(release, givenLayers, options.readLastRelease);

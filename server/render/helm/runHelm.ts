@@ -10,6 +10,7 @@ import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivate
 import { createCapabilityFlags, hideUnservedApiVersions } from "./capabilities.ts";
 import { getChartFileText, packSubcharts } from "./chartFiles.ts";
 import { separateCrdFiles } from "./crdFiles.ts";
+import { plansHooks } from "./hooks.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges } from "./model.ts";
 import { stdinLayerName } from "./storedValues.ts";
 import { editTemplate } from "./templateSyntax.ts";
@@ -38,7 +39,7 @@ function createArguments(inputs: HelmInputs, { validatesSchema, listsExtras }: H
     "template",
     ...(operation === "upgrade" ? ["--is-upgrade"] : []),
     ...(includeCrds || listsExtras ? ["--include-crds"] : []),
-    ...(includeHooks || listsExtras ? [] : ["--no-hooks"]),
+    ...(includeHooks || listsExtras || plansHooks(inputs.release) ? [] : ["--no-hooks"]),
     ...(validatesSchema ? [] : ["--skip-schema-validation"]),
     `--namespace=${namespace}`,
     ...createCapabilityFlags(inputs),

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { cli } from "../../support/cli.ts";
+import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const [helmHook, argoHook] = ["helm.sh/hook", "argocd.argoproj.io/hook"];
@@ -56,4 +57,15 @@ spec:
   const { stdout, stderr } = await checkChange(argoHook, ["kubectl"], "-f app", { "application.yaml": application, ".git/HEAD": "" });
   expect(stderr).toContain(`a hook (${argoHook})`);
   expect(stdout).not.toContain("will fail");
+});
+
+test.each([
+  ["pre-install", "", 1],
+  ["test", "", 0],
+  ["test", " --apply-with client-side", 1],
+  ["pre-install", " --field-manager helm", 0],
+])("an absent %s hook in a missing namespace, checked with%s, exits %d", async (event, flags, code) => {
+  const { root } = folderWith({ "app/seed.yaml": configMap(helmHook, "new").replace(": x}", `: ${event}}`) });
+  const { cluster: client } = createFakeCluster({ shop: "missing" });
+  expect((await cli(`check -f app${flags}`, { cwd: root, client })).code).toBe(code);
 });

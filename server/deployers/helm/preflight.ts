@@ -1,0 +1,92 @@
+/** What Helm checks or discards before it applies any object of a release. Counterpart in Go: `prepareUpgrade` and `performUpgrade`. */
+import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
+import { composeCommandLine } from "../../../shared/ownership/kubectlCommands.ts";
+import { formatList, pluralize } from "../../../shared/ownership/words.ts";
+import { dropsValues, releaseBlocked, removedApi } from "../../rules/helmRelease.ts";
+import type { PreflightFinding, PreflightRequest } from "../preflight.ts";
+import { findSkippedCrds } from "./skippedCrds.ts";
+
+export function runHelmPreflight(request: PreflightRequest): readonly PreflightFinding[] {
+  return [findBlockedRelease, findRemovedApis, findDroppedValues, findSkippedCrds].flatMap((check) => check(request));
+}
+
+function findBlockedRelease(request: PreflightRequest): readonly PreflightFinding[] {
+  const { revisions = [], release } = request;
+  const lastRevision = revisions.at(-1);
+  if (lastRevision === undefined) return [];
+  const { number, status } = lastRevision;
+  const deployedRevision = revisions.findLast((revision) => revision.status === "deployed");
+  const finding = { rule: releaseBlocked, verdict: "fails", operation: "Upgrade" } as const;
+  if (["pending-install", "pending-upgrade", "pending-rollback"].includes(status)) {
+    // A rollback to the pending revision itself also ends that state. An uninstall would delete the release's claims.
+    const rollbackNumber = deployedRevision?.number ?? number;
+    return [
+      {
+        ...finding,
+        detail: `revision ${number} is still ${status} (another operation is in progress)`,
+        advice: `If no Helm command is running, roll back to revision ${rollbackNumber}`,
+        command: buildHelmCommand(request, "roll back", ["rollback", release.name, String(rollbackNumber)]),
+      },
+    ];
+  }
+  if (deployedRevision !== undefined || (status !== "uninstalling" && status !== "unknown")) return [];
+  return [
+    {
+      ...finding,
+      detail: `revision ${number} is ${status}, so the release has no deployed revision`,
+      advice: `If no Helm command is running, finish the uninstall, or keep the release by rolling back to revision ${number}`,
+      command: buildHelmCommand(request, "keep the release", ["rollback", release.name, String(number)]),
+    },
+  ];
+}
+
+/** Also applies to tools that embed Helm. */
+export function findRemovedApis(request: PreflightRequest, storageNamespace?: string): readonly PreflightFinding[] {
+  const { unservedObjects, release } = request;
+  if (unservedObjects.length === 0) return [];
+  const names = unservedObjects.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`);
+  const hasCustomKind = unservedObjects.some(({ apiVersion }) => apiVersion.includes(".") && !apiVersion.includes(".k8s.io/"));
+  return [
+    {
+      rule: removedApi,
+      verdict: "fails",
+      operation: "Upgrade",
+      detail: `the last release has ${formatList(names)}, which the cluster no longer serves`,
+      ...(hasCustomKind
+        ? { advice: "Serve that version for one more upgrade, or rewrite the stored release with helm mapkubeapis --mapfile" }
+        : {
+            advice: "Rewrite the stored release with the mapkubeapis plugin",
+            command: buildHelmCommand(request, "rewrite the stored release", ["mapkubeapis", release.name], storageNamespace),
+          }),
+    },
+  ];
+}
+
+function findDroppedValues({ rendering: { droppedValues = [] } }: PreflightRequest): readonly PreflightFinding[] {
+  if (droppedValues.length === 0) return [];
+  const [noun, pronoun] = [pluralize(droppedValues.length, "value", "values"), pluralize(droppedValues.length, "it", "them")];
+  return [
+    {
+      rule: dropsValues,
+      verdict: "changes",
+      operation: "Upgrade",
+      detail: `drop the stored ${noun} ${formatList(droppedValues, 5)}: Helm keeps only the values that you pass`,
+      advice: `To keep ${pronoun}, pass --reset-then-reuse-values or add ${pronoun} to your values. To confirm, pass --reset-values`,
+    },
+  ];
+}
+
+function buildHelmCommand(
+  { source, release }: PreflightRequest,
+  purpose: string,
+  args: readonly string[],
+  namespace = release.namespace,
+): AdvisedCommand | undefined {
+  const { kubeconfig, context } = source?.from === "cluster" ? source : {};
+  const line = composeCommandLine([
+    ...["helm", ...args, `--namespace=${namespace}`],
+    ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
+    ...(context === undefined ? [] : [`--kube-context=${context}`]),
+  ]);
+  return line === undefined || release.name.startsWith("-") ? undefined : { line, purpose, lacksContext: context === undefined };
+}

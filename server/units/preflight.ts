@@ -1,0 +1,82 @@
+/** Runs `Deployer.preflight` for a rendered release, on what has been read of its cluster. */
+import { findBundledKind } from "../../shared/schema/bundled.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import { readDeployerConfig } from "../deployers/deployedBy.ts";
+import { type DeployerConfig, startsNothing } from "../deployers/deployer.ts";
+import { helmCliDeployer } from "../deployers/helm/command.ts";
+import { findDeployer } from "../deployers/registry.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import type { UnitBuild, UnitBuilds } from "./builds.ts";
+import { listChartCrds, listSkippedChartCrds } from "./chartCrds.ts";
+import type { UnitFindingDraft } from "./unitFindingDraft.ts";
+
+type PreflightDependencies = Pick<SnapshotDependencies, "live" | "documentCache" | "pruning" | "releases" | "crds">;
+
+export function runPreflight(build: UnitBuild, sources: PreflightDependencies): readonly UnitFindingDraft[] {
+  const { file, release, rendering, unit } = build;
+  const config = readConfig(build, sources);
+  const preflight = findDeployer(config)?.preflight;
+  if (preflight === undefined || release === undefined || startsNothing(config.decision) || config.decision?.uninstall) return [];
+  const answers = listRenderedKeys(build, sources).map((key) => sources.live.answer(file.target, key));
+  const source = answers.flatMap((answer) => ("source" in answer ? answer.source : []))[0];
+  // Without a cluster, only a CRD that the user supplied can tell that a version is not served.
+  const isUnserved = (key: ObjectKey): boolean =>
+    source?.from === "file"
+      ? findBundledKind(key.apiVersion, key.kind) === undefined &&
+        sources.crds.findCustomKind(key.apiVersion, key.kind)?.isUnserved === true
+      : sources.live.answer(file.target, key).state === "noSuchKind";
+  return preflight({
+    release,
+    rendering,
+    source,
+    revisions: sources.releases.getRevisions(file.target, release),
+    unservedObjects: listFormerKinds(build, sources).filter(isUnserved),
+    skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({ ...crd, live: sources.live.answer(file.target, crd.key) })),
+  }).map((finding) => ({ ...unit.declaredAt, unitName: build.name, ...finding }));
+}
+
+/** Lists the live objects that the plan of a rendered release needs, apart from the rendered ones. */
+export function listReleaseReads(
+  sources: PreflightDependencies,
+  builds: UnitBuilds,
+  file: OpenFile,
+): readonly { readonly key: ObjectKey }[] {
+  const build = findBuildOfFile(builds, file);
+  if (build === undefined) return [];
+  const hasPreflight = findDeployer(readConfig(build, sources))?.preflight !== undefined;
+  return [
+    ...listChartCrds(sources, build),
+    ...(hasPreflight ? [...listFormerKinds(build, sources).map((key) => ({ key })), ...listSkippedChartCrds(sources, build)] : []),
+  ];
+}
+
+/** Lists the revisions of a release that the helm command upgrades. */
+export async function fetchReleaseRevisions(sources: PreflightDependencies, builds: UnitBuilds, file: OpenFile): Promise<void> {
+  const build = findBuildOfFile(builds, file);
+  if (build?.release !== undefined && findDeployer(readConfig(build, sources)) === helmCliDeployer)
+    await sources.releases.fetchRevisions(file.target, build.release);
+}
+
+function findBuildOfFile(builds: UnitBuilds, file: OpenFile): UnitBuild | undefined {
+  const sourceFileBuilds = builds.listSourceFiles(file).flatMap(builds.listAllBuilds);
+  return [builds.getPrerenderedBuild(file), ...sourceFileBuilds].find((candidate) => candidate?.file === file);
+}
+
+function readConfig({ file, deployer }: UnitBuild, { live }: PreflightDependencies): DeployerConfig {
+  return readDeployerConfig(live, file, deployer);
+}
+
+function listRenderedKeys({ file }: UnitBuild, { documentCache }: PreflightDependencies): readonly ObjectKey[] {
+  return file.parts.flatMap((document) => documentCache.summary(document).objects.map(({ key }) => key));
+}
+
+/** Lists one object of the last release for each API version and kind that the chart no longer renders. */
+function listFormerKinds(build: UnitBuild, sources: PreflightDependencies): readonly ObjectKey[] {
+  const lastRelease = sources.releases.findLast(build.file.target, build.release);
+  if (lastRelease === undefined) return [];
+  const getKindId = ({ apiVersion, kind }: ObjectKey): string => `${apiVersion} ${kind}`;
+  const keysByKindId = new Map(lastRelease.objectKeys.map((key) => [getKindId(key), key]));
+  for (const key of listRenderedKeys(build, sources)) keysByKindId.delete(getKindId(key));
+  return [...keysByKindId.values()];
+}

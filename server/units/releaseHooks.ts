@@ -1,0 +1,52 @@
+/** Predicts the hooks of a rendered release through `Deployer.predictHook`. */
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
+import { isHook } from "../analysis/hooks.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import { readDeployerConfig } from "../deployers/deployedBy.ts";
+import { startsNothing } from "../deployers/deployer.ts";
+import { findLastHelmApplyMethod } from "../deployers/helm/command.ts";
+import type { HookRun } from "../deployers/preflight.ts";
+import { findDeployer } from "../deployers/registry.ts";
+import type { UnitBuild } from "./builds.ts";
+import { locateObjectSource } from "./sourceLocations.ts";
+import type { UnitFindingDraft } from "./unitFindingDraft.ts";
+
+type HookDependencies = Pick<SnapshotDependencies, "live" | "documentCache" | "releases">;
+
+export interface PredictedHook extends HookRun {
+  readonly key: ObjectKey;
+  /** The index among the rendered objects. */
+  readonly index: number;
+}
+
+export function predictReleaseHooks(build: UnitBuild, { live, documentCache, releases }: HookDependencies): readonly PredictedHook[] {
+  const { file, rendering } = build;
+  const unitConfig = readDeployerConfig(live, file, build.deployer);
+  const deployer = findDeployer(unitConfig);
+  const { predictHook } = deployer ?? {};
+  if (deployer === undefined || predictHook === undefined) return [];
+  const summaries = file.parts.map((document) => documentCache.summary(document).objects[0]);
+  if (summaries.every((summary) => summary?.hook === undefined)) return [];
+  const [releaseMethod] = summaries.flatMap((summary) => {
+    const answer = summary && summary.hook === undefined ? live.answer(file.target, summary.key) : undefined;
+    return (answer && "live" in answer && findLastHelmApplyMethod(answer.live)) || [];
+  });
+  return summaries.flatMap((summary, index) => {
+    const { value: manifest, unknownInputs = [] } = rendering.objects[index] ?? {};
+    if (summary === undefined || manifest === undefined || !isHook({ live, documentCache }, file, summary)) return [];
+    const { key } = summary;
+    const config = releases.complete(unitConfig, { target: file.target, key });
+    const method = deployer.chooseApplyMethod({ ...config, manifest, live: undefined }, releaseMethod);
+    const isNameKnown = summary.namelessReason === undefined && !unknownInputs.some(({ fields }) => fields.includes(""));
+    const liveObject = isNameKnown ? getUpToDateLiveObject(live.answer(file.target, key)) : undefined;
+    const { action, finding } = predictHook({ key, manifest, liveObject, method });
+    return { key, index, action, ...(finding && !startsNothing(unitConfig.decision) && { finding }) };
+  });
+}
+
+export function listHookFindings(build: UnitBuild, sources: HookDependencies): readonly UnitFindingDraft[] {
+  return predictReleaseHooks(build, sources).flatMap(({ finding, index }) =>
+    finding === undefined ? [] : { ...locateObjectSource(build, index), unitName: build.name, ...finding },
+  );
+}
