@@ -4,6 +4,7 @@ import { defineConfig } from "vitest/config";
 
 /** Left out on Windows, because they run shell scripts or make pipes and devices. */
 const unixOnly = [
+  "test/controllers/replay.test.ts",
   "test/server/cli/outputs.test.ts",
   "test/server/cluster/{credentials,hostile,kubeconfigs,reach,rotation}.test.ts",
   "test/server/files/{gitHistory,specialFiles}.test.ts",

@@ -68,7 +68,8 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: node:24-bookworm
-      options: --init --shm-size=1g
+      # The controllers run in a network namespace of their own, which takes these two capabilities.
+      options: --init --shm-size=1g --cap-add SYS_ADMIN --cap-add NET_ADMIN
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -84,7 +85,7 @@ jobs:
             ~/.cache/kubernetes-field-ownership
             ~/.cache/go-build
             ~/go/pkg/mod
-          key: everything-${{ hashFiles('test/cluster/build.sh', 'test/cluster/*/go.sum', 'test/editor/package-lock.json', 'test/oracle/go.sum') }}
+          key: everything-${{ hashFiles('test/cluster/build.sh', 'test/cluster/*/go.sum', 'test/controllers/*/go.sum', 'test/editor/package-lock.json', 'test/oracle/go.sum') }}
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -2,7 +2,7 @@
 import type { ClusterClient } from "../cluster/connect.ts";
 import { getAt, isJson, type Json, listAt, type Manifest } from "./manifest.ts";
 import type { ClusterState } from "./model.ts";
-import { waitForAll } from "./processes.ts";
+import { pollWhilePending, waitForAll } from "./processes.ts";
 
 /** The built-in resources that scenarios use, by API version. All custom resources are read too. */
 const builtInResources: Readonly<Record<string, readonly string[]>> = {
@@ -50,13 +50,15 @@ async function listAllObjects(cluster: ClusterClient): Promise<readonly Manifest
 /** Waits until no deletion is under way, and returns a function that selects the objects of one scenario. */
 export async function readObjects(cluster: ClusterClient): Promise<(id: string) => readonly Manifest[]> {
   let objects: readonly Manifest[] = [];
-  await waitForAll(async () => {
+  await pollWhilePending(async () => {
     objects = await listAllObjects(cluster);
     return objects
       .filter(({ metadata }) => metadata.deletionTimestamp !== undefined)
       .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
   });
-  return (id) => objects.filter((object) => object.kind === "StorageClass" || findScenarioId(object) === id);
+  // One that a finalizer holds for ever counts as deleted.
+  const remaining = objects.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  return (id) => remaining.filter((object) => object.kind === "StorageClass" || findScenarioId(object) === id);
 }
 
 /** Reads the version, discovery and custom schemas, and returns a function that selects what one scenario needs of them. */

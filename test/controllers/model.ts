@@ -48,9 +48,15 @@ export interface Tool {
 }
 
 export interface RunningTool {
-  /** Deploys one commit of each scenario and waits until the tool is done. Returns the tool's errors by scenario id. */
-  deploy(scenarios: readonly Scenario[], commit: "before" | "after"): Promise<ReadonlyMap<string, readonly string[]>>;
+  /** Deploys one commit of each scenario and waits until the tool is done. Returns the results by scenario id. */
+  deploy(scenarios: readonly Scenario[], commit: "before" | "after"): Promise<ReadonlyMap<string, DeployResult>>;
   stop(): Promise<void>;
+}
+
+export interface DeployResult {
+  readonly errors: readonly string[];
+  /** Set if the tool never came to rest, so that there is no outcome to compare. */
+  readonly isStuck?: boolean;
 }
 
 /** What the API server serves to one scenario. */

@@ -15,7 +15,7 @@ export interface Played {
   readonly comparison: Comparison;
 }
 
-/** Plays one batch. It may be called again, also with a seed that it has played. */
+/** Plays one batch and returns the scenarios that had an outcome. It may be called again, also with a seed that it has played. */
 export type Play = (recipes: readonly Recipe[]) => Promise<readonly Played[]>;
 
 const storageClass = {
@@ -62,31 +62,42 @@ async function playBatch(
   running: RunningTool,
   cluster: ClusterClient,
   programs: Programs,
-  scenarios: readonly Scenario[],
+  batch: readonly Scenario[],
 ): Promise<readonly Played[]> {
   const timed = async <T>(step: string, work: Promise<T>): Promise<T> => {
     const start = performance.now();
     const result = await work;
-    console.error(`${tool.name}: ${step} ${scenarios.length} scenarios in ${Math.round((performance.now() - start) / 1000)} s`);
+    console.error(`${tool.name}: ${step} ${batch.length} scenarios in ${Math.round((performance.now() - start) / 1000)} s`);
     return result;
   };
-  const setupErrors = [...(await timed("deployed", running.deploy(scenarios, "before"))).values()].flat();
-  if (setupErrors.length > 0) throw new Error(`the generator made a first commit that fails:\n${setupErrors.join("\n")}`);
+  /** Leaves out the scenarios that have no outcome, and says why. */
+  const keepPlayable = (all: readonly Scenario[], findErrors: (id: string) => readonly string[] | undefined): readonly Scenario[] =>
+    all.filter(({ id, recipe }) => {
+      const errors = findErrors(id) ?? [];
+      if (errors.length > 0)
+        console.log(`${tool.name} ${recipe.seed} could not be played: ${recipe.steps.join(",")}\n  ${errors.join("\n  ")}`);
+      return errors.length === 0;
+    });
+  const deployed = await timed("deployed", running.deploy(batch, "before"));
+  const scenarios = keepPlayable(batch, (id) => deployed.get(id)?.errors);
   await mapConcurrently(scenarios, async ({ disturbances }) => {
     for (const disturb of disturbances) await disturb(cluster);
   });
   const [objectsBefore, documents] = [await readObjects(cluster), await readDocuments(cluster)];
   const predictions = await timed("planned", predictAll(tool, cluster, programs, scenarios));
-  const errors = await timed("committed", running.deploy(scenarios, "after"));
+  const results = await timed("committed", running.deploy(scenarios, "after"));
   const objectsAfter = await readObjects(cluster);
-  return predictions.map(([{ id, recipe, before, after }, prediction]) => {
-    const outcome: Outcome = {
-      ...{ tool: tool.name, recipe, commit: after, after: objectsAfter(id), errors: errors.get(id) ?? [] },
-      previousFiles: Object.fromEntries(Object.entries(before.files).filter(([name, text]) => after.files[name] !== text)),
-      before: { objects: objectsBefore(id), documents: documents(id) },
-    };
-    return { outcome, comparison: compareOutcome(outcome, prediction) };
-  });
+  const settled = keepPlayable(scenarios, (id) => (results.get(id)?.isStuck ? results.get(id)?.errors : undefined));
+  return predictions
+    .filter(([scenario]) => settled.includes(scenario))
+    .map(([{ id, recipe, before, after }, prediction]) => {
+      const outcome: Outcome = {
+        ...{ tool: tool.name, recipe, commit: after, after: objectsAfter(id), errors: results.get(id)?.errors ?? [] },
+        previousFiles: Object.fromEntries(Object.entries(before.files).filter(([name, text]) => after.files[name] !== text)),
+        before: { objects: objectsBefore(id), documents: documents(id) },
+      };
+      return { outcome, comparison: compareOutcome(outcome, prediction) };
+    });
 }
 
 async function predictAll(

@@ -48,16 +48,22 @@ export function runInstallScript(script: string, ...args: readonly string[]): st
 
 const patienceMs = 120_000;
 
-/** Polls until nothing is pending. Throws after two minutes without progress. */
-export async function waitForAll(listPending: () => Promise<readonly string[]>): Promise<void> {
+/** Polls until nothing is pending. After two minutes without progress, returns what still is. */
+export async function pollWhilePending(listPending: () => Promise<readonly string[]>): Promise<readonly string[]> {
   const seen = new Set<string>();
   let deadline = 0;
   for (let pending = await listPending(); pending.length > 0; pending = await listPending()) {
     if (!seen.has(pending.join())) deadline = Date.now() + patienceMs;
     seen.add(pending.join());
-    if (Date.now() > deadline) throw new Error(`still waiting for:\n${pending.join("\n")}`);
+    if (Date.now() > deadline) return pending;
     await sleep(500 + 40 * Math.min(pending.length, 100));
   }
+  return [];
+}
+
+export async function waitForAll(listPending: () => Promise<readonly string[]>): Promise<void> {
+  const pending = await pollWhilePending(listPending);
+  if (pending.length > 0) throw new Error(`still waiting for:\n${pending.join("\n")}`);
 }
 
 export function mapConcurrently<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {

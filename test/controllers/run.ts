@@ -151,19 +151,21 @@ async function record(tool: Tool, played: readonly Played[], programs: Programs)
 async function runTools(programsByTool: Readonly<Record<string, Programs>>): Promise<number> {
   const named = positionals.flatMap(readRecordings);
   const all: Played[] = [];
+  let unplayed = 0;
   for (const [name, programs] of Object.entries(programsByTool)) {
     const tool = findTool(name);
     const readOutcomes = (): readonly Outcome[] =>
       positionals.length > 0 ? named.filter((outcome) => outcome.tool === name) : readRecordings(toRecordingFile(name));
     const played = options.replay ? await playRecorded(readOutcomes(), programs) : await playLive(tool, programs);
+    if (!options.replay) unplayed += listRecipes(tool).length - played.length;
     if (played.length === 0) continue;
     if (options.record) await record(tool, played, programs);
     console.log(describeFigures(name, played));
     all.push(...played);
   }
   const failed = all.filter(hasNewDifference).length;
-  console.log(`${all.length - failed} passed, ${failed} failed`);
-  return failed > 0 ? 1 : 0;
+  console.log(`${all.length - failed} passed, ${failed + unplayed} failed`);
+  return failed + unplayed > 0 ? 1 : 0;
 }
 
 if (positionals.length > 0 && !options.replay) throw new Error(`${positionals[0]}: only --replay takes paths`);

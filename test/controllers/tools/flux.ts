@@ -10,7 +10,7 @@ import { chartSteps } from "../generate/chartSteps.ts";
 import { kustomizationSteps, releaseSteps, unitSteps } from "../generate/fluxSteps.ts";
 import { identify, type Manifest } from "../manifest.ts";
 import type { Files, Programs, RunningTool, Tool } from "../model.ts";
-import { type Controller, mapConcurrently, runInstallScript, startController, waitForAll } from "../processes.ts";
+import { type Controller, mapConcurrently, pollWhilePending, runInstallScript, startController, waitForAll } from "../processes.ts";
 import { bootstrapFile, printFluxRepository } from "./fluxRepository.ts";
 import { type Sources, sourceDefinitions, startSources } from "./fluxSources.ts";
 import { findCondition, isDue, type Progress, readKustomizationProgress, readReleaseProgress, requestAnnotation } from "./fluxStatus.ts";
@@ -77,9 +77,17 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
       if (commit === "before") await mapConcurrently(scenarios, ({ before }) => bootstrap(cluster, before.files));
       // A commit may change a chart and its HelmRelease. Paused, helm-controller sees both at once, not in either order.
       flux.helm?.signal("SIGSTOP");
-      const errors = await reconcileKustomizations(flux, heads);
-      if (flux.helm !== undefined) errors.push(...(await reconcileReleases(flux, flux.helm, heads, commit)));
-      return new Map(scenarios.map(({ id }) => [id, errors.filter((object) => findScenarioId(object) === id).map(describeError)]));
+      const unready = await reconcileKustomizations(flux, heads);
+      if (flux.helm !== undefined) unready.push(...(await reconcileReleases(flux, flux.helm, heads, commit)));
+      return new Map(
+        scenarios.map(({ id }) => {
+          const own = unready.filter(([object]) => findScenarioId(object) === id);
+          return [
+            id,
+            { errors: own.map(([object]) => describeError(object)), isStuck: own.some(([, progress]) => progress === "pending") },
+          ];
+        }),
+      );
     },
     async stop() {
       await Promise.all([flux.kustomize.stop(), flux.helm?.stop()]);
@@ -115,28 +123,26 @@ async function listWithHeads(
   });
 }
 
-/** Waits until each object has been seen done since its last change of generation, and returns those that failed. */
-async function waitForProgress(
-  controller: Controller,
-  read: () => Promise<readonly (readonly [Manifest, Progress])[]>,
-): Promise<Manifest[]> {
-  const failures = new Map<string, Manifest>();
-  let current: readonly string[] = [];
-  const toKey = ({ metadata }: Manifest): string => `${metadata.uid} ${metadata.generation}`;
-  await waitForAll(async () => {
+type Observation = readonly [object: Manifest, progress: Progress];
+
+/** Waits until the controller is done with each object, and returns those that failed or never came to rest. */
+async function waitForProgress(controller: Controller, observe: () => Promise<readonly Observation[]>): Promise<Observation[]> {
+  const lastByGeneration = new Map<string, Observation>();
+  let current: readonly Observation[] = [];
+  await pollWhilePending(async () => {
     controller.assertRunning();
-    const entries = await read();
-    current = entries.map(([object]) => toKey(object));
-    // A controller retries after some errors, so a failed object is pending again from time to time.
-    for (const [object, progress] of entries) {
-      if (progress === "failed") failures.set(toKey(object), object);
-      else if (progress !== "pending") failures.delete(toKey(object));
-    }
-    return entries
-      .filter(([object, progress]) => progress === "pending" && !failures.has(toKey(object)))
-      .map(([object]) => describeError(object));
+    current = (await observe()).map((observation) => {
+      const [{ metadata }, progress] = observation;
+      const key = `${metadata.uid} ${metadata.generation}`;
+      const last = lastByGeneration.get(key);
+      // A controller retries after some errors, so a failed object is pending again from time to time.
+      if (progress === "pending" && last?.[1] === "failed") return last;
+      lastByGeneration.set(key, observation);
+      return observation;
+    });
+    return current.filter(([, progress]) => progress === "pending").map(([object]) => describeError(object));
   });
-  return current.flatMap((key) => failures.get(key) ?? []);
+  return current.filter(([, progress]) => progress === "failed" || progress === "pending");
 }
 
 async function requestReconciliation({ cluster }: Flux, object: Manifest, request: string): Promise<void> {
@@ -152,7 +158,7 @@ async function requestReconciliation({ cluster }: Flux, object: Manifest, reques
   if (status !== 200 && status !== 404) throw new Error(text);
 }
 
-async function reconcileKustomizations(flux: Flux, heads: Heads): Promise<Manifest[]> {
+async function reconcileKustomizations(flux: Flux, heads: Heads): Promise<Observation[]> {
   for (const { object, revision, files } of await listWithHeads(flux, heads, "/apis/source.toolkit.fluxcd.io/v1/gitrepositories"))
     await flux.sources.publishCommit(object, revision, files);
   return waitForProgress(flux.kustomize, async () => {
@@ -166,7 +172,7 @@ async function reconcileKustomizations(flux: Flux, heads: Heads): Promise<Manife
   });
 }
 
-async function reconcileReleases(flux: Flux, helm: Controller, heads: Heads, request: string): Promise<Manifest[]> {
+async function reconcileReleases(flux: Flux, helm: Controller, heads: Heads, request: string): Promise<Observation[]> {
   const listReleases = (): ReturnType<typeof listWithHeads> => listWithHeads(flux, heads, "/apis/helm.toolkit.fluxcd.io/v2/helmreleases");
   /** Returns the HelmCharts whose artifact was current already. */
   async function publishCharts(): Promise<readonly Manifest[]> {

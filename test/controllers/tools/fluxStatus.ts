@@ -4,6 +4,9 @@ import { getAt, type Json, listAt, type Manifest } from "../manifest.ts";
 /** `idle`: it is suspended, or waits for a unit that will not become ready. */
 export type Progress = "pending" | "idle" | "ready" | "failed";
 
+/** Reasons of Ready=False after which the controller goes on by itself. */
+const transientReasons = new Set(["DependencyNotReady", "SourceNotReady", "UninstallSucceeded", "HealthCheckCanceled"]);
+
 export const requestAnnotation = "reconcile.fluxcd.io/requestedAt";
 
 export function findCondition(object: Manifest, type: string): Json | undefined {
@@ -15,9 +18,9 @@ function readProgress(object: Manifest, hasSeenCommit: boolean): Progress {
   if (object.metadata.deletionTimestamp !== undefined) return "pending";
   if (getAt(object, "spec.suspend") === true) return "idle";
   if (!hasSeenCommit || ready === undefined || ready.observedGeneration !== object.metadata.generation) return "pending";
-  if (ready.status === "Unknown" || findCondition(object, "Reconciling")?.reason === "Progressing") return "pending";
-  if (["DependencyNotReady", "SourceNotReady"].includes(String(ready.reason))) return "pending";
-  return ready.status === "True" ? "ready" : "failed";
+  if (ready.status === "Unknown" || transientReasons.has(String(ready.reason))) return "pending";
+  if (ready.status === "False") return "failed";
+  return findCondition(object, "Reconciling") === undefined ? "ready" : "pending";
 }
 
 export function readKustomizationProgress(object: Manifest, siblings: readonly Manifest[], revision: string): Progress {

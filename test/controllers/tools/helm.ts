@@ -35,16 +35,16 @@ export function createHelmTool(name: "helm3" | "helm4"): Tool {
     start: async (cluster, programs) => ({
       async deploy(scenarios, commit) {
         const environment = { HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig, GOGC: "400" };
-        const errors = await mapConcurrently(scenarios, async (scenario) => {
+        const results = await mapConcurrently(scenarios, async (scenario) => {
           const { files, command = [] } = scenario[commit];
           const [program = "", ...args] = command;
           // Helm names its field manager after the program.
           const { code, stderr } = await withFiles(files, (folder) =>
             runProgram(programs[program] ?? program, args, { folder, environment, name: "helm" }),
           );
-          return [scenario.id, code === 0 ? [] : [stderr.slice(Math.max(0, stderr.indexOf("Error: "))).trim()]] as const;
+          return [scenario.id, { errors: code === 0 ? [] : [stderr.slice(Math.max(0, stderr.indexOf("Error: "))).trim()] }] as const;
         });
-        return new Map(errors);
+        return new Map(results);
       },
       stop: async () => undefined,
     }),
