@@ -6,6 +6,8 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
   ],
   "Deletions and leftovers": [
     "removes-object",
+    "recreates-object",
+    "reinstalls-release",
     "loses-claims",
     "removes-field",
     "keeps-field",
@@ -15,11 +17,12 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
   ],
   "What the API server refuses": [
     ...["invalid-field", "immutable-field", "excluded-field", "unknown-field", "wrong-type", "unknown-kind", "namespace-missing"],
-    ...["namespace-terminating", "namespace-mismatch", "stale-resource-version", "unreadable-owners", "apply-fails"],
+    ...["namespace-terminating", "namespace-mismatch", "namespace-required", "stale-resource-version", "unreadable-owners", "apply-fails"],
   ],
   "Helm, kustomize, Flux and Argo CD": [
     ...[
       "build-fails",
+      "deferred-apply",
       "invalid-values",
       "random-value",
       "release-ownership",

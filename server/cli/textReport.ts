@@ -9,7 +9,15 @@ import { groupBy } from "../common/groupBy.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../model/plan.ts";
 import { describeOutOfScope } from "../plan/scope.ts";
-import { formatActionCounts, listFindings, listReasonsNotChecked, listSentObjects, summarize, willUnitFail } from "../plan/summary.ts";
+import {
+  describeDeferredChanges,
+  formatActionCounts,
+  listFindings,
+  listReasonsNotChecked,
+  listSentObjects,
+  summarize,
+  willUnitFail,
+} from "../plan/summary.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";
@@ -111,6 +119,7 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   ).length;
   const outcome = [
     formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }) + formatNotCheckedReasons(run.plans),
+    describeDeferredChanges(run.plans),
     hookCount > 0 ? `${formatCount(hookCount, "hook")} to run` : "",
     describeOutOfScope(run.plans) ?? "",
   ]

@@ -35,6 +35,8 @@ export interface Deployer {
    * a replacement may end after the deletion.
    */
   getEffectOfFailure?(failure: ApplyStep, step: ApplyStep): "stopped" | "interrupted" | undefined;
+  /** Names the option that makes the tool uninstall a release whose upgrade fails; undefined if it does not. */
+  findUninstallOnFailure?(controller: ControllerObject): string | undefined;
   /** Chooses the apply method. `inferredMethod` is the one that this tool used before, for this object or its neighbours. */
   chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod;
   /** Whether the user's options make the deployer force conflicts. Only for deployers that don't always force. */

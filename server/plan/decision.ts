@@ -2,6 +2,7 @@
 
 import { rewordFinding } from "../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import { startsNothing, type UnitDecision } from "../deployers/deployer.ts";
 import { findDeployer } from "../deployers/registry.ts";
@@ -9,6 +10,7 @@ import type { OpenFile } from "../documents/openFile.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import { deferredApply } from "../rules/deferredApply.ts";
+import { reinstallsRelease } from "../rules/reinstallsRelease.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import { willUnitFail } from "./summary.ts";
 
@@ -23,7 +25,8 @@ export function withDecisionForFile(plan: Plan, live: LiveObjectStore, file: Ope
 
 /** Adds the deployer's decision to a plan, and defers the changes that do not happen now. */
 export function withDecision(plan: Plan, decision: UnitDecision | undefined, settings: RuleSettings): Plan {
-  if (decision === undefined || !startsNothing(decision)) return deferChangesAfterFailure({ ...plan, ...(decision && { decision }) });
+  if (decision === undefined || !startsNothing(decision))
+    return reportUninstallAfterFailure(deferChangesAfterFailure({ ...plan, ...(decision && { decision }) }), settings);
   const objects = plan.objects.map((object) => (isDriftCorrected(decision, object) ? object : deferChange(object)));
   const deferredObjects = objects.filter(({ isDeferred, hook }) => isDeferred && hook === undefined);
   const isRoutine = decision.cause === "unchanged";
@@ -74,6 +77,30 @@ export function deferChangesAfterFailure(plan: Plan): Plan {
       : object;
   });
   return { ...plan, objects };
+}
+
+/** Warns if the deployer answers the predicted failure by uninstalling the release. */
+function reportUninstallAfterFailure(plan: Plan, settings: RuleSettings): Plan {
+  const { deployer: controller, declaredAt, name } = plan.unit;
+  const option = controller && findDeployer({ controller })?.findUninstallOnFailure?.(controller);
+  const existingObjects = plan.objects.filter(({ live, removal }) => live?.state === "live" || removal !== undefined);
+  if (option === undefined || existingObjects.length === 0 || !plan.objects.some(isCertainFailure)) return plan;
+  const namesWithData = existingObjects
+    .filter(({ object }) => ["PersistentVolumeClaim", "Namespace", "CustomResourceDefinition"].includes(object.kind))
+    .map(({ object }) => formatObjectKey(object));
+  const losesData = namesWithData.length > 0;
+  const finding = createUnitFinding(
+    {
+      rule: reinstallsRelease,
+      ...declaredAt,
+      unitName: name,
+      ...(losesData ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" }),
+      detail: `uninstall the release, with ${losesData ? formatList(namesWithData) : "all its objects"}: the upgrade fails, and it has ${option}`,
+      advice: "Correct the failure before you push",
+    },
+    settings,
+  );
+  return finding === undefined ? plan : { ...plan, findings: [...plan.findings, finding] };
 }
 
 function deferChange(object: PlannedObject): PlannedObject {

@@ -11,6 +11,8 @@ import type { Rule } from "./rule.ts";
  * Flux does so when the release name, the target namespace, the storage namespace or the chart's name differs from the last release in the
  * live object's status. Without `releaseName`, the name is made from `targetNamespace`, so adding that field renames the release too.
  *
+ * With `upgrade.remediation.strategy: uninstall`, a plan also has this finding if the upgrade will fail.
+ *
  * What to do: keep the old value. For a renamed chart, set `upgrade.chartNameChangeStrategy: InPlaceUpdate`. If you mean to move the
  * release, back up its data first.
  */

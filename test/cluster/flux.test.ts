@@ -1,4 +1,5 @@
 /** A repository applied by Flux's own library, on a dedicated server: where `check` reports a manual edit. */
+import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
@@ -44,4 +45,26 @@ test("apps patched by a root Kustomization have no findings until a manual edit,
     ({ file, range }) => `${path.basename(file)}: ${readFileSync(path.join(root, file), "utf8").split("\n")[range.start.line - 1]?.trim()}`,
   );
   expect(lines).toEqual(["ks.yaml: newTag: 2.1.0", expect.stringMatching(/^cleanup.yaml: schedule:/)]);
+});
+
+test("the hand-over command makes Flux delete what Helm left behind", { timeout }, async () => {
+  const deployer = {
+    apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+    kind: "Kustomization",
+    metadata: { name: "apps", namespace: "default" },
+  };
+  const toManifest = (data: object): string =>
+    JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "inherited", namespace: "default" }, data });
+  const input = toManifest({ mode: "fast" });
+  const { root } = folderWith({ "clusters/apps.yaml": JSON.stringify({ ...deployer, spec: { path: "./apps" } }), "apps/a.yaml": input });
+  const programs = programsIn(root, server, inject("deployers"));
+  await server.create(JSON.parse(toManifest({ mode: "fast", legacy: "on" })), "helm");
+  await programs.must("flux", ["apps", "default"], { input });
+  const { findings } = await check(programs, "apps");
+  expect(findings).toMatchObject([{ code: "left-behind", path: ".data.legacy" }]);
+
+  const environment = { ...process.env, PATH: path.dirname(server.kubectlPath), KUBECONFIG: server.kubeconfig };
+  execFileSync("/bin/sh", ["-c", findings[0]?.command ?? "false"], { env: environment });
+  await programs.must("flux", ["apps", "default"], { input });
+  expect(await programs.must("kubectl", ["get", "configmap/inherited", "-n", "default", "-o", "jsonpath={.data}"])).toBe('{"mode":"fast"}');
 });

@@ -63,6 +63,16 @@ describe("changed templates", () => {
   });
 });
 
+test("a failed upgrade may uninstall the release", async () => {
+  const { findings } = await check("release-reinstall", {
+    [releaseFile]: [
+      / {2}storageNamespace.*?\n(.*upgrade:\n)(.*)/s,
+      "$1    remediation: {retries: 1, strategy: uninstall}\n$2    replicas: -1\n",
+    ],
+  });
+  expect(findings).toContainEqual(expect.stringMatching(/Data loss: .* may uninstall the release, with PersistentVolumeClaim/));
+});
+
 test("a duplicate key fails the post-rendering", async () => {
   const { code, report } = await check("duplicate-key-in-chart");
   expect(report.findings.filter(({ severity }) => severity === "error")).toMatchObject([

@@ -22,6 +22,8 @@ export interface ObjectDiff {
 export function createDiffPlanRequest(useColor: boolean, onDiff: (diff: ObjectDiff) => void): PlanRequest {
   return {
     states: true,
+    // The plans of a Flux commit arrive together, so their unchanged objects must not hold states either.
+    detailsFor: ({ action }) => action !== "unchanged",
     transformPlan(plan) {
       for (const plannedObject of plan.objects) {
         const diff = printObjectDiff(plan, plannedObject, useColor);

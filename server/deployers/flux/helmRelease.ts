@@ -62,6 +62,14 @@ export const fluxHelmRelease: Deployer = {
     return { dependencies: readDependencies(controller), awaitedObjects: [], createdNamespace };
   },
   getEffectOfFailure,
+  findUninstallOnFailure({ value }) {
+    const remediation = valueAt(value, "spec", "upgrade", "remediation");
+    const remediates = (valueAt(remediation, "retries") ?? 0) !== 0 || valueAt(remediation, "remediateLastFailure") === true;
+    const onlyRetries = stringAt(value, "spec", "upgrade", "strategy", "name") === "RetryOnFailure";
+    return remediates && !onlyRetries && stringAt(remediation, "strategy") === "uninstall"
+      ? "upgrade.remediation.strategy: uninstall"
+      : undefined;
+  },
   chooseApplyMethod,
   policy: createApplyPolicy,
   getPrunePolicy,

@@ -90,7 +90,8 @@ function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["cha
   if (valueAt(live, "status", "observedGeneration") !== valueAt(live, "metadata", "generation")) return undefined;
   // A different digest proves nothing, because Go may print the same values differently.
   if (chart.valuesDigest === undefined || chart.valuesDigest !== lastDigest) {
-    if (differs("values")) return upgradeBecause("the values change");
+    // Encrypted values and variables differ from the live ones even if they have not changed.
+    if (differs("values")) return chart.valuesDigest === undefined ? undefined : upgradeBecause("the values change");
     if ([manifest, live].some((object) => listAt(object, "spec", "valuesFrom").length > 0) || attemptedDigest !== lastDigest)
       return undefined;
   }
