@@ -29,7 +29,6 @@ import {
   isSameApplySetIds,
   type ObjectLocation,
 } from "./applySet.ts";
-import { reportLateNamespace } from "./lateNamespace.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
   buildSnapshot,
@@ -208,8 +207,7 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
     const objectSnapshots = buildSnapshots(file, document, facts);
     const findings = objectSnapshots.flatMap((snapshot, objectIndex) => {
       if (snapshot === undefined) return [];
-      const orderFindings = facts[objectIndex]?.precedesNamespace ? reportLateNamespace(snapshot) : [];
-      const validFindings = [...orderFindings, ...checkSnapshot(snapshot)].filter(
+      const validFindings = checkSnapshot(snapshot).filter(
         (finding) => gaps === undefined || isValidDespiteSyntaxErrors(snapshot, finding, gaps),
       );
       return validFindings.map((finding) => toDocumentFinding(finding, file, objectIndex, facts[objectIndex]?.duplicate));

@@ -1,5 +1,6 @@
 /** What an apply does to one object, in a form small enough to keep for every object after its snapshot is dropped. */
 
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { difference, intersection, isEmpty, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { measureChangeExtent } from "../../shared/ownership/changedFields.ts";
@@ -18,6 +19,7 @@ import { listOverwrittenFields, predict } from "../../shared/ownership/predict.t
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInputs.ts";
 import { unknownLastReleaseCaveat } from "../../shared/ownership/unpatchedFields.ts";
+import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { describeApplierOfObject } from "../features/applierText.ts";
 import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
@@ -90,7 +92,7 @@ function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: stri
       reason: `Helm 3 may also ${possibleReset}, if its last release set them`,
       nextStep: readReleaseAdvice,
     });
-  // Without a schema, a conflict inside a list goes unnoticed. That takes a changed object on which another manager owns list items.
+  // Without a schema, a conflict inside a list goes unnoticed. That takes a change, and a list in which another manager owns items.
   if (action === "update" && kind.schemaSource === "deduced" && live.state === "live" && hasForeignListItems(snapshot, live.live))
     caveats.push({
       cause: "no-schema",
@@ -102,11 +104,12 @@ function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: stri
 
 function hasForeignListItems(snapshot: Snapshot, { managedFields }: LiveObject): boolean {
   const ownEntry = findAppliersManagedFieldsEntry(snapshot);
+  const isInSentList = (path: FieldPath): boolean => {
+    const itemIndex = path.findIndex(({ kind }) => kind !== "field");
+    return itemIndex >= 0 && valueAtPath(snapshot.object.value, path.slice(0, itemIndex), snapshot.kind.type) !== undefined;
+  };
   return managedFields.some(
-    (entry) =>
-      entry !== ownEntry &&
-      entry.subresource !== "status" &&
-      [...iteratePaths(entry.fields)].some((path) => path.some(({ kind }) => kind !== "field")),
+    (entry) => entry !== ownEntry && entry.subresource !== "status" && [...iteratePaths(entry.fields)].some(isInSentList),
   );
 }
 

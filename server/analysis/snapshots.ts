@@ -57,14 +57,13 @@ export interface ResolvedApplier {
   readonly timestamps: readonly (string | number)[];
 }
 
-export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "definesKind" | "keepsLiveCrd"> {
+export interface SnapshotFacts
+  extends Pick<Snapshot, "applier" | "namespaceProblem" | "precedesNamespace" | "definesKind" | "keepsLiveCrd"> {
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
   /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD, from a chart's `crds/` or an earlier unit. */
   readonly installsCrdFirst?: true;
-  /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */
-  readonly precedesNamespace?: true;
   readonly storedLiveAnswer: SavedObjectOrLiveAnswer;
   readonly duplicate: DuplicateObject | undefined;
   /** When these facts were computed. */
@@ -228,6 +227,7 @@ export function buildSnapshot(
     names,
     now,
     ...(definesKind && { definesKind }),
+    ...(facts.precedesNamespace && { precedesNamespace: true }),
     ...(facts.keepsLiveCrd && { keepsLiveCrd: true }),
     ...resolveDeployerFields(facts, manifestObject.value, effectiveAnswer),
     ...(rendered !== undefined && { rendered }),

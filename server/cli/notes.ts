@@ -71,8 +71,9 @@ function noteInferredManager(subject: string, applier: Applier): StderrNote[] {
 }
 
 /** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */
-function noteMissingSchema({ object, live, schemaSource }: SentObject): StderrNote[] {
+function noteMissingSchema({ object, live, schemaSource, action, caveats }: SentObject): StderrNote[] {
   if (live.state !== "live" || schemaSource !== "deduced") return [];
+  if (action !== "notChecked" && action !== "fail" && caveats.length === 0) return [];
   const format = (subjectText: string): string =>
     `lists not checked: ${subjectText}; no schema found, give the CustomResourceDefinition with --crds FILE`;
   return [{ group: "schema", subject: formatObjectKey(object), text: format }];

@@ -1,5 +1,6 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { hasNamespaceMismatch, lacksRequiredNamespace } from "../../shared/ownership/outcome.ts";
+import { getClusterLookupNamespace } from "../../shared/ownership/sentObject.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { describeNamespaceOrigin } from "../../shared/ownership/words.ts";
 import type { Rule } from "./rule.ts";
@@ -58,8 +59,18 @@ export const namespaceMissing: Rule = {
   code: "namespace-missing",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const { live, namespaceProblem } = snapshot;
-    if (namespaceProblem !== "missing" || live.state !== "absent" || live.source.from !== "cluster") return;
+    const { live, namespaceProblem, precedesNamespace, policy, object } = snapshot;
+    if (live.state !== "absent" || live.source.from !== "cluster") return;
+    // A policy means that Helm, Flux or Argo CD applies the object, and those create Namespaces first.
+    if (precedesNamespace && policy === undefined)
+      report({
+        path: fieldPath("metadata", object.namespace === undefined ? "name" : "namespace"),
+        severity: "warning",
+        verdict: "failsIf",
+        detail: `the first time: kubectl sends this object before it creates namespace ${getClusterLookupNamespace(live.source)}`,
+        advice: "Put the Namespace first, or apply twice",
+      });
+    if (namespaceProblem !== "missing") return;
     report({
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",

@@ -56,6 +56,8 @@ export interface Snapshot {
   readonly sharedWith?: { readonly name: string; readonly keepAnnotation: string } | undefined;
   /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
   readonly namespaceProblem?: "missing" | "terminating";
+  /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */
+  readonly precedesNamespace?: true;
   /** The namespace from a flag such as `kubectl apply -n`. An object in a different namespace is rejected. */
   readonly namespaceFlag?: string;
   /** Whether this file, or another file in the same check, contains the CRD for the object's kind. */

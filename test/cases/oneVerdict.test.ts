@@ -1,4 +1,5 @@
 /** The editor and the command line give one verdict. Above all, an all-clear in either means an unchanged plan without gaps. */
+
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
@@ -9,6 +10,7 @@ import { buildUnitTree } from "../../server/views/unitTree.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { cli } from "../support/cli.ts";
 import { liveCluster } from "../support/cluster.ts";
+import { folderWith } from "../support/folder.ts";
 import { startSession } from "../support/session.ts";
 import { now, objectOf } from "../support/snapshots.ts";
 import { applierOf, cases, describedKind, has, readCase } from "./page.ts";
@@ -173,4 +175,18 @@ spec:
   const ciReports = await Promise.all(["markdown", "github", "gitlab", "sarif"].map(check));
   for (const output of [status?.tooltip, JSON.stringify(tree), text, JSON.stringify(json.units), ...ciReports])
     expect(output).toContain("may also cut replicas from 9 to 1");
+});
+
+test.each([
+  ["a list in which another manager owns an item", "size: 1, items: [{name: a, size: 2}]", "1 to update, 1 not checked"],
+  ["no such list", "size: 2", "1 to update; no findings"],
+])("a change to a kind without a schema may conflict if it has %s", async (_, spec, summary) => {
+  const thing = (metadata: string, fields: string): string =>
+    `apiVersion: unknown.dev/v1\nkind: Thing\nmetadata: {name: a, namespace: shop${metadata}}\nspec: {${fields}}\n`;
+  const entry = (manager: string, fields: string): string =>
+    `{manager: ${manager}, operation: Apply, apiVersion: unknown.dev/v1, fieldsType: FieldsV1, fieldsV1: {"f:spec": {${fields}}}}`;
+  const entries = [entry("ci", '"f:size": {}'), entry("ops", `"f:items": {'k:{"name":"a"}': {"f:size": {}}}`)];
+  const live = thing(`, managedFields: [${entries.join(", ")}]`, "size: 1, items: [{name: a, size: 1}]");
+  const { root } = folderWith({ "a.yaml": thing("", spec), "live.yaml": live });
+  expect((await cli("check -f a.yaml --live live.yaml --field-manager ci", { cwd: root })).stdout).toContain(summary);
 });
