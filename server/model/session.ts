@@ -76,12 +76,12 @@ export interface SessionOptions {
   readonly trusted: boolean;
   /** Identities of the clusters that the user is connected to; absent where the editor has no way to connect. */
   readonly connected?: readonly string[];
-  /** The initial kubeconfig context overrides. See `Session.setContextOverrides`. */
+  /** The initial kubeconfig context overrides. See `SessionHost.setContextOverrides`. */
   readonly contexts?: Readonly<Record<string, string>>;
   readonly files: WorkspaceFiles;
   /** Renders the units that files belong to. If absent, such files are not checked. */
   readonly renderings?: OpenFileUnitQueries & Partial<Pick<UnitCatalog, "findUnitsDeclaredIn" | "discover">>;
-  /** Makes the service of `Session.createService`, given the session's current options. */
+  /** Makes the service of `SessionHost.createService`, given the session's current options. */
   readonly openService?: (options: SessionOptions) => OwnershipService;
   /** Loads the cluster module on first use. Absent in offline mode. */
   readonly cluster?: () => Promise<Cluster>;
@@ -193,8 +193,14 @@ export interface LocatedFix extends Pick<PlannedFix, "furtherFiles" | "isShared"
   readonly version: number;
 }
 
-/** The analysis pipeline: takes documents and answers queries, always about the latest text. */
-export interface Session {
+/** The analysis pipeline of the editor and of the commands that look at single objects. */
+export interface Session extends SessionHost, EditorQueries {}
+
+/** The short-lived session in which a service plans a unit. */
+export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "waitForLiveReads" | "dispose"> {}
+
+/** Tells a session what has changed. */
+export interface SessionHost {
   open(file: SourceFile): void;
   change(uri: string, text: string, version: number): void;
   save(uri: string): void;
@@ -216,15 +222,19 @@ export interface Session {
   filesChanged(changedPaths?: readonly string[]): void;
   /** A service for files that are not open, with this session's settings and connections. The caller disposes it. */
   createService(): OwnershipService;
-  /** Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are analyzed. */
-  openRenderedUnit(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): string;
   /** Invalidates all caches and rereads objects, schemas and files. */
   refresh(): void;
+  /** Resolves when all permitted live reads for a visible file have succeeded or failed. */
+  waitForLiveReads(uri: string): Promise<void>;
+  /** Calls the listener when results for files change without an edit. Returns an unsubscribe function. */
+  onRefresh(listener: (uris: readonly string[]) => void): () => void;
+  dispose(): void;
+}
 
-  getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
-  getObjects(uri: string): Promise<readonly ObjectReport[]>;
-  /** Returns the plans of the units that a file belongs to or declares. A shared kustomize base gets one plan per candidate overlay. */
-  getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
+/** Plans whole units, once their inputs are open and the live objects are read. */
+export interface UnitPlanner {
+  /** Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are analyzed. */
+  openRenderedUnit(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): string;
   readonly listLiveObjects: ListLiveObjects;
   /** The plan of a unit that consists of these open files and renderings. */
   planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan>;
@@ -236,6 +246,19 @@ export interface Session {
     request: { readonly unit: ApplyUnit; readonly generator: DeployerObjectInFile; readonly planned: PlannedObject },
     options: PlanOptions,
   ): Promise<Plan | undefined>;
+  /**
+   * Like `EditorQueries.readReleaseAt`, for a named release in a file's cluster. `knownAnswer`: the result of a read that the
+   * caller has made.
+   */
+  readRelease(uri: string, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
+}
+
+/** Answers questions about open files, always for the latest text. */
+export interface EditorQueries {
+  getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
+  getObjects(uri: string): Promise<readonly ObjectReport[]>;
+  /** Returns the plans of the units that a file belongs to or declares. A shared kustomize base gets one plan per candidate overlay. */
+  getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
   /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */
   hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
   /** The field managers of the lines in a range, at most one entry per line. */
@@ -268,11 +291,6 @@ export interface Session {
   listHelmReleases(uri: string): Promise<readonly DiscoveredRelease[]>;
   /** Reads the Helm release Secret for the object at an offset. Returns an error message on failure. */
   readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
-  /**
-   * Like `readReleaseAt`, for a named release in a file's cluster. `knownAnswer`: the result of a read that the
-   * caller has made.
-   */
-  readRelease(uri: string, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
   /** Predicts how a write request would change the live state of the object at an offset. Sends nothing to the cluster. */
   explainWriteAt(uri: string, offset: number, write: UserWriteRequest): Promise<ExplainedWrite>;
   /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
@@ -281,11 +299,6 @@ export interface Session {
   menuAt(uri: string, offset: number): Promise<LocatedStatusMenu | undefined>;
   /** The cluster that a file is compared with, as its kubeconfig describes it. */
   getTarget(uri: string): Promise<TargetClusterResponse>;
-  /** Resolves when all permitted live reads for a visible file have succeeded or failed. */
-  waitForLiveReads(uri: string): Promise<void>;
-  /** Calls the listener when results for files change without an edit. Returns an unsubscribe function. */
-  onRefresh(listener: (uris: readonly string[]) => void): () => void;
-  dispose(): void;
 }
 
 /** A code lens above an object: the apply summary or the dry-run check. */

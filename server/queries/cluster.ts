@@ -3,14 +3,14 @@
 import { findBundledKindByName } from "../../shared/schema/kindNames.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { findHelmReleaseOfObject } from "../live/releases.ts";
-import type { Session } from "../model/session.ts";
+import type { EditorQueries, UnitPlanner } from "../model/session.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
 import { buildLiveObjectDocument, previewMigration } from "./liveDocuments.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
 import { explainUserWriteRequest } from "./writes.ts";
 
 export type ClusterQueries = Pick<
-  Session,
+  EditorQueries & UnitPlanner,
   | "getLiveObject"
   | "findKind"
   | "migrationAt"

@@ -8,7 +8,7 @@ import { listObjects } from "../analysis/fileObjects.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions } from "../model/plan.ts";
-import type { Session } from "../model/session.ts";
+import type { EditorQueries, UnitPlanner } from "../model/session.ts";
 import { withDecisionForFile } from "../plan/decision.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { createUnrenderedGap, listOmittedObjectGaps, planUnitRendering } from "../plan/planBuild.ts";
@@ -25,7 +25,7 @@ import { addLeaveFixesToObjects } from "./leaveFields.ts";
 import { planFileRewrites } from "./rewrites.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
 
-export type PlanQueries = Pick<Session, "getPlans" | "objectKeyAt" | "planUnit">;
+export type PlanQueries = Pick<EditorQueries, "getPlans" | "objectKeyAt"> & Pick<UnitPlanner, "planUnit">;
 
 export function createPlanQueries(context: QueryContext): PlanQueries {
   const { builds, withFile, withObjectAt, getUpToDateFile } = context;

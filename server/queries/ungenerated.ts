@@ -14,13 +14,13 @@ import { hasCascadingDeletion, unitDiscoveries } from "../deployers/registry.ts"
 import { getTargetId } from "../documents/targets.ts";
 import { formatKindNamespaceName } from "../files/indexedFile.ts";
 import { readObjectKey } from "../live/liveStore.ts";
-import type { Session } from "../model/session.ts";
+import type { UnitPlanner } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { planRemovedObjects, toDeletionGap } from "../plan/planDeletions.ts";
 import type { QueryContext } from "./context.ts";
 import { createPlanContext } from "./plans.ts";
 
-export type GeneratorDeletionQueries = Pick<Session, "planUngenerated">;
+export type GeneratorDeletionQueries = Pick<UnitPlanner, "planUngenerated">;
 
 export function createGeneratorDeletionQueries(context: QueryContext): GeneratorDeletionQueries {
   const { live } = context.sources;

@@ -11,7 +11,7 @@ import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusterAccess } from "../live/clusters.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
-import type { Session, SessionOptions } from "../model/session.ts";
+import type { PlanningSession, SessionOptions } from "../model/session.ts";
 import { getUnitOrdering } from "../plan/commit/unitOrder.ts";
 import { skipIfMeantForOtherCluster } from "../plan/otherEnvironment.ts";
 import { applyScope } from "../plan/scope.ts";
@@ -40,7 +40,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   const getFilesForUnit = createUnitFilesFactory(files, inputs);
   const { cluster: loadCluster } = options;
   let clusterPromise: Promise<Cluster> | undefined;
-  let generatorSession: Session | undefined;
+  let generatorSession: PlanningSession | undefined;
   let gitOpsScan: Promise<unknown> | undefined;
   let hasIndexed = false;
 
@@ -97,7 +97,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     await catalog.discover({ open: inputTextsByPath, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
   }
 
-  const getSession = (): Session => (generatorSession ??= planner.openSession(undefined));
+  const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
   const commitContext: CommitContext = {
     getSettings: planner.getRuleConfig,
     async isMissing(file, { apiVersion, kind, namespace = "", name }) {

@@ -7,7 +7,7 @@ import { listDeployerObjects } from "../catalog/deployerObjects.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { findObjectGenerator } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
-import type { Session } from "../model/session.ts";
+import type { PlanningSession } from "../model/session.ts";
 import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
@@ -17,7 +17,7 @@ import type { UnitSelection } from "./selectUnits.ts";
  */
 export async function planGeneratorDeletions(
   { render }: Planner,
-  getSession: () => Session,
+  getSession: () => PlanningSession,
   { unit: parent, inputs }: UnitSelection,
   plan: Plan,
   options: PlanOptions,

@@ -10,7 +10,7 @@ import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
 import type { InputFileText, Plan, PlanOptions } from "../model/plan.ts";
-import type { Session } from "../model/session.ts";
+import type { PlanningSession } from "../model/session.ts";
 import { listPrerequisites, type Prerequisite } from "../plan/commit/prerequisites.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { createSourceTexts } from "../plan/sourceTexts.ts";
@@ -27,7 +27,7 @@ export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
   /** The rule severities and ignores for a file. */
   getRuleConfig(file: string): Pick<Snapshot, "levels" | "ignores">;
-  openSession(rendered: RenderedUnit | undefined, options?: PlanOptions): Session;
+  openSession(rendered: RenderedUnit | undefined, options?: PlanOptions): PlanningSession;
 }
 
 export interface PlannedSelection {
@@ -186,10 +186,10 @@ function isNamedUnit({ unit: { source }, inputs, isRequested }: UnitSelection): 
 const maxFileBytes = 10 * 1024 * 1024;
 
 async function withSession(
-  session: Session,
+  session: PlanningSession,
   inputs: readonly InputFileText[],
   { signal }: PlanOptions,
-  createPlan: (session: Session, uris: readonly string[]) => Promise<Plan>,
+  createPlan: (session: PlanningSession, uris: readonly string[]) => Promise<Plan>,
 ): Promise<Plan> {
   const disposeSession = (): void => session.dispose();
   signal?.addEventListener("abort", disposeSession);
@@ -206,7 +206,7 @@ async function withSession(
 }
 
 async function planAfterClusterReads(
-  session: Session,
+  session: PlanningSession,
   unit: ApplyUnit,
   uris: readonly string[],
   options: PlanOptions,

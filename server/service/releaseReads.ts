@@ -7,7 +7,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { LastReleaseReader, ReleaseReadResult } from "../live/chartTargets.ts";
 import { describeRelease } from "../live/releases.ts";
 import type { PlanOptions } from "../model/plan.ts";
-import type { Session } from "../model/session.ts";
+import type { PlanningSession } from "../model/session.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import type { RenderContext } from "../render/renderer.ts";
 
@@ -15,7 +15,7 @@ export interface HelmReleaseReader {
   /** Render options that let Helm reuse the values stored in the last release. */
   readonly renderContext: Pick<RenderContext, "readLastRelease">;
   /** Gives the session the last manifest of each release that the objects of these files belong to. */
-  loadLastReleaseManifests(session: Session, uris: readonly string[]): Promise<void>;
+  loadLastReleaseManifests(session: PlanningSession, uris: readonly string[]): Promise<void>;
 }
 
 export function createHelmReleaseReader(

@@ -27,7 +27,7 @@ import { createLiveObjectStore } from "../live/liveStore.ts";
 import { createNamespaceChecker } from "../live/namespaces.ts";
 import { createLiveObjectListCache } from "../live/objectLists.ts";
 import { createHelmReleaseStore } from "../live/releases.ts";
-import type { Session, SessionOptions } from "../model/session.ts";
+import type { Session, SessionOptions, UnitPlanner } from "../model/session.ts";
 import { createQueries } from "../queries/queries.ts";
 import { createDryRuns } from "../queries/verifications.ts";
 import { createBuilds, extendAnalysisWithBuilds } from "../units/builds.ts";
@@ -43,7 +43,7 @@ const clockResolutionMs = 15_000;
 /** The age in ms above which a live object is reread on edit, on becoming visible, and on save. */
 const maxLiveAgeMs = { edit: 30_000, view: 5_000, save: 0 };
 
-export function createSession(options: SessionOptions): Session {
+export function createSession(options: SessionOptions): Session & UnitPlanner {
   const {
     files: disk,
     now,
