@@ -3,14 +3,17 @@
  * whole unit is rendered and compared with the deployer's inventory. Each missing object is then read from the cluster, since an annotation
  * may protect it. Invariants: no other result waits for this work, and a folder is not rendered until its inventory is known.
  */
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit, NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isTrackedBy, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { Deployer, TrackingOwner } from "../deployers/deployer.ts";
@@ -20,6 +23,7 @@ import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../documents/targets.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
+import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
 import { belongsToRelease, type Inventory, type InventoryLookup } from "../live/inventories.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import { deletionLosesData } from "../rules/removesObject.ts";
@@ -61,7 +65,7 @@ export interface Removals {
   /** See `CascadedRemovals.keys`. */
   readonly cascadeKeysToRead: readonly ObjectKey[];
   /** Why the list of removals may be incomplete. */
-  readonly gap: NotCheckedReason | undefined;
+  readonly gaps: readonly NotCheckedReason[];
 }
 
 export interface PruningOptions {
@@ -143,11 +147,12 @@ export function createPruneAnalyzer(
       release === undefined
         ? controller !== undefined && isTrackedBy(controller, object, config.settings)
         : belongsToRelease(release, object);
-    const unreadNames: string[] = [];
+    const unreadKeysByCause = new Map<GapCause, ObjectKey[]>();
     const objects = missing.flatMap(({ key, successor }): readonly RemovedObject[] => {
       const answer = live.answer(target, key);
       const object = getUpToDateLiveObject(answer);
-      if (object === undefined && answer.state !== "absent" && answer.state !== "noSuchKind") unreadNames.push(formatObjectKey(key));
+      if (object === undefined && answer.state !== "absent" && answer.state !== "noSuchKind")
+        getOrCompute(unreadKeysByCause, getGapCauseOfRead(answer), () => []).push(key);
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
       const cause = summary.findDisablingHelmValue?.(key);
@@ -164,10 +169,11 @@ export function createPruneAnalyzer(
       ];
     });
     const isPruningEnabled = deployer.getPrunePolicy(config, null).notPrunedReason === undefined;
-    const gap = isPruningEnabled
-      ? (describeUnreadObjects(unreadNames) ?? inventory.gap ?? describeIncompleteDiff(incompleteReason))
-      : undefined;
-    return mergeCascadedRemovals(objects, findCascadedRemovals(live, target, objects, summary?.objects ?? []), gap);
+    // All gaps are listed, so that putting one out of scope hides no other.
+    const gaps = isPruningEnabled
+      ? [...Array.from(unreadKeysByCause, describeUnreadObjects), inventory.gap, describeIncompleteDiff(incompleteReason)]
+      : [];
+    return mergeCascadedRemovals(objects, findCascadedRemovals(live, target, objects, summary?.objects ?? []), gaps);
   }
 
   function getInventoryComparison(file: OpenFile, controller: DeployerObject | undefined): InventoryComparison | undefined {
@@ -243,21 +249,21 @@ export function createPruneAnalyzer(
 export function mergeCascadedRemovals(
   directRemovals: readonly RemovedObject[],
   cascade: CascadedRemovals,
-  gap: NotCheckedReason | undefined,
+  gaps: readonly (NotCheckedReason | undefined)[],
 ): Removals {
   return {
     objects: [...directRemovals, ...cascade.objects.filter(deletionLosesData)],
     cascadedWithoutDataLoss: cascade.objects.filter((removal) => !deletionLosesData(removal)),
     cascadeKeysToRead: cascade.keysToRead,
-    gap: gap ?? cascade.gap,
+    gaps: [...gaps, cascade.gap].filter((gap) => gap !== undefined),
   };
 }
 
-function describeUnreadObjects(objectNames: readonly string[]): NotCheckedReason | undefined {
-  if (objectNames.length === 0) return undefined;
+function describeUnreadObjects([cause, keys]: readonly [GapCause, readonly ObjectKey[]]): NotCheckedReason {
   return {
-    cause: "no-live-object",
-    reason: `${formatList(objectNames)}, no longer in the files, could not be read`,
+    cause,
+    kinds: [...new Set(keys.map(({ kind }) => kind))],
+    reason: `${formatList(keys.map(formatObjectKey))}, no longer in the files, could not be read`,
     nextStep: "Check with kubectl whether that still exists",
   };
 }

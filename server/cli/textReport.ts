@@ -148,8 +148,9 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
 export function describeFailures(plans: readonly Plan[], formatObjects: (count: number) => string): string {
   const unitCount = plans.filter(willUnitFail).length;
   const objectCount = summarize(plans).counts.fail - unitCount;
-  if (unitCount === 1 && plans.length === 1) return "Apply will fail";
-  const subjects = [unitCount > 0 && `${unitCount} of ${plans.length} apply units`, objectCount > 0 && formatObjects(objectCount)].filter(
+  const totalCount = plans.filter(({ objects, findings, gaps }) => objects.length + findings.length + gaps.length > 0).length;
+  if (unitCount === 1 && totalCount === 1) return "Apply will fail";
+  const subjects = [unitCount > 0 && `${unitCount} of ${totalCount} apply units`, objectCount > 0 && formatObjects(objectCount)].filter(
     Boolean,
   );
   return subjects.length === 0 ? "Apply will fail" : `Apply will fail for ${subjects.join(" and ")}`;

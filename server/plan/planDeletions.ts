@@ -20,15 +20,13 @@ export function planDeletions(
   const removals = context.sources.pruning.getRemovals(appliedFile);
   if (removals === undefined) return {};
   const objects = planRemovedObjects(context, appliedFile, removals, texts, options);
-  const { gap } = removals;
-  const outcomes =
-    gap === undefined || gap.cause === "unlisted-kinds"
-      ? []
-      : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
-  // If no object could be checked, the plan already says so, and a gap for the deletions would add nothing.
-  if (gap === undefined || (outcomes.length > 0 && outcomes.every((outcome) => outcome?.action === "notChecked"))) return { objects };
+  const outcomes = removals.gaps.length === 0 ? [] : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
+  // If no object could be checked, the plan already says so. A refusal does not count: it concerns one kind, which may be out of scope.
+  const isNothingChecked =
+    outcomes.length > 0 && outcomes.every((outcome) => outcome?.notChecked !== undefined && outcome.notChecked.cause !== "not-permitted");
+  if (isNothingChecked) return { objects };
   const location = appliedFile.unit?.declaredAt ?? { file: getPlanFileName(appliedFile), range: { start: 0, end: 0 } };
-  return { objects, gaps: [toDeletionGap(gap, location)] };
+  return { objects, gaps: removals.gaps.map((gap) => toDeletionGap(gap, location)) };
 }
 
 export function toDeletionGap(gap: NotCheckedReason, location: SourceLocation): NotCheckedReason & SourceLocation {

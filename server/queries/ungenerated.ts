@@ -122,14 +122,13 @@ export function createGeneratorDeletionQueries(context: QueryContext): Generator
         reason: `${policy.unit} may no longer generate ${formatList(possibleDeletionKeys.map(formatObjectKey))}`,
         nextStep: generator.previewAdvice,
       };
-      const allRemovals = mergeCascadedRemovals(
-        removals,
-        findCascadingDeletions(),
-        listingGap ?? (possibleDeletionKeys.length > 0 && policy.notPrunedReason === undefined ? uncertaintyGap : undefined),
-      );
-      if (removals.length === 0 && allRemovals.gap === undefined) return undefined;
+      const allRemovals = mergeCascadedRemovals(removals, findCascadingDeletions(), [
+        listingGap,
+        possibleDeletionKeys.length > 0 && policy.notPrunedReason === undefined ? uncertaintyGap : undefined,
+      ]);
+      if (removals.length === 0 && allRemovals.gaps.length === 0) return undefined;
       const texts = new Map([[file, text]]);
-      const gaps = allRemovals.gap ? [toDeletionGap(allRemovals.gap, { file, range })] : [];
+      const gaps = allRemovals.gaps.map((gap) => toDeletionGap(gap, { file, range }));
       return assemblePlan(unit, [{ objects: planRemovedObjects(planContext, generatorFile, allRemovals, texts, options), gaps, texts }]);
     },
   };

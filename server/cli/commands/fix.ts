@@ -33,7 +33,7 @@ export const fixCommand: CliCommand<FixOptions> = {
     "Make them in an overlay": "-k overlays/prod --write",
     "Turn a kubectl get export into a manifest": "-f web.yaml --unowned --write",
   },
-  notes: "Exit codes: 0 done, 2 bad usage or input, 3 cluster unreachable (both write nothing), 74 a file could not be written.",
+  notes: "Exit codes: 0 done, 2 bad usage or input, 3 no answer or no permission (both write nothing), 74 a file could not be written.",
   flags: [
     ...sharedFlags.flags,
     { name: "unowned", description: "remove server-set fields and fields that only other managers own" },
