@@ -90,7 +90,7 @@ test("a single file of a base covers only its own objects", async () => {
 });
 
 describe.each([
-  ["a kustomization that cannot be built", { "other/kustomization.yaml": "resources: [missing.yaml]\n" }],
+  ["a kustomization with a plugin", { "other/kustomization.yaml": "generators: [plugin.yaml]\n" }],
   ["a chart without a release", { "other/Chart.yaml": "apiVersion: v2\nname: other\nversion: 1.0.0\n" }],
   ["a templated helmfile", { "other/helmfile.yaml": "releases:\n{{ range .Values.apps }}\n- name: {{ . }}\n{{ end }}\n" }],
 ])("%s", (_, files) => {
