@@ -65,7 +65,7 @@ const overlays: Readonly<Record<string, readonly HandEdit[]>> = {
     {
       kubectl: scale("store"),
       at: "overlays/prod/bigger.yaml: replicas: 6",
-      fixes: ["Write null for replicas (9 stays; 1 in a new cluster)", "Use the live value 9"],
+      fixes: ["Write null for replicas (9 stays; 1 in a new cluster)", "Use the live value 9 (pins a moving value)"],
     },
     { kubectl: "set env deployment/store --containers=web MODE=closed", at: "base/access.yaml: host: shop.example.org", fixes: [] },
     {

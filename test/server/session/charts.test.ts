@@ -117,7 +117,7 @@ test("findings, hovers and fixes are located at the value or the template line",
 
   const hover = async (name: string, text: string, word: string) => (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
   expect(await hover(environment, prod, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (Update, scale)");
-  expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (Update, scale) · in store");
+  expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (Update, scale)");
   expect(await hover(web, template, "minReady")).toBe(
     "Set by kubectl edit · `kubectl-edit` (Update)  \nRemove it from the file and it stays 9",
   );
@@ -125,8 +125,12 @@ test("findings, hovers and fixes are located at the value or the template line",
   // It is overridden elsewhere, so it affects no object.
   expect(await hover("shop/values.yaml", values, "replicas")).toBeUndefined();
 
-  const [fix] = await it.session.fixesAt(environment, rangeOf(prod, '"replicas"'));
-  expect(fix).toMatchObject({ title: "Use the live value 5", edits: [{ range: rangeOf(prod, "3"), newText: "5" }] });
+  const fixes = await it.session.fixesAt(environment, rangeOf(prod, '"replicas"'));
+  expect(fixes[0]?.drawback).toBeUndefined();
+  expect(fixes.at(-1)).toMatchObject({
+    title: "Use the live value 5 (pins a moving value)",
+    edits: [{ range: rangeOf(prod, "3"), newText: "5" }],
+  });
 });
 
 test("diagnostics refresh when a release is configured or removed", async () => {
