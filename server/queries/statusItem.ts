@@ -1,8 +1,10 @@
 /** The status bar item for a set of plans. Its icon and its verdict come from their summary. */
+
 import type { StatusBarState, StatusIcon } from "../../shared/messages.ts";
+import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
 import { findMostCommonString, formatCount, formatList, pluralize, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { Plan, PlanAction, PlannedObject } from "../model/plan.ts";
-import { summarize } from "../plan/summary.ts";
+import { isUnitFailure, summarize } from "../plan/summary.ts";
 import { applierQuestion, describeSummary, explainUncheckedObject, getPlaceName, needsApplierChoice } from "../plan/verdicts.ts";
 
 export interface PlanStatus extends StatusBarState {
@@ -30,7 +32,14 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   const leadingObjects = objects.filter(({ action, live }) => action === outcome && live !== undefined && "source" in live);
   const places = listDistinct((leadingObjects.length > 0 ? leadingObjects : objects).map(getPlaceName));
   const appliers = listDistinct(objects.map(({ appliedBy }) => appliedBy));
-  const detail = deletionText ?? describeMostCommonReason(plans, objects) ?? plans[0]?.warnings[0] ?? describeProgress(objects);
+  // The line on which a unit fails may be in a file that is not open.
+  const failure = plans.flatMap(({ findings }) => findings).find(isUnitFailure);
+  const detail =
+    (failure && composeFindingHeadline(failure)) ??
+    deletionText ??
+    describeMostCommonReason(plans, objects) ??
+    plans[0]?.warnings[0] ??
+    describeProgress(objects);
   const lines = ["Read-only: never applies anything", appliers.length === 0 ? [] : `Applied ${formatList(appliers, 2)}`, detail ?? []];
   const obstacle = outcome === "fail" ? undefined : findObstacle(objects, outcome === "notChecked");
   const hasVerdict = obstacle?.text === undefined && (outcome !== "notChecked" || counts.unchanged > 0);

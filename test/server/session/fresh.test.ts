@@ -99,7 +99,7 @@ test("a stale object shows its age, has no findings, and does not affect other d
   expect(await one.codes()).toEqual(["api apply-conflict"]);
   const status = await one.session.getStatus("web.yaml");
   expect(status?.text).toBe("1 apply conflict · test");
-  expect(status?.tooltip).toContain("1 object: last read 3 minutes ago: 10.0.0.1 cannot be reached");
+  expect(status?.tooltip).toContain("1 object: stale, read 3 minutes ago: 10.0.0.1 cannot be reached");
   const hover = await one.session.hoverAt("web.yaml", named("api").length + 4 + manifest.indexOf("replicas: 3"));
   expect(hover?.markdown).toContain("Possibly outdated, last read 3 minutes ago: 10.0.0.1 cannot be reached");
   expect(hover?.markdown).not.toContain("Apply will");
