@@ -50,7 +50,7 @@ export const run: () => Promise<void> = suite({
 
   "the preview of a first install creates the chart's CRDs and their objects": async () => {
     await open("lights/Chart.yaml");
-    await shows(statusItem, "lights: 2 new objects");
+    await shows(statusItem, "lights: 2 to create");
     await shows(lens, "Install of lights: 2 to create");
     await picture("first-install-status");
     await openPreview("Install of lights: 2 to create", "lights: 2 to create");

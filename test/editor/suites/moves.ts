@@ -14,8 +14,8 @@ export const run: () => Promise<void> = suite({
     const document = await open("chart.yaml");
     void vscode.commands.executeCommand("fieldOwnership.connect");
     await agreeToConnect("admin");
-    await eventually("the answer", async () => assert.equal(await statusBar(), "no change · admin"));
-    await showTooltip("no change", "Helm's last release isn't read");
+    await eventually("the answer", async () => assert.equal(await statusBar(), "1 unchanged, 1 not checked · admin"));
+    await showTooltip("1 not checked", "may also cut replicas from 5 to 1");
     await click(statusItem, "admin");
     await shows(row, "Helm's last release");
     await pictures("menu-helm-release");

@@ -124,8 +124,8 @@ export const run: () => Promise<void> = suite({
   "a namespace can be chosen if the file has none, and is stored where the user picks": async () => {
     await writeFile("anywhere.yaml", settings("data:\n  a: b\n").replace("  namespace: default\n", ""));
     await open("anywhere.yaml");
-    await eventually("the answer", async () => assert.equal(await statusBar(), "1 new object · admin"));
-    await click(statusItem, "1 new object");
+    await eventually("the answer", async () => assert.equal(await statusBar(), "1 to create · admin"));
+    await click(statusItem, "1 to create");
     await click(row, "Compared with");
     await shows(row, "Another namespace…");
     await pictures("menu-namespace");
@@ -140,7 +140,7 @@ export const run: () => Promise<void> = suite({
     await vscode.workspace.saveAll();
     await vscode.commands.executeCommand("workbench.action.closeEditorsInOtherGroups");
     await open("anywhere.yaml");
-    await click(statusItem, "1 new object");
+    await click(statusItem, "1 to create");
     await shows(row, "admin / kube-system");
     await press("Escape");
     await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
@@ -271,7 +271,7 @@ export const run: () => Promise<void> = suite({
       await eventually("the state", async () => assert.equal(await statusBar(), "admin unreachable"));
       await eventually("no squiggle", () => assert.deepEqual(squiggles(document), []));
       assert.match(await hover(document, "replicas:", "Possibly outdated, last read "), /Live 5, file 3/);
-      await showTooltip("unreachable", "last read");
+      await showTooltip("unreachable", "stale, read");
       await pictures("unreachable");
       await click(statusItem, "unreachable");
       await shows(`${row}.focused`, "Compared with");

@@ -128,7 +128,7 @@ export const run: () => Promise<void> = suite({
   "a base shows each overlay's verdict, and its preview follows the cluster": async () => {
     const document = await open("base/api.yaml");
     await eventually("both verdicts", async () => assert.equal(await statusBar(), "prod: 1 apply conflict · dev: no change"));
-    await shows(lens, "Apply of dev would change nothing");
+    await shows(lens, "dev: No change to this file's objects");
     await click(node, "will fail (1 error)");
     await showsLine(/replicas: 3/);
     putCaret(document, "replicas:");
@@ -147,14 +147,14 @@ export const run: () => Promise<void> = suite({
   "a conflict in one overlay is resolved in that overlay, from the preview": async () => {
     const base = await open("base/api.yaml");
     await openPreview("Apply of prod will fail");
-    await chooseInPreview("prod", "Apply of prod would change nothing");
+    await chooseInPreview("prod", "prod: No change to this file's objects");
     await shows(lens, "Save kustomization.yaml");
     assert.equal(base.isDirty, false);
   },
 
   "a unit of several objects opens the multi-file diff, with creations and deletions": async () => {
     await open("orders/kustomization.yaml");
-    await openPreview("1 object would be deleted", "Apply would delete it");
+    await openPreview("1 to delete", "Apply would delete it");
     await showsInPreview("Apply would create it");
     await shows(titleButton("Next Apply Conflict"), "");
     await pictures("preview-unit");
