@@ -4,8 +4,8 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { difference, intersection, isEmpty, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { measureChangeExtent } from "../../shared/ownership/changedFields.ts";
+import { hasCorrectedDrift } from "../../shared/ownership/driftCorrection.ts";
 import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../shared/ownership/droppedFields.ts";
-import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import {
   type FinalApplyOutcome,
@@ -15,7 +15,7 @@ import {
   listRefusedFields,
 } from "../../shared/ownership/outcome.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../shared/ownership/owners.ts";
-import { listOverwrittenFields, predict } from "../../shared/ownership/predict.ts";
+import { predict } from "../../shared/ownership/predict.ts";
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInputs.ts";
 import { unknownLastReleaseCaveat } from "../../shared/ownership/unpatchedFields.ts";
@@ -48,6 +48,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(action === "fail" && !hasError && doesAnyRuleReportFailure(snapshot) && { isFailureWaived: true }),
     verdict,
     ...(action === "fail" && isRecreatedByDeployer(snapshot) && predict(snapshot).verdict !== "refused" && { isDeletedFirst: true }),
+    ...(snapshot.reinstall && { uninstalledKeys: snapshot.reinstall.deletedObjects.flatMap(({ key, live }) => (live ? key : [])) }),
     ...(action === "update" && hasCorrectedDrift(snapshot) && { hasCorrectedDrift: true }),
     ...measureExtent(snapshot, action),
     caveats: action === "fail" || action === "notChecked" ? [] : listCaveats(snapshot, action, possibleReset),
@@ -111,11 +112,6 @@ function hasForeignListItems(snapshot: Snapshot, { managedFields }: LiveObject):
   return managedFields.some(
     (entry) => entry !== ownEntry && entry.subresource !== "status" && [...iteratePaths(entry.fields)].some(isInSentList),
   );
-}
-
-function hasCorrectedDrift(snapshot: Snapshot): boolean {
-  if (snapshot.policy?.correctsDrift !== true) return false;
-  return listOverwrittenFields(snapshot).some(({ path }) => findIgnoredField(snapshot, path) === undefined);
 }
 
 function classifyNonHelmWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"] {

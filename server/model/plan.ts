@@ -90,6 +90,8 @@ export interface ObjectOutcome {
   readonly isFailureWaived?: true;
   /** Set if the deployer deletes the live object before the write that fails. */
   readonly isDeletedFirst?: true;
+  /** For an object whose change reinstalls its release: the release's objects that can hold data, and are deleted. */
+  readonly uninstalledKeys?: readonly ObjectKey[];
   /** Set if the deployer undoes a change made in the cluster, even without an upgrade. */
   readonly hasCorrectedDrift?: true;
   /** Why the object was not checked. Present if and only if `action` is `notChecked` or `outOfScope`. */

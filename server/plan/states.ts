@@ -4,6 +4,7 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { withDefaults } from "../../shared/ownership/defaults.ts";
+import { predictDriftCorrection } from "../../shared/ownership/driftCorrection.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { convertMaskedStringData } from "../../shared/ownership/secrets.ts";
 import { getNormalizedSentObject } from "../../shared/ownership/sentObject.ts";
@@ -40,7 +41,7 @@ function predictStateAfter(snapshot: Snapshot, stateBefore: ObjectState | undefi
   const mergedObject = convertMaskedStringData(state.object);
   // The server sets default values again. Add them here too, or the diff would show removals that never happen.
   const object = stateBefore === undefined ? mergedObject : withDefaults(snapshot, [], mergedObject, stateBefore.object).value;
-  return { object, managedFields: state.managedFields };
+  return predictDriftCorrection(snapshot, object) ?? { object, managedFields: state.managedFields };
 }
 
 /**

@@ -9,6 +9,7 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { getDecisiveSnapshot } from "../../shared/ownership/decisiveWrite.ts";
+import { hasCorrectedDrift } from "../../shared/ownership/driftCorrection.ts";
 import { composeFindingMessage, type Finding, type FindingStatement, rewordFinding } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { findDeployerVersionCaveat } from "../../shared/ownership/outcome.ts";
@@ -101,12 +102,12 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
 }
 
 /** While the deployer starts nothing, a finding is about a later apply, and nothing fails now. */
-function deferIfPaused({ policy, levels }: Snapshot, finding: Finding): Finding {
+function deferIfPaused(snapshot: Snapshot, finding: Finding): Finding {
+  const { policy, levels } = snapshot;
   if (policy?.pauseReason === undefined || policy.pauseReason === "manual sync") return finding;
   if (finding.severity === "error")
     return { ...rewordFinding(finding, { isDeferred: true }), severity: finding.code in levels ? "error" : "warning" };
-  // Drift is corrected without an upgrade.
-  return policy.correctsDrift && policy.pauseReason === "no upgrade" ? finding : rewordFinding(finding, { isDeferred: true });
+  return hasCorrectedDrift(snapshot) ? finding : rewordFinding(finding, { isDeferred: true });
 }
 
 /** Downgrades an error to a warning if the failure depends on the deployer's version. */

@@ -1,4 +1,5 @@
 /** Plans the units of one commit together, for deployers whose controllers apply them in a known order. */
+
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { EarlierResults, Plan } from "../model/plan.ts";
 import { findBlockedUnits } from "../plan/commit/blockedUnits.ts";
@@ -10,6 +11,7 @@ import {
   type Prerequisite,
   reportLatePrerequisites,
 } from "../plan/commit/prerequisites.ts";
+import { addUninstalledObjects } from "../plan/commit/uninstalledObjects.ts";
 import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
 import { type RuleSettings, withDecision } from "../plan/decision.ts";
 
@@ -33,7 +35,7 @@ export async function planCommit(units: readonly CommitUnit[], context: CommitCo
   const decidedPlans = plans.map((plan) =>
     decisions.has(plan) ? withDecision(plan, decisions.get(plan), context.getSettings(plan.unit.declaredAt.file)) : plan,
   );
-  return resolveMovedObjects(decidedPlans, createUnitOrder(decidedPlans));
+  return addUninstalledObjects(resolveMovedObjects(decidedPlans, createUnitOrder(decidedPlans)));
 }
 
 async function judgeAgainstEarlierUnits(units: readonly CommitUnit[], { getSettings }: CommitContext): Promise<readonly Plan[]> {

@@ -125,7 +125,8 @@ test.each(["live.yaml", "live-after.yaml"])("a field left by Helm is reported wi
 });
 
 test("a reinstall is reported at the HelmRelease, even if its chart cannot be rendered", async () => {
-  const { report } = await checkFleet("release-reinstall");
+  const { report, changes } = await checkFleet("release-reinstall");
+  expect(changes).toEqual(["apps: delete PersistentVolumeClaim data"]);
   expect(report.findings).toMatchObject([
     {
       code: "reinstalls-release",
