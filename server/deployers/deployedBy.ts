@@ -3,6 +3,7 @@
  * clusters.
  */
 
+import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
@@ -51,14 +52,16 @@ export function readDeployerConfig(
   if (controller === undefined)
     return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chartRelease?.upgradeFlags } : {};
   const settingsKey = getSettingsObjectKey(controller);
+  const liveController = readLiveController(liveObjects, target, controller);
   return {
     controller,
     release,
     decision: findDeployer({ controller })?.decide?.({
       controller,
-      liveController: readLiveController(liveObjects, target, controller),
+      liveController,
       chart: chartRelease?.identity,
     }),
+    liveSpec: valueAt(liveController, "spec"),
     settings: settingsKey && getUpToDateLiveObject(liveObjects.answer(target, settingsKey)),
   };
 }
@@ -69,7 +72,13 @@ export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): bool
     a.release?.namespace === b.release?.namespace &&
     a.lastRelease === b.lastRelease &&
     isSameJson(a.upgradeFlags, b.upgradeFlags);
-  return a.controller === b.controller && isSameJson(a.decision, b.decision) && a.settings === b.settings && isSameRelease;
+  return (
+    a.controller === b.controller &&
+    isSameJson(a.decision, b.decision) &&
+    equalValues(a.liveSpec ?? null, b.liveSpec ?? null) &&
+    a.settings === b.settings &&
+    isSameRelease
+  );
 }
 
 /** Returns the key for reading a controller object from the cluster; undefined if its namespace is unknown. */

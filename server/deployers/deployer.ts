@@ -82,6 +82,8 @@ export interface UnitDecision {
   readonly nextStep?: string;
   /** Set if the next release, now or later, begins by uninstalling the last one. */
   readonly uninstall?: ReleaseUninstall;
+  /** Set if the same commit causes the decision, and the deployer may apply the commit before it sees that. */
+  readonly isRacy?: boolean;
   /** Set if the chart's templates are in this repository, where they can change while its version does not. */
   readonly isChartEditable?: boolean;
   /** The objects whose drift the deployer corrects even though it starts nothing. */
@@ -132,6 +134,8 @@ export interface DeployerConfig {
   /** The Kustomization, HelmRelease or Application, as the workspace has it. */
   readonly controller?: ControllerObject | undefined;
   readonly decision?: UnitDecision | undefined;
+  /** The `spec` of the controller object in the cluster, if it could be read. */
+  readonly liveSpec?: Value | undefined;
   /** The deployer's live settings object (see `Deployer.getSettingsObjectKey`), if it could be read. */
   readonly settings?: Value | undefined;
   /** The Helm release, if the unit is a chart. */

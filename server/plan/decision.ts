@@ -27,7 +27,11 @@ export function withDecisionForFile(plan: Plan, live: LiveObjectStore, file: Ope
 export function withDecision(plan: Plan, decision: UnitDecision | undefined, settings: RuleSettings): Plan {
   if (decision === undefined || !startsNothing(decision))
     return reportUninstallAfterFailure(deferChangesAfterFailure({ ...plan, ...(decision && { decision }) }), settings);
-  const objects = plan.objects.map((object) => (isDriftCorrected(decision, object) ? object : deferChange(object)));
+  const objects = plan.objects.map((object) => {
+    const mayStillDelete = decision.isRacy && (object.action === "delete" || object.action === "replace");
+    if (mayStillDelete) return markUncertain(object, "Suspending the unit in the same commit may come too late");
+    return isDriftCorrected(decision, object) ? object : deferChange(object);
+  });
   const deferredObjects = objects.filter(({ isDeferred, hook }) => isDeferred && hook === undefined);
   const isRoutine = decision.cause === "unchanged";
   // A difference that no other field manager explains comes from the chart, so its author expects a release.

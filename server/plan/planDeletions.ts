@@ -60,6 +60,7 @@ export function planRemovedObjects(
     return {
       object: key,
       action: isKept ? "unchanged" : "delete",
+      ...(!isKept && removal.race !== undefined && { isUncertain: true }),
       removal: { owner: removal.owner, sparedBy: removal.sparedBy },
       file,
       range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },

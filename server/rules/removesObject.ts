@@ -69,11 +69,16 @@ export function describePrunedObjects(
   return {
     path,
     severity: "warning",
-    verdict: deletionLosesData(firstDeletedObject) ? "losesData" : "changes",
-    detail: `delete ${formatList(deletedNames)}: ${cause}`,
+    ...chooseVerdict(firstDeletedObject),
+    detail: [`delete ${formatList(deletedNames)}: ${cause}`, firstDeletedObject.race ?? []].flat().join(". "),
     advice: adviseOnKeepingObject(firstDeletedObject),
     command: source !== undefined && deletedObjects.length === 1 ? buildKeepCommand(firstDeletedObject, source) : undefined,
   };
+}
+
+function chooseVerdict(object: PrunedObject): Pick<FindingStatement, "verdict" | "dataLoss"> {
+  if (object.race === undefined) return { verdict: deletionLosesData(object) ? "losesData" : "changes" };
+  return deletionLosesData(object) ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" };
 }
 
 /** The hover text for a removed object, which no longer has a manifest. */

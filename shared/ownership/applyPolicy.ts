@@ -160,6 +160,8 @@ export interface PrunePolicy {
   readonly keepsManualAnnotation?: true;
   /** Why the object is deleted, if the reason is not its absence from the apply unit's files. */
   readonly cause?: string;
+  /** Set if the deletion depends on a race: a sentence that says which. */
+  readonly race?: string;
   /** The kind of unit whose earlier apply of the object keeps it from being pruned, such as "Kustomization". */
   readonly sparedBy?: string;
   /** Advice on preventing the deletion if no annotation can prevent it. */

@@ -65,6 +65,10 @@ export const fluxKustomization: Deployer = {
     notPrunedReason: findNoPruneReason(config, live),
     keepAnnotation: pruneDisabledAnnotation,
     sparedBy: "Kustomization",
+    ...(turnsPruningOff(config) && {
+      race: "This commit turns prune off, but Flux may prune before it sees that",
+      preventPruneAdvice: "To keep it, push prune: false by itself first",
+    }),
   }),
   findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
@@ -155,8 +159,14 @@ function findRecreationPolicy({ controller, manifest, live }: ApplyRequest): Obj
   return isForced ? { when: "invalid", because: `force: true in ${describeController(controller)} tells Flux to do so` } : undefined;
 }
 
-function findNoPruneReason({ controller }: DeployerConfig, liveObject: Value): string | undefined {
-  if (valueAt(controller?.value, "spec", "prune") !== true) return `prune is off in ${describeController(controller)}`;
+function turnsPruningOff({ controller, liveSpec }: DeployerConfig): boolean {
+  return valueAt(liveSpec, "prune") === true && valueAt(controller?.value, "spec", "prune") !== true;
+}
+
+function findNoPruneReason(config: DeployerConfig, liveObject: Value): string | undefined {
+  const { controller } = config;
+  if (valueAt(controller?.value, "spec", "prune") !== true && !turnsPruningOff(config))
+    return `prune is off in ${describeController(controller)}`;
   return findObjectNoPruneReason(liveObject);
 }
 

@@ -32,10 +32,16 @@ export function decideIfSuspended({ controller, liveController }: DecisionReques
     isSameTrackingOwner(parent, toControllerObject(liveController ?? null));
   if (!cannotResumeItself && readSpecAfterApply(controller.value, liveController, "suspend") !== true) return undefined;
   const isWritten = valueAt(controller.value, "spec", "suspend") === true;
+  // A Kustomization and its parent both react to the new revision. A HelmRelease sees the change only together with its own object.
+  const isRacy =
+    valueAt(controller.value, "kind") === "Kustomization" &&
+    liveController !== undefined &&
+    valueAt(liveController, "spec", "suspend") !== true;
   return {
+    isRacy,
     action: "nothing",
     cause: "suspended",
-    reason: `${describeController(controller)} is suspended${isWritten ? "" : " in the cluster"}`,
+    reason: `${describeController(controller)} is suspended${isRacy ? ", unless Flux applies this commit before it sees that" : isWritten ? "" : " in the cluster"}`,
     nextStep: isWritten ? "To apply it, remove suspend: true" : "To apply it, resume it with flux resume",
   };
 }

@@ -48,8 +48,7 @@ export function findBlockedUnits(
   }
 
   // A unit has more predecessors than any of them, so this order decides them first.
-  const predecessorCounts = new Map(plans.map((plan) => [plan, plans.filter((other) => order.isAfter(plan, other)).length]));
-  for (const plan of plans.toSorted((a, b) => (predecessorCounts.get(a) ?? 0) - (predecessorCounts.get(b) ?? 0))) {
+  for (const plan of plans.toSorted((a, b) => order.countPredecessors(a) - order.countPredecessors(b))) {
     const decision = plan.decision?.cause === "suspended" ? undefined : decide(plan);
     const uninstall = plan.decision?.uninstall;
     if (decision !== undefined) decisions.set(plan, { ...decision, ...(uninstall && { uninstall }) });

@@ -59,13 +59,14 @@ function decideFate(order: UnitOrder, origin: Plan, { action, removal }: Planned
   if (order.isAfterPruning(destination, origin)) return "recreated";
   const isSpared = removal?.sparedBy !== undefined && removal.sparedBy === findDeployer({ controller: destination.unit.deployer })?.kind;
   if (!isSpared) return order.isAfter(destination, origin) ? "recreated" : "deleted";
-  return order.isAfter(origin, destination) ? "kept" : "raced";
+  return order.isCertainlyAfter(origin, destination) ? "kept" : "raced";
 }
 
 function planDeparture(removed: PlannedObject, { fate, destination }: Move): PlannedObject | undefined {
   const name = describeUnit(destination);
   if (fate === "kept") return undefined;
-  if (fate === "raced") return markUncertain(removed, `It stays only if ${name} is applied first, and nothing orders the two`);
+  if (fate === "raced")
+    return markUncertain(removed, `It stays only if ${name} is applied first, which no dependsOn in the cluster ensures`);
   const note = fate === "recreated" ? `${name} then creates a new one` : `That ${name} now applies it does not protect it`;
   return { ...removed, findings: removed.findings.map((finding) => rewordFinding(finding, { detail: `${finding.detail}. ${note}` })) };
 }

@@ -26,6 +26,9 @@ export interface UnitOrder {
   isAfter(plan: Plan, other: Plan): boolean;
   /** Whether `plan` starts only after `other` has also pruned. */
   isAfterPruning(plan: Plan, other: Plan): boolean;
+  /** Like `isAfter`, but only by dependencies that are already in force, on units that read the same source. */
+  isCertainlyAfter(plan: Plan, other: Plan): boolean;
+  countPredecessors(plan: Plan): number;
   /** Whether both deploy to one cluster. A repository may hold the units of several. */
   sharesCluster(plan: Plan, other: Plan): boolean;
 }
@@ -70,7 +73,8 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
   const listAwaitedChildren = (plan: Plan): readonly Plan[] => {
     const awaited = getUnitOrdering(plan.unit)?.awaitedObjects ?? [];
     return (childrenByParentId.get(plan.unit.id) ?? []).filter(
-      (child) => awaited === "all" || awaited.some((key) => formatKey(key) === getUnitKey(child)),
+      // A child whose object does not change is still ready from the last commit, so nothing waits for it.
+      (child) => findTrigger(child) !== undefined && (awaited === "all" || awaited.some((key) => formatKey(key) === getUnitKey(child))),
     );
   };
   const listDependencies = memoize((plan: Plan): readonly Plan[] => {
@@ -94,6 +98,16 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     findDeclaration,
     findTrigger,
     isAfter,
+    isCertainlyAfter(plan, other) {
+      const getSource = ({ unit }: Plan): string | undefined => getUnitOrdering(unit)?.revisionSource;
+      // A unit may act on the commit before its parent has updated its spec.
+      const listBinding = (step: Plan): readonly Plan[] =>
+        findDeclaration(step)?.object.action === "update"
+          ? []
+          : listDependencies(step).filter((next) => getSource(next) === getSource(step));
+      return collectReachable(listBinding(plan), listBinding).has(other);
+    },
+    countPredecessors: (plan) => getAllPredecessors(plan).size,
     isAfterPruning: (plan, other) => [plan, ...getAllPredecessors(plan)].some((step) => listDependencies(step).includes(other)),
     sharesCluster: (plan, other) => haveSameRoot(plan, other) || isAfter(plan, other) || isAfter(other, plan),
   };

@@ -75,6 +75,11 @@ describe("a claim that moves from apps to infra", () => {
     });
   });
 
+  test("may be lost if dependsOn comes in the same commit", async () => {
+    const { changes } = await move({ "live.yaml": ["    dependsOn:\n    - name: infra\n", ""] });
+    expect(changes).toContain("apps: delete PersistentVolumeClaim data (uncertain)");
+  });
+
   test("is lost if infra is suspended", async () => {
     const { changes } = await move({ ...unordered, "clusters/prod/infra.yaml": [/$/, "  suspend: true\n"] });
     expect(changes).toContain("apps: delete PersistentVolumeClaim data");
@@ -110,3 +115,16 @@ test("a renamed unit races with the deletion of the old one, and relabels what i
   expect(changes).toEqual(expect.arrayContaining(["flux-system: delete Service web (uncertain)", "shop: replace Service web (uncertain)"]));
   expect((await run("diff")).stdout).toMatch(/^\+ +kustomize.toolkit.fluxcd.io\/name: shop$/m);
 });
+
+test.each(["prune: false", "prune: true\n  suspend: true"])(
+  "a claim may be deleted if its removal comes together with %j",
+  async (option) => {
+    const { changes, report } = await checkFleet("force-deletes-claim", {
+      "clusters/prod/apps.yaml": ["prune: true", option],
+      "apps/base/web/kustomization.yaml": ["- pvc.yaml\n", ""],
+      "apps/base/web/pvc.yaml": null,
+    });
+    expect(changes).toEqual(["apps: delete PersistentVolumeClaim data (uncertain)"]);
+    expect(report.findings.filter(({ dataLoss }) => dataLoss)).toMatchObject([{ message: expect.stringContaining("may delete") }]);
+  },
+);
