@@ -13,10 +13,11 @@ import { has, iteratePaths } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
 import { findBundledKind } from "../schema/bundled.ts";
+import { getGoSerializationRules } from "../schema/goFields.ts";
 import data from "../schema/immutable.json" with { type: "json" };
 import type { CelImmutabilityRule, SchemaType } from "../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../schema/resolve.ts";
-import { getChildType, valueAtPath } from "../typed/atPath.ts";
+import { getChildType, typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { groupItemsByPathElement } from "../typed/listItem.ts";
 import { findFirstDifference, isGoZeroValue, pairSentAndLiveItems, type ValueDifference } from "./compareValues.ts";
@@ -44,7 +45,9 @@ export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly Immutab
   };
   const immutableRemovals = findDroppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
     const constraint =
-      becomes === "unknown" ? undefined : (findBuiltInImmutability(comparison, path) ?? findCrdImmutability(comparison, path));
+      becomes === "unknown" || survivesRemoval(snapshot, path, live)
+        ? undefined
+        : (findBuiltInImmutability(comparison, path) ?? findCrdImmutability(comparison, path));
     return constraint === undefined ? [] : [{ ...constraint, path, live, sent: undefined }];
   });
   const effectiveChanges = keepChangesServerStores(comparison, [
@@ -56,6 +59,14 @@ export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly Immutab
     if (!immutableChanges.some(({ immutablePath }) => immutablePath === lostImmutable.immutablePath)) immutableChanges.push(lostImmutable);
   return immutableChanges;
 });
+
+/** Whether the server stores the same value without the field: Go writes its zero value, or a Pod keeps its pod-level resources. */
+function survivesRemoval({ object, kind }: Snapshot, path: FieldPath, live: Value): boolean {
+  const [lastElement, parentType] = [path.at(-1), typeAtPath(kind.type, path.slice(0, -1))];
+  if (lastElement?.kind !== "field" || parentType === undefined) return false;
+  if (object.kind === "Pod" && printPath(path) === ".spec.resources") return true;
+  return getGoSerializationRules(parentType.type).zeroValuesByField.get(lastElement.name) === live;
+}
 
 /** Immutable values that the manifest empties, or leaves out of an atomic field. */
 function findClearedImmutableFields(snapshot: Snapshot, comparison: WrittenAndLiveObject): readonly ImmutableFieldChange[] {

@@ -12,6 +12,7 @@ import { isBase64SchemaField } from "../../schema/base64Fields.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import data from "../../schema/required.json" with { type: "json" };
 import { isInvalidBase64 } from "../secrets.ts";
+import { conditionalValidatorsByStruct } from "./conditionalFields.ts";
 import { unionFieldsByStruct, validateMutuallyExclusiveFields } from "./exclusions.ts";
 import { validateFieldFormats } from "./formats.ts";
 import { validateDataKeys, validateMetadataKeys } from "./keys.ts";
@@ -88,7 +89,9 @@ export function* validateBuiltInStruct(node: FieldUnderValidation, value: ValueM
   yield* validateBase64(node, value);
   yield* validateFieldFormats(node, value);
   yield* validateMutuallyExclusiveFields(node, value);
-  for (const validator of validatorsByStruct.get(getUnversionedGoStructName(node.type)) ?? []) yield* validator(node, value);
+  const structName = getUnversionedGoStructName(node.type);
+  for (const validator of validatorsByStruct.get(structName) ?? []) yield* validator(node, value);
+  for (const validator of conditionalValidatorsByStruct.get(structName) ?? []) yield* validator(node, value);
 }
 
 /** Reports unsupported enum values in a built-in kind. */

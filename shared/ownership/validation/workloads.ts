@@ -150,10 +150,11 @@ export function* validateHpaResourceTarget(node: FieldUnderValidation, value: Va
   yield createMissingFieldError(createChildField(node, "target", target, type), "averageUtilization", serverError);
 }
 
-/** A Job's completions are immutable unless it is an Indexed Job. */
+/** A Job's completions are immutable unless it is an Indexed Job. Those in a CronJob's template may change. */
 export function* validateJobCompletions(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const [newCompletions = null, liveCompletions] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
   if (
+    node.name !== "spec" ||
     isMap(newCompletions) ||
     isList(newCompletions) ||
     typeof liveCompletions !== "number" ||
