@@ -8,6 +8,7 @@ import { toolPathEnvVariables } from "../files/findTool.ts";
 import type { Gap, Plan, PlannedObject, PlanOptions, UnitFinding } from "../model/plan.ts";
 import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../render/model.ts";
 import { buildFails } from "../rules/buildFails.ts";
+import { releaseBlocked } from "../rules/helmRelease.ts";
 import { removesField } from "../rules/removesField.ts";
 import { listRenderProblems, locateRenderProblem } from "../units/buildFailures.ts";
 import type { UnitBuild } from "../units/builds.ts";
@@ -153,7 +154,9 @@ function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps
 export function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFinding[]): Plan["gaps"] {
   const { unit, rendering } = renderedUnit;
   if (unit.source.kind === "unavailable") return [createUnrenderedGap(unit)];
-  const hasBuildError = findings.some(({ code, severity }) => code === buildFails.code && severity === "error");
+  const hasBuildError = findings.some(
+    ({ code, severity }) => [buildFails.code, releaseBlocked.code].includes(code) && severity === "error",
+  );
   const problems = listRenderProblems(renderedUnit).filter(({ failure }) => failure === undefined || !hasBuildError);
   const problemGaps = problems.map((refusal) => ({
     cause: gapCauseByRefusalCode[refusal.code],

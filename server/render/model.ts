@@ -164,6 +164,8 @@ export interface RenderProblem {
 export interface CertainFailure {
   /** Stands for the problem's message in the finding. */
   readonly detail?: string;
+  /** The input is sound, but the chart refuses it because of what it looks up in the cluster. */
+  readonly isGuard?: true;
   /** The file or folder whose absence is the cause. `confirmFailures` checks that not only this checkout lacks it. */
   readonly missingPath?: string;
 }

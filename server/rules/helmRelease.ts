@@ -5,6 +5,8 @@ import type { UnitRule } from "./rule.ts";
  * (install/upgrade/rollback) is in progress", or "has no deployed releases". Usually a pipeline was cancelled while Helm waited. The state
  * is read from the labels of the release's Secrets, never from their data.
  *
+ * A chart can block an upgrade too, by calling `fail` on what it finds with `lookup`. The finding then has the chart's message.
+ *
  * What to do: wait if the operation is still running. Otherwise roll back, which ends the pending state and keeps the release's objects.
  */
 export const releaseBlocked: UnitRule = { code: "release-blocked", severity: "error" };

@@ -4,6 +4,7 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
 import type { RenderProblem } from "../render/model.ts";
 import { buildFails } from "../rules/buildFails.ts";
+import { releaseBlocked } from "../rules/helmRelease.ts";
 import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 
 export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
@@ -24,7 +25,7 @@ export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true): r
     const { detail = problem.message } = problem.failure;
     const { file, range } = locateRenderProblem(unit, problem);
     return {
-      rule: buildFails,
+      rule: problem.failure.isGuard ? releaseBlocked : buildFails,
       unitName: name,
       operation: nameOperation(renderedUnit),
       ...(condition === undefined

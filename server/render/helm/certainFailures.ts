@@ -44,20 +44,23 @@ export function judgeHelmFailure(
   }
   if (hasUnresolvedValues(inputs)) return problem;
   const hasUnknownValues = inputs.layers.some(({ unknown }) => unknown !== undefined);
+  const failingTemplates = new Set(findTemplatesInHelmError(error).map(({ printed }) => findTemplate(inputs.chart, printed)?.name));
 
   if (error.includes("execution error at (")) {
     const value = findRejectedValue(error, inputs);
     // Tracing misses some ways to read a value, so with unread values only a check of a known one is trusted.
     if (hasUnknownValues && value === undefined) return problem;
+    const detail = quotedError.replace(/^execution error at \([^)]*\): /, "").replace(/\.$/, "");
+    const isGuard = inputs.lookups?.edits.some(({ name }) => failingTemplates.has(name)) === true;
     const location = value && locateValue(value.locatedValue);
     return {
       ...problem,
       ...(location && { file: location.file, range: location.key ?? location.value }),
-      failure: { detail: quotedError.replace(/^execution error at \([^)]*\): /, "").replace(/\.$/, "") },
-      nextStep: value === undefined ? "Set the values that the chart asks for" : "Change or remove the value",
+      ...(isGuard
+        ? { failure: { detail, isGuard }, nextStep: "Do what the chart asks before you upgrade" }
+        : { failure: { detail }, nextStep: value === undefined ? "Set the values that the chart asks for" : "Change or remove the value" }),
     };
   }
-  const failingTemplates = new Set(findTemplatesInHelmError(error).map(({ printed }) => findTemplate(inputs.chart, printed)?.name));
   const readsUnknownInput = unknownInputs.some(({ bodies }) => bodies.some(({ name }) => failingTemplates.has(name)));
   return templateErrorPattern.test(error) && !hasUnknownValues && !readsUnknownInput
     ? { ...problem, failure: { detail: quotedError }, nextStep: "Correct the template, or the values that it reads" }

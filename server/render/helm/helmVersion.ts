@@ -1,14 +1,15 @@
 /** Finds out which major version of Helm renders the charts. Helm 3 and 4 render some templates differently. */
+import { createLruCache } from "../../common/lruCache.ts";
 import { findTool, type Tool } from "../../files/findTool.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 
-const majorByTool = new WeakMap<Tool, Promise<number | undefined>>();
+const majorByPath = createLruCache<string, Promise<number | undefined>>(8);
 
 export async function findHelmMajor(options: IsolationOptions): Promise<number | undefined> {
   const tool = await findTool("helm", options);
   if ("problem" in tool) return undefined;
-  const major = majorByTool.get(tool) ?? readMajor(tool);
-  majorByTool.set(tool, major);
+  const major = majorByPath.get(tool.path) ?? readMajor(tool);
+  majorByPath.set(tool.path, major);
   return major;
 }
 
