@@ -48,5 +48,6 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "add-field-with-definition",
     "drift-detection,image-set-by-hand,nothing",
     "release-suspended,bump-image",
+    "claim,manifests-become-release",
   ],
 };

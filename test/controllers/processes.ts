@@ -19,7 +19,7 @@ export interface Controller {
 export function startController(program: string, args: readonly string[], cluster: ClusterAddress): Controller {
   const log = join(cluster.folder, `${basename(program)}.log`);
   const output = openSync(log, "a");
-  const env = { KUBECONFIG: cluster.kubeconfig, HOME: cluster.folder, TMPDIR: cluster.folder, GOGC: "400" };
+  const env = { KUBECONFIG: cluster.kubeconfig, HOME: cluster.folder, TMPDIR: cluster.folder, GOGC: process.env.GOGC };
   const child = spawn(program, args, { env, stdio: ["ignore", output, output] });
   const exited = once(child, "exit");
   const kill = (): void => void child.kill("SIGKILL");

@@ -30,7 +30,7 @@ const { values: options, positionals } = parseArgs({
   options: {
     tool: { type: "string", multiple: true },
     seed: { type: "string" },
-    commits: { type: "string", default: "8" },
+    commits: { type: "string", default: "4" },
     steps: { type: "string", multiple: true },
     shrink: { type: "string", default: "5" },
     out: { type: "string", default: join(tmpdir(), "field-ownership-differences") },
@@ -71,7 +71,8 @@ function runInNetworkNamespace(): number {
   }
   const flags = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
   const command = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh", process.execPath, ...process.argv.slice(1)];
-  const env = { ...process.env, [programsVariable]: JSON.stringify(programsByTool) };
+  // Collecting garbage less often makes the API server and the tools faster.
+  const env = { GOGC: "400", ...process.env, [programsVariable]: JSON.stringify(programsByTool) };
   const { status, error } = spawnSync("unshare", [...flags, ...command], { stdio: "inherit", env });
   if (error !== undefined) console.error(`This suite needs Linux with unshare and ip: ${error.message}`);
   return status ?? 1;

@@ -33,6 +33,9 @@ export const chartSteps: readonly Step[] = [
     const label = '    helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}';
     draft.chart.templates["about.yaml"] = printConfigMap("about", `${instanceLabel}\n${label}`, "level: {{ .Values.level | quote }}");
   }),
+  defineSetup("random-value", 3, (draft) => {
+    draft.chart.templates["random.yaml"] = printConfigMap("node", instanceLabel, "id: {{ randAlphaNum 12 | quote }}");
+  }),
   defineSetup("switch", 10, (draft) => {
     draft.defaults.metrics = { enabled: true };
     draft.chart.templates["metrics.yaml"] =

@@ -153,9 +153,20 @@ export const releaseSteps: readonly Step[] = [
   setUpRelease("replace-crds", 15, { upgrade: { crds: "CreateReplace" } }),
   setUpRelease("skip-crds", 10, { upgrade: { crds: "Skip" } }),
   setUpRelease("revision-strategy", 8, { chart: { spec: { reconcileStrategy: "Revision" } } }),
-  defineDisturbance("release-suspended", {}, (cluster, { namespace }) =>
-    patchAs(cluster, "flux", `/apis/helm.toolkit.fluxcd.io/v2/namespaces/${namespace}/helmreleases/shop`, { spec: { suspend: true } }),
-  ),
+  defineSetup("manifests-first", 0, (draft) => {
+    draft.release = undefined;
+  }),
+  {
+    name: "release-suspended",
+    phase: "disturbance",
+    apply({ release, namespace, disturbances }) {
+      const path = `/apis/helm.toolkit.fluxcd.io/v2/namespaces/${namespace}/helmreleases/shop`;
+      if (release !== undefined) disturbances.push((cluster) => patchAs(cluster, "flux", path, { spec: { suspend: true } }));
+    },
+  },
+  defineChange("manifests-become-release", { needs: ["manifests-first"], isAlone: true }, (draft) => {
+    draft.release = createRelease(draft);
+  }),
   defineChange("forget-chart-version", { weight: 4 }, (draft) => {
     draft.chart.version = "1.0.0";
     merge(findObject(draft, "Deployment"), { spec: { minReadySeconds: 10 } });

@@ -53,7 +53,14 @@ interface Flux {
 /** The commit that each scenario's GitRepository points to, by scenario id. */
 type Heads = ReadonlyMap<string, { readonly revision: string; readonly files: Files }>;
 
-const controllerFlags = ["--metrics-addr=0", "--health-addr=0", "--requeue-dependency=10h", "--kube-api-qps=200", "--kube-api-burst=400"];
+const controllerFlags = [
+  "--metrics-addr=0",
+  "--health-addr=0",
+  "--concurrent=8",
+  "--requeue-dependency=10h",
+  "--kube-api-qps=200",
+  "--kube-api-burst=400",
+];
 
 async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmProgram?: string): Promise<RunningTool> {
   const programs = helmProgram === undefined ? [kustomizeProgram] : [kustomizeProgram, helmProgram];

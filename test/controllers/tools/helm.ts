@@ -34,7 +34,7 @@ export function createHelmTool(name: "helm3" | "helm4"): Tool {
     },
     start: async (cluster, programs) => ({
       async deploy(scenarios, commit) {
-        const environment = { HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig, GOGC: "400" };
+        const environment = { HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
         const results = await mapConcurrently(scenarios, async (scenario) => {
           const { files, command = [] } = scenario[commit];
           const [program = "", ...args] = command;
