@@ -162,7 +162,7 @@ test.each<[string, string, string, string | undefined]>([
     "chart: name its release",
   ],
   ["a values file", "chart/values.yaml", "replicas: 3\n", "chart: name its release"],
-  ["a kustomization", "base/kustomization.yaml", "resources: [web.yaml]\n", undefined],
+  ["an empty kustomization", "base/kustomization.yaml", "resources: []\n", "not checked"],
   [
     "an encrypted file",
     "secret.yaml",

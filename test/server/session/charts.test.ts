@@ -247,14 +247,12 @@ test("without a release there are no findings, and Helm is not run", async () =>
   ]);
 });
 
-test("Helm's error is the reason for skipping", async () => {
+test("a chart's own error is a finding", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const it = startSession({ ...repository, "environments/prod.yaml": '{"dns": "Any"}' }, { settings });
   it.open(web, template);
-  expect(await told(it, web, template)).toEqual([]);
-  expect(await listSkipped(it.session, web)).toMatchObject([
-    { reason: "helm says: execution error at (shop/templates/web.yaml:12:9): no such dns: Any" },
-  ]);
+  expect(await told(it, web, template)).toEqual([expect.stringContaining("Upgrade of store will fail: no such dns: Any")]);
+  expect(await listSkipped(it.session, web)).toEqual([]);
 });
 
 function rangeOf(text: string, word: string): { readonly start: number; readonly end: number } {
