@@ -31,6 +31,7 @@ test.each([
   const files = { a: configMap("a"), copy: configMap("a"), b: configMap("b"), values: "replicas: 3\n", kustomization };
   for (const [name, text] of Object.entries(files)) project.write(`app/${name}.yaml`, text);
   expect((await programsIn(project.root, sharedServer(), inject("deployers")).run("kubectl", ["kustomize", "app"])).code).toBe(1);
+  await project.kubectl(`create namespace ${project.namespace}`);
   expect(await project.check("-k app")).toMatchObject({ code: 1, findings: [`${location} error build-fails`], gaps: [] });
 });
 
@@ -48,9 +49,12 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   });
 
   test("values that do not parse are reported at their line", async () => {
-    const project = createChart(helm, { "prod.yaml": "a: 1\nb: c: d\n" });
+    const project = createChart(helm, {
+      "prod.yaml": "a: 1\nb: c: d\n",
+      ".field-ownership.yaml": "paths: [{path: chart/**, release: shop, values: prod.yaml}]",
+    });
     expect((await project.tryHelm("template shop chart -f prod.yaml")).code).toBe(1);
-    const { findings } = await project.check("--helm chart --release shop --values prod.yaml");
+    const { findings } = await project.check("-f chart/Chart.yaml");
     expect(findings).toEqual(["prod.yaml:2 error build-fails"]);
   });
 

@@ -22,6 +22,8 @@ test.each([
   ["a literal without a key", "secretGenerator: [{name: db, literals: [pw=canary1, canary2]}]\n", "not of the form key=value"],
   ["a repeated literal", "secretGenerator: [{name: db, literals: [pw=canary1, pw=canary2]}]\n", "repeats the key"],
   ["an inline patch without a kind", patching("stringData: {pw: canary2}"), "unable to parse SM or JSON patch"],
+  ["a JSON patch beyond the object", patching('[{"op": "add", "path": "/a/b", "value": "canary2"}]'), "a patch changes /a/b"],
+  ["a generator without a base", "secretGenerator: [{name: db, behavior: merge, literals: [pw=canary1]}]\n", "no base has db"],
   ["a list in place of a map", patching("{kind: Secret, metadata: {name: db}, stringData: [canary2]}"), "wrong node kind"],
   ["an inline patch that is taken for a file", "resources: [secret.yaml]\npatchesStrategicMerge: ['data: {pw: canary2}']\n", "not checked"],
   [
@@ -97,7 +99,7 @@ test("a word of a secret value stays where it is also a name or a part of a temp
     "app/secret.yaml": secret.replace("pw: canary1", "user: postgres"),
     "app/patch.yaml": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: postgres}\n",
   });
-  expect(kustomization).toContain("Deployment.v1.apps/postgres");
+  expect(kustomization).toContain("a patch is for Deployment postgres");
   const chart = await check("--helm chart --release db --set auth.type=password,auth.user=redis", {
     "chart/Chart.yaml": "apiVersion: v2\nname: redis\nversion: 1.0.0\n",
     "chart/templates/check.yaml": '{{ fail "auth.password must be set" }}',
