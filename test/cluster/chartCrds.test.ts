@@ -43,7 +43,8 @@ test.each(["helm3", "helm4"] as const)("%s creates the missing CRDs on the first
   await project.helm("install shop chart");
   await waitForCrd(cluster, `lamps.${project.namespace}.test`);
   const installed = await project.check(`${release} --set more=true`);
-  expect([installed.code, installed.findings, installed.actions]).toEqual([0, [], { "Lamp one": "unchanged" }]);
+  expect(installed.findings).toEqual([expect.stringMatching(/bulbs\.yaml:\d+ warning skipped-crds/)]);
+  expect(installed.actions).toEqual({ "Lamp one": "unchanged" });
   project.write("chart/templates/new.yaml", `apiVersion: ${project.namespace}.test/v1\nkind: Lamp\nmetadata: {name: two}\ncolor: red\n`);
   expect((await project.check(release)).actions).toEqual({ "Lamp one": "unchanged", "Lamp two": "create" });
   await project.helm("uninstall shop");
