@@ -53,7 +53,8 @@ export function findMissingRequiredSecretKey({ renderFacts, live }: Snapshot): s
 /** Lists the fields whose live value the apply replaces with a random one, whatever the other unknown inputs are. */
 export function listRegeneratedFields(snapshot: Snapshot): readonly FieldPath[] {
   const { renderFacts, live, object, kind } = snapshot;
-  if (live.state !== "live" || !renderFacts?.unknownInputs?.some(({ name }) => name === randomInputName)) return [];
+  if (live.state !== "live" || live.stale !== undefined) return [];
+  if (!renderFacts?.unknownInputs?.some(({ name }) => name === randomInputName)) return [];
   const ignoredPaths = listIgnoredPaths(snapshot);
   return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].filter((path) => {
     const isStringData = object.kind === "Secret" && equalPaths(path.slice(0, 1), fieldPath("stringData"));

@@ -13,7 +13,7 @@ data:
   size: ${value}
 //- live
 data:
-  size: bGl2ZQ==     # @operator
+  size: bGl2ZQ==     # @tuner
 `).snapshots;
   if (snapshot === undefined) throw new Error("The fixture has no object");
   return snapshot;
@@ -37,7 +37,7 @@ test("a fix that gives the same text after a keystroke is simulated once", () =>
 test("the same text is simulated again when another input has changed", () => {
   const snapshot = readSnapshot("ConfigMap", "a");
   expect(listCodes(setSize(snapshot, "other"))).toEqual(["apply-conflict"]);
-  expect(listCodes(setSize({ ...snapshot, applier: applier("operator") }, "other"))).toEqual([]);
+  expect(listCodes(setSize({ ...snapshot, applier: applier("tuner") }, "other"))).toEqual([]);
 });
 
 test("a Secret is not cached", () => {

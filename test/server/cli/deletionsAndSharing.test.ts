@@ -57,7 +57,7 @@ test.each([
   const report = await check(live);
   expect(gapsIn(report)).toEqual([expect.stringMatching(reason)]);
   expect(report.code).not.toBe(0);
-  expect(gapsIn(await check(live, false))).toEqual([]);
+  expect(gapsIn(await check(live.replace("prune: true", "prune: false"), false))).toEqual([]);
 });
 
 const withArgo = (day: number): string =>

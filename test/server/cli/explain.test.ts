@@ -37,7 +37,7 @@ test("an error that names no object is matched by manager and path", async () =>
   expect(stdout.split("\n")).toEqual([
     '.spec.replicas is owned by the autoscaler (field manager "kube-controller-manager")',
     `  at ${path.join("base", "web.yaml")}:7 (Deployment shop/web)`,
-    "  help: Remove the line: 5 stays",
+    "  help: Remove the line to keep 5",
     "",
   ]);
   expect((await cli("explain -f apps --live live/web.json", { cwd, stdin: conflict })).stdout).toMatch(/possibly at .*api\.yaml:7/);

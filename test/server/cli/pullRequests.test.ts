@@ -105,7 +105,7 @@ test("SARIF is valid, and fingerprints survive moved lines and other values", as
 });
 
 describe("selecting units", () => {
-  const account = (name: string): string => `apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: ${name}\n`;
+  const account = (name: string): string => `apiVersion: v1\nkind: ServiceAccount\nmetadata:\n  name: ${name}\n  namespace: shop\n`;
   const flux = (name: string, more = ""): string =>
     `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: ${name}, namespace: flux-system}\nspec:\n  path: ./${name}\n  sourceRef: {kind: GitRepository, name: flux-system}\n${more}`;
   const tree: Record<string, string> = {

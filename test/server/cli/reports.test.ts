@@ -275,7 +275,7 @@ describe("notes", () => {
           broken: false,
         })),
       },
-      ["not checked: a.yaml:2 and 1 more; a template", "not checked: a.yaml:1; encrypted"],
+      ["not compared: a.yaml:2 and 1 more; a template", "not compared: a.yaml:1; encrypted"],
     ],
     [
       "a parse error",

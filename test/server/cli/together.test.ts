@@ -201,7 +201,7 @@ describe("one object in two files", () => {
 
   test.each([
     ["another namespace", { "b.yaml": configMap("web", "other") }],
-    ["another kind", { "b.yaml": configMap("web", "shop").replace("ConfigMap", "Secret").replace("data", "stringData") }],
+    ["another kind", { "b.yaml": configMap("web", "shop").replace("ConfigMap", "Secret").replace("\ndata", "\nstringData") }],
     ["another cluster", { "b.yaml": configMap("web", "shop"), ".field-ownership.yaml": "paths:\n- {path: b.yaml, context: other}\n" }],
     ["input of an overlay", { "b.yaml": configMap("web", "shop"), "kustomization.yaml": "resources: [b.yaml]\n" }],
     ["a file that does not parse", { "b.yaml": `${configMap("web", "shop")}x: [\n` }],
@@ -244,7 +244,7 @@ describe("one object in two files of a tree", () => {
     [
       "one kustomization",
       { "a/web.yaml": web, "b/web.yaml": web, "kustomization.yaml": "resources: [a/web.yaml, b/web.yaml]" },
-      ["b/web.yaml same-object-twice"],
+      ["b/web.yaml build-fails", "b/web.yaml same-object-twice"],
     ],
     ["one file", { "a/web.yaml": `${web}---\n${web}` }, ["a/web.yaml same-object-twice"]],
   ])("%s", async (_, tree, found) => {

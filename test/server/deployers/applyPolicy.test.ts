@@ -44,7 +44,7 @@ const withoutRule: Edit = ["argo/app.yaml", /ignoreDifferences:.*/, ""];
 const caRule = "jsonPointers: [/data/ca.crt]";
 
 test.each<[string, string, string, ...Edit[]]>([
-  ["argo-after-kubectl-ssa", "", `client-side update; information edited-by-hand .spec.replicas; information edited-by-hand ${web}.image`],
+  ["argo-after-kubectl-ssa", "", `client-side update; information edited-by-hand .spec.replicas; warning image-rollback ${web}.image`],
   ["argo-ignore-in-cr-list", "", "client-side unchanged; warning ignored-field .spec.routes"],
   ["argo-instance-label-key", "", "client-side unchanged"],
   [

@@ -45,7 +45,7 @@ test.each(Object.entries(special))("%s in place of an expected file is ignored",
 test("a file replaced by a folder is noticed", async () => {
   const { session, root, open } = startSession({ "kustomization.yaml": "resources: [a.yaml, missing.yaml]\nnamespace: shop\n" });
   open("a.yaml", manifest);
-  expect(await listSkipped(session, "a.yaml")).toHaveLength(1);
+  expect((await session.getPlans("a.yaml")).flatMap(({ findings }) => findings)).toMatchObject([{ code: "build-fails" }]);
   rmSync(path.join(root, "kustomization.yaml"));
   mkdirSync(path.join(root, "kustomization.yaml"));
   session.filesChanged();

@@ -8,7 +8,7 @@ import { documentsOf } from "../../support/snapshots.ts";
 const live = `
 //- live
 data:
-  a: x         # @operator=Update
+  a: x         # @provisioner=Update
   b: old         # @kubectl-edit=Update`;
 
 test("offers each candidate manager, and kubectl", () =>
@@ -29,8 +29,8 @@ kind: ConfigMap
 metadata: { name: web, namespace: shop }
 data: { a: x, b: old }${live}
 `,
-    "apply-as operator",
-    `# field-manager: operator
+    "apply-as provisioner",
+    `# field-manager: provisioner
 apiVersion: v1
 kind: ConfigMap
 metadata: { name: web, namespace: shop }
@@ -70,7 +70,7 @@ data: { a: x, b: old }${live}
   const [finding] = given === undefined ? [] : checkSnapshot(given);
   if (given === undefined || finding === undefined) throw new Error("nothing found");
   const [offer] = listSimulatedFixes({ ...finding, snapshot: given });
-  expect(documentsOf(applied(text, offer?.edits ?? []))[0]?.objects[0]?.directives.manager).toBe("operator");
+  expect(documentsOf(applied(text, offer?.edits ?? []))[0]?.objects[0]?.directives.manager).toBe("provisioner");
 });
 
 test("JSON has no comments: nothing is offered", () =>

@@ -1,6 +1,5 @@
 /** Invariants of every fix, checked on the examples of all rules. */
-import { readdirSync, readFileSync } from "node:fs";
-import path from "node:path";
+
 import { describe, expect, test } from "vitest";
 import { fixes, listSimulatedFixes } from "../../../server/fixes/fixes.ts";
 import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle, maxTitleLength } from "../../../server/fixes/titles.ts";
@@ -8,11 +7,10 @@ import { checkSnapshot } from "../../../server/rules/check.ts";
 import { rules } from "../../../server/rules/rules.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { readFixture } from "../../support/fixture.ts";
+import { ruleExamples } from "../../support/ruleExamples.ts";
 
-const folder = path.resolve(import.meta.dirname, "../../data/rules");
-
-describe.each(readdirSync(folder))("%s", (file) => {
-  const { snapshots } = readFixture(readFileSync(path.join(folder, file), "utf8"));
+describe.each(ruleExamples)("%s", (_, source) => {
+  const { snapshots } = readFixture(source);
   const asked = snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map((finding) => ({ ...finding, snapshot })));
 
   test("at most one fix is preferred, and it comes first", () => {
@@ -55,8 +53,8 @@ describe("a title fits a menu", () => {
 });
 
 function titlesOfExamples(): readonly string[] {
-  return readdirSync(folder).flatMap((file) => {
-    const { snapshots } = readFixture(readFileSync(path.join(folder, file), "utf8"));
+  return ruleExamples.flatMap(([, source]) => {
+    const { snapshots } = readFixture(source);
     const targets = snapshots.flatMap((snapshot) => checkSnapshot(snapshot).map((finding) => ({ ...finding, snapshot })));
     return targets.flatMap((target) => listSimulatedFixes(target).map(({ title }) => title));
   });

@@ -20,11 +20,15 @@ function createChart(files: Readonly<Record<string, string>> = {}): {
   const { root } = folderWith({
     "Chart.yaml": metadata,
     "values.yaml": '{"dns": "Default"}',
-    "templates/web.yaml": "apiVersion: v1\nkind: ConfigMap\ndata:\n  dns: {{ .Values.dns }}\n",
+    "templates/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  dns: {{ .Values.dns }}\n",
     ...files,
   });
   const log = folderWith().write("runs", "");
-  const env = { PATH: pathWithHelm(`require("node:fs").appendFileSync(${JSON.stringify(log)}, "x");\n${helmText}`) };
+  const env = {
+    PATH: pathWithHelm(
+      `if (process.argv.includes("template")) require("node:fs").appendFileSync(${JSON.stringify(log)}, "x");\n${helmText}`,
+    ),
+  };
   const renderer = createChartRenderer();
   const release = { chart: root, values: [], flags: [], name: "shop", namespace: "shop" };
   return {

@@ -164,7 +164,7 @@ test.each(Object.entries(refused))("%s is refused", async (_, [text, message, ma
   });
   expect(objects).toEqual([]);
   expect(`${refusal?.code}: ${refusal?.message}`).toBe(message);
-  expect(text.slice(refusal?.range.start, refusal?.range.end)).toBe(marked);
+  expect((refusal?.file.endsWith("other.yaml") ? web : text).slice(refusal?.range.start, refusal?.range.end)).toBe(marked);
 });
 
 test("a YAML alias bomb is rejected", async () => {

@@ -46,7 +46,15 @@ const ofText = [
   "yaml-problem",
 ];
 /** Rules about the live object's values, regardless of their owners. */
-const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "reinstalls-release", "stale-resource-version"];
+const ofValues = [
+  "being-deleted",
+  "controlled-object",
+  "null-value",
+  "partial-key",
+  "random-value",
+  "reinstalls-release",
+  "stale-resource-version",
+];
 /** Rules about tracking labels and annotations. They need neither managedFields nor a schema. */
 const ofTracking = ["release-ownership", "shared-object"];
 /** Rules about the namespace of an absent object, and about an unknown kind. */
@@ -120,6 +128,7 @@ const situations: readonly Situation[] = [
       ...ofTracking,
       "apply-fails",
       "deployer-option",
+      "random-value",
       "reinstalls-release",
       // For these kinds the text alone decides, or a table that lists them.
       ...["crd-list-type", "generate-name", "immutable-field", "injected-placeholder", "same-object-twice", "server-set-field"],

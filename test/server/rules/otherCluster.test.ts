@@ -1,14 +1,11 @@
 /** The object's hover names an assumed namespace or context with its source. Findings leave that to the hover and the status. */
-import { readdirSync, readFileSync } from "node:fs";
-import path from "node:path";
+
 import { expect, test } from "vitest";
 import { buildHover } from "../../../server/features/hover.ts";
 import { rules } from "../../../server/rules/rules.ts";
 import type { LiveLookupResult, LiveSource, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
-
-const folder = path.resolve(import.meta.dirname, "../../data/rules");
-const examples = readdirSync(folder).map((name) => [name.replace(/\.txt$/, ""), readFileSync(path.join(folder, name), "utf8")] as const);
+import { ruleExamples } from "../../support/ruleExamples.ts";
 
 type ClusterSource = Extract<LiveSource, { readonly from: "cluster" }>;
 
@@ -24,7 +21,7 @@ const inContext: ClusterSource = { from: "cluster", context: "prod", contextAssu
 const inNamespace: ClusterSource = { ...inContext, namespaceAssumed: true, namespaceFrom: "default" };
 
 test("the hover on kind names the context and the namespace", () => {
-  for (const [code, source] of examples) {
+  for (const [code, source] of ruleExamples) {
     const { snapshots, text } = readFixture(source);
     for (const snapshot of snapshots.filter(({ object, live }) => object.name !== undefined && "source" in live)) {
       const words = snapshot.kind.namespaced ? "since context prod names none" : "context prod";
@@ -34,4 +31,4 @@ test("the hover on kind names the context and the namespace", () => {
   }
 });
 
-test("every rule has an example", () => expect(examples.map(([code]) => code).sort()).toEqual(rules.map(({ code }) => code).sort()));
+test("every rule has an example", () => expect(ruleExamples.map(([code]) => code).sort()).toEqual(rules.map(({ code }) => code).sort()));

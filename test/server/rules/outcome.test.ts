@@ -1,14 +1,12 @@
 /** Findings and verdict agree: an error is shown exactly when the apply fails. */
-import { readdirSync, readFileSync } from "node:fs";
-import path from "node:path";
+
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../server/rules/check.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
+import { ruleExamples } from "../../support/ruleExamples.ts";
 import { applier } from "../../support/snapshots.ts";
-
-const folder = path.resolve(import.meta.dirname, "../../data/rules");
 
 /** The applier affects what is rejected, but not that findings and verdict agree. */
 const appliers: readonly (Applier | undefined)[] = [
@@ -17,8 +15,8 @@ const appliers: readonly (Applier | undefined)[] = [
   { decided: false, ask: true, candidates: [], evidence: "why" },
 ];
 
-test.each(readdirSync(folder).flatMap((file) => appliers.map((as) => [file, as] as const)))("%s, %o", (file, as) => {
-  for (const given of readFixture(readFileSync(path.join(folder, file), "utf8")).snapshots) {
+test.each(ruleExamples.flatMap(([code, source]) => appliers.map((as) => [code, as, source] as const)))("%s, %o", (_, as, source) => {
+  for (const given of readFixture(source).snapshots) {
     const snapshot = as === undefined ? given : { ...given, applier: as };
     const found = checkSnapshot(snapshot);
     const fails = ["conflict", "refused"].includes(getFinalApplyOutcome(snapshot).verdict);

@@ -10,6 +10,7 @@ metadata:
   namespace: shop
 ${marks}spec:
 ${field}
+//- live state=denied
 `;
   const mark = '  uid: "1"\n';
   const marks = `${mark}  annotations:\n    deployment.kubernetes.io/revision: "3"\n`;

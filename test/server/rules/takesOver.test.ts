@@ -41,7 +41,7 @@ data:
 kind: NetworkPolicy
 spec:
   policyTypes: [Ingress, Egress]
-  ^^^^^^^^^^^ warning takes-over 💡 Apply will undo a change made in the cluster with kubectl edit
+  ^^^^^^^^^^^ warning takes-over Apply will undo a change made in the cluster with kubectl edit
 //- live
 spec:
   policyTypes:     # @kubectl-edit=Update

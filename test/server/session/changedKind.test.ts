@@ -30,7 +30,7 @@ const live: ObjectReadResult = {
         ...{ name: "g", namespace: "shop", uid: "u", resourceVersion: "1" },
         managedFields: [
           {
-            ...{ manager: "operator", operation: "Apply", apiVersion: "x.dev/v1", fieldsType: "FieldsV1" },
+            ...{ manager: "tuner", operation: "Apply", apiVersion: "x.dev/v1", fieldsType: "FieldsV1" },
             fieldsV1: { "f:spec": { "f:tags": {} } },
           },
         ],

@@ -204,7 +204,7 @@ spec:
 test("a Flux HelmRelease defines the release, with inline values or a ConfigMap", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const text = helmRelease("valuesFrom: [{kind: ConfigMap, name: common}]\n  values:\n    replicas: 3");
-  const common = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: common\ndata:\n  values.yaml: |\n    replicas: 2\n    dns: None\n";
+  const common = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: common\ndata:\n  values.yaml: |\n    replicas: 2\n    dns: Default\n";
   const files = { ...repository, ".field-ownership.yaml": "paths: []\n", "apps/store.yaml": text, "apps/common.yaml": common };
   const it = startSession(files, { settings });
   it.open("apps/store.yaml", text);

@@ -27,7 +27,7 @@ metadata:
   name: g
   namespace: shop
   managedFields:
-  - {manager: operator, operation: Apply, apiVersion: shop.example.org/v1, fieldsType: FieldsV1, fieldsV1: {"f:spec": {"f:tags": {}}}}
+  - {manager: tuner, operation: Apply, apiVersion: shop.example.org/v1, fieldsType: FieldsV1, fieldsV1: {"f:spec": {"f:tags": {}}}}
 spec: {tags: [a]}
 `;
 
