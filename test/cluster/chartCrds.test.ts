@@ -90,7 +90,7 @@ test("Flux's upgrade.crds decides about a new CRD and a new field", { timeout: 1
   await project.helm("install shop chart");
   await waitForCrd(cluster, `lamps.${namespace}.test`);
   write(".git/config", "");
-  write("chart/crds/lamps.yaml", define(project, "Lamp").replace("color:", "shade:"));
+  write("chart/crds/lamps.yaml", define(project, "Lamp").replace("color:", "shade: {type: string}, color:"));
   write("chart/templates/lamp.yaml", `apiVersion: ${namespace}.test/v1\nkind: Lamp\nmetadata: {name: one}\nshade: dark\n`);
   write("chart/crds/fans.yaml", define(project, "Fan"));
   write("chart/templates/fan.yaml", `apiVersion: ${namespace}.test/v1\nkind: Fan\nmetadata: {name: one}\ncolor: red\n`);
@@ -103,10 +103,10 @@ spec: {interval: 1h, upgrade: {serverSideApply: enabled, ${upgrade}}, chart: {sp
     const { actions } = await project.check("-f release.yaml");
     return [actions[nameCrd(project, "fans")], actions["Fan one"], actions["Lamp one"]];
   }
-  expect(await plan("")).toEqual([undefined, "fail", "fail"]);
   expect(await plan("crds: Skip")).toEqual([undefined, "fail", "fail"]);
-  expect(await plan("crds: Create")).toEqual(["create", "create", "fail"]);
-  expect(await plan("crds: CreateReplace")).toEqual(["create", "create", "notChecked"]);
+  // The default is Create, which overwrites a CRD if the release is applied server-side.
+  expect(await plan("")).toEqual(["create", "create", "update"]);
+  expect(await plan("crds: CreateReplace")).toEqual(["create", "create", "update"]);
 });
 
 function writeHelmfile({ write, namespace }: HelmProject, defaults: string): void {
