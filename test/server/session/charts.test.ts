@@ -334,3 +334,19 @@ test("the hover of a HelmRelease's value does not advise removing its line", asy
   await session.waitForLiveReads("apps/store.yaml");
   expect((await session.hoverAt("apps/store.yaml", text.indexOf("ready")))?.markdown).toBe("Set by kubectl edit · `kubectl-edit` (Update)");
 });
+
+test("a pending release fails the upgrade in the editor too", async () => {
+  const cluster = { ...createFakeCluster().cluster, listReleaseRevisions: async () => [{ number: 1, status: "pending-install" }] };
+  const { session, open } = startSession(prepareChartWithCrd(), { settings, cluster });
+  open(environment, prod);
+  const title = await new Promise<string>((resolve) => {
+    const check = async () => {
+      const [lens] = await session.getLenses(environment);
+      if (lens?.title.includes("fail")) resolve(lens.title);
+    };
+    session.onRefresh(() => void check());
+    void check();
+  });
+  expect(title).toContain("of store will fail");
+  session.dispose();
+});
