@@ -46,15 +46,7 @@ const ofText = [
   "yaml-problem",
 ];
 /** Rules about the live object's values, regardless of their owners. */
-const ofValues = [
-  "being-deleted",
-  "controlled-object",
-  "null-value",
-  "partial-key",
-  "random-value",
-  "reinstalls-release",
-  "stale-resource-version",
-];
+const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "reinstalls-release", "stale-resource-version"];
 /** Rules about tracking labels and annotations. They need neither managedFields nor a schema. */
 const ofTracking = ["release-ownership", "shared-object"];
 /** Rules about the namespace of an absent object, and about an unknown kind. */
@@ -106,6 +98,7 @@ const situations: readonly Situation[] = [
       ...ofValues.filter((code) => code !== "null-value"),
       ...ofPlace,
       "crd-ownership-change",
+      "random-value",
       "unknown-kind",
       "unreadable-owners",
       "who-applies",
@@ -117,7 +110,7 @@ const situations: readonly Situation[] = [
     speak: [
       ...ofText.filter((code) => !ofWay.includes(code)),
       ...ofValues.filter((code) => code !== "null-value"),
-      ...[...ofPlace, "unknown-kind", "unreadable-owners"],
+      ...[...ofPlace, "random-value", "unknown-kind", "unreadable-owners"],
     ],
   },
   {
