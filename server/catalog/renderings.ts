@@ -74,6 +74,8 @@ export interface RenderedUnit {
   readonly omittedObjectCount?: number;
   /** Returns the names of the other units that also use `file`, one of this unit's inputs. */
   listOtherUnitNamesUsing(file: string): readonly string[];
+  /** Whether an overlay that no deployer applies also includes `file`. Beside a deployer, such an overlay does not count as a unit. */
+  isUsedByUndeployedOverlay(file: string): boolean;
   /** Renders the whole unit again, to try an edit before it is offered. */
   renderEdited(edits: UnitEdits): Promise<RenderedUnit>;
   /** The file's candidate units: folders, or the files of Flux and Argo CD objects that apply the same folder. */

@@ -237,6 +237,8 @@ export function createUnitRenderer(
           ),
         ];
       },
+      isUsedByUndeployedOverlay: (file) =>
+        unit.declaration !== undefined && files.listAppliedFolders(file).some(({ declaration }) => declaration === undefined),
       renderEdited: (edits) => renderEdited(requestedUnit, context, edits),
       folders: [],
     };

@@ -45,13 +45,15 @@ export async function searchLeavingEdit(knownUnit: RenderedUnit, request: Search
   const unit = { ...knownUnit, ...(await knownUnit.renderEdited({ texts: earlierTexts, trace: "fields" })), name: knownUnit.name };
   const field = findRenderedField(unit, request);
   if (field === undefined) return { reason: unit.rendering.refusal?.message ?? textChangedReason };
+  const rankByReach = ({ otherUnitNames, texts }: FoundEdit): number =>
+    otherUnitNames.length > 0 ? 2 : Number([...texts.keys()].some((file) => knownUnit.isUsedByUndeployedOverlay(file)));
   const candidates = listCandidates(field, request)
     .map((candidate): FoundEdit => {
       const sharedFiles = [...candidate.texts.keys()].filter((file) => file !== candidate.neutralFile);
       const otherUnitNames = [...new Set(sharedFiles.flatMap((file) => knownUnit.listOtherUnitNamesUsing(file)))];
       return { ...candidate, otherUnitNames, textsBefore: unit.rendering.files };
     })
-    .sort((a, b) => Number(a.otherUnitNames.length > 0) - Number(b.otherUnitNames.length > 0));
+    .sort((a, b) => rankByReach(a) - rankByReach(b));
   let sideEffectReason: string | undefined;
   for (const candidate of candidates.slice(0, maxTrials)) {
     if (request.isOutdated()) return { reason: textChangedReason };
