@@ -88,7 +88,7 @@ export const leaveToOwnerSteps: Tests = {
       },
       deployCommand: "kubectl apply --server-side --field-manager=ci -k prod",
       findingAt: ["prod/kustomization.yaml", "count"],
-      fixTitle: "replicas",
+      fixTitle: "Remove replicas",
     }),
 
   "in a local chart, the first fix sets the value that switches replicas off": () =>

@@ -162,7 +162,7 @@ export const run: () => Promise<void> = suite({
   "a list gets the item that it lacks": async () => {
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => findings(document).length === conflicts.length);
-    await applyFix(document, "tolerations:", "Add the missing toleration to the file");
+    await applyFix(document, "tolerations:", "Use the live value of tolerations (adds");
     await eventually("the others' conflicts", () => assert.deepEqual(squiggles(document).map(nameOnly), ["replicas", "image", "value"]));
     assert.match(document.getText(), /# spot nodes are fine for the web tier\n {8}- key: example.dev\/spot/);
   },

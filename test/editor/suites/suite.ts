@@ -44,7 +44,8 @@ export const sleep = (milliseconds: number): Promise<void> => new Promise((resol
 
 /** A fix leaves its files unsaved, also in background tabs, and closing those would ask. */
 async function revertAll(): Promise<void> {
-  for (const document of workspace.textDocuments.filter(({ isDirty }) => isDirty)) {
+  // A settings file is dirty only while VS Code writes it.
+  for (const document of workspace.textDocuments.filter(({ isDirty, fileName }) => isDirty && !fileName.endsWith("settings.json"))) {
     await window.showTextDocument(document, ViewColumn.One);
     await commands.executeCommand("workbench.action.revertAndCloseActiveEditor");
   }

@@ -32,7 +32,7 @@ export const run: () => Promise<void> = suite({
     await chooseInPreview("Remove replicas", "(3 apply conflicts)");
     await chooseInPreview('Use the live value "debug"', "(2 apply conflicts)");
     await chooseInPreview("Use the live value …:1.4.1", "(1 apply conflict)");
-    await chooseInPreview("toleration to the file", "Apply would change");
+    await chooseInPreview("Use the live value of tolerations", "Apply would change");
     await shows(lens, "Save storefront.yaml");
     await picture("preview-resolved");
     await open("shop/storefront.yaml");
