@@ -135,7 +135,7 @@ function listActionRows(
     createRow("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: location.uri }),
     ...(canCheck ? [createRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)] : []),
     ...(hasLive ? [createRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)] : []),
-    createRow("Open another live object…", openByNameCommand, "by kind and name"),
+    createRow("Open a live object by name…", openByNameCommand, "such as deployment/web"),
     ...(hasLive ? [createRow("Explain a write…", "fieldOwnership.explainWrite", "what a patch or a controller would do to it")] : []),
     ...(canMove
       ? [createRow("Preview the migration to server-side apply…", previewMigrationCommand, "which fields would be removed", location)]
