@@ -152,6 +152,8 @@ async function applyFix(server: LanguageServerProxy | undefined, params: ApplyFi
 /** Copies a fix's command to the clipboard without running it. */
 async function copyFixCommand({ text, runsBeforeApply }: CopyToClipboardParams): Promise<void> {
   await vscode.env.clipboard.writeText(text);
-  if (runsBeforeApply) void notify("Run the copied command before the next apply. Otherwise that apply resets the removed field.");
+  // A button makes VS Code show the whole text instead of its first line.
+  const warning = "Run the copied command before the next apply. Otherwise that apply resets the removed field.";
+  if (runsBeforeApply) void notify(warning, { button: "Close", isWarning: true });
   else vscode.window.setStatusBarMessage("Copied. Review it, then run it in your terminal", 10_000);
 }

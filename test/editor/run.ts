@@ -135,7 +135,10 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
     shows: (selector, text, timeout) => locate(selector, text).waitFor({ timeout: Number(timeout) }),
     hides: (selector, text, timeout) => locate(selector, text).waitFor({ state: "hidden", timeout: Number(timeout) }),
     textOf: (selector, text, timeout) => locate(selector, text).textContent({ timeout: Number(timeout) }),
-    click: (selector, text, timeout) => locate(selector, text).click({ timeout: Number(timeout) }),
+    click: async (selector, text, timeout) => {
+      await locate(selector, text).click({ timeout: Number(timeout) });
+      await page.mouse.move(0, 0); // a resting mouse opens a tooltip, which may cover the next thing to click
+    },
     hoverOver: async (selector, text, timeout) => {
       await page.mouse.move(0, 0); // a mouse that is there already would open no hover
       await locate(selector, text).hover({ timeout: Number(timeout) });

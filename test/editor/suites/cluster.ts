@@ -85,7 +85,9 @@ export const run: () => Promise<void> = suite({
     await writeFile("forced.yaml", (await open("web.yaml")).getText().replace("spec:\n", "spec:\n  replicas: 4\n"));
     const document = await open("forced.yaml");
     await eventually("one conflict", () => findings(document).length === 1);
-    const copy = (await fixes(document, "replicas:")).find(({ title }) => title.startsWith("Copy command to force-apply replicas"))?.command;
+    const copy = (await fixes(document, "replicas:")).find(({ title }) =>
+      title.startsWith("Copy command to force-apply replicas"),
+    )?.command;
     assert.ok(copy, "no command to copy");
     await vscode.commands.executeCommand(copy.command, ...(copy.arguments ?? []));
     const copied = await vscode.env.clipboard.readText();

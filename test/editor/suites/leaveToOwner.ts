@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { exec } from "node:child_process";
 import { promisify } from "node:util";
 import * as vscode from "vscode";
-import { open, openQuickFixes, settle, squiggles, workspaceFile, writeFile } from "./editor.ts";
-import { picture, press } from "./page.ts";
+import { open, openQuickFixes, settle, squiggles, statusItem, workspaceFile, writeFile } from "./editor.ts";
+import { picture, press, shows } from "./page.ts";
 import { eventually, type Tests } from "./suite.ts";
 
 const deployment = (name: string, replicas: string): string => `apiVersion: apps/v1
@@ -59,7 +59,9 @@ async function leaveReplicas({ name, files, deployCommand, findingAt: [file, tex
   await picture(`leave-${name}-edited`);
   if (command) await run(command);
   await eventually("no finding", () => assert.deepEqual(squiggles(document), []));
+  await shows(statusItem, "no change");
   await vscode.workspace.saveAll();
+  await vscode.commands.executeCommand("notifications.clearAll");
 
   assert.equal(await deployAndCount(), "5");
   await autoscale(7);
