@@ -37,7 +37,7 @@ export const run: () => Promise<void> = suite({
   },
 
   "an open saved live object gives the same view": async () => {
-    const document = await openLiveObject("live/webhook.yaml", "caBundle:");
+    const document = await openLiveObject("live/webhook.yaml", "kind:");
     assert.match(document.getText(), / # cert-manager$/m);
   },
 

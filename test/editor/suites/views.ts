@@ -43,7 +43,8 @@ export const run: () => Promise<void> = suite({
   "force copies what the apply needs, and changes no file": async () => {
     const document = await open("shop/network-policy.yaml");
     await openPreview("Apply will fail");
-    await clickLens("Force (copy command)");
+    await clickLens("More…");
+    await click(row, "to force-apply");
     await eventually("the clipboard", async () => assert.match(await vscode.env.clipboard.readText(), /--force-conflicts/));
     await picture("preview-force");
     assert.equal(document.isDirty, false);
