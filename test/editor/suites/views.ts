@@ -163,7 +163,7 @@ export const run: () => Promise<void> = suite({
 
   "a template's conflict is in Problems and the menu, a hostile name stays text, and a choice edits the values": async () => {
     const document = await open("chart/templates/config.yaml");
-    await eventually("the closed file's finding", () => assert.equal(errorsIn("chart/values.yaml"), 1));
+    await eventually("the template's finding", () => assert.equal(errorsIn("chart/templates/config.yaml"), 1));
     putCaret(document, "level:");
     await showsDecoration(/\$\(zap\)\[x\]\(command:a\)\\" sets this/);
     await click(`${node}:has-text("ConfigMap blog") .monaco-tl-twistie`, "");
