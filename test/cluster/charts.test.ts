@@ -71,11 +71,15 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
         ? ["Apply of store will undo a change made in the cluster with kubectl patch:", ""]
         : ["Apply of store will fail:", " was changed in the cluster with kubectl patch"];
     const advice = helm === "helm3" ? "" : ". Use the live value, or overwrite it with --server-side=true --force-conflicts";
+    const describeImage = (container: string, live: string, file: string): string =>
+      helm === "helm3"
+        ? `Apply of store will take image back from …:${live} to …:${file}: the live one came from kubectl patch. Use the live value, unless you mean to roll back`
+        : `${begin} containers[${container}].image${changed} (live …:${live}, file …:${file})`;
     expect(findings.map(({ file, range, message }) => `${file}:${range.start.line}: ${message}`).sort()).toEqual(
       [
-        `prod.yaml:4: ${begin} containers[shop].image${changed} (live …:1.5.1, file …:1.5.0)`,
+        `prod.yaml:4: ${describeImage("shop", "1.5.1", "1.5.0")}`,
         `prod.yaml:6: ${begin} data.LOG_LEVEL${changed} (live "debug", file "warn")`,
-        `shop/charts/cache/values.yaml:2: ${begin} containers[cache].image${changed} (live …:8, file …:7)`,
+        `shop/charts/cache/values.yaml:2: ${describeImage("cache", "8", "7")}`,
         `shop/templates/deployment.yaml:9: ${begin} minReadySeconds${changed} (live 9, file 5)`,
         `shop/templates/report.yaml:2: ${begin} startingDeadlineSeconds${changed} (live 90, file 60)`,
         `shop/values.yaml:41: ${begin} replicas${changed} (live 4, file 2)`,

@@ -16,6 +16,7 @@ import { applierOf, cases, definitions, describedKind, has, readCase } from "../
 import { applied } from "../support/check.ts";
 import { liveCluster } from "../support/cluster.ts";
 import { readFixture } from "../support/fixture.ts";
+import { ruleExamples } from "../support/ruleExamples.ts";
 import { startSession } from "../support/session.ts";
 import { documentsOf, now, objectOf } from "../support/snapshots.ts";
 import type { ClusterObject } from "./connect.ts";
@@ -96,13 +97,13 @@ test("preferred fixes do not change the objects created on an empty cluster", as
 
 /** The examples of all rules. */
 function examples(): readonly Given[] {
-  return readdirSync(path.join(data, "rules")).map((file) => {
-    const { text, snapshots } = readFixture(read("rules", file));
+  return ruleExamples.map(([code, source]) => {
+    const { text, snapshots } = readFixture(source);
     const [first] = snapshots;
     const as = first?.applier.decided
       ? { manager: first.applier.manager, with: first.applier.with, force: first.applier.force ? "on" : "off" }
       : {};
-    return { id: file, text, live: first?.live.state === "live" ? [first.live.live.object] : [], apply: as };
+    return { id: `${code}.txt`, text, live: first?.live.state === "live" ? [first.live.live.object] : [], apply: as };
   });
 }
 

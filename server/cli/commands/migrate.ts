@@ -12,6 +12,7 @@ import {
   planMigration,
 } from "../../migrate/plan.ts";
 import type { Plan } from "../../model/plan.ts";
+import { estimatedRemovalsNote } from "../../plan/planFile.ts";
 import type { MigrateOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
@@ -94,6 +95,7 @@ function dropMigratedObjects(plan: Plan, { objects }: MigrationPlan): Plan {
   const migratedKeys = new Set(objects.map(({ object }) => formatObjectKey(object)));
   return {
     ...plan,
+    notes: plan.notes?.filter((note) => note !== estimatedRemovalsNote) ?? [],
     objects: plan.objects.flatMap(({ snapshot: _, ...plannedObject }) =>
       migratedKeys.has(formatObjectKey(plannedObject.object)) ? [] : plannedObject,
     ),

@@ -86,7 +86,7 @@ test("a chart is migrated as one unit, by Helm or helm template; commands repeat
   const moved = async (flags: string, answer: ObjectReadResult) => {
     const world = { cwd: root, cluster: { store: answer }, variables: { PATH: pathWithHelm() } };
     const { stdout, stderr } = await cli(`migrate --helm chart --release store -n shop -o json${flags}`, world);
-    expect(stderr).toMatch(/^(note: removed fields are estimated.*\n)?$/);
+    expect(stderr).toBe("");
     return JSON.parse(stdout);
   };
   const released = live("store", '  a: "1" # @helm=Update\n  gone: x # @helm=Update\n', marks);
