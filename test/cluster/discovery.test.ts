@@ -70,11 +70,11 @@ test("a patch without a path does not apply the whole repository", async () => {
 });
 
 test.each([
-  ["a file that is no manifest", "resources: [a.yaml, b.yaml]", /'base\/b\.yaml': missing /],
+  ["a file that is no manifest", "resources: [a.yaml, b.yaml]", /base\/b\.yaml:1:1: error: .*\[build-fails\]/],
   [
     "an object that occurs twice",
     "resources: [a.yaml, ../other]\nnameSuffix: x",
-    /says: may not add resource with an already registered id/,
+    /other\/a\.yaml:4:\d+: error: .*base\/a\.yaml.*\[build-fails\]/,
   ],
 ])("kustomize's error for %s names the user's files", async (_, kustomization, reason) => {
   const { root } = folderWith({
@@ -86,9 +86,9 @@ test.each([
     "other/kustomization.yaml": "resources: [a.yaml]",
     "other/a.yaml": configMap("a"),
   });
-  const [gap] = await check(root, "-f prod");
-  expect(gap).toMatch(reason);
-  expect(gap).not.toMatch(/layer\d|object\d/);
+  const { stdout } = await cli("check -f prod --live live.yaml", { cwd: root, variables });
+  expect(stdout).toMatch(reason);
+  expect(stdout).not.toMatch(/layer\d|object\d/);
 });
 
 test.each([
@@ -99,7 +99,7 @@ test.each([
   const { root } = folderWith({
     "live.yaml": configMap("none"),
     "clusters/base/kustomization.yaml": "resources: [apps.yaml]",
-    "clusters/base/apps.yaml": `${head}spec: {path: ./apps/test, nameSuffix: -deployed}`,
+    "clusters/base/apps.yaml": `${head}spec: {path: ./apps/test, nameSuffix: -deployed, targetNamespace: shop}`,
     "clusters/test/kustomization.yaml": "resources: [../base]",
     "clusters/prod/kustomization.yaml": `resources: [../base]\nnamePrefix: prod-\n${patches}`,
     ...(patches.includes("path.yaml") && { "clusters/prod/path.yaml": `${head}spec: {path: ./apps/prod}` }),

@@ -1,9 +1,14 @@
 /** What helm-controller decides for a HelmRelease, with charts that the real Helm renders. The cluster objects were recorded. */
+import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, test } from "vitest";
 import { checkFleet, type Edits } from "../support/fleet.ts";
+import { folderWith } from "../support/folder.ts";
 
-const check = (name: string, edits: Edits = {}) => checkFleet(name, edits, { path: path.join(inject("deployers"), "helm4") });
+const tools = folderWith().root;
+symlinkSync(path.join(inject("deployers"), "helm4"), path.join(tools, "helm"));
+
+const check = (name: string, edits: Edits = {}) => checkFleet(name, edits, { path: tools });
 const releaseFile = "apps/base/shop/release.yaml";
 const storageOption = "  storageNamespace: flux-system\n";
 

@@ -104,7 +104,7 @@ test("a word of a secret value stays where it is also a name or a part of a temp
     "chart/Chart.yaml": "apiVersion: v2\nname: redis\nversion: 1.0.0\n",
     "chart/templates/check.yaml": '{{ fail "auth.password must be set" }}',
   });
-  expect(chart).toMatch(/redis\/templates\/check\.yaml.*auth\.password must be set/);
+  expect(chart).toMatch(/chart\/templates\/check\.yaml.*auth\.password must be set/);
 });
 
 test("a linked overlay finds its base from where it really is, as kubectl does", async () => {
