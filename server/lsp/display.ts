@@ -72,7 +72,9 @@ export function createEditorResultPublisher(
   }
 
   async function computeLenses(session: Session, uri: string): Promise<CodeLens[]> {
-    const lenses = await session.getLenses(uri);
+    const lenses = await session
+      .getLenses(uri)
+      .catch((error: unknown) => [{ range: { start: 0, end: 0 }, title: reportCrash(error), opens: "menu" } as const]);
     const document = documents.get(uri);
     return document === undefined ? [] : lenses.map((lens) => toCodeLens(document, lens));
   }

@@ -11,15 +11,17 @@ import type { Planner } from "../../../server/service/planSelection.ts";
 
 const crash = (): Promise<never> => Promise.reject(new RangeError("planted-secret"));
 
-test("the editor gets a diagnostic and a status that say so", async () => {
+test("the editor gets a diagnostic, a status and a lens that say so", async () => {
   const [sendDiagnostics, sendNotification, error] = [vi.fn(), vi.fn(), vi.fn()];
   const connection = { sendDiagnostics, sendNotification, console: { error } } as unknown as Connection;
   const documents = new Map([["a.yaml", TextDocument.create("a.yaml", "yaml", 1, "")]]);
-  const session = { getDiagnostics: crash, getStatus: crash } as unknown as Session;
-  await createEditorResultPublisher(connection, { pullsDiagnostics: false } as ClientAbilities, documents).show(session, "a.yaml");
+  const session = { getDiagnostics: crash, getStatus: crash, getLenses: crash } as unknown as Session;
+  const publisher = createEditorResultPublisher(connection, { pullsDiagnostics: false } as ClientAbilities, documents);
+  await publisher.show(session, "a.yaml");
   const message = expect.stringContaining("Not checked: an unexpected error occurred (RangeError)");
   expect(sendDiagnostics.mock.calls).toMatchObject([[{ diagnostics: [{ message }] }]]);
   expect(sendNotification.mock.calls[0]?.[1]).toMatchObject({ status: { icon: "information", text: "not checked", tooltip: message } });
+  expect(await publisher.getCodeLenses(session, "a.yaml")).toMatchObject([{ command: { title: message } }]);
   expect(error).toHaveBeenCalled();
   expect(JSON.stringify([sendDiagnostics, sendNotification, error].map(({ mock }) => mock.calls))).not.toContain("planted-secret");
 });
