@@ -2,6 +2,7 @@
  * Finds and counts the existing values that an accepted apply changes. Equal subtrees are skipped, so a one-field change costs only a few
  * comparisons.
  */
+import { lastAppliedPath } from "../apply/lastApplied.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
@@ -76,7 +77,8 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
   const isRollingWorkload = rollingWorkloadKinds.includes(snapshot.object.kind) && !defersRollout(prediction.result.object);
   const triggersRollout =
     isRollingWorkload && changedPaths.some((path) => isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)));
-  return { fields: changedPaths.length, rollsOut: triggersRollout };
+  // A client-side apply rewrites its annotation with every change, which the user does not count as a field.
+  return { fields: changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath)).length, rollsOut: triggersRollout };
 });
 
 /** Finds the leaves that defaulting restores or that change only in notation. Controllers compare pod templates semantically. */
