@@ -28,6 +28,7 @@ import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import type { GitChanges } from "../files/gitChanges.ts";
+import type { FixDrawback } from "../fixes/fix.ts";
 import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
 import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
 
@@ -245,6 +246,8 @@ export interface PlannedFix {
   readonly furtherFiles?: readonly FileEdits[];
   /** Set if the edited file serves other units too. */
   readonly isShared?: true;
+  /** Why the user might regret the fix. The title says so. */
+  readonly drawback?: FixDrawback | undefined;
   /** Why no edit can be made safely. Choosing the fix only shows this sentence. */
   readonly refusal?: string;
 }

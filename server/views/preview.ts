@@ -176,8 +176,10 @@ const maxChoiceRowLength = 56;
  */
 function toPreviewFixChoices(fixes: readonly PlannedFix[], isRenderedUnit: boolean): PreviewProblem["choices"] {
   const labels: string[] = [];
-  return fixes.map(({ id, title: fullTitle, copies }) => {
+  return fixes.map(({ id, title: fullTitle, copies, drawback }) => {
     const title = toSanitizedLine(fullTitle);
+    // A short label would hide the drawback that the title names.
+    if (drawback !== undefined && copies === undefined) return labels.length > 0 ? { title } : { title, label: title };
     const editLabel = isRenderedUnit || id === "leave-field" ? title : editLabelsByFixId[id];
     const standardLabel = copies?.includes("--force-conflicts") ? "Force (copy command)" : copies && editLabel ? title : editLabel;
     const label = standardLabel ?? title;

@@ -55,7 +55,7 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await vscode.commands.executeCommand("workbench.action.focusFirstEditorGroup");
   await vscode.commands.executeCommand("fieldOwnership.previewApply");
   await showsInPreview("Apply will fail");
-  await shows(lens, "Use the live value");
+  await shows(lens, "Leave it out");
   await picture(`preview-${name}`);
   await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
 

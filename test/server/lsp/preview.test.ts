@@ -56,6 +56,8 @@ test("the verdict lens opens a diff of only what the apply changes, and the diff
     "+# ✖ Conflict with the autoscaler",
     "+  replicas: 3",
   ]);
+  const pin = shown.diffs[0]?.problems?.[0]?.choices.find(({ title }) => title.startsWith("Use the live value"));
+  expect(pin).toEqual({ title: expect.stringContaining("(pins a moving value)") });
   expect(shown.diffs[0]?.after.split("\n")[(shown.diffs[0]?.problems?.[0]?.line ?? 0) + 1]).toBe("  replicas: 3");
 
   await editor.change(uri, manifest.replace("replicas: 3", "minReadySeconds: 7"));
