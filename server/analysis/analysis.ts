@@ -317,7 +317,7 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
         !(await runInTimeSlices(file, analyzeInSteps(file))) ||
         !(await publishCrossDocumentResults(file)) ||
         !(await runInTimeSlices(file, analyzeInSteps(file))) ||
-        (deriveFile(file).allAnalyses.get().some(needsMergeBase) && (await options.history.readCommits(file)))
+        (needsMergeBase(deriveFile(file).allAnalyses.get()) && (await options.history.readCommits(file)))
       );
     },
   };
@@ -326,9 +326,10 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
 /** The findings whose words or fixes depend on what the user changed. Only they are worth running git for. */
 const codesNeedingMergeBase = new Set(["apply-conflict", "replaces-list", "takes-over", "image-rollback"]);
 
-function needsMergeBase({ findings }: DocumentAnalysis): boolean {
-  return findings.some(({ finding }) => codesNeedingMergeBase.has(finding.code));
-}
+/** Memoized, because every query of a file asks. */
+const needsMergeBase = memoize((analyses: readonly DocumentAnalysis[]): boolean =>
+  analyses.some(({ findings }) => findings.length > 0 && findings.some(({ finding }) => codesNeedingMergeBase.has(finding.code))),
+);
 
 function toDocumentFinding(finding: Finding, file: OpenFile, objectIndex: number, duplicate: DuplicateObject | undefined): DocumentFinding {
   if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, objectIndex };

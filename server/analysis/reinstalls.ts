@@ -40,6 +40,7 @@ export function findReinstall(live: LiveLookup, target: ClusterTarget, key: Obje
 
 /** Lists the objects that must be read to say whether the file's reinstalls lose data. */
 export function listObjectsAtRisk(live: LiveLookup, documentCache: DocumentCache, file: OpenFile): readonly { readonly key: ObjectKey }[] {
+  if (!file.text.includes("HelmRelease")) return [];
   return file.parts.flatMap((part) =>
     documentCache.summary(part).objects.flatMap(({ key }, index) => {
       const manifest = key.kind === "HelmRelease" ? documentCache.document(part).objects[index]?.value : undefined;

@@ -3,11 +3,13 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { has } from "../../shared/fieldpath/set.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../shared/manifest/setValue.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { mergeWithLiveValue } from "../../shared/ownership/mergeBase.ts";
 import { isEntryOfApplier } from "../../shared/ownership/owners.ts";
 import { findContestedField, predict } from "../../shared/ownership/predict.ts";
@@ -28,6 +30,16 @@ export function findStandingWriter(snapshot: Snapshot, path: FieldPath): Managed
  * apply is forced if other conflicts remain, because the user resolves those separately.
  */
 export function isContestedAtSecondApply(before: Snapshot, after: Snapshot, path: FieldPath, writer: ManagedFieldsEntry): boolean {
+  const [resultsByPath, key] = [getSecondApplyResults(after), printPath(path)];
+  const isContested = resultsByPath.get(key) ?? playSecondApply(before, after, path, writer);
+  resultsByPath.set(key, isContested);
+  return isContested;
+}
+
+/** The snapshot after a fix stays the same while the user types in the value, and the typed text does not affect the result. */
+const getSecondApplyResults = memoize((_after: Snapshot) => new Map<string, boolean>());
+
+function playSecondApply(before: Snapshot, after: Snapshot, path: FieldPath, writer: ManagedFieldsEntry): boolean {
   const { applier, kind, object } = after;
   const { result, predictWithForce } = predict(after);
   const forcedOutcome = result === undefined ? predictWithForce?.() : undefined;

@@ -127,7 +127,8 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
       context.sources.live,
       build?.file ?? (fileUnit === plainManifest ? file : undefined),
     );
-    const plan = applyScope(decidedPlan, () => [...file.outOfScope, ...(build?.file.outOfScope ?? [])]);
+    const accepted = [...file.outOfScope, ...(build?.file.outOfScope ?? [])];
+    const plan = accepted.length === 0 ? decidedPlan : applyScope(decidedPlan, () => accepted);
     return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };
   });
 }

@@ -176,7 +176,7 @@ export const run: () => Promise<void> = suite({
     await shows(lens, "Use the live value");
     assert.deepEqual(await textsOf(".codicon-zap"), []);
     await picture("chart-preview");
-    await chooseInPreview("Use the live value", "would change nothing");
+    await chooseInPreview("Use the live value", "ConfigMap blog is unchanged");
     assert.equal((await vscode.workspace.openTextDocument(workspaceFile("chart/values.yaml"))).getText(), "level: debug\n");
   },
 
