@@ -3,6 +3,7 @@ import { has } from "../../shared/fieldpath/set.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
+import { isPartialManifest } from "../../shared/ownership/droppedFields.ts";
 import { forcesConflicts } from "../../shared/ownership/managers.ts";
 import { isEditedByUser, listEarlierValues } from "../../shared/ownership/mergeBase.ts";
 import { isEntryOfApplier } from "../../shared/ownership/owners.ts";
@@ -54,7 +55,8 @@ function mayBeSetByPipeline(snapshot: Snapshot, path: FieldPath, runningImage: s
   const { applier, policy } = snapshot;
   const isReconciler =
     (policy !== undefined && policy.tool !== "Helm") || (applier.decided && forcesConflicts(applier.manager, "server-side"));
-  return !isReconciler && !listEarlierValues(snapshot, path).includes(runningImage);
+  // A partial manifest is completed elsewhere, and an overlay there usually sets the image.
+  return !isReconciler && !isPartialManifest(snapshot) && !listEarlierValues(snapshot, path).includes(runningImage);
 }
 
 const podSpecPaths = [["spec"], ["spec", "template", "spec"], ["spec", "jobTemplate", "spec", "template", "spec"]];
