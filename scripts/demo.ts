@@ -113,14 +113,10 @@ function fromMarkdown(markdown: string): string {
 async function carefulFixes(from: Session, file: string, text: string): Promise<readonly LocatedFix["edits"][number][]> {
   const chosen = new Map<LocatedFix["findings"][number], LocatedFix>();
   for (const fix of await from.fixesAt(file, { start: 0, end: text.length })) {
-    if (!fix.preferred && !addsOnly(fix)) continue;
+    if (!fix.preferred && !/^Merge|\(adds /.test(fix.title)) continue;
     for (const finding of fix.findings) if (!chosen.has(finding)) chosen.set(finding, fix);
   }
   return [...new Set(chosen.values())].flatMap(({ edits }) => edits);
-}
-
-function addsOnly({ edits }: LocatedFix): boolean {
-  return edits.length > 0 && edits.every(({ range }) => range.start === range.end);
 }
 
 function withEdits(text: string, edits: readonly LocatedFix["edits"][number][]): string {
