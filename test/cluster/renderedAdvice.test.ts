@@ -13,6 +13,7 @@ test.each([
   ["grown-claim", "--helm pantry -n r42", 1, /help: Use the live value: .* even with force/],
   ["flux-job", "-f clusters -f apps -R --crds crds.yaml", 1, /help: .*kustomize.toolkit.fluxcd.io\/force: enabled/],
   ["common-labels", "-k prod", 1, /^prod\/kustomization.yaml:7:3: error.*help: If commonLabels adds crew/s],
+  ["adopted-release-custom-resource", "-f release.yaml", 0, /1 to update/],
   ["inline-values", "-f app.yaml", 0, /> 14 \| +replicas: 2/],
 ])("%s", async (name, flags, code, output) => {
   const { root } = folderWith();

@@ -49,7 +49,10 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     expect(await resolve(chart(repository.url, "9.0.0"))).toMatchObject(missing(/9\.0\.0.* not found/, /version/));
     repository.close();
     expect(await resolve(chart(repository.url))).toMatchObject(missing(/connection refused/, /network/));
-    expect(await createLoopbackResolver(env, { allowedHosts: [] }).resolve(range)).toEqual(lookup);
+    expect(await createLoopbackResolver(env, { allowedHosts: [] }).resolve(range)).toEqual({
+      ...lookup,
+      stale: expect.objectContaining({ reason: expect.stringContaining("may be out of date") }),
+    });
     expect(readdirSync(env.HOME ?? "")).toEqual(["cache"]);
   });
 

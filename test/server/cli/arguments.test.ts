@@ -21,6 +21,7 @@ const defaults = {
   forceConflicts: false,
   verify: false,
   strict: false,
+  outOfScope: [],
   output: "text",
   color: "auto",
 };
@@ -69,7 +70,7 @@ describe("parseCommandLine", () => {
   });
 
   test("migrate takes the flags of check, plus --undo", () => {
-    const options = { ...defaults, fieldManager: "ci", undoScriptPath: "undo.sh" };
+    const options = { ...defaults, outOfScope: undefined, fieldManager: "ci", undoScriptPath: "undo.sh" };
     expect(parse("migrate -f a.yaml --field-manager=ci --undo undo.sh".split(" "))).toEqual({
       kind: "run",
       command: expect.objectContaining({ name: "migrate" }),

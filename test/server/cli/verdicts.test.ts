@@ -57,3 +57,14 @@ test("a hint does not quote a value of an embedded Secret", async () => {
   expect(run.code).toBe(0);
   expect(run.stdout + run.stderr).not.toMatch(/0731642|yaml-1.1-value/);
 });
+
+test("text that the live object holds as it is, is no placeholder", async () => {
+  const cwd = copyVerdictCase("double-underscore-env");
+  const replaceIn = (name: string, text: string): void =>
+    writeFileSync(path.join(cwd, name), readFileSync(path.join(cwd, name), "utf8").replace(text, "<none>"));
+  const checkAsCi = () => cli(`${check} --server-side --field-manager ci`, { cwd });
+  replaceIn("manifest.yaml", "Warning");
+  expect(await checkAsCi()).toMatchObject({ code: 0, stdout: expect.stringContaining("1 not checked") });
+  replaceIn("live.yaml", "north");
+  expect(await checkAsCi()).toMatchObject({ code: 1, stdout: expect.stringContaining("[apply-conflict]") });
+});

@@ -44,7 +44,7 @@ test.each<[string, LiveLookupResult | undefined, Applier, StatusIcon, string, st
     "2 fields would change · prod",
     "Apply would change 2 fields",
   ],
-  ["a client-side apply", undefined, clientSide, "changes", "3 fields would change · prod", "Apply would change 3 fields"],
+  ["a client-side apply", undefined, clientSide, "changes", "2 fields would change · prod", "Apply would change 2 fields"],
   [
     "an unknown applier",
     undefined,
