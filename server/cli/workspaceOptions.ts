@@ -1,12 +1,11 @@
 /** Translates the flags into the options of a session or service. */
 
-import { existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import path from "node:path";
 import { defaultSettings, settings } from "../../shared/settings.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import type { WorkspaceFilesOptions } from "../files/files.ts";
-import { isWithin } from "../files/findFiles.ts";
+import { findRepositoryRoot, isWithin } from "../files/findFiles.ts";
 import { findProgramOutsideRoots } from "../files/findProgram.ts";
 import { toolPathEnvVariables } from "../files/findTool.ts";
 import type { WorkspaceOptions } from "../service/factory.ts";
@@ -95,11 +94,4 @@ export async function toSavedLiveFilesOptions(
 export function findRepositoryRoots(files: readonly (string | undefined)[], cwd: string): readonly string[] {
   const folders = new Set(files.flatMap((file) => (file === undefined ? [] : [path.dirname(file)])));
   return [...new Set([...folders].map((folder) => findRepositoryRoot(folder) ?? (isWithin(folder, cwd) ? cwd : folder)))];
-}
-
-function findRepositoryRoot(folder: string): string | undefined {
-  for (let currentFolder = folder; ; currentFolder = path.dirname(currentFolder)) {
-    if (existsSync(path.join(currentFolder, ".git"))) return currentFolder;
-    if (currentFolder === path.dirname(currentFolder)) return undefined;
-  }
 }

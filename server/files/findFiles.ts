@@ -1,4 +1,5 @@
 /** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
+import { existsSync } from "node:fs";
 import { realpath } from "node:fs/promises";
 import path from "node:path";
 import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../shared/manifest/glob.ts";
@@ -149,4 +150,9 @@ export function countLevelsToCommonFolder(file: string, otherFile: string): numb
 /** Converts a path to forward slashes, as used in globs. */
 export function toSlashes(file: string): string {
   return path.sep === "/" ? file : file.split(path.sep).join("/");
+}
+
+/** The nearest folder, at or above this one, that has a `.git`. */
+export function findRepositoryRoot(folder: string): string | undefined {
+  return listFolderAndAncestors(folder).find((ancestor) => existsSync(path.join(ancestor, ".git")));
 }

@@ -1,6 +1,6 @@
 /** Reads a file's last commits with the user's git. Only plumbing commands run, which start no filter, pager or fetch. */
-import { existsSync } from "node:fs";
 import path from "node:path";
+import { findRepositoryRoot } from "./findFiles.ts";
 import { findProgramOutsideRoots } from "./findProgram.ts";
 import { type GitRunner, readBlobs } from "./gitChanges.ts";
 import { hasSucceeded, runProgram } from "./runProgram.ts";
@@ -24,9 +24,4 @@ export async function readCommittedTexts(file: string, roots: readonly string[],
   const commits = (await runGit(["rev-list", `--max-count=${maxCommits}`, "HEAD", "--", name]))?.toString().split("\n").filter(Boolean);
   const textsById = await readBlobs(runGit, new Set(commits?.map((commit) => `${commit}:${name}`)));
   return [...(textsById?.values() ?? [])];
-}
-
-function findRepositoryRoot(folder: string): string | undefined {
-  if (existsSync(path.join(folder, ".git"))) return folder;
-  return path.dirname(folder) === folder ? undefined : findRepositoryRoot(path.dirname(folder));
 }
