@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
+import { hasSecretValues } from "../../shared/manifest/writtenText.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { simulateEdits } from "../fixes/simulate.ts";
@@ -24,7 +25,7 @@ const simulationsByText = createLruCache<string, CachedFixSimulation>(maxSimulat
 export function simulateEditsCached(snapshot: Snapshot, edits: readonly TextEdit[]): Snapshot | undefined {
   const { document, object, earlier, committed, ...otherInputs } = snapshot;
   // A Secret's text must not outlive its file.
-  if (object.kind === "Secret" || object.hasMaskedValues || document.objects.length > 1 || document.text.length > maxTextLength)
+  if (hasSecretValues(object) || document.objects.length > 1 || document.text.length > maxTextLength)
     return simulateEdits([snapshot], edits)?.[0];
   const text = applyEdits(document.text, edits);
   const context = [otherInputs, earlier?.(), committed?.(), object.substituted];

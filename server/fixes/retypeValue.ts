@@ -1,5 +1,6 @@
 import { scalarAt } from "../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
+import { hasSecretValues } from "../../shared/manifest/writtenText.ts";
 import { resolveSchemaType } from "../../shared/schema/resolve.ts";
 import { typeAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix } from "./fix.ts";
@@ -26,7 +27,7 @@ export const addOrRemoveQuotes: Fix = {
         : !isQuoted || sourceText.slice(1, -1) !== text || !plainScalarPatternsByType[expectedType].test(text)
     )
       return [];
-    const displayValue = object.kind === "Secret" || object.hasMaskedValues ? undefined : addsQuotes ? `"${text}"` : text;
+    const displayValue = hasSecretValues(object) ? undefined : addsQuotes ? `"${text}"` : text;
     const title =
       displayValue === undefined
         ? `${addsQuotes ? "Add" : "Remove"} the quotes in the file`
