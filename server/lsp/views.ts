@@ -23,7 +23,7 @@ import type { UnitTreeHandlers } from "./units.ts";
 type ViewHandlers = ExplainHandlers & PreviewHandlers & UnitTreeHandlers & Pick<PlanStore, "invalidate">;
 
 const requestFailedResult = { problem: 'The request failed. Run "Field Ownership: Show Log" for details' };
-/** Stands in for a tree that could not be built, which would otherwise look as if there was nothing to report. */
+/** Replaces a tree that could not be built, which would otherwise look as if there was nothing to report. */
 const requestFailedNode: OwnershipTreeNode = {
   id: "gap",
   kind: "note",

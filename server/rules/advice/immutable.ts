@@ -51,7 +51,7 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
       advice: `If commonLabels adds ${label}, use labels without includeSelectors instead. commonLabels also changes the selectors of Services, which then match no pod`,
     };
   const [manifest, liveObject] = [snapshot.object.value, getUpToDateLiveObject(snapshot.live)];
-  // A new object starts with the file's count, whoever scaled the old one.
+  // A new object starts with the file's count, even if another manager scaled the old one.
   const [liveReplicas = 0, newReplicas = liveReplicas] = [readReplicas(liveObject), readReplicas(manifest)];
   if (newReplicas < liveReplicas && deletesClaims(manifest, "whenScaled"))
     return {

@@ -36,7 +36,7 @@ export interface CandidateEdit {
   readonly keepsField?: true;
   /** The chart value that the edit sets, as "KEY: VALUE". */
   readonly chartValue?: string;
-  /** Stands in for `texts` if the release has no values file to write to. */
+  /** Used instead of `texts` if the release has no values file to write to. */
   readonly helmFlag?: string;
 }
 
