@@ -5,14 +5,12 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import { composeFindingHeadline, describeAdvisedCommand } from "../../shared/ownership/finding.ts";
 import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
-import { groupBy } from "../common/groupBy.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../model/plan.ts";
 import { describeOutOfScope } from "../plan/scope.ts";
 import {
   describeDeferredChanges,
   formatActionCounts,
-  listFindings,
   listReasonsNotChecked,
   listSentObjects,
   summarize,
@@ -21,11 +19,7 @@ import {
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";
-
-interface FindingOccurrence {
-  readonly plan: Plan;
-  readonly finding: PlanFinding;
-}
+import { type FindingGroup, type FindingOccurrence, groupFindingsByCause } from "./reports/findingGroups.ts";
 
 /** How many repeats of the same finding are listed. The JSON report lists all. */
 const maxListedRepeatFindings = 10;
@@ -35,13 +29,7 @@ const maxListedRepeatFindings = 10;
  */
 export function printTextReport(run: PlanRun, useColor: boolean): string {
   const styles = createTextStyles(useColor);
-  const occurrences = run.plans.flatMap((plan) =>
-    listFindings([plan]).flatMap((finding) => (finding.severity === "hint" ? [] : { plan, finding })),
-  );
-  const groups = groupBy(occurrences, ({ finding: { code, severity, verdict, detail, advice, command } }) =>
-    [code, severity, verdict, detail, advice, command?.line].join("\n"),
-  );
-  const groupsByFirstFinding = new Map([...groups.values()].map((group) => [group[0].finding, group]));
+  const groupsByFirstFinding = new Map(groupFindingsByCause(run.plans).map((group) => [group[0].finding, group]));
   const printedServerMessages = new Set<string>();
   const printedCommands = new Set<string>();
   const formatFindings = (findings: readonly PlanFinding[]): string[] =>
@@ -69,7 +57,7 @@ function formatServerAnswer(object: PlannedObject["object"], heading: string, li
 
 function formatFindingGroup(
   run: PlanRun,
-  [{ plan, finding }, ...repeats]: readonly [FindingOccurrence, ...FindingOccurrence[]],
+  [{ plan, finding }, ...repeats]: FindingGroup,
   styles: TextStyles,
   printedCommands: Set<string>,
 ): string {

@@ -1,0 +1,25 @@
+/** Groups the findings that have one cause, such as a missing CRD, so that reports for people show each cause once. */
+import { groupBy } from "../../common/groupBy.ts";
+import type { Plan, PlanFinding } from "../../model/plan.ts";
+import { listFindings } from "../../plan/summary.ts";
+
+export interface FindingOccurrence {
+  readonly plan: Plan;
+  readonly finding: PlanFinding;
+}
+
+/** The first occurrence stands for the group. */
+export type FindingGroup = readonly [FindingOccurrence, ...FindingOccurrence[]];
+
+/** Groups all findings except hints, in the order of their first occurrences. */
+export function groupFindingsByCause(plans: readonly Plan[]): readonly FindingGroup[] {
+  const occurrences = plans.flatMap((plan) =>
+    listFindings([plan]).flatMap((finding) => (finding.severity === "hint" ? [] : { plan, finding })),
+  );
+  return [...groupBy(occurrences, ({ finding }) => getCauseKey(finding)).values()];
+}
+
+/** Equal for findings that say the same, whatever their object and unit. */
+function getCauseKey({ code, severity, verdict, detail, advice, command }: PlanFinding): string {
+  return [code, severity, verdict, detail, advice, command?.line].join("\n");
+}
