@@ -3,6 +3,7 @@
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../shared/ownership/applyPolicy.ts";
+import type { ComparisonPolicy } from "../../shared/ownership/comparison/model.ts";
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
@@ -20,6 +21,8 @@ export interface Deployer {
   readonly manager: string;
   /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
   matchesApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
+  /** The compare stage: how the tool tells whether an object matches its manifest, before an apply and after it. */
+  getComparison?(request: ApplyRequest): ComparisonPolicy | undefined;
   /** The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be known. */
   decide?(request: DecisionRequest): UnitDecision | undefined;
   /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */

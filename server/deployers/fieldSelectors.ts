@@ -1,5 +1,5 @@
 /** Parses the JSON pointers and jq path expressions of ignore rules. A parser returns undefined for what it does not support. */
-import type { FieldSelector, SelectorStep } from "../../shared/ownership/applyPolicy.ts";
+import type { FieldSelector, SelectorStep } from "../../shared/ownership/fieldSelector.ts";
 
 /** Each selector may walk the whole object, so their number and length are bounded. */
 export const maxFieldSelectors = 200;

@@ -55,9 +55,10 @@ export function adjustApplierForDeployer(applier: Applier, request: ApplyRequest
 /** Returns the apply policy of the deployer that applies the object; undefined if no known deployer does. */
 export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): ApplyPolicy | undefined {
   const deployer = findDeployerOfApplier(applier);
-  return deployer !== undefined && applier.decided
-    ? deployer.policy(restrictRequestToDeployer(deployer, request), applier.with)
-    : undefined;
+  if (deployer === undefined || !applier.decided) return undefined;
+  const deployerRequest = restrictRequestToDeployer(deployer, request);
+  const [policy, comparison] = [deployer.policy(deployerRequest, applier.with), deployer.getComparison?.(deployerRequest)];
+  return comparison === undefined ? policy : { ...policy, comparison };
 }
 
 /** Determines whether the deployer prunes or keeps each live object that was removed from its unit. */

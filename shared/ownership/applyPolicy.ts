@@ -5,6 +5,8 @@
 
 import type { ManagerIdentity } from "../apply/model.ts";
 import type { Value } from "../fieldpath/value.ts";
+import type { ComparisonPolicy } from "./comparison/model.ts";
+import type { FieldSelector } from "./fieldSelector.ts";
 import type { FindingStatement } from "./finding.ts";
 
 /** How a deployer (Flux, Argo CD, Helm) applies an object. An absent property means that it behaves as `kubectl apply` does. */
@@ -13,6 +15,8 @@ export interface ApplyPolicy {
   readonly tool: string;
   /** Why the deployer is not applying anything at present. */
   readonly pauseReason?: "suspended" | "no upgrade" | "manual sync" | undefined;
+  /** How the deployer decides that an apply is due; absent if it does not compare. */
+  readonly comparison?: ComparisonPolicy | undefined;
   readonly ignore?: IgnoredFieldsPolicy | undefined;
   readonly managerAdoption?: ManagerAdoptionPolicy | undefined;
   readonly recreation?: ObjectRecreationPolicy | undefined;
@@ -70,17 +74,6 @@ export interface IgnoredFieldsRule {
    */
   readonly because: string;
 }
-
-export type FieldSelector = readonly SelectorStep[];
-
-/**
- * One step of a field selector: a map key or list index, a wildcard (`each`), or a filter that matches if the field at `where` has one of
- * `values`.
- */
-export type SelectorStep =
-  | string
-  | { readonly each: true }
-  | { readonly where: readonly string[]; readonly values: readonly string[]; readonly isNegated: boolean };
 
 /** The managedFields entries that the deployer merges into its own before a server-side apply, which then removes what the manifest lacks. */
 export interface ManagerAdoptionPolicy {

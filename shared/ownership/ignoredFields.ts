@@ -8,7 +8,8 @@ import { childAt, type FieldSet, fieldSetFromPaths, hasMember, isEmpty, iterateP
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../typed/atPath.ts";
-import type { FieldSelector, IgnoredFieldsRule } from "./applyPolicy.ts";
+import type { IgnoredFieldsRule } from "./applyPolicy.ts";
+import type { FieldSelector } from "./fieldSelector.ts";
 import { memoize } from "./memoize.ts";
 import type { Snapshot } from "./snapshot.ts";
 

@@ -214,7 +214,7 @@ function refusePatch({ message, isUnpredictable }: PatchProblem): RefusedOrUndec
 }
 
 /** Removes undeclared fields, which the server drops with a warning. */
-function dropUndeclaredFields(value: Value, type: SchemaType): Value {
+export function dropUndeclaredFields(value: Value, type: SchemaType): Value {
   if (isList(value)) {
     const itemType = getListItemType(type);
     return itemType === undefined ? value : value.map((listItem) => dropUndeclaredFields(listItem, itemType));

@@ -15,6 +15,7 @@ import {
   isSameTrackingOwner,
 } from "../deployer.ts";
 import { findArgoCascadingDeletion, listStatusResources } from "./cascade.ts";
+import { getArgoComparison } from "./comparison.ts";
 import { applicationDiscovery } from "./discovery.ts";
 import { handOverFromApplication } from "./fieldHandover.ts";
 import { readIgnoreDifferences } from "./ignoreDifferences.ts";
@@ -29,6 +30,7 @@ export const argoApplicationDeployer: Deployer = {
   manager: argoManager,
   matchesApplier: ({ manager }) => manager === argoManager || manager === "argocd-application-controller",
   runsHook: () => true,
+  getComparison: getArgoComparison,
   chooseApplyMethod,
   policy: createApplyPolicy,
   getPrunePolicy: (config, live) => ({

@@ -1,6 +1,6 @@
 /** `ignoreDifferences` of an Application and of argocd-cm. Counterpart in Go: Argo CD's `normalizeTargetResources`. */
 import { listAt, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { IgnoredFieldsPolicy } from "../../../shared/ownership/applyPolicy.ts";
+import type { IgnoredFieldsPolicy, IgnoredFieldsRule } from "../../../shared/ownership/applyPolicy.ts";
 import { type ApplyRequest, describeController, identifyObject } from "../deployer.ts";
 import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../fieldSelectors.ts";
 import { matchesGlob, readResourceSettings } from "./settings.ts";
@@ -10,14 +10,11 @@ export function readIgnoreDifferences(request: ApplyRequest): {
   readonly ignore?: IgnoredFieldsPolicy;
   readonly unmodelled: readonly string[];
 } {
-  const { controller, settings, live } = request;
+  const { controller, live } = request;
   if (controller === undefined || live === undefined) return { unmodelled: [] };
   const applicationLabel = describeController(controller);
   const respectsIgnoreDifferences = readAppSyncOptions(request).includes("RespectIgnoreDifferences=true");
-  const ruleSets = [
-    parseIgnoreRules(applicationLabel, listAt(controller.value, "spec", "ignoreDifferences"), request),
-    parseIgnoreRules("argocd-cm", readResourceSettings(settings).ignoreDifferences, request),
-  ];
+  const ruleSets = listIgnoreRuleSets(request);
   const rules = ruleSets.map(({ source, selectors, managers }) => ({
     selectors,
     managers,
@@ -32,7 +29,21 @@ export function readIgnoreDifferences(request: ApplyRequest): {
   };
 }
 
-function parseIgnoreRules(sourceLabel: string, rules: readonly Value[], request: ApplyRequest) {
+/** The rules of one source that apply to the object. `isComplete` is false if one of them is not modelled. */
+interface IgnoreRuleSet extends Pick<IgnoredFieldsRule, "selectors" | "managers"> {
+  readonly source: string;
+  readonly isComplete: boolean;
+}
+
+export function listIgnoreRuleSets(request: ApplyRequest): readonly IgnoreRuleSet[] {
+  const { controller, settings } = request;
+  return [
+    parseIgnoreRules(describeController(controller), listAt(controller?.value, "spec", "ignoreDifferences"), request),
+    parseIgnoreRules("argocd-cm", readResourceSettings(settings).ignoreDifferences, request),
+  ];
+}
+
+function parseIgnoreRules(sourceLabel: string, rules: readonly Value[], request: ApplyRequest): IgnoreRuleSet {
   const matchingRules = rules.slice(0, maxFieldSelectors).filter((rule) => ruleMatchesObject(rule, request));
   const collectStrings = (key: string): readonly string[] => matchingRules.flatMap((rule) => stringsAt(rule, key));
   const [jsonPointers, jqExpressions] = [collectStrings("jsonPointers"), collectStrings("jqPathExpressions")];
@@ -48,6 +59,8 @@ function parseIgnoreRules(sourceLabel: string, rules: readonly Value[], request:
 /** Whether an ignoreDifferences rule applies to the object. Group and kind are globs; name and namespace must match exactly, if set. */
 function ruleMatchesObject(rule: Value, request: ApplyRequest): boolean {
   const identity = identifyObject(request);
+  // A new object gets the destination's namespace.
+  if (request.live === undefined) identity.namespace ||= stringAt(request.controller?.value, "spec", "destination", "namespace") ?? "";
   return (
     (["group", "kind"] as const).every((key) => matchesGlob(stringAt(rule, key) ?? "", identity[key])) &&
     (["name", "namespace"] as const).every((key) => ["", identity[key]].includes(stringAt(rule, key) ?? ""))

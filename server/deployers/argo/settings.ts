@@ -44,7 +44,7 @@ const parseSettings = memoize((data: ReadonlyMap<string, Value>): ArgoCmResource
   return { ignoreDifferences, exclusions: readFilters("resource.exclusions"), inclusions: readFilters("resource.inclusions") };
 });
 
-function parseYaml(text: Value | undefined): Value | undefined {
+export function parseYaml(text: Value | undefined): Value | undefined {
   if (typeof text !== "string" || text.length > 200_000) return undefined;
   // Nest the text under a key, since the manifest parser expects a top-level map and some settings are lists.
   return valueAt(readDocumentsAsKubectl(`setting:\n  ${text.replaceAll("\n", "\n  ")}`).documents[0], "setting");

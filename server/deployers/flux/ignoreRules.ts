@@ -1,6 +1,6 @@
 /** The ignore rules of a Kustomization and of a HelmRelease's drift detection. Counterpart in Go: `jsondiff.IgnoreRule` of fluxcd/pkg/ssa. */
 import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { FieldSelector } from "../../../shared/ownership/applyPolicy.ts";
+import type { FieldSelector } from "../../../shared/ownership/fieldSelector.ts";
 import { matchesGoRegexp } from "../../../shared/schema/pattern.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
 import { maxFieldSelectors, parseJsonPointer } from "../fieldSelectors.ts";

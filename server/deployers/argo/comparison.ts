@@ -1,0 +1,76 @@
+/** How Argo CD decides whether an object is Synced. Counterpart in Go: its `CompareAppState`. */
+import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { ComparisonPolicy } from "../../../shared/ownership/comparison/model.ts";
+import type { FieldSelector } from "../../../shared/ownership/fieldSelector.ts";
+import { argoManager } from "../../../shared/ownership/managers.ts";
+import { findBundledType } from "../../../shared/schema/bundled.ts";
+import { type ApplyRequest, describeController, identifyObject } from "../deployer.ts";
+import { listIgnoreRuleSets } from "./ignoreDifferences.ts";
+import { parseYaml } from "./settings.ts";
+import { hasSyncOption, readAppSyncOptions } from "./syncOptions.ts";
+
+export const compareOptionsKey = "argocd.argoproj.io/compare-options";
+
+/** Undefined if the Application is not known, since it holds most of the options. */
+export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | undefined {
+  const { controller } = request;
+  if (controller === undefined) return undefined;
+  const ruleSets = listIgnoreRuleSets(request);
+  const incompleteSource = ruleSets.find(({ isComplete }) => !isComplete)?.source;
+  const typedFields = listKnownTypeFields(request);
+  const usesServerSideDiff = readCompareOptions(controller.value).includes("ServerSideDiff=true");
+  return {
+    method: usesServerSideDiff ? "dry-run" : hasSyncOption(request, "ServerSideApply=true") ? "structured-merge" : "three-way",
+    manager: argoManager,
+    consequence: `${describeController(controller)} will stay OutOfSync`,
+    ignoredFields: [...ruleSets.flatMap(({ selectors }) => selectors), ...listFieldsIgnoredByOptions(request)],
+    ignoredManagers: ruleSets.flatMap(({ managers }) => managers),
+    typedFields,
+    unmodelled:
+      incompleteSource !== undefined
+        ? `an expression in ignoreDifferences of ${incompleteSource} is not modelled`
+        : typedFields.some(({ typeName }) => typeName === "")
+          ? "a type in knownTypeFields of argocd-cm is not modelled"
+          : undefined,
+    skipsEqualObjects: readAppSyncOptions(request).includes("ApplyOutOfSyncOnly=true"),
+    dryRunOption: "server-side diff",
+  };
+}
+
+export function readCompareOptions(application: Value | undefined): readonly string[] {
+  return (stringAt(application, "metadata", "annotations", compareOptionsKey) ?? "").split(",").flatMap((text) => text.trim() || []);
+}
+
+/** The fields that `resource.compareoptions` of argocd-cm hides. Since 3.0, its default hides the status of every kind. */
+function listFieldsIgnoredByOptions(request: ApplyRequest): readonly FieldSelector[] {
+  const options = parseYaml(valueAt(request.settings, "data", "resource.compareoptions"));
+  const statusOption = valueAt(options, "ignoreResourceStatusField");
+  const comparesStatus =
+    statusOption === "crd"
+      ? identifyObject(request).kind !== "CustomResourceDefinition"
+      : ["none", "off", "false", false].some((value) => value === statusOption);
+  const ignoresRules = valueAt(options, "ignoreAggregatedRoles") === true && isMap(valueAt(request.manifest, "aggregationRule"));
+  return [...(comparesStatus ? [] : [["status"]]), ...(ignoresRules ? [["rules"]] : [])];
+}
+
+/** The `knownTypeFields` of argocd-cm for the object's kind. A type that has no schema here gets the empty name. */
+function listKnownTypeFields(request: ApplyRequest): NonNullable<ComparisonPolicy["typedFields"]> {
+  const { group, kind } = identifyObject(request);
+  const data = valueAt(request.settings, "data");
+  const configured =
+    parseYaml(valueAt(data, `resource.customizations.knownTypeFields.${group}_${kind}`)) ??
+    valueAt(parseYaml(valueAt(data, "resource.customizations")), `${group}/${kind}`, "knownTypeFields");
+  const fields = listAt(configured).map((entry) => [stringAt(entry, "field") ?? "", stringAt(entry, "type") ?? ""] as const);
+  const isRollout = group === "argoproj.io" && kind === "Rollout";
+  return (
+    fields.length === 0 && isRollout ? [["spec.template.spec", "core/v1/PodSpec"] as const] : fields.slice(0, maxKnownTypeFields)
+  ).map(([field, type]) => ({ keys: field.split("."), typeName: toSchemaTypeName(type) }));
+}
+
+const maxKnownTypeFields = 50;
+
+function toSchemaTypeName(knownType: string): string {
+  if (knownType === "core/Quantity") return "io.k8s.apimachinery.pkg.api.resource.Quantity";
+  const typeName = `io.k8s.api.${knownType.replaceAll("/", ".")}`;
+  return knownType.startsWith("core/v1/") && findBundledType(typeName) !== undefined ? typeName : "";
+}

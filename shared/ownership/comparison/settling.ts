@@ -1,0 +1,138 @@
+/**
+ * Whether an apply settles: runs the deployer's comparison again on the predicted result, and says why a difference remains.
+ * Invariant: what the deployer reports about the live object outweighs this model of it.
+ */
+import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { equalValues } from "../../fieldpath/compare.ts";
+import { type FieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { printPath } from "../../fieldpath/printPath.ts";
+import { has } from "../../fieldpath/set.ts";
+import { isList, isMap, type Value } from "../../fieldpath/value.ts";
+import { valueAtPath } from "../../typed/atPath.ts";
+import { getDecisiveSnapshot } from "../decisiveWrite.ts";
+import { findKnownManager } from "../managers.ts";
+import { memoize } from "../memoize.ts";
+import { isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
+import { listOverwrittenFields, predict } from "../predict.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { compareAsDeployer, compareWithObject } from "./compareAsDeployer.ts";
+import type { ComparisonPolicy, DeployerComparison, FieldDifference } from "./model.ts";
+import { predictStoredObject } from "./storedObject.ts";
+
+export interface RemainingDifference extends FieldDifference {
+  /**
+   * - `defaulted`: the server adds a field that the manifest lacks.
+   * - `filled`: the server replaces an empty value.
+   * - `dropped`: the server does not store the field.
+   * - `converted`: the server stores another value.
+   * - `mutated`: the last apply sent this value, and admission changed it.
+   * - `rewritten`: other managers write their own value again.
+   */
+  readonly cause: "defaulted" | "filled" | "dropped" | "converted" | "mutated" | "rewritten";
+  readonly managers: readonly ManagedFieldsEntry[];
+}
+
+/** The differences that the deployer still sees after it has applied the object. Empty if there are none, or if that cannot be known. */
+export const listRemainingDifferences: (snapshot: Snapshot) => readonly RemainingDifference[] = memoize((snapshot) => {
+  const { policy } = snapshot;
+  const comparison = policy?.comparison;
+  if (comparison === undefined || (policy?.unmodelled ?? []).length > 0) return [];
+  if (getDecisiveSnapshot(snapshot) !== snapshot) return listRemainingDifferences(getDecisiveSnapshot(snapshot));
+  if (!["unchanged", "changes", "creates"].includes(predict(snapshot).verdict)) return [];
+  if (comparison.skipsEqualObjects && compareAsDeployer(snapshot)?.state === "same") return [];
+  const differences = [
+    ...listRewrittenFields(snapshot),
+    ...listMutatedFields(snapshot, comparison),
+    ...listDifferencesFromStored(snapshot, comparison),
+  ];
+  if (differences.length === 0 || comparison.reportedState !== "same") return differences;
+  // The deployer sees no difference now, so options that are not known here hide those that the last apply already left.
+  const currentPaths = new Set(getDifferences(compareAsDeployer(snapshot)).map(({ path }) => printPath(path)));
+  return differences.filter((difference) => !currentPaths.has(printPath(difference.path)) || isNewInManifest(snapshot, difference));
+});
+
+function getDifferences(comparison: DeployerComparison | undefined): readonly FieldDifference[] {
+  return comparison?.state === "differs" ? comparison.differences : [];
+}
+
+function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPolicy): readonly RemainingDifference[] {
+  const { applier, policy, object, kind } = snapshot;
+  // A dry run repeats a server-side apply, and drift correction patches whatever a dry run shows.
+  if (comparison.method === "dry-run" && ((applier.decided && applier.with === "server-side") || policy?.correctsDrift)) return [];
+  const stored = predictStoredObject(snapshot);
+  return getDifferences(stored && compareWithObject(snapshot, stored, comparison)).map((difference) => {
+    const written = valueAtPath(object.value, difference.path, kind.type);
+    return { ...difference, cause: classifyDifference(difference, written), managers: [] };
+  });
+}
+
+function classifyDifference({ live, expected }: FieldDifference, written: Value | undefined): RemainingDifference["cause"] {
+  if (live === undefined) return "dropped";
+  if (written === undefined) return expected === undefined ? "defaulted" : "converted";
+  return isEmptyValue(written) ? "filled" : "converted";
+}
+
+export function isEmptyValue(value: Value): boolean {
+  return isMap(value) ? value.size === 0 : isList(value) ? value.length === 0 : !value;
+}
+
+/** The present differences in fields that the apply takes from a manager that is known, or was seen, to take them back. */
+function listRewrittenFields(snapshot: Snapshot): readonly RemainingDifference[] {
+  const { live } = snapshot;
+  const contestedPaths = new Set(
+    (live.state === "live" ? (live.ownershipChanges ?? []) : []).flatMap(({ path, changeCount }) =>
+      changeCount < 2 ? [] : printPath(path),
+    ),
+  );
+  const rewrittenFields = listOverwrittenFields(snapshot).filter(
+    ({ path, managers }) =>
+      contestedPaths.has(printPath(path)) || managers.every((owner) => findKnownManager(owner)?.revertsChanges === "yes"),
+  );
+  if (rewrittenFields.length === 0) return [];
+  return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) => {
+    const { managers } = rewrittenFields.find(({ path }) => isAtOrBelow(difference.path, path)) ?? {};
+    return managers === undefined ? [] : { ...difference, cause: "rewritten" as const, managers };
+  });
+}
+
+/** Admission runs after ownership is recorded. So a value that only the applier owns, and that it did not send, comes from a webhook. */
+function listMutatedFields(snapshot: Snapshot, { reportedState, method }: ComparisonPolicy): readonly RemainingDifference[] {
+  const { live, applier, kind } = snapshot;
+  if (reportedState !== "differs" || method !== "three-way" || live.state !== "live" || !applier.decided) return [];
+  const lastApplied = applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
+  return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) => {
+    const { path, live: liveValue, expected } = difference;
+    const sent = valueAtPath(lastApplied, path, kind.type);
+    if (liveValue === undefined || expected === undefined || sent === undefined || !equalValues(sent, expected)) return [];
+    const owners = live.live.managedFields.filter((entry) => ownsField(entry, path));
+    const isOnlyAppliers = owners.length > 0 && owners.every((entry) => isEntryOfApplier(snapshot, entry));
+    return isOnlyAppliers ? { ...difference, cause: "mutated" as const, managers: [] } : [];
+  });
+}
+
+/** Whether the entry owns the field, or the atomic list that holds it. */
+function ownsField({ fields }: ManagedFieldsEntry, path: FieldPath): boolean {
+  return has(fields, getOutermostAtomicList(path) ?? path);
+}
+
+/** The path of the outermost list on the path whose items have no key. */
+export function getOutermostAtomicList(path: FieldPath): FieldPath | undefined {
+  const depth = path.findIndex(({ kind }) => kind === "index");
+  return depth < 0 ? undefined : path.slice(0, depth);
+}
+
+/** Whether the manifest's value at the difference is not what the deployer last applied. */
+function isNewInManifest(snapshot: Snapshot, { path, cause }: RemainingDifference): boolean {
+  const { live, applier, object, kind } = snapshot;
+  if (live.state !== "live" || !applier.decided) return true;
+  const differsFrom = (other: Value): boolean => {
+    const [value, otherValue] = [object.value, other].map((manifest) => valueAtPath(manifest, path, kind.type));
+    return value === undefined || otherValue === undefined ? value !== otherValue : !equalValues(value, otherValue);
+  };
+  const lastApplied = applier.with === "server-side" ? undefined : readLastAppliedObject(live.live);
+  if (lastApplied !== undefined) return differsFrom(lastApplied);
+  const isOwned = live.live.managedFields.some((entry) => isEntryOfApplier(snapshot, entry) && ownsField(entry, path));
+  // An applier that still shares a rewritten field has applied its live value.
+  if (cause === "rewritten") return isOwned;
+  return (applier.with === "server-side" && !isOwned) || (snapshot.earlier?.() ?? []).some(differsFrom);
+}
