@@ -3,15 +3,22 @@
  * explicit path may be a pipe, such as `<(…)`; files found in a folder must be regular files.
  */
 
-import { constants, type Dirent, existsSync, openSync, readSync } from "node:fs";
-import { stat } from "node:fs/promises";
+import { constants, openSync, readSync } from "node:fs";
 import { Socket } from "node:net";
 import path from "node:path";
 import type { Readable } from "node:stream";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { type CrdWithFile, parseCrds } from "../files/customKinds.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
-import { createErrorWithCode, getErrorCode, listFolder, readRegularFile } from "../files/regularFile.ts";
+import {
+  createErrorWithCode,
+  type DirectoryEntry,
+  getErrorCode,
+  listFolder,
+  pathExistsSync,
+  readRegularFile,
+  statPath,
+} from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 
 export interface InputFile {
@@ -80,7 +87,7 @@ export async function readInputs(pathArguments: readonly string[], readOptions: 
 
 /** Splits `a.yaml,b.yaml` into two paths, as kubectl and Helm do, unless a file with that exact name exists. */
 function splitAtCommas(name: string, cwd: string): readonly string[] {
-  return name.includes(",") && !existsSync(path.resolve(cwd, name)) ? name.split(",").filter(Boolean) : [name];
+  return name.includes(",") && !pathExistsSync(path.resolve(cwd, name)) ? name.split(",").filter(Boolean) : [name];
 }
 
 interface CrdReadResult {
@@ -127,7 +134,7 @@ async function readInput(inputLocation: InputLocation, { stdin }: InputReadOptio
 }
 
 async function readFile(file: string, isNamed: boolean): Promise<Uint8Array> {
-  if (!isNamed || !(await stat(file)).isFIFO()) return readRegularFile(file, maxBytes);
+  if (!isNamed || !(await statPath(file)).isFIFO()) return readRegularFile(file, maxBytes);
   const fd = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   const firstChunk = Buffer.alloc(4096);
   const bytesRead = readWithoutBlocking(fd, firstChunk);
@@ -166,7 +173,7 @@ async function listInputFiles(
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const absolutePath = path.resolve(cwd, name);
   try {
-    if (!(await stat(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
+    if (!(await statPath(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
     const entries = await listFolderEntries(absolutePath, recursive);
     const files = entries
       .filter(
@@ -191,8 +198,8 @@ async function listInputFiles(
 }
 
 /** Lists a folder's entries. Like kubectl, does not follow symlinks to folders. */
-async function listFolderEntries(rootFolder: string, recursive: boolean): Promise<readonly Dirent[]> {
-  const entries: Dirent[] = [];
+async function listFolderEntries(rootFolder: string, recursive: boolean): Promise<readonly DirectoryEntry[]> {
+  const entries: DirectoryEntry[] = [];
   const folders = [rootFolder];
   for (const folder of folders) {
     for (const entry of await listFolder(folder)) {

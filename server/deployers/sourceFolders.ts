@@ -1,10 +1,9 @@
 /** Finds and lists the folder that a deployer's Git source names. */
-import { readdir } from "node:fs/promises";
 import path from "node:path";
 import { getOrCompute } from "../common/maps.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
-import { withDiskTimeout } from "../files/regularFile.ts";
+import { listFolder } from "../files/regularFile.ts";
 import { hasSameHostButOtherOwner, hasSameRepositoryName, joinWithin, pathExists } from "../files/repository.ts";
 import { relocateSourcesToEntry } from "../render/kustomize/remoteEntries.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
@@ -109,7 +108,7 @@ export async function walkFolder(
   let entryCount = 0;
   async function walk(folder: string): Promise<void> {
     const typesByName = new Map(unsavedEntriesByFolder.get(folder));
-    const diskEntries = await withDiskTimeout(() => readdir(folder, { withFileTypes: true })).catch(() =>
+    const diskEntries = await listFolder(folder).catch(() =>
       typesByName.size > 0
         ? []
         : throwRenderErrorAt(errorLocation, `${path.basename(folder)} is not a readable folder`, "Check the path and its permissions"),

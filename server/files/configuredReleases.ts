@@ -1,10 +1,10 @@
 /** Reads the Helm releases that are configured in a `.field-ownership.yaml`. */
-import { existsSync } from "node:fs";
 import path from "node:path";
 import { getGlobBaseFolder } from "../../shared/manifest/glob.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { PathRule } from "../../shared/manifest/pathRules.ts";
 import { isWithin } from "./findFiles.ts";
+import { pathExistsSync } from "./regularFile.ts";
 
 export interface ReleaseEntry {
   /** The index of the release's entry in the `.field-ownership.yaml`. */
@@ -30,7 +30,7 @@ interface ChartReference {
 export function parseChartReference(reference: string, folder: string): (ChartReference & { readonly version?: string }) | undefined {
   const isUrl = /^[a-z][a-z0-9+.-]+:\/\//i.test(reference);
   const isRepoAndName =
-    /^\w[\w.-]*\/\w[\w.-]*$/.test(reference) && !reference.endsWith(".tgz") && !existsSync(path.resolve(folder, reference));
+    /^\w[\w.-]*\/\w[\w.-]*$/.test(reference) && !reference.endsWith(".tgz") && !pathExistsSync(path.resolve(folder, reference));
   if (!isUrl && !isRepoAndName) return undefined;
   const lastSlashIndex = reference.lastIndexOf("/");
   const name = reference.slice(lastSlashIndex + 1);

@@ -1,6 +1,5 @@
 /** Reads a manifest's context from disk: saved live objects, CRDs, and whether the file is applied directly. */
 
-import { realpath } from "node:fs/promises";
 import path from "node:path";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
@@ -11,7 +10,7 @@ import { findGlobProblem, getDisplayName, isWithin, listFolderAndAncestors, matc
 import { createKustomizationIndex, kustomizationNames } from "./kustomization.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";
 import { type ConfiguredRelease, createProjectConfigs, projectConfigName, type ResolvedProjectConfig } from "./projectConfig.ts";
-import { limitExceededCode, readRegularFile, type UnreadableFileHandler, withDiskTimeout } from "./regularFile.ts";
+import { limitExceededCode, readRegularFile, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
 import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.ts";
 import { createSavedLiveObjectIndex, type SavedLiveObject, type SavedLiveObjectIndex, type SavedLiveObjectQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
@@ -140,7 +139,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   const getConfiningRoots = (): readonly string[] | undefined => (options.trusted === false ? options.roots : undefined);
   /** The allowed folders, including their symlink-resolved paths. */
   const resolveAllowedRoots = async (): Promise<readonly string[] | undefined> => {
-    const realRoots = getConfiningRoots()?.map((root) => withDiskTimeout(() => realpath(root)).catch(() => root));
+    const realRoots = getConfiningRoots()?.map((root) => resolveRealPath(root).catch(() => root));
     return realRoots && [...options.roots, ...(await Promise.all(realRoots))];
   };
   const getRules = (file: string): ResolvedProjectConfig | undefined => projectConfigs.getRules(path.resolve(file), getRepositoryRoots());

@@ -1,9 +1,7 @@
 /** Glob search and path helpers. The search skips folders that hold none of the workspace's own manifests, and is bounded in size. */
-import { existsSync } from "node:fs";
-import { realpath } from "node:fs/promises";
 import path from "node:path";
 import { findGlobLimitError, getGlobBaseFolder, parseGlob } from "../../shared/manifest/glob.ts";
-import { getErrorCode, limitExceededCode, listFolder, type UnreadableFileHandler, withDiskTimeout } from "./regularFile.ts";
+import { getErrorCode, limitExceededCode, listFolder, pathExistsSync, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
 
 const skippedFolders: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const maxDirectoryEntries = 200_000;
@@ -112,7 +110,7 @@ export function getDisplayName(file: string, roots: readonly string[]): string {
 
 /** Whether a path is inside one of the folders after resolving symlinks. */
 export async function resolvesInside(file: string, folders: readonly string[]): Promise<boolean> {
-  const realPath = await withDiskTimeout(() => realpath(file));
+  const realPath = await resolveRealPath(file);
   return folders.some((folder) => isWithin(realPath, folder));
 }
 
@@ -154,5 +152,5 @@ export function toSlashes(file: string): string {
 
 /** The nearest folder, at or above this one, that has a `.git`. */
 export function findRepositoryRoot(folder: string): string | undefined {
-  return listFolderAndAncestors(folder).find((ancestor) => existsSync(path.join(ancestor, ".git")));
+  return listFolderAndAncestors(folder).find((ancestor) => pathExistsSync(path.join(ancestor, ".git")));
 }

@@ -20,7 +20,7 @@ export interface ChangedFile {
   readonly formerText?: string | undefined;
 }
 
-export type GitRunner = (args: readonly string[], input?: string) => Promise<Buffer | undefined>;
+type GitRunner = (args: readonly string[], input?: string) => Promise<Buffer | undefined>;
 
 export function isYamlOrJsonFile(file: string): boolean {
   return /\.(?:ya?ml|json)$/.test(file);
@@ -87,7 +87,7 @@ export async function listChangedFiles(
 }
 
 /** Reads the texts of Git blobs, keyed by id. Returns undefined if any cannot be read. */
-export async function readBlobs(runGit: GitRunner, blobIds: ReadonlySet<string>): Promise<ReadonlyMap<string, string> | undefined> {
+async function readBlobs(runGit: GitRunner, blobIds: ReadonlySet<string>): Promise<ReadonlyMap<string, string> | undefined> {
   const textsByBlobId = new Map<string, string>();
   if (blobIds.size === 0) return textsByBlobId;
   const output = await runGit(["cat-file", "--batch"], `${[...blobIds].join("\n")}\n`);

@@ -1,12 +1,17 @@
 /**
  * Reads regular files safely, with size and time limits: a path may lead to a device, a pipe, a folder, an endless file or a hung
  * disk. Errors carry Node's codes, plus `ENOTFILE` (not a regular file), `EFBIG` (too large) and `ETIMEDOUT` (unresponsive disk).
+ * Workspace files must be reached through this module, since a path may also lie in a mount (see `mounts.ts`).
  */
 import fs, { type Dirent, type Stats } from "node:fs";
-import { readdir } from "node:fs/promises";
+import { readdir, realpath } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 import { asyncFileSyscalls, type FileSyscalls, syncFileSyscalls } from "./fileCalls.ts";
+import { findMountedPath, type MountedPath, toMountPath } from "./mounts.ts";
+
+export type FileStats = Pick<Stats, "size" | "mtimeMs" | "isFile" | "isDirectory" | "isFIFO">;
+export type DirectoryEntry = Pick<Dirent, "name" | "parentPath" | "isFile" | "isDirectory" | "isSymbolicLink">;
 
 const stat = promisify(fs.stat);
 
@@ -33,18 +38,79 @@ export type UnreadableFileHandler = (file: string, code: string) => void;
 /** The error code passed to `UnreadableFileHandler` when a search stops at a limit. */
 export const limitExceededCode = "E2BIG";
 
-export async function listFolder(folder: string): Promise<readonly Dirent[]> {
+/** Returns undefined for a path on disk. Throws if a mount lacks the path. */
+function resolveInMount(file: string): MountedPath | undefined {
+  const mounted = findMountedPath(file);
+  if (typeof mounted === "string") throw createErrorWithCode(mounted);
+  return mounted;
+}
+
+export async function listFolder(folder: string): Promise<readonly DirectoryEntry[]> {
+  const mounted = resolveInMount(folder);
+  return mounted === undefined ? listDiskFolder(folder) : listMountedFolder(folder, mounted);
+}
+
+async function listMountedFolder(parentPath: string, { entry, diskPath, children }: MountedPath): Promise<readonly DirectoryEntry[]> {
+  if (entry?.kind === "file") throw createErrorWithCode("ENOTDIR");
+  const diskEntries =
+    entry?.isOnDisk === false ? [] : await listDiskFolder(diskPath).catch((error: unknown) => (entry ? [] : Promise.reject(error)));
+  const getKind = (child: Dirent): string =>
+    child.isFile() ? "file" : child.isDirectory() ? "folder" : child.isSymbolicLink() ? "link" : "other";
+  const kindsByName = new Map(diskEntries.map((child) => [child.name, getKind(child)]));
+  for (const [name, { kind }] of children) kindsByName.set(name, kind);
+  return [...kindsByName]
+    .filter(([, kind]) => kind !== "absent")
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, kind]) => ({
+      name,
+      parentPath,
+      isFile: () => kind === "file",
+      isDirectory: () => kind === "folder",
+      isSymbolicLink: () => kind === "link",
+    }));
+}
+
+async function listDiskFolder(folder: string): Promise<readonly Dirent[]> {
   if (responsiveFolders?.has(folder)) return fs.readdirSync(folder, { withFileTypes: true });
   const entries = await withDiskTimeout(() => readdir(folder, { withFileTypes: true }));
   responsiveFolders?.add(folder);
   return entries;
 }
 
+/** Returns the stats of a file or folder, following symlinks. */
+export async function statPath(file: string): Promise<FileStats> {
+  const { entry, diskPath = file } = resolveInMount(file) ?? {};
+  if (entry === undefined) return withDiskTimeout(() => stat(diskPath));
+  const isFile = entry.kind === "file";
+  return { size: isFile ? entry.content.length : 0, mtimeMs: 0, isFile: () => isFile, isDirectory: () => !isFile, isFIFO: () => false };
+}
+
+/** Resolves all symlinks in a path. */
+export async function resolveRealPath(file: string): Promise<string> {
+  const mounted = resolveInMount(file);
+  if (mounted?.entry !== undefined) return mounted.realPath;
+  const realPath = await withDiskTimeout(() => realpath(mounted?.diskPath ?? file));
+  return mounted === undefined ? realPath : toMountPath(mounted.mount, realPath);
+}
+
+export function pathExistsSync(file: string): boolean {
+  const mounted = findMountedPath(file);
+  return typeof mounted !== "string" && (mounted?.entry !== undefined || fs.existsSync(mounted?.diskPath ?? file));
+}
+
 /**
  * Returns a regular file's stats, or undefined if it does not exist. Most optional files are missing, and throwing would cost more than the
  * lookup.
  */
-export async function statRegularFile(file: string): Promise<Stats | undefined> {
+export async function statRegularFile(file: string): Promise<FileStats | undefined> {
+  const mounted = findMountedPath(file);
+  if (typeof mounted === "string") return ignoreMissing(createErrorWithCode(mounted));
+  if (mounted?.entry === undefined) return statDiskFile(mounted?.diskPath ?? file);
+  if (mounted.entry.kind === "folder") throw createErrorWithCode("ENOTFILE");
+  return statPath(file);
+}
+
+async function statDiskFile(file: string): Promise<Stats | undefined> {
   const isResponsive = responsiveFolders?.has(path.dirname(file)) === true;
   const linkStats = isResponsive ? fs.lstatSync(file, { throwIfNoEntry: false }) : undefined;
   // A symlink may point to another disk that could hang, so stat it asynchronously.
@@ -59,12 +125,18 @@ function ignoreMissing(error: unknown): undefined {
 }
 
 /** Reads a regular file of at most `maxBytes`. Pass `knownStats` if `statRegularFile` was just called, to avoid a second stat. */
-export async function readRegularFile(file: string, maxBytes: number, knownStats?: Stats): Promise<Buffer> {
+export async function readRegularFile(file: string, maxBytes: number, knownStats?: FileStats): Promise<Buffer> {
   // Check before opening: opening some devices has side effects, such as starting a watchdog.
   const stats = knownStats ?? (await statRegularFile(file));
   if (stats === undefined) throw createErrorWithCode("ENOENT");
-  if (responsiveFolders !== undefined && stats.size <= maxSyncReadBytes) return openAndRead(syncFileSyscalls, file, maxBytes);
-  return withDiskTimeout(() => openAndRead(asyncFileSyscalls, file, maxBytes));
+  const { entry, diskPath = file } = resolveInMount(file) ?? {};
+  if (entry?.kind === "file") {
+    if (typeof entry.content === "string") throw createErrorWithCode(entry.content);
+    if (entry.content.length > maxBytes) throw createErrorWithCode("EFBIG");
+    return entry.content;
+  }
+  if (responsiveFolders !== undefined && stats.size <= maxSyncReadBytes) return openAndRead(syncFileSyscalls, diskPath, maxBytes);
+  return withDiskTimeout(() => openAndRead(asyncFileSyscalls, diskPath, maxBytes));
 }
 
 async function openAndRead(calls: FileSyscalls, file: string, maxBytes: number): Promise<Buffer> {

@@ -1,12 +1,11 @@
 /**
  * Finds the repository that contains a file. Deployers' paths are relative to the repository root, which may be above the workspace folder.
  */
-import { realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import { getOrCompute } from "../common/maps.ts";
 import type { Repository } from "./declarations.ts";
 import { isWithin, listFolderAndAncestors, resolvesInside, toSlashes } from "./findFiles.ts";
-import { readRegularFile, withDiskTimeout } from "./regularFile.ts";
+import { readRegularFile, resolveRealPath, statPath } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
 type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting">;
@@ -86,12 +85,12 @@ export function joinWithin(folder: string, relative: string): string {
 }
 
 export function pathExists(file: string): Promise<boolean> {
-  return withDiskTimeout(() => stat(file)).then(Boolean, () => false);
+  return statPath(file).then(Boolean, () => false);
 }
 
 /** Reads a file's text. Returns undefined if its real path is outside `folder`, and rejects if it cannot be read. */
 export async function readTextWithin(file: string, folder: string, limit: number = maxBytes): Promise<string | undefined> {
-  const isInside = await resolvesInside(file, [await withDiskTimeout(() => realpath(folder))]);
+  const isInside = await resolvesInside(file, [await resolveRealPath(folder)]);
   return isInside ? decodeText(await readRegularFile(file, limit)) : undefined;
 }
 

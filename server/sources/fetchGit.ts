@@ -1,24 +1,15 @@
 /** Fetches one commit with the user's own git into a bare repository. Nothing is checked out, so no hook, filter or submodule runs. */
-import os from "node:os";
 import path from "node:path";
 import { findProgramOutsideRoots, removeWorkspaceFromPath } from "../files/findProgram.ts";
+import { gitSafetySettings, toGitConfigArgs, withoutGitHookVariables } from "../files/git.ts";
 import type { SourceAddress } from "./address.ts";
 import { FetchError, parseFetchToolError } from "./fetchError.ts";
 import { type FetchContext, type FetchResult, runFetchProgram, toSafeFileName } from "./fetcher.ts";
 import { findTagInRange } from "./gitTags.ts";
 import { type GitRunner, writeCommitFiles } from "./gitTree.ts";
 
-/** Environment variables that Git sets for its hooks. If inherited, they would point the fetch at the user's own repository. */
-const gitHookEnvVarPattern =
-  /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|NAMESPACE|PREFIX|SHALLOW_FILE|GRAFT_FILE|QUARANTINE_PATH|OBJECT_DIRECTORY|ALTERNATE_OBJECT_DIRECTORIES)$/;
 /** Git settings for every command. `fetch.unpackLimit=1` keeps the download in one pack file, so that the file size limit applies to it. */
-const gitConfigOverrides = [
-  `core.hooksPath=${os.devNull}`,
-  "core.fsmonitor=false",
-  "gc.auto=0",
-  "maintenance.auto=false",
-  "fetch.unpackLimit=1",
-];
+const gitConfigOverrides = [...gitSafetySettings, "gc.auto=0", "maintenance.auto=false", "fetch.unpackLimit=1"];
 
 export async function fetchGit(address: SourceAddress, context: FetchContext): Promise<FetchResult> {
   const remote = address.scpForm ?? address.url.href;
@@ -61,7 +52,7 @@ function createGitRunner(remote: string, context: FetchContext): GitRunner {
   const gitPath = findProgramOutsideRoots("git", context.roots, context.env);
   if (gitPath === undefined) throw new FetchError("git was not found in PATH", "Install Git");
   const env = {
-    ...Object.fromEntries(Object.entries(context.env).filter(([name]) => !gitHookEnvVarPattern.test(name))),
+    ...withoutGitHookVariables(context.env),
     PATH: removeWorkspaceFromPath(context.roots, context.env),
     GIT_DIR: path.join(context.scratch, "repository"),
     GIT_ALLOW_PROTOCOL: "https:http:ssh:git",
@@ -70,7 +61,7 @@ function createGitRunner(remote: string, context: FetchContext): GitRunner {
     LC_ALL: "C",
   };
   return async (args, options) => {
-    const result = await runFetchProgram(gitPath, [...gitConfigOverrides.flatMap((entry) => ["-c", entry]), ...args], context, {
+    const result = await runFetchProgram(gitPath, [...toGitConfigArgs(gitConfigOverrides), ...args], context, {
       env,
       ...options,
     });

@@ -2,12 +2,11 @@
  * Reads the files of charts into memory, with their packed subcharts unpacked.
  * Invariant: only regular files are read whose real path is inside the given root; unsaved texts win over the disk.
  */
-import { readdir, realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin } from "../../files/findFiles.ts";
-import { getErrorCode, readRegularFile, withDiskTimeout } from "../../files/regularFile.ts";
+import { getErrorCode, listFolder, readRegularFile, resolveRealPath, statPath } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import { packTgzArchive, unpackTgzArchive } from "../../sources/archive.ts";
 import { describeReadError } from "../kustomize/inputFiles.ts";
@@ -56,7 +55,7 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
     const unsavedText = file.endsWith(".tgz") ? undefined : unsavedTexts.get(file);
     if (unsavedText !== undefined) return { file, content: Buffer.from(unsavedText) };
     // Count the size before reading, since all files together may not fit into memory.
-    countAgainstLimits(file, (await runDiskOperation(file, () => stat(file))).size);
+    countAgainstLimits(file, (await runDiskOperation(file, () => statPath(file))).size);
     return { file, content: await readSemaphore.run(() => runDiskOperation(file, () => readRegularFile(file, maxBytes))) };
   }
 
@@ -82,12 +81,11 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
 
     async function visitPath(file: string, name: string, depth: number): Promise<void> {
       await assertInsideRoot(file, root);
-      if (!(await runDiskOperation(file, () => stat(file))).isDirectory()) return addOrUnpackFile(name, await readChartFile(file), depth);
+      if (!(await runDiskOperation(file, () => statPath(file))).isDirectory())
+        return addOrUnpackFile(name, await readChartFile(file), depth);
       if (depth > maxDepth) throwChartFileError("tooLarge", file, "lies too deep in the chart");
       countAgainstLimits(file, 0);
-      const entries = (await runDiskOperation(file, () => readdir(file, { withFileTypes: true }))).filter(
-        (entry) => !ignoredNames.has(entry.name),
-      );
+      const entries = (await runDiskOperation(file, () => listFolder(file))).filter((entry) => !ignoredNames.has(entry.name));
       await Promise.all(
         entries.map(async (entry) => {
           const [child, childName] = [path.join(file, entry.name), path.posix.join(name, entry.name)];
@@ -125,13 +123,13 @@ export function packSubcharts(files: ReadonlyMap<string, string | Buffer>): Read
 }
 
 async function assertInsideRoot(file: string, root: string): Promise<void> {
-  const realRoot = await withDiskTimeout(() => realpath(root)).catch(() => root);
-  if (!isWithin(await runDiskOperation(file, () => realpath(file)), realRoot))
+  const realRoot = await resolveRealPath(root).catch(() => root);
+  if (!isWithin(await runDiskOperation(file, () => resolveRealPath(file)), realRoot))
     throwChartFileError("outside", file, "lies outside of the repository");
 }
 
 function runDiskOperation<T>(file: string, operation: () => Promise<T>): Promise<T> {
-  return withDiskTimeout(operation).catch((error: unknown) =>
+  return operation().catch((error: unknown) =>
     throwChartFileError("broken", file, getErrorCode(error) === "ENOTFILE" ? "is not a regular file" : describeReadError(error)),
   );
 }

@@ -2,13 +2,12 @@
  * Reads the files that kustomizations reference. Invariant: only regular files of bounded size are read, and only if their real path is
  * inside the repository.
  */
-import { realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
-import { getErrorCode, readRegularFile, withDiskTimeout } from "../../files/regularFile.ts";
+import { getErrorCode, readRegularFile, resolveRealPath, statPath } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments, refuseLockedFile } from "../locatedValues.ts";
 import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
@@ -35,7 +34,7 @@ export async function createKustomizeInputReader(
   { top, open = new Map<string, string>() }: KustomizeReadOptions,
   findFetchedRoot: (file: string) => string | undefined,
 ): Promise<KustomizeInputReader> {
-  const realRepositoryRoot = await withDiskTimeout(() => realpath(top)).catch(() => top);
+  const realRepositoryRoot = await resolveRealPath(top).catch(() => top);
   const texts = new Map<string, string>();
   const readCache = new Map<string, Promise<ReferencedFile>>();
   // Limits concurrent reads. Time spent waiting here does not count against the disk timeout.
@@ -46,17 +45,12 @@ export async function createKustomizeInputReader(
     const name = path.basename(file);
     const unsavedText = open.get(file);
     // A file that was never saved has no real path.
-    const realPathPromise = withDiskTimeout(() => realpath(file)).catch((error: unknown) =>
+    const realPathPromise = resolveRealPath(file).catch((error: unknown) =>
       unsavedText === undefined ? Promise.reject(error) : resolveNearestFolder(file),
     );
     const realPath = await realPathPromise.catch((error: unknown) => throwReadError(error, referrer, file));
     const fetchedRoot = findFetchedRoot(file);
-    if (
-      !isWithin(
-        realPath,
-        fetchedRoot === undefined ? realRepositoryRoot : await withDiskTimeout(() => realpath(fetchedRoot)).catch(() => fetchedRoot),
-      )
-    )
+    if (!isWithin(realPath, fetchedRoot === undefined ? realRepositoryRoot : await resolveRealPath(fetchedRoot).catch(() => fetchedRoot)))
       throwInputFileError("outside", `${name} lies outside of the repository`, referrer, file);
     const content =
       unsavedText === undefined
@@ -90,7 +84,7 @@ export async function createKustomizeInputReader(
     },
     nextId: () => idCounter++,
     async resolveSymlinks(folder) {
-      const realPath = isWithin(folder, top) ? await withDiskTimeout(() => realpath(folder)).catch(() => undefined) : undefined;
+      const realPath = isWithin(folder, top) ? await resolveRealPath(folder).catch(() => undefined) : undefined;
       return realPath !== undefined && isWithin(realPath, realRepositoryRoot)
         ? path.join(top, path.relative(realRepositoryRoot, realPath))
         : folder;
@@ -136,14 +130,14 @@ export function describeReadError(error: unknown): string {
 /** Resolves symlinks for an unsaved file, whose folder may not exist yet either. */
 async function resolveNearestFolder(file: string): Promise<string> {
   for (const folder of listFolderAndAncestors(path.dirname(file))) {
-    const realPath = await withDiskTimeout(() => realpath(folder)).catch(() => undefined);
+    const realPath = await resolveRealPath(folder).catch(() => undefined);
     if (realPath !== undefined) return realPath;
   }
   return file;
 }
 
 export async function isFile(file: string): Promise<boolean> {
-  return withDiskTimeout(() => stat(file)).then(
+  return statPath(file).then(
     (stats) => !stats.isDirectory(),
     () => false,
   );

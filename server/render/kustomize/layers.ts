@@ -1,11 +1,10 @@
 /** Reads the tree of kustomizations below a folder, with all files that they name. Remote entries and charts become ordinary resources. */
-import { stat } from "node:fs/promises";
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt } from "../../../shared/fieldpath/value.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
-import { withDiskTimeout } from "../../files/regularFile.ts";
+import { statPath } from "../../files/regularFile.ts";
 import { getFields, type LocatedValue, listItems, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import type { ChartInflater } from "./helmCharts.ts";
@@ -204,7 +203,7 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
     if (name === undefined) {
       if (overrides?.listResources === undefined) {
         const entry = referrer ?? overrides?.declaration;
-        await withDiskTimeout(() => stat(folder)).catch((error: unknown) => throwReadError(error, entry, folder));
+        await statPath(folder).catch((error: unknown) => throwReadError(error, entry, folder));
         const failure = { missingPath: path.join(folder, "kustomization.yaml") };
         throwInputFileError("broken", `${path.basename(folder)} has no kustomization.yaml`, entry, folder, failure);
       }

@@ -1,0 +1,193 @@
+/**
+ * Opens a Git revision as a read-only folder, without a checkout. The folder is a mount: the working tree, with each path that differs
+ * replaced from Git's objects. Files that Git ignores, such as downloaded subcharts, are therefore the same in both.
+ */
+import { createHash } from "node:crypto";
+import { lstat, readlink } from "node:fs/promises";
+import path from "node:path";
+import { findLocalGit, type GitOptions, type LocalGit, readBlobs, toGitConfigArgs } from "./git.ts";
+import { addMount, type Mount, type MountEntry } from "./mounts.ts";
+import { readRegularFile, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
+import { pathExists } from "./repository.ts";
+
+export interface Revision extends Omit<Mount, "entries"> {
+  readonly commit: string;
+  /**
+   * The paths in the working tree that were added, edited or deleted since the revision. A folder, such as a new submodule, stands for
+   * everything in it.
+   */
+  readonly changedFiles: readonly string[];
+  /** The revision's symbolic links, as paths in the working tree. */
+  readonly links: readonly string[];
+  /** False if the clone lacks the revision's version of a changed file. Reading that file then fails. */
+  readonly isComplete: boolean;
+  close(): void;
+}
+
+export interface RevisionRequest extends Pick<GitOptions, "roots" | "env"> {
+  /** Opens the merge base of the ref and HEAD, which a pull request is compared with. */
+  readonly isMergeBase?: boolean;
+}
+
+interface TreeEntry {
+  readonly mode: string;
+  readonly id: string;
+}
+
+interface Differences {
+  readonly entries: Map<string, MountEntry>;
+  readonly changedNames: Set<string>;
+}
+
+const [folderMode, linkMode, submoduleMode] = ["040000", "120000", "160000"];
+const [maxFileBytes, maxTotalBytes] = [32 * 1024 * 1024, 256 * 1024 * 1024];
+const gitLimits = { maxMs: 120_000, maxBytes: 2 * maxTotalBytes };
+const maxSubmodules = 200;
+const missingBlobCode = "ENODATA";
+
+/**
+ * Opens the revision `ref` of the repository at `root`. The folder's path depends only on the commit. It shows the revision as long as the
+ * working tree does not change: open it again after that.
+ */
+export async function openRevision(root: string, ref: string, request: RevisionRequest): Promise<Revision | { readonly problem: string }> {
+  const options = { ...request, ...gitLimits, roots: [root, ...request.roots] };
+  const git = findLocalGit(root, options);
+  if (git === undefined) return { problem: "git was not found in PATH" };
+  const commit = await readLine(
+    git,
+    request.isMergeBase
+      ? ["merge-base", "--end-of-options", ref, "HEAD"]
+      : ["rev-parse", "--verify", "--end-of-options", `${ref}^{commit}`],
+  );
+  if (commit === undefined) return { problem: await explainMissingRevision(git, ref, request.isMergeBase === true) };
+  const differences = await findDifferences(root, commit, options, { bytes: maxTotalBytes, submodules: maxSubmodules });
+  if (differences === undefined) return { problem: `git could not list the changes: try "git diff ${commit}"` };
+  const { entries, changedNames } = differences;
+  const folder = path.join(`${root}@${commit.slice(0, 12)}`, path.basename(root));
+  const location = { folder, root, realRoot: await resolveRealPath(root).catch(() => root) };
+  return {
+    ...location,
+    commit,
+    changedFiles: [...changedNames].sort().map((name) => path.join(root, name)),
+    links: [...entries].flatMap(([name, { kind }]) => (kind === "link" ? path.join(root, name) : [])),
+    isComplete: ![...entries.values()].some((entry) => entry.kind === "file" && entry.content === missingBlobCode),
+    close: addMount({ ...location, entries }),
+  };
+}
+
+async function readLine(git: LocalGit, args: readonly string[]): Promise<string | undefined> {
+  return (await git(args))?.toString().trim();
+}
+
+async function readList(git: LocalGit, args: readonly string[]): Promise<readonly string[] | undefined> {
+  return (await git(args))?.toString().split("\0").filter(Boolean);
+}
+
+async function explainMissingRevision(git: LocalGit, ref: string, isMergeBase: boolean): Promise<string> {
+  const isShallow = await readLine(git, ["rev-parse", "--is-shallow-repository"]);
+  if (isShallow === undefined) return "the inputs are not in a Git repository that git can read";
+  if (isShallow === "true")
+    return `this shallow clone lacks ${ref}${isMergeBase ? " or its merge base" : ""}. Fetch the history (fetch-depth: 0, GIT_DEPTH: 0 or git fetch --unshallow)`;
+  return `${ref} is not a revision ${isMergeBase ? "that shares history with HEAD" : "of this repository"}. Check its name, or fetch it first`;
+}
+
+/** Compares a working tree and its submodules with a commit. `budget` is what remains of the limits. */
+async function findDifferences(
+  root: string,
+  commit: string,
+  options: GitOptions,
+  budget: { bytes: number; submodules: number },
+): Promise<Differences | undefined> {
+  const git = findLocalGit(root, options);
+  if (git === undefined) return undefined;
+  const [tree, suspectNames] = await Promise.all([readTree(git, commit), listSuspectNames(git, commit)]);
+  if (tree === undefined || suspectNames === undefined) return undefined;
+  const changedNames = new Set<string>();
+  for (const name of suspectNames) if (!(await hasSameContent(path.join(root, name), tree.get(name)))) changedNames.add(name);
+
+  const entries = new Map<string, MountEntry>();
+  const submoduleChanges: string[] = [];
+  for (const [name, { mode, id }] of tree) {
+    if (mode !== submoduleMode || !(await pathExists(path.join(root, name, ".git")))) continue;
+    const inner = budget.submodules-- > 0 ? await findDifferences(path.join(root, name), id, options, budget) : undefined;
+    if (inner === undefined) changedNames.add(name);
+    else changedNames.delete(name);
+    for (const [innerName, entry] of inner?.entries ?? []) entries.set(`${name}/${innerName}`, entry);
+    for (const innerName of inner?.changedNames ?? []) submoduleChanges.push(`${name}/${innerName}`);
+  }
+
+  const replacedNames = new Set([...tree].flatMap(([name, { mode }]) => (mode === linkMode ? name : [])));
+  for (const name of changedNames) for (let part = name; part !== "."; part = path.posix.dirname(part)) replacedNames.add(part);
+  const blobIds = [...replacedNames].flatMap((name) => (tree.get(name)?.mode.match(/^1[02]0/) ? (tree.get(name)?.id ?? []) : []));
+  const contentsById = await readBlobsWithinBudget(git, new Set(blobIds), budget);
+  for (const name of replacedNames) {
+    const { mode, id = "" } = tree.get(name) ?? {};
+    const content = contentsById.get(id) ?? missingBlobCode;
+    if (mode === undefined) entries.set(name, { kind: "absent" });
+    else if (mode === folderMode || mode === submoduleMode) entries.set(name, { kind: "folder", isOnDisk: !changedNames.has(name) });
+    else if (mode === linkMode && typeof content !== "string") entries.set(name, { kind: "link", target: content.toString() });
+    else entries.set(name, { kind: "file", content });
+  }
+  return { entries, changedNames: new Set([...changedNames, ...submoduleChanges]) };
+}
+
+async function readTree(git: LocalGit, commit: string): Promise<ReadonlyMap<string, TreeEntry> | undefined> {
+  const lines = await readList(git, ["ls-tree", "-r", "-t", "-z", commit]);
+  const parseLine = (line: string): [string, TreeEntry] => {
+    const tab = line.indexOf("\t");
+    return [line.slice(tab + 1), { mode: line.slice(0, 6), id: line.slice(line.lastIndexOf(" ", tab) + 1, tab) }];
+  };
+  return lines && new Map(lines.map(parseLine).filter(([name]) => isSafeName(name)));
+}
+
+/** Git's objects can hold names that lead out of the working tree, although Git refuses to check them out. */
+function isSafeName(name: string): boolean {
+  return !name.split(path.sep === "/" ? "/" : /[\\/]/).some((segment) => ["", ".", "..", ".git"].includes(segment));
+}
+
+/** Lists the paths that may differ from the commit. Git judges by timestamps, because refreshing its index would be a write. */
+async function listSuspectNames(git: LocalGit, commit: string): Promise<ReadonlySet<string> | undefined> {
+  // Git runs a file's clean filter if its timestamp is too close to that of the index, so all filters are switched off.
+  const filterKeys = (await readList(git, ["config", "--name-only", "-z", "--list"]))?.filter((key) => key.startsWith("filter."));
+  if (filterKeys === undefined || filterKeys.some((key) => key.includes("="))) return undefined;
+  const noFilters = toGitConfigArgs(filterKeys.map((key) => `${key}=`));
+  const [trackedNames, untrackedNames] = await Promise.all([
+    // With "dirty", git starts no process in a submodule, and ignores an `ignore` setting in .gitmodules.
+    readList(git, [...noFilters, "diff-index", "--ignore-submodules=dirty", "--name-only", "--no-renames", "-z", commit, "--"]),
+    readList(git, ["ls-files", "--others", "--exclude-standard", "-z"]),
+  ]);
+  if (trackedNames === undefined || untrackedNames === undefined) return undefined;
+  return new Set([...trackedNames, ...untrackedNames.map((name) => name.replace(/\/$/, ""))].filter(isSafeName));
+}
+
+async function hasSameContent(file: string, entry: TreeEntry | undefined): Promise<boolean> {
+  if (entry === undefined) return false;
+  try {
+    const isLink = (await withDiskTimeout(() => lstat(file))).isSymbolicLink();
+    if (isLink !== (entry.mode === linkMode)) return false;
+    const content = await (isLink ? withDiskTimeout(() => readlink(file, "buffer")) : readRegularFile(file, maxFileBytes));
+    const hash = createHash(entry.id.length === 40 ? "sha1" : "sha256");
+    return hash.update(`blob ${content.length}\0`).update(content).digest("hex") === entry.id;
+  } catch {
+    return false;
+  }
+}
+
+/** Reads blobs, smallest first. One that exceeds a limit maps to `EFBIG`, and one that the clone lacks is left out. */
+async function readBlobsWithinBudget(
+  git: LocalGit,
+  ids: ReadonlySet<string>,
+  budget: { bytes: number },
+): Promise<ReadonlyMap<string, Buffer | string>> {
+  const listing = ids.size === 0 ? undefined : await git(["cat-file", "--batch-check"], `${[...ids].join("\n")}\n`);
+  const blobs = [...(listing?.toString() ?? "").matchAll(/^(\w+) blob (\d+)$/gm)].map(([, id = "", size]) => ({ id, size: Number(size) }));
+  const [fittingIds, tooLarge] = [new Set<string>(), new Map<string, Buffer | string>()];
+  for (const { id, size } of blobs.sort((a, b) => a.size - b.size)) {
+    if (size > Math.min(maxFileBytes, budget.bytes)) tooLarge.set(id, "EFBIG");
+    else {
+      fittingIds.add(id);
+      budget.bytes -= size;
+    }
+  }
+  return new Map([...tooLarge, ...((await readBlobs(git, fittingIds)) ?? [])]);
+}
