@@ -1,6 +1,7 @@
 /** Reads what the cluster holds, and divides it among the scenarios. */
+import { readFileSync } from "node:fs";
 import type { ClusterClient } from "../cluster/connect.ts";
-import { getAt, isJson, type Json, listAt, type Manifest } from "./manifest.ts";
+import { getAt, isJson, type Json, listAt, type Manifest, parseManifests } from "./manifest.ts";
 import type { ClusterState } from "./model.ts";
 import { pollWhilePending, waitForAll } from "./processes.ts";
 
@@ -8,10 +9,11 @@ import { pollWhilePending, waitForAll } from "./processes.ts";
 const builtInResources: Readonly<Record<string, readonly string[]>> = {
   v1: ["namespaces", "configmaps", "secrets", "services", "serviceaccounts", "persistentvolumeclaims"],
   "apps/v1": ["deployments", "statefulsets"],
+  "autoscaling/v2": ["horizontalpodautoscalers"],
   "batch/v1": ["jobs"],
   "networking.k8s.io/v1": ["ingresses"],
   "policy/v1": ["poddisruptionbudgets"],
-  "rbac.authorization.k8s.io/v1": ["clusterroles"],
+  "rbac.authorization.k8s.io/v1": ["clusterroles", "rolebindings"],
   "storage.k8s.io/v1": ["storageclasses"],
   "apiextensions.k8s.io/v1": ["customresourcedefinitions"],
 };
@@ -19,7 +21,31 @@ const builtInResources: Readonly<Record<string, readonly string[]>> = {
 const findIdIn = (text: string): string | undefined => /\bs\d+(?:x\d+)?\b/.exec(text)?.[0];
 
 export function findScenarioId({ metadata }: Manifest): string | undefined {
-  return findIdIn(metadata.namespace ?? metadata.name);
+  return findIdIn(metadata.namespace ?? "") ?? findIdIn(metadata.name);
+}
+
+/** Whether all scenarios see the object: a StorageClass, or a part of Argo CD's installation. */
+function isShared(object: Manifest): boolean {
+  const { kind, metadata } = object;
+  const isOfArgo = (metadata.namespace ?? metadata.name) === "argocd" && kind !== "Secret" && findScenarioId(object) === undefined;
+  return kind === "StorageClass" || isOfArgo;
+}
+
+/** Creates the CRDs that lie beside these programs and any others, and waits until they are served. */
+export async function installDefinitions(
+  cluster: ClusterClient,
+  programs: readonly string[],
+  others: readonly Manifest[] = [],
+): Promise<void> {
+  const manifests = [...others, ...programs.flatMap((program) => parseManifests(readFileSync(`${program}.crds.yaml`, "utf8")))];
+  for (const manifest of manifests) if (manifest.kind === "CustomResourceDefinition") await cluster.create(manifest);
+  await waitForAll(async () =>
+    (await listObjects(cluster, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"))
+      .filter(
+        (definition) => !listAt(definition, "status.conditions").some(({ type, status }) => type === "Established" && status === "True"),
+      )
+      .map(({ metadata }) => metadata.name),
+  );
 }
 
 export function toApiPath(apiVersion: string): string {
@@ -58,7 +84,7 @@ export async function readObjects(cluster: ClusterClient): Promise<(id: string) 
   });
   // One that a finalizer holds for ever counts as deleted.
   const remaining = objects.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  return (id) => remaining.filter((object) => object.kind === "StorageClass" || findScenarioId(object) === id);
+  return (id) => remaining.filter((object) => isShared(object) || findScenarioId(object) === id);
 }
 
 /** Reads the version, discovery and custom schemas, and returns a function that selects what one scenario needs of them. */
@@ -90,7 +116,7 @@ export async function readDocuments(cluster: ClusterClient): Promise<(id: string
 }
 
 function isCustomGroup(group: Json): boolean {
-  return /\.(?!k8s\.io$)[^.]+\.[^.]+$/.test(String(getAt(group, "metadata.name")));
+  return /(?:^|\.)(?!k8s\.io$)[^.]+\.[^.]+$/.test(String(getAt(group, "metadata.name")));
 }
 
 /** Keeps only the resources that are read, so that a recording is small and its replay lists few kinds. */

@@ -2,14 +2,16 @@
 import { exitCodes } from "../../server/cli/model.ts";
 import type { Plan, PlannedObject } from "../../server/model/plan.ts";
 import { willUnitFail } from "../../server/plan/summary.ts";
+import { type ApplicationComparison, compareApplications } from "./compareApplications.ts";
 import { compareFields, hasChanged } from "./compareFields.ts";
-import { clusterWideKinds, getAt, identify, type Manifest } from "./manifest.ts";
-import type { Outcome } from "./model.ts";
+import { clusterWideKinds, getAt, identify, listAt, type Manifest } from "./manifest.ts";
+import type { Commit, Outcome } from "./model.ts";
 import type { Prediction } from "./predict.ts";
+import { bootstrapFolder } from "./tools/argoRepository.ts";
 
 export interface Difference {
-  /** `loss`: a claim, Namespace or CRD was deleted or replaced, and the plan does not say so. */
-  readonly kind: "verdict" | "loss" | "object" | "value" | "owner";
+  /** `loss`: a claim, Namespace or CRD was deleted or replaced, and the plan does not say so. `noise`: a change in an untouched Application. */
+  readonly kind: "verdict" | "loss" | "noise" | "object" | "value" | "owner";
   readonly text: string;
 }
 
@@ -19,6 +21,7 @@ export interface Comparison {
   readonly gaps: readonly string[];
   readonly differences: readonly Difference[];
   readonly counts: { readonly objects: number; readonly values: number; readonly losses: number };
+  readonly applications: ApplicationComparison;
 }
 
 type Effect = "created" | "replaced" | "deleted" | "changed" | "untouched";
@@ -36,15 +39,30 @@ function isBookkeeping({ kind, type }: Manifest): boolean {
   return kind === "HelmChart" || type === "helm.sh/release.v1";
 }
 
+/** What Argo CD writes without syncing it: the Application of an ApplicationSet, and the Namespace of `CreateNamespace=true`. */
+function isImplied({ kind, metadata }: Manifest, effect: Effect): boolean {
+  if (kind === "Application") return metadata.ownerReferences !== undefined;
+  const isByArgo = listAt(metadata, "managedFields").some(({ manager }) => manager === "argocd-controller");
+  return kind === "Namespace" && effect === "created" && isByArgo && !JSON.stringify(metadata.annotations ?? {}).includes("tracking-id");
+}
+
 export function compareOutcome(outcome: Outcome, prediction: Prediction): Comparison {
   const gaps = listGaps(prediction);
   const [predictsFailure, hasFailed] = [
     [exitCodes.findings, exitCodes.usage].some((code) => code === prediction.exitCode),
     outcome.errors.length > 0,
   ];
-  const verdict = !predictsFailure && gaps.length > 0 ? "notChecked" : predictsFailure === hasFailed ? "agrees" : "differs";
-  const differences: Difference[] = [];
-  if (verdict === "differs") {
+  const applications = compareApplications(outcome, prediction.plans);
+  const differences: Difference[] = [
+    ...applications.verdicts.map((text) => ({ kind: "verdict" as const, text })),
+    ...applications.noise.map((text) => ({ kind: "noise" as const, text })),
+  ];
+  // An Application can be blocked without an error, as while it waits for a confirmation.
+  const isRight =
+    applications.verdicts.length === 0 && (predictsFailure ? hasFailed : !hasFailed || applications.judged.includes("blocked"));
+  const isUnchecked = !predictsFailure && gaps.length > 0 && applications.verdicts.length === 0;
+  const verdict = isUnchecked ? "notChecked" : isRight ? "agrees" : "differs";
+  if (verdict === "differs" && applications.verdicts.length === 0) {
     const text = hasFailed
       ? `failed, predicted to succeed: ${outcome.errors[0]}`
       : `succeeded, predicted to fail: ${describeFailure(prediction)}`;
@@ -52,13 +70,9 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
   }
   const index = (objects: readonly Manifest[]): ReadonlyMap<string, Manifest> =>
     new Map(objects.filter((object) => !isBookkeeping(object)).map((object) => [identify(object.kind, object.metadata), object]));
-  const [before, after, entries] = [
-    index(outcome.before.objects),
-    index(outcome.after),
-    indexEntries(prediction.plans, outcome.commit.namespace),
-  ];
+  const [before, after, entries] = [index(outcome.before.objects), index(outcome.after), indexEntries(prediction.plans, outcome.commit)];
   // After a wrong verdict everything else differs too, and a unit that was not checked has no objects. Only losses count then.
-  const comparesAll = predictsFailure === hasFailed && prediction.plans.length > 0;
+  const comparesAll = isRight && prediction.plans.length > 0;
   const hasUnplannedUnit = prediction.plans.some((plan) => plan.gaps.length > 0 || willUnitFail(plan));
   const counts = { objects: 0, values: 0, losses: 0 };
   for (const name of new Set([...before.keys(), ...after.keys(), ...entries.keys()])) {
@@ -68,6 +82,7 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
     if (isLost && preciousKinds.has(old.kind)) counts.losses++;
     if (["created", "replaced", "deleted"].includes(effect)) counts.objects++;
     if (isLost && listContainers(old, before).some((container) => entries.get(container)?.some(announcesLoss))) continue;
+    if (own.length === 0 && !isLost && real !== undefined && isImplied(real, effect)) continue;
     const expected = listExpectedEffects(own, old !== undefined);
     const text = `${name} was ${effect}, predicted ${own.map(describeEntry).join(" and ") || "nothing"}`;
     if (isLost && preciousKinds.has(old.kind) && !own.some(announcesLoss)) differences.push({ kind: "loss", text });
@@ -83,7 +98,7 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
       differences.push(...owners.map((difference) => ({ kind: "owner" as const, text: `${name} ${difference}` })));
     }
   }
-  return { verdict, gaps, differences, counts };
+  return { verdict, gaps, differences, counts, applications };
 }
 
 function listGaps({ plans, exitCode }: Prediction): readonly string[] {
@@ -97,15 +112,19 @@ function describeFailure({ plans, stderr }: Prediction): string {
   return error === undefined ? stderr.trim() : `${error.code}: ${error.message}`;
 }
 
-function indexEntries(plans: readonly Plan[], defaultNamespace: string): ReadonlyMap<string, readonly Entry[]> {
+function indexEntries(plans: readonly Plan[], { namespace: defaultNamespace, repository }: Commit): ReadonlyMap<string, readonly Entry[]> {
   const entries = new Map<string, Entry[]>();
   for (const plan of plans) {
     const { objects } = plan;
     const fails = willUnitFail(plan) || objects.some(({ action }) => action === "fail");
     for (const planned of objects) {
+      // Files that no Application deploys are planned as kubectl would apply them, which nobody does.
+      if (repository && plan.unit.tool !== "argo" && !planned.file.includes(`/${bootstrapFolder}/`)) continue;
       const { kind, namespace = clusterWideKinds.has(kind) ? undefined : defaultNamespace } = planned.object;
       const name = identify(kind, { ...planned.object, namespace });
-      const isOpen = !planned.isDeferred && (fails || planned.action === "notChecked");
+      // Of a failing sync, the plan says which objects are applied all the same.
+      const isOpen =
+        !planned.isDeferred && ((plan.unit.tool === "argo" ? planned.action === "fail" : fails) || planned.action === "notChecked");
       entries.set(name, [...(entries.get(name) ?? []), { planned, isOpen }]);
     }
   }

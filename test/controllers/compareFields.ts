@@ -17,8 +17,9 @@ export interface FieldComparison {
   readonly owners: readonly string[];
 }
 
-/** What the server and the controllers maintain, and the annotation with which this suite asks Flux to reconcile. */
-const unpredictedPattern = /^\.status|^\.metadata\.(?:resourceVersion|uid|generation|creationTimestamp|managedFields)|requestedAt/;
+/** What the server and the controllers maintain, and the annotations with which this suite asks a controller to act. */
+const unpredictedPattern =
+  /^\.(?:status|operation)|^\.metadata\.(?:resourceVersion|uid|generation|creationTimestamp|managedFields)|requestedAt|set-refresh/;
 
 function toState(manifest: Manifest): ObjectState {
   const object = maskSecret(fromPlainJson(manifest), hashWithProcessKey);
@@ -26,8 +27,8 @@ function toState(manifest: Manifest): ObjectState {
 }
 
 export function hasChanged(before: Manifest, after: Manifest): boolean {
-  const print = ({ status: _, metadata: { labels, annotations }, ...rest }: Manifest): string =>
-    JSON.stringify([labels, { ...(annotations as object), "reconcile.fluxcd.io/requestedAt": undefined }, rest]);
+  const print = ({ status: _, operation: __, metadata: { labels, annotations }, ...rest }: Manifest): string =>
+    JSON.stringify([labels, Object.entries(annotations ?? {}).filter(([key]) => !unpredictedPattern.test(key)), rest]);
   return print(before) !== print(after);
 }
 

@@ -2,9 +2,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import type { Files } from "./model.ts";
 
-export function writeFiles(folder: string, files: Files): void {
+type Contents = Readonly<Record<string, string | Buffer>>;
+
+export function writeFiles(folder: string, files: Contents): void {
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
@@ -12,7 +13,7 @@ export function writeFiles(folder: string, files: Files): void {
 }
 
 /** Runs `work` in a temporary folder with these files. */
-export async function withFiles<T>(files: Files, work: (folder: string) => Promise<T>): Promise<T> {
+export async function withFiles<T>(files: Contents, work: (folder: string) => Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), "field-ownership-commit-"));
   try {
     writeFiles(folder, files);

@@ -1,4 +1,5 @@
 /** Kubernetes objects as plain JSON that the generator edits in place. */
+import { parseAllDocuments } from "yaml";
 
 export type Json = Record<string, unknown>;
 
@@ -9,6 +10,10 @@ export interface Manifest extends Json {
 }
 
 export const clusterWideKinds: ReadonlySet<string> = new Set(["Namespace", "ClusterRole", "CustomResourceDefinition"]);
+
+export function parseManifests(text: string): readonly Manifest[] {
+  return parseAllDocuments(text).flatMap((document) => document.toJS() ?? []);
+}
 
 export function isJson(value: unknown): value is Json {
   return typeof value === "object" && value !== null && !Array.isArray(value);

@@ -20,6 +20,7 @@ export interface Scenario {
   readonly before: Commit;
   readonly after: Commit;
   readonly disturbances: Draft["disturbances"];
+  readonly rewrites: Draft["rewrites"];
 }
 
 export interface Commit {
@@ -30,6 +31,19 @@ export interface Commit {
   readonly checkArguments: readonly string[];
   /** The command that deploys the commit, unless a controller does. */
   readonly command?: readonly string[];
+  /** Set if the tool reads the commit from Git. */
+  readonly repository?: GitRepository;
+  /** The files of the other repositories that the tool can reach, by URL. */
+  readonly otherRepositories?: Readonly<Record<string, Files>>;
+}
+
+export interface GitRepository {
+  readonly url: string;
+  /** The files of the commit before. */
+  readonly parent?: Files;
+  readonly tags?: Readonly<Record<string, Files>>;
+  /** The commit of each submodule, by its folder. None is checked out. */
+  readonly submodules?: Files;
 }
 
 /** The paths of the programs that a run uses, by name. */
@@ -41,7 +55,8 @@ export interface Tool {
   readonly steps: readonly Step[];
   /** The name of the Helm program with which we render its charts. */
   readonly renderer?: "helm3" | "helm4";
-  print(draft: Draft): Commit;
+  readonly needsGarbageCollector?: true;
+  print(draft: Draft, previous?: Commit): Commit;
   /** Builds or finds its programs. Called while the network is still reachable. */
   findPrograms(): Programs | { readonly notProvided: string };
   start(cluster: ClusterClient, programs: Programs): Promise<RunningTool>;
@@ -50,6 +65,8 @@ export interface Tool {
 export interface RunningTool {
   /** Deploys one commit of each scenario and waits until the tool is done. Returns the results by scenario id. */
   deploy(scenarios: readonly Scenario[], commit: "before" | "after"): Promise<ReadonlyMap<string, DeployResult>>;
+  /** Lets other managers repeat their writes, and returns the controller objects that are then out of sync, or sync again. */
+  listUnsettled?(scenarios: readonly Scenario[]): Promise<readonly Manifest[]>;
   stop(): Promise<void>;
 }
 
@@ -75,6 +92,9 @@ export interface Outcome {
   readonly previousFiles: Files;
   readonly before: ClusterState;
   readonly after: readonly Manifest[];
+  readonly isDisturbed?: boolean;
+  /** The names of the controller objects that do not stay in sync, because another manager writes again. */
+  readonly unsettled?: readonly string[];
   /** The tool's errors; none if it succeeded. */
   readonly errors: readonly string[];
 }

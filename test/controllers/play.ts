@@ -3,7 +3,7 @@ import { createCluster } from "../../server/cluster/cluster.ts";
 import { createCliRequestLimits } from "../../server/cluster/model.ts";
 import type { ClusterClient } from "../cluster/connect.ts";
 import { startServer } from "../cluster/server.ts";
-import { readDocuments, readObjects } from "./clusterState.ts";
+import { findScenarioId, readDocuments, readObjects } from "./clusterState.ts";
 import { type Comparison, compareOutcome } from "./compare.ts";
 import { buildScenario } from "./generate/scenario.ts";
 import type { Outcome, Programs, Recipe, RunningTool, Scenario, Tool } from "./model.ts";
@@ -15,8 +15,13 @@ export interface Played {
   readonly comparison: Comparison;
 }
 
+interface PlayOptions {
+  /** Set to record the outcomes without planning the commits. */
+  readonly isBlind?: boolean;
+}
+
 /** Plays one batch and returns the scenarios that had an outcome. It may be called again, also with a seed that it has played. */
-export type Play = (recipes: readonly Recipe[]) => Promise<readonly Played[]>;
+export type Play = (recipes: readonly Recipe[], options?: PlayOptions) => Promise<readonly Played[]>;
 
 const storageClass = {
   apiVersion: "storage.k8s.io/v1",
@@ -30,7 +35,7 @@ export async function withCluster<T>(tool: Tool, programs: Programs, work: (play
   const cluster = await startServer(programs.kubernetes);
   // Without these two controllers, a deleted Namespace or claim would stay for ever.
   const flags = [
-    "--controllers=namespace-controller,persistentvolumeclaim-protection-controller",
+    `--controllers=namespace-controller,persistentvolumeclaim-protection-controller${tool.needsGarbageCollector ? ",garbage-collector-controller" : ""}`,
     "--secure-port=0",
     "--leader-elect=false",
   ];
@@ -50,7 +55,7 @@ export async function withCluster<T>(tool: Tool, programs: Programs, work: (play
       playsBySeed.set(recipe.seed, plays + 1);
       return buildScenario(tool, recipe, `s${recipe.seed}${plays === 0 ? "" : `x${plays}`}`);
     };
-    return await work((recipes) => playBatch(tool, started, cluster, programs, recipes.map(toScenario)));
+    return await work((recipes, options = {}) => playBatch(tool, started, cluster, programs, recipes.map(toScenario), options));
   } finally {
     await Promise.all([running?.stop(), manager.stop()]);
     await cluster.stop();
@@ -63,6 +68,7 @@ async function playBatch(
   cluster: ClusterClient,
   programs: Programs,
   batch: readonly Scenario[],
+  { isBlind }: PlayOptions,
 ): Promise<readonly Played[]> {
   const timed = async <T>(step: string, work: Promise<T>): Promise<T> => {
     const start = performance.now();
@@ -84,10 +90,13 @@ async function playBatch(
     for (const disturb of disturbances) await disturb(cluster);
   });
   const [objectsBefore, documents] = [await readObjects(cluster), await readDocuments(cluster)];
-  const predictions = await timed("planned", predictAll(tool, cluster, programs, scenarios));
+  const predictions = isBlind
+    ? scenarios.map((scenario) => [scenario, { plans: [], exitCode: 0, stderr: "" }] as const)
+    : await timed("planned", predictAll(tool, cluster, programs, scenarios));
   const results = await timed("committed", running.deploy(scenarios, "after"));
   const objectsAfter = await readObjects(cluster);
   const settled = keepPlayable(scenarios, (id) => (results.get(id)?.isStuck ? results.get(id)?.errors : undefined));
+  const unsettled = (await running.listUnsettled?.(settled)) ?? [];
   return predictions
     .filter(([scenario]) => settled.includes(scenario))
     .map(([{ id, recipe, before, after }, prediction]) => {
@@ -95,6 +104,8 @@ async function playBatch(
         ...{ tool: tool.name, recipe, commit: after, after: objectsAfter(id), errors: results.get(id)?.errors ?? [] },
         previousFiles: Object.fromEntries(Object.entries(before.files).filter(([name, text]) => after.files[name] !== text)),
         before: { objects: objectsBefore(id), documents: documents(id) },
+        isDisturbed: tool.steps.some(({ name, phase }) => phase === "disturbance" && recipe.steps.includes(name)),
+        unsettled: unsettled.filter((object) => findScenarioId(object) === id).map(({ metadata }) => metadata.name),
       };
       return { outcome, comparison: compareOutcome(outcome, prediction) };
     });

@@ -1,4 +1,5 @@
 /** Plans a commit as `check` does, in this process. */
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { CheckOptions } from "../../server/cli/arguments.ts";
 import { checkCommand } from "../../server/cli/commands/check.ts";
@@ -10,6 +11,7 @@ import type { Cluster } from "../../server/cluster/ports.ts";
 import { toolPathEnvVariables } from "../../server/files/findTool.ts";
 import type { Plan } from "../../server/model/plan.ts";
 import { withFiles } from "./folders.ts";
+import { printGitDirectory } from "./gitRepository.ts";
 import type { Commit } from "./model.ts";
 
 export interface Prediction {
@@ -28,16 +30,18 @@ export interface PlanningContext {
 
 /** Runs `work` in a checkout of the commit, with the environment of a command line. */
 export function withCheckout<T>(
-  { files }: Commit,
+  { files, repository }: Commit,
   { cluster, kubeconfig, kubectl, helm }: PlanningContext,
   print: (text: string) => void,
   work: (environment: CliEnvironment, clusterFlags: readonly string[]) => Promise<T>,
 ): Promise<T> {
-  return withFiles({ ...files, [join(".git", "config")]: "" }, (cwd) =>
-    work(
+  const gitFiles = Object.entries(repository ? printGitDirectory(repository, files, "clone") : { config: "" });
+  return withFiles({ ...files, ...Object.fromEntries(gitFiles.map(([name, content]) => [join(".git", name), content])) }, (cwd) => {
+    for (const folder of Object.keys(repository?.submodules ?? {})) mkdirSync(join(cwd, folder), { recursive: true });
+    return work(
       {
         cwd,
-        variables: { PATH: "", [toolPathEnvVariables.kubectl]: kubectl, [toolPathEnvVariables.helm]: helm },
+        variables: { PATH: repository ? process.env.PATH : "", [toolPathEnvVariables.kubectl]: kubectl, [toolPathEnvVariables.helm]: helm },
         isStdoutTerminal: false,
         stdout: print,
         stderr: print,
@@ -47,8 +51,8 @@ export function withCheckout<T>(
         version: () => "0.0.0",
       },
       ["--kubeconfig", kubeconfig],
-    ),
-  );
+    );
+  });
 }
 
 /** Stops short of printing, because no report holds both the verdicts and each object's values and owners. */

@@ -16,10 +16,15 @@ export interface Controller {
 }
 
 /** Starts a controller against the cluster. It ends with this process at the latest. */
-export function startController(program: string, args: readonly string[], cluster: ClusterAddress): Controller {
+export function startController(
+  program: string,
+  args: readonly string[],
+  cluster: ClusterAddress,
+  variables: Readonly<Record<string, string>> = {},
+): Controller {
   const log = join(cluster.folder, `${basename(program)}.log`);
   const output = openSync(log, "a");
-  const env = { KUBECONFIG: cluster.kubeconfig, HOME: cluster.folder, TMPDIR: cluster.folder, GOGC: process.env.GOGC };
+  const env = { KUBECONFIG: cluster.kubeconfig, HOME: cluster.folder, TMPDIR: cluster.folder, GOGC: process.env.GOGC, ...variables };
   const child = spawn(program, args, { env, stdio: ["ignore", output, output] });
   const exited = once(child, "exit");
   const kill = (): void => void child.kill("SIGKILL");
@@ -44,6 +49,22 @@ export function runInstallScript(script: string, ...args: readonly string[]): st
     encoding: "utf8",
     stdio: ["ignore", "pipe", "inherit"],
   }).trim();
+}
+
+/** Builds a controller from the Go module in a folder below test/, and returns its path. Its CRDs are at that path plus `.crds.yaml`. */
+export function buildProgram(folder: string, name: string, source: { module: string; crds: string; mainPackage?: string }): string {
+  return runInstallScript(
+    "cluster/buildProgram.sh",
+    "-u",
+    "-p",
+    source.mainPackage ?? ".",
+    "-m",
+    source.module,
+    "-c",
+    source.crds,
+    folder,
+    name,
+  );
 }
 
 const patienceMs = 120_000;

@@ -27,11 +27,21 @@ export function describeFigures(tool: string, played: readonly Played[]): string
     comparisons.flatMap(({ differences }) => differences).filter(({ kind }) => kind === wanted).length;
   const sum = (key: keyof Comparison["counts"]): number => comparisons.reduce((total, { counts }) => total + counts[key], 0);
   const printShare = (part: number, whole: number): string => `${part} of ${whole} (${((100 * part) / Math.max(whole, 1)).toFixed(1)} %)`;
+  const judged = comparisons.flatMap(({ applications }) => applications.judged);
+  const sumApplications = (count: (applications: Comparison["applications"]) => number): number =>
+    comparisons.reduce((total, { applications }) => total + count(applications), 0);
+  const realVerdicts = [...new Set(judged)].sort().map((verdict) => `${judged.filter((other) => other === verdict).length} ${verdict}`);
+  const untouched = sumApplications((applications) => applications.untouched);
+  const applicationLines = [
+    `  Applications with a verdict: ${judged.length} (${realVerdicts.join(", ")}); wrong ${sumApplications(({ verdicts }) => verdicts.length)}, without one ${sumApplications(({ unjudged }) => unjudged.length)}`,
+    `  untouched, Synced Applications that are unchanged: ${printShare(untouched - countDifferences("noise"), untouched)}`,
+  ];
   const notChecked = countVerdicts("notChecked");
   return [
     `${tool}: ${played.length} commits, of which the tool failed ${played.filter(({ outcome }) => outcome.errors.length > 0).length}`,
     `  verdicts that agree: ${printShare(countVerdicts("agrees"), played.length - notChecked)}`,
     `  not checked: ${printShare(notChecked, played.length)}`,
+    ...(judged.length > 0 ? applicationLines : []),
     `  deleted claims, Namespaces and CRDs: ${sum("losses")}, unreported ${countDifferences("loss")}`,
     `  objects created, replaced or deleted: ${sum("objects")}; wrong actions ${countDifferences("object")}`,
     `  changed values compared: ${sum("values")}; wrong values ${countDifferences("value")}, wrong owners ${countDifferences("owner")}`,

@@ -35,6 +35,7 @@ const { values: options, positionals } = parseArgs({
     shrink: { type: "string", default: "5" },
     out: { type: "string", default: join(tmpdir(), "field-ownership-differences") },
     record: { type: "boolean", default: false },
+    blind: { type: "boolean", default: false },
     replay: { type: "boolean", default: false },
   },
 });
@@ -92,19 +93,27 @@ function hasNewDifference({ outcome, comparison }: Played): boolean {
   return listDeviations({ ...comparison, gaps: [] }).some((line) => !known.includes(line));
 }
 
+/** Prints each commit that differs, and writes its folder. */
+function reportCases(played: readonly Played[]): void {
+  for (const one of played.filter(({ comparison }) => listDeviations(comparison).length > 0)) {
+    writeCase(join(options.out, one.outcome.tool, String(one.outcome.recipe.seed)), one);
+    console.log(describeCase(one));
+  }
+}
+
 async function playLive(tool: Tool, programs: Programs): Promise<readonly Played[]> {
   const [recipes, played] = [listRecipes(tool), [] as Played[]];
   for (let start = 0; start < recipes.length; start += batchSize) {
-    played.push(...(await withCluster(tool, programs, (play) => play(recipes.slice(start, start + batchSize)))));
+    played.push(
+      ...(await withCluster(tool, programs, (play) => play(recipes.slice(start, start + batchSize), { isBlind: options.blind }))),
+    );
     writeRecordings(
       toRecordingFile(tool.name, options.out),
       played.map(({ outcome }) => outcome),
     );
   }
-  for (const one of played.filter(({ comparison }) => listDeviations(comparison).length > 0)) {
-    writeCase(join(options.out, tool.name, String(one.outcome.recipe.seed)), one);
-    console.log(describeCase(one));
-  }
+  if (options.blind) return played;
+  reportCases(played);
   const byKind = new Map(played.filter(hasNewDifference).map((one) => [one.comparison.differences.map(toSignature).join(), one]));
   const toShrink = [...byKind.values()].slice(0, options.record ? 0 : readCount("shrink"));
   for (const one of toShrink.length > 0 ? await withCluster(tool, programs, (play) => shrink(tool, play, toShrink)) : []) {
@@ -128,7 +137,7 @@ async function playRecorded(outcomes: readonly Outcome[], programs: Programs): P
       ),
     );
   }
-  for (const one of played) if (listDeviations(one.comparison).length > 0) console.log(describeCase(one));
+  reportCases(played);
   return played;
 }
 
@@ -149,6 +158,11 @@ async function record(tool: Tool, played: readonly Played[], programs: Programs)
   writeKnownDifferences(tool.name, Object.fromEntries(differing.map(({ recording, deviations }) => [nameCase(recording), deviations])));
 }
 
+/** In a replay, `--steps` selects the commits that have all steps of one of its lists. */
+function isChosen({ recipe }: Outcome): boolean {
+  return options.steps?.some((names) => names.split(",").every((name) => recipe.steps.includes(name))) ?? true;
+}
+
 async function runTools(programsByTool: Readonly<Record<string, Programs>>): Promise<number> {
   const named = positionals.flatMap(readRecordings);
   const all: Played[] = [];
@@ -157,9 +171,10 @@ async function runTools(programsByTool: Readonly<Record<string, Programs>>): Pro
     const tool = findTool(name);
     const readOutcomes = (): readonly Outcome[] =>
       positionals.length > 0 ? named.filter((outcome) => outcome.tool === name) : readRecordings(toRecordingFile(name));
-    const played = options.replay ? await playRecorded(readOutcomes(), programs) : await playLive(tool, programs);
+    const played = options.replay ? await playRecorded(readOutcomes().filter(isChosen), programs) : await playLive(tool, programs);
     if (!options.replay) unplayed += listRecipes(tool).length - played.length;
-    if (played.length === 0) continue;
+    if (options.blind) console.log(`${name}: ${played.length} outcomes are in ${toRecordingFile(name, options.out)}`);
+    if (played.length === 0 || options.blind) continue;
     if (options.record) await record(tool, played, programs);
     console.log(describeFigures(name, played));
     all.push(...played);

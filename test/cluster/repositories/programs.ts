@@ -22,13 +22,12 @@ export function buildDeployers(): string {
 
 /** The program with Argo CD's sync engine. Its name is the field manager of the writes for which the engine names none. */
 export function buildArgo(): string {
-  // The engine needs its own version of the Kubernetes libraries, which compile much faster unoptimized.
-  return runBuildScript("buildProgram.sh", "argo", "argocd-application-controller", "-gcflags=k8s.io/...=-N -l -dwarf=false");
+  return runBuildScript("buildProgram.sh", "-u", "cluster/argo", "argocd-application-controller");
 }
 
 /** The program with Flux's own kustomize build. */
 export function buildFluxBuild(): string {
-  return runBuildScript("buildProgram.sh", "fluxBuild", "flux-build");
+  return runBuildScript("buildProgram.sh", "cluster/fluxBuild", "flux-build");
 }
 
 /** Throws if the build fails. */

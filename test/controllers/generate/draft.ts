@@ -2,6 +2,7 @@
 import type { ClusterClient } from "../../cluster/connect.ts";
 import type { Random } from "../../world/disturbances.ts";
 import { getAt, type Json, type Manifest } from "../manifest.ts";
+import type { Files } from "../model.ts";
 import { createDeployment } from "./objects.ts";
 
 export interface Draft {
@@ -21,7 +22,30 @@ export interface Draft {
   home: keyof Draft["units"];
   /** The HelmRelease that deploys the application as a chart. */
   release?: Manifest | undefined;
+  readonly argo: ArgoLayout;
   readonly disturbances: ((cluster: ClusterClient) => Promise<void>)[];
+  /** The disturbances that their author repeats after each deployment. */
+  readonly rewrites: Draft["disturbances"];
+}
+
+/** How Argo CD deploys the units `apps` and `extras`. A unit's `spec` is that of its Application. */
+interface ArgoLayout {
+  sourceType: "directory" | "kustomize" | "helm";
+  /** Where the Application has the chart's values. `ref`: in a file of a second source. */
+  valuesIn: "valuesObject" | "values" | "valueFiles" | "ref";
+  /** The metadata of the Application of `apps`. */
+  readonly metadata: Json;
+  /** A patch of the root Application. Without one, kubectl applies the Applications. */
+  root?: Json;
+  /** Set if an ApplicationSet generates the Applications. `spec` is a patch of its spec. */
+  set?: { readonly generator: "list" | "directories"; readonly spec: Json };
+  /** Further objects beside the Applications, such as an AppProject. */
+  declarations: Manifest[];
+  /** Further texts of the repository, by path. They replace the printed ones. */
+  readonly files: Record<string, string>;
+  readonly tags: Record<string, Files>;
+  readonly submodules: Record<string, string>;
+  readonly otherRepositories: Record<string, Files>;
 }
 
 export interface Unit {
@@ -69,7 +93,12 @@ export function createDraft(id: string): Draft {
       extras: { ...createUnit("extras", ["infra"], "objects"), isAbsent: true },
     },
     home: "apps",
+    argo: {
+      ...{ sourceType: "directory", valuesIn: "valuesObject", metadata: {}, declarations: [] },
+      ...{ files: {}, tags: {}, submodules: {}, otherRepositories: {} },
+    },
     disturbances: [],
+    rewrites: [],
   };
 }
 

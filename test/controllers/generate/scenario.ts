@@ -52,5 +52,5 @@ export function buildScenario(tool: Tool, recipe: Recipe, id: string): Scenario 
   draft.helm.program = undefined;
   applyPhase("change");
   draft.chart.version ||= printChartContent() === chartBefore ? "1.0.0" : "1.1.0";
-  return { id, recipe, before, after: tool.print(draft), disturbances: draft.disturbances };
+  return { id, recipe, before, after: tool.print(draft, before), disturbances: draft.disturbances, rewrites: draft.rewrites };
 }

@@ -1,23 +1,24 @@
 /** Flux's kustomize-controller, alone or with helm-controller. */
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { parseAllDocuments } from "yaml";
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import type { ClusterClient } from "../../cluster/connect.ts";
-import { findScenarioId, listObjects } from "../clusterState.ts";
+import { findScenarioId, installDefinitions, listObjects } from "../clusterState.ts";
 import { applicationSteps } from "../generate/applicationSteps.ts";
 import { chartSteps } from "../generate/chartSteps.ts";
 import { kustomizationSteps, releaseSteps, unitSteps } from "../generate/fluxSteps.ts";
-import { identify, type Manifest } from "../manifest.ts";
+import { identify, type Manifest, parseManifests } from "../manifest.ts";
 import type { Files, Programs, RunningTool, Tool } from "../model.ts";
-import { type Controller, mapConcurrently, pollWhilePending, runInstallScript, startController, waitForAll } from "../processes.ts";
+import { buildProgram, type Controller, mapConcurrently, pollWhilePending, startController } from "../processes.ts";
 import { bootstrapFile, printFluxRepository } from "./fluxRepository.ts";
 import { type Sources, sourceDefinitions, startSources } from "./fluxSources.ts";
 import { findCondition, isDue, type Progress, readKustomizationProgress, readReleaseProgress, requestAnnotation } from "./fluxStatus.ts";
 import { findHelmPrograms } from "./helm.ts";
 
 function findKustomizeController(): Programs {
-  return { "kustomize-controller": join(runInstallScript("controllers/kustomizeController/build.sh"), "kustomize-controller") };
+  const module = "github.com/fluxcd/kustomize-controller";
+  const source = { module, mainPackage: module, crds: "config/crd/bases" };
+  return { "kustomize-controller": buildProgram("controllers/kustomizeController", "kustomize-controller", source) };
 }
 
 export const kustomizeController: Tool = {
@@ -64,13 +65,7 @@ const controllerFlags = [
 
 async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmProgram?: string): Promise<RunningTool> {
   const programs = helmProgram === undefined ? [kustomizeProgram] : [kustomizeProgram, helmProgram];
-  const definitions = programs.flatMap((program) => parseManifests(readFileSync(`${program}.crds.yaml`, "utf8")));
-  for (const definition of [...sourceDefinitions, ...definitions]) await cluster.create(definition);
-  await waitForAll(async () =>
-    (await listObjects(cluster, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"))
-      .filter((definition) => findCondition(definition, "Established")?.status !== "True")
-      .map(({ metadata }) => metadata.name),
-  );
+  await installDefinitions(cluster, programs, sourceDefinitions);
   const flux: Flux = {
     cluster,
     sources: await startSources(cluster),
@@ -101,10 +96,6 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
       flux.sources.stop();
     },
   };
-}
-
-function parseManifests(text: string): readonly Manifest[] {
-  return parseAllDocuments(text).flatMap((document) => document.toJS() ?? []);
 }
 
 function describeError(object: Manifest): string {

@@ -1,9 +1,10 @@
 /** The tools that our plans are compared with. */
 import type { Tool } from "../model.ts";
+import { argoCd } from "./argo.ts";
 import { helmController, kustomizeController } from "./flux.ts";
 import { createHelmTool } from "./helm.ts";
 
-export const tools: readonly Tool[] = [createHelmTool("helm3"), createHelmTool("helm4"), kustomizeController, helmController];
+export const tools: readonly Tool[] = [createHelmTool("helm3"), createHelmTool("helm4"), kustomizeController, helmController, argoCd];
 
 export function findTool(name: string): Tool {
   const tool = tools.find((candidate) => candidate.name === name);
