@@ -2,13 +2,15 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { maskSecretsInError } from "../maskError.ts";
 import { RenderError, type RenderedObject } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
+import type { QueueBuild } from "./buildQueue.ts";
 import { explainCertainFailure } from "./certainFailures.ts";
 import { collectFieldsUsedInSelectors, createSanitizedTree } from "./copies.ts";
 import { restoreFileNames } from "./errorText.ts";
 import { containsOnlyCrds, renderCrdFiles } from "./inProcess.ts";
 import { isLayer, type KustomizeLayer } from "./layerModel.ts";
+import { countMergeableObjects } from "./mergedTrees.ts";
 import { locateByOriginAnnotation, locateObjectsByKindAndName } from "./origins.ts";
-import type { KustomizeRunner } from "./runKustomize.ts";
+import type { KustomizeRunOptions } from "./runKustomize.ts";
 import { listNonSecretObjectNames, listSecretTexts } from "./secretTexts.ts";
 import { createSentinels } from "./sentinels.ts";
 import { attachFieldSources, type NamespaceSetting } from "./sources.ts";
@@ -24,19 +26,20 @@ export interface KustomizeBuild {
   locateFields(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
 }
 
-export function createKustomizeBuild(root: KustomizeLayer, kustomize: KustomizeRunner): KustomizeBuild {
+export function createKustomizeBuild(root: KustomizeLayer, queueBuild: QueueBuild, options: KustomizeRunOptions): KustomizeBuild {
   const layers = [...listKustomizeLayers(root)];
   const crds = renderCrdFiles(root, layers);
   const isOmittedFromCopy = crds === undefined ? (): boolean => false : containsOnlyCrds;
+  const objectCount = countMergeableObjects(layers, isOmittedFromCopy);
 
   async function runWithSentinels(addsSentinelKeys: boolean) {
     const sentinels = createSentinels({ addsSentinelKeys, ...collectFieldsUsedInSelectors(layers) });
-    return { sentinels, ...(await kustomize.build(createSanitizedTree(root, isOmittedFromCopy, sentinels))) };
+    return { sentinels, ...(await queueBuild(createSanitizedTree(root, isOmittedFromCopy, sentinels), objectCount, options)) };
   }
 
   async function locateByOriginAnnotations(objects: readonly Value[]): Promise<readonly RenderedObject[]> {
     const copy = createSanitizedTree(root, isOmittedFromCopy, "origins");
-    const buildOutput = await kustomize.build(copy);
+    const buildOutput = await queueBuild(copy, undefined, options);
     return locateByOriginAnnotation(objects, "objects" in buildOutput ? buildOutput.objects : [], copy.findOriginal, root);
   }
 
@@ -53,12 +56,12 @@ export function createKustomizeBuild(root: KustomizeLayer, kustomize: KustomizeR
 
   return {
     async runWithoutSentinels(repositoryRoot) {
-      const plainOutput = await kustomize.build(createSanitizedTree(root, isOmittedFromCopy));
+      const plainOutput = await queueBuild(createSanitizedTree(root, isOmittedFromCopy), objectCount, options);
       if ("objects" in plainOutput) return plainOutput.objects;
       // The plain copy concatenates files, so build the copy with origin annotations, which keeps them separate, to learn which file is
       // broken.
       const perFileOutput = /object\d+\.yaml/.test(plainOutput.problem)
-        ? await kustomize.build(createSanitizedTree(root, isOmittedFromCopy, "origins"))
+        ? await queueBuild(createSanitizedTree(root, isOmittedFromCopy, "origins"), undefined, options)
         : plainOutput;
       if (root.isComponent && !plainOutput.isToolUnavailable)
         throw new RenderError("failed", "no kustomization uses this component", root.file);

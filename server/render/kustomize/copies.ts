@@ -13,10 +13,14 @@ import type { Sentinels } from "./sentinels.ts";
 
 const maxJsonPatchCopyOperations = 12;
 
-/** A sanitized copy of a kustomization tree: its file contents by path, and the folder to build. */
-export interface SanitizedKustomizeTree {
+/** What kustomize runs on: file contents by path, and the folder to build. */
+export interface KustomizeFiles {
   readonly folder: string;
   readonly files: ReadonlyMap<string, string | Buffer>;
+}
+
+/** A sanitized copy of a kustomization tree. */
+interface SanitizedKustomizeTree extends KustomizeFiles {
   /** Returns the original of a copied path, given relative to `folder`. */
   findOriginal(path: string): KustomizeLayer | ReferencedFile | undefined;
 }

@@ -162,7 +162,7 @@ const clusterScopedKinds: readonly RegExp[] = [
   /^(?:policy|flowcontrol\.apiserver\.k8s\.io)\/v1beta1 (?:PodSecurityPolicy|FlowSchema|PriorityLevelConfiguration)$/,
 ];
 
-function isClusterScoped(object: Value): boolean {
+export function isClusterScoped(object: Value): boolean {
   const type = `${stringAt(object, "apiVersion")} ${stringAt(object, "kind")}`;
   return clusterScopedKinds.some((pattern) => pattern.test(type));
 }

@@ -113,7 +113,7 @@ function isNull(nodeOrAlias: YamlNode): boolean {
 }
 
 /** Whether every YAML version reads this text as a string if it is not quoted. */
-function isSafeText(text: string): boolean {
+export function isSafeText(text: string): boolean {
   if (unpreservedText.test(text) || /^(?:|y|n|yes|no|on|off|true|false|null|~|<<|[-+]?\.(?:inf|nan))$/i.test(text)) return false;
   const mayBeNumberOrDate = /^[-+.]{0,2}\d/.test(text) && /^[-+.\d_:eEtTzZ ]*$|^[-+]?0[xob]/i.test(text);
   // An address or a version has several dots.

@@ -15,13 +15,13 @@ import { toRenderProblem, withoutCertainty } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { createKustomizeBuild, listKustomizeLayers } from "./build.ts";
+import { createBuildQueue } from "./buildQueue.ts";
 import { createChartInflater } from "./helmCharts.ts";
 import { renderWithoutKustomize } from "./inProcess.ts";
 import type { KustomizeLayer, KustomizeReadOptions } from "./layerModel.ts";
 import { type ExternalInputs, readKustomizationTree } from "./layers.ts";
 import { extractTreeWithoutRemotes, type TreeWithoutRemotes } from "./localPart.ts";
 import { createRemoteResourceResolver } from "./remoteEntries.ts";
-import { createKustomizeRunner } from "./runKustomize.ts";
 
 export interface KustomizeRenderOptions extends KustomizeReadOptions, RenderContext, Omit<IsolationOptions, "signal"> {
   /** Distinguishes cached builds of the same folder that use different overrides. */
@@ -35,6 +35,7 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
   const getPlainBuild = createLatestResultCache<readonly Value[]>();
   const getLocatedBuild = createLatestResultCache<readonly RenderedObject[]>();
   const helm = createChartRenderer();
+  const queueBuild = createBuildQueue();
 
   async function renderTree(folder: string, options: KustomizeRenderOptions, external: ExternalInputs): Promise<Rendering> {
     const { root, files, leftOut } = await readKustomizationTree(folder, options, external);
@@ -61,7 +62,7 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
     const digest = hashBuildInputs(layers, files);
     const buildAndLocate = (depth: typeof trace): Promise<readonly RenderedObject[]> =>
       getLocatedBuild(`${buildKey}\n${depth}`, digest, async () => {
-        const build = createKustomizeBuild(rootToBuild, createKustomizeRunner(options));
+        const build = createKustomizeBuild(rootToBuild, queueBuild, options);
         const plainObjects = getPlainBuild(buildKey, digest, () => build.runWithoutSentinels(top));
         return depth === "fields"
           ? build.locateFields(plainObjects)

@@ -1,0 +1,105 @@
+/**
+ * Queues the builds of one renderer. Once many wait at the same time, as in a check of a repository, they share runs of kustomize.
+ * Invariant: a failure is always that of a build's own run.
+ */
+import { availableParallelism } from "node:os";
+import type { KustomizeFiles } from "./copies.ts";
+import { findFailingMember, mergeTrees, splitObjects } from "./mergedTrees.ts";
+import { type KustomizeOutput, type KustomizeRunOptions, runKustomize } from "./runKustomize.ts";
+
+/** Builds a copy. `mergeableObjectCount` is undefined if the copy needs a run of its own. */
+export type QueueBuild = (
+  copy: KustomizeFiles,
+  mergeableObjectCount: number | undefined,
+  options: KustomizeRunOptions,
+) => Promise<KustomizeOutput>;
+
+interface WaitingBuild {
+  readonly copy: KustomizeFiles;
+  readonly objectCount: number;
+  readonly options: KustomizeRunOptions;
+  resolve(output: Promise<KustomizeOutput> | KustomizeOutput): void;
+}
+
+/** With fewer builds at once, separate runs in parallel answer sooner. */
+const minBuildsToMerge = 12;
+/** kustomize compares all objects with each other, so a larger run costs more than it saves. */
+const maxObjectsPerRun = 160;
+
+export function createBuildQueue(run: typeof runKustomize = runKustomize, cores: number = availableParallelism()): QueueBuild {
+  let waitingBuilds: WaitingBuild[] = [];
+  let runCount = 0;
+  let isMerging = false;
+
+  function startRuns(): void {
+    isMerging ||= runCount + waitingBuilds.length >= minBuildsToMerge;
+    // Fewer runs at once make each larger, and leave cores for the analysis of their results.
+    while (waitingBuilds.length > 0 && runCount < (isMerging ? Math.ceil(cores / 2) : cores)) {
+      const builds = takeBuilds();
+      runCount++;
+      runTogether(builds)
+        .catch(() => builds.forEach(runAlone))
+        .finally(() => {
+          runCount--;
+          startRuns();
+        });
+    }
+  }
+
+  /** Takes the first waiting build, and the others that fit into its run. */
+  function takeBuilds(): readonly WaitingBuild[] {
+    const builds = waitingBuilds.splice(0, 1);
+    let objectCount = builds[0]?.objectCount ?? 0;
+    for (const build of isMerging ? waitingBuilds : []) {
+      if (objectCount + build.objectCount > maxObjectsPerRun || !hasSameOptions(build.options, builds[0]?.options)) continue;
+      objectCount += build.objectCount;
+      builds.push(build);
+    }
+    waitingBuilds = waitingBuilds.filter((build) => !builds.includes(build));
+    return builds;
+  }
+
+  async function runTogether(builds: readonly WaitingBuild[]): Promise<void> {
+    const [first] = builds;
+    if (first === undefined) return;
+    if (builds.length === 1) return void (await runAlone(first));
+    const output = await run(mergeTrees(builds.map(({ copy }) => copy)), first.options);
+    const failingBuild = "stderr" in output ? builds[findFailingMember(output.stderr ?? "") ?? -1] : undefined;
+    if (failingBuild !== undefined) {
+      // Only one retry, so that a tree that many builds share and that is broken does not cost two runs for each.
+      void runAlone(failingBuild);
+      const others = builds.filter((build) => build !== failingBuild);
+      return distribute(others, await run(mergeTrees(others.map(({ copy }) => copy)), first.options));
+    }
+    distribute(builds, output);
+  }
+
+  function distribute(builds: readonly WaitingBuild[], output: KustomizeOutput): void {
+    const objectsByMember = splitObjects("objects" in output && output.isComplete ? output.objects : []);
+    for (const [index, build] of builds.entries()) {
+      const objects = objectsByMember.get(index);
+      if (objects === undefined) void runAlone(build);
+      else build.resolve({ objects, isComplete: true });
+    }
+  }
+
+  function runAlone({ copy, options, resolve }: WaitingBuild): Promise<unknown> {
+    const output = run(copy, options);
+    resolve(output);
+    return output.catch(() => undefined);
+  }
+
+  return (copy, objectCount, options) =>
+    objectCount === undefined || objectCount > maxObjectsPerRun / 2
+      ? run(copy, options)
+      : new Promise((resolve) => {
+          waitingBuilds.push({ copy, objectCount: Math.max(1, objectCount), options, resolve });
+          // The builds that are requested in this turn of the event loop can then join.
+          setImmediate(startRuns);
+        });
+}
+
+/** Whether two builds use the same program, within the same limits. */
+function hasSameOptions(a: KustomizeRunOptions, b: KustomizeRunOptions | undefined): boolean {
+  return a.env === b?.env && a.signal === b?.signal && a.maxMs === b?.maxMs && a.top === b?.top && a.roots.join() === b?.roots.join();
+}
