@@ -1,10 +1,10 @@
 /** Plans the CRDs in a chart's `crds/` folders. A CRD that the apply leaves unchanged in the cluster is not listed. */
 
+import { isSatisfiedByLive } from "../../shared/fieldpath/subset.ts";
 import { isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { LiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
-import { isSubsetOf } from "../deployers/helm/skippedCrds.ts";
 import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { UnitBuild } from "../units/builds.ts";
@@ -60,7 +60,7 @@ export function planChartCrds(
     if (!("live" in liveAnswer)) return [];
     const crdWithoutStatus = isMap(crd.value) ? new Map([...crd.value].filter(([key]) => key !== "status")) : crd.value;
     if (overwritesCrds && hasOtherSpec(crd.value, liveAnswer.live.object)) return planCrdWrite(crd, liveAnswer.live);
-    if (appliesExistingCrds && !isSubsetOf(crdWithoutStatus, liveAnswer.live.object)) {
+    if (appliesExistingCrds && !isSatisfiedByLive(crdWithoutStatus, liveAnswer.live.object)) {
       const reason = "Helm 4 applies it over the cluster's different one, which may conflict";
       return planAsNotChecked({ cause: "unsupported", reason, nextStep: "Try it with kubectl apply --server-side --dry-run=server" });
     }
@@ -77,14 +77,14 @@ export function planChartCrds(
 /** `versions` is an atomic list, so what the file lacks there is removed. */
 function hasOtherSpec(crd: Value, live: Value): boolean {
   const [spec = null, liveSpec] = [crd, live].map((object) => valueAt(object, "spec"));
-  return !isSubsetOf(spec, liveSpec) || !isSubsetOf(valueAt(liveSpec, "versions") ?? null, valueAt(spec, "versions"));
+  return !isSatisfiedByLive(spec, liveSpec) || !isSatisfiedByLive(valueAt(liveSpec, "versions") ?? null, valueAt(spec, "versions"));
 }
 
 /** The chart's spec over the live one, which keeps the server's defaults. */
 function mergeCrdSpec(live: Value, crd: Value): Value {
   const [liveSpec, spec] = [live, crd].map((object) => valueAt(object, "spec"));
   if (!isMap(liveSpec) || !isMap(spec)) return spec ?? null;
-  return new Map([...liveSpec, ...[...spec].filter(([key, field]) => key === "versions" || !isSubsetOf(field, liveSpec.get(key)))]);
+  return new Map([...liveSpec, ...[...spec].filter(([key, field]) => key === "versions" || !isSatisfiedByLive(field, liveSpec.get(key)))]);
 }
 
 const applyCrdsAdvice = "Apply the chart's crds/ first";

@@ -5,9 +5,11 @@
  * renamed fields. Everything else is left to the server.
  * Counterpart in Go: managedfields/internal versionconverter.go, which converts where we compare.
  */
+
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, isEmpty, iteratePaths } from "../fieldpath/set.ts";
+import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { Atom, SchemaType } from "../schema/model.ts";
 import { resolveSchemaType } from "../schema/resolve.ts";
@@ -67,12 +69,6 @@ function mayFailToConvert(
   return specAndStatusPairs.every(
     ([otherVersionValue, liveValue]) => otherVersionValue === undefined || isSubsetOf(otherVersionValue, liveValue),
   );
-}
-
-function isSubsetOf(subset: Value, superset: Value | undefined): boolean {
-  if (superset === undefined) return false;
-  if (!isMap(subset) || !isMap(superset)) return equalValues(subset, superset);
-  return [...subset].every(([key, value]) => isSubsetOf(value, superset.get(key)));
 }
 
 /** The object at one API version; `object` is undefined if it was not read at that version. */

@@ -2,6 +2,7 @@
 
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
+import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { findNotationDifferences, type NotationDifference } from "./compareValues.ts";
 import type { DefaultsContext } from "./defaults.ts";
@@ -96,7 +97,7 @@ export function compareCollections(live: Value | undefined, sent: Value | undefi
   if (!isMap(live) || !(isMap(sent) || sent === null)) return undefined;
   const sentMap = sent ?? new Map<string, Value>();
   const differingEntries = [...sentMap].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
-  const nonSubsetEntries = differingEntries.filter(([key, value]) => !isSubsetOfLive(value, live.get(key) ?? null));
+  const nonSubsetEntries = differingEntries.filter(([key, value]) => !isSubsetOf(value, live.get(key) ?? null));
   // If there are other changes, assume that a value with fewer fields only lacks the server's defaults.
   const reportedEntries = nonSubsetEntries.length === 0 && live.size === sentMap.size ? differingEntries : nonSubsetEntries;
   return {
@@ -152,7 +153,7 @@ export function getItemIdentity(item: Value): string {
 /** A message suffix that names the changed keys: " (its schema and served)". */
 function describeChangedKeys(live: Value, sent: Value): string {
   if (!isMap(live) || !isMap(sent)) return "";
-  const keys = [...sent].filter(([key, value]) => !isSubsetOfLive(value, live.get(key) ?? null)).map(([key]) => key);
+  const keys = [...sent].filter(([key, value]) => !isSubsetOf(value, live.get(key) ?? null)).map(([key]) => key);
   return keys.length === 0 ? "" : ` (its ${formatList(keys)})`;
 }
 
@@ -186,20 +187,6 @@ const itemNameKeys: readonly string[] = ["name", "key", "host", "resources", "no
 /** Removes and returns the item that corresponds to the live one, if any. */
 function takeMatchingItem(items: Value[], live: Value): Value | undefined {
   const exactIndex = items.findIndex((item) => equalValues(item, live));
-  const matchIndex = exactIndex >= 0 ? exactIndex : items.findIndex((item) => isSubsetOfLive(item, live));
+  const matchIndex = exactIndex >= 0 ? exactIndex : items.findIndex((item) => isSubsetOf(item, live));
   return matchIndex >= 0 ? items.splice(matchIndex, 1)[0] : undefined;
-}
-
-/** Whether the sent value is a subset of the live value. */
-export function isSubsetOfLive(sent: Value, live: Value): boolean {
-  if (isMap(sent) && isMap(live)) {
-    return [...sent].every(([key, value]) => {
-      const liveValue = live.get(key);
-      return liveValue !== undefined && isSubsetOfLive(value, liveValue);
-    });
-  }
-  if (isList(sent) && isList(live)) {
-    return sent.length === live.length && sent.every((item, index) => isSubsetOfLive(item, live[index] as Value));
-  }
-  return equalValues(sent, live);
 }

@@ -1,10 +1,10 @@
 /** The fields of an existing object for which its deployer sends the live value instead of the manifest's; see `IgnoredFieldsPolicy`. */
 
 import { isListMergedByPatch } from "../clientside/mergesInPatch.ts";
-import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow, serializePathElement } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { childAt, type FieldSet, fieldSetFromPaths, hasMember, isEmpty, iteratePaths, leaves } from "../fieldpath/set.ts";
+import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../typed/atPath.ts";
@@ -79,15 +79,11 @@ export function findListsWithLostEdits(snapshot: Snapshot): readonly { readonly 
   const intendedObject = withLiveValues(snapshot, listIgnoredFields(snapshot));
   const ignoredManifestPaths = listIgnoredPaths(snapshot).filter((path) => valueAtPath(object.value, path, kind.type) !== undefined);
   return findListsKeptAtLiveValue(snapshot)
-    .filter(({ path }) => !isSubsetOfLive(valueAtPath(intendedObject, path, kind.type), valueAtPath(live.live.object, path, kind.type)))
+    .filter(
+      ({ path }) =>
+        !isSubsetOf(valueAtPath(intendedObject, path, kind.type) ?? null, valueAtPath(live.live.object, path, kind.type) ?? null),
+    )
     .map(({ path }) => ({ path, hasIgnoredField: ignoredManifestPaths.some((ignoredPath) => isAtOrBelow(ignoredPath, path)) }));
-}
-
-/** Whether a value equals the live value, ignoring map keys that only the live value has, since those may be defaults. */
-function isSubsetOfLive(value: Value | undefined, live: Value | undefined): boolean {
-  if (isMap(value) && isMap(live)) return [...value].every(([key, child]) => isSubsetOfLive(child, live.get(key)));
-  if (isList(value) && isList(live)) return value.length === live.length && value.every((item, index) => isSubsetOfLive(item, live[index]));
-  return equalValues(value ?? null, live ?? null);
 }
 
 /** The fields that a rule selects, in the manifest and in the live object. */

@@ -1,10 +1,12 @@
 /** Finds the version of a field that the file last applied, to tell the user's changes from those of other managers. */
+
 import { kubectlManager } from "../apply/lastApplied.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
+import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../fieldpath/value.ts";
 import { valueAtPath } from "../typed/atPath.ts";
-import { type CollectionChanges, compareCollections, type FieldValueChange, isSubsetOfLive } from "./changeText.ts";
+import { type CollectionChanges, compareCollections, type FieldValueChange } from "./changeText.ts";
 import { readLastAppliedObject } from "./owners.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 import { type BaseProof, mergeThreeWays, pairItems } from "./threeWayMerge.ts";
@@ -48,7 +50,7 @@ function findBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): {
   const [closest] = listEarlierValues(snapshot, path)
     .map((base) => {
       const items = toItems(base);
-      const liveCount = items.filter((item) => liveItems.some((liveItem) => isSubsetOfLive(item, liveItem))).length;
+      const liveCount = items.filter((item) => liveItems.some((liveItem) => isSubsetOf(item, liveItem))).length;
       return { base, items, score: 2 * liveCount - (items.length - liveCount) };
     })
     .toSorted((a, b) => b.score - a.score);

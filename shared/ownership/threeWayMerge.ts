@@ -2,9 +2,11 @@
  * Merges the file's version of an atomic list or map with the live one, from the version that both started with.
  * Invariant: what the file added, changed or removed since the base stays that way. Where both sides changed one value, the file wins.
  */
+
 import { equalValues } from "../fieldpath/compare.ts";
+import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
-import { getItemIdentity, isSubsetOfLive } from "./changeText.ts";
+import { getItemIdentity } from "./changeText.ts";
 
 /**
  * How much a base proves. `applied`: the deployer recorded it. `likely`: an earlier text of the file that fits the live value. `none`: it
@@ -91,7 +93,7 @@ export function pairItems(
     }
   };
   pairWhere((item, other) => equalValues(item, other));
-  pairWhere((item, other) => isSubsetOfLive(item, other));
+  pairWhere((item, other) => isSubsetOf(item, other));
   const [ids, otherIds] = [items.map(identifyItem), others.map(identifyItem)];
   pairWhere((item, _, index, otherIndex) => ids[index] === otherIds[otherIndex] && mayPairByIdentity(item));
   return pairs;

@@ -1,8 +1,9 @@
 /** Helm 3 patches a custom resource with the difference between two releases only, so it never corrects what others have changed. */
-import { equalValues } from "../fieldpath/compare.ts";
+
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { iteratePaths } from "../fieldpath/set.ts";
-import { isList, isMap, type Value } from "../fieldpath/value.ts";
+import { isSatisfiedByLive } from "../fieldpath/subset.ts";
+import type { Value } from "../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { valueAtPath } from "../typed/atPath.ts";
@@ -41,15 +42,3 @@ export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly Fiel
       : { path, live, sent: sentValue };
   });
 });
-
-/**
- * Whether the live value already matches the sent value. It may have extra defaults, and may lack zero values, which operators drop when
- * they write the object back.
- */
-function isSatisfiedByLive(sentValue: Value, liveValue: Value | undefined): boolean {
-  if (isMap(sentValue))
-    return [...sentValue].every(([key, value]) => isSatisfiedByLive(value, isMap(liveValue) ? liveValue.get(key) : undefined));
-  if (!isList(sentValue)) return liveValue === undefined ? !sentValue : sentValue === null || equalValues(sentValue, liveValue);
-  const liveItems = isList(liveValue) ? liveValue : [];
-  return sentValue.length === liveItems.length && sentValue.every((item, index) => isSatisfiedByLive(item, liveItems[index]));
-}

@@ -4,7 +4,8 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ReleaseUninstall } from "../../../shared/ownership/applyPolicy.ts";
 import type { DecisionRequest, UnitDecision } from "../deployer.ts";
 import { readInventory } from "./controller.ts";
@@ -95,7 +96,7 @@ function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["cha
     if ([manifest, live].some((object) => listAt(object, "spec", "valuesFrom").length > 0) || attemptedDigest !== lastDigest)
       return undefined;
   }
-  if (isStalled) return containsAllFields(valueAt(live, "spec"), valueAt(manifest, "spec")) ? retriesExhausted : undefined;
+  if (isStalled) return isSatisfiedByLive(valueAt(manifest, "spec") ?? null, valueAt(live, "spec")) ? retriesExhausted : undefined;
   if (stringAt(lastRelease, "status") !== "deployed") return undefined;
   return {
     action: "nothing",
@@ -119,10 +120,4 @@ const retriesExhausted: UnitDecision = {
 function findLatestSnapshot(live: Value): Value | undefined {
   const getRevision = (snapshot: Value): number => Number(valueAt(snapshot, "version") ?? 0);
   return listAt(live, "status", "history").toSorted((a, b) => getRevision(b) - getRevision(a))[0];
-}
-
-/** Equality is too strict for a spec, because the server adds defaults. */
-function containsAllFields(live: Value | undefined, written: Value | undefined): boolean {
-  if (!isMap(written)) return equalValues(live ?? null, written ?? null);
-  return [...written].every(([key, value]) => containsAllFields(valueAt(live, key), value));
 }

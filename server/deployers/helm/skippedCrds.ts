@@ -1,6 +1,8 @@
 /** Reports the files of a chart's `crds/` folders that are new or changed, since an upgrade skips them. */
+
 import path from "node:path";
-import { isList, isMap, listAt, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
+import { isMap, listAt, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { composeCommandLine, composeKubectlCommand } from "../../../shared/ownership/kubectlCommands.ts";
@@ -52,22 +54,13 @@ const isChangedByChart = memoize((crd: ValueMap) =>
       managedFields.some((entry) => findKnownManager(entry)?.kind === "deployer" && !/helm|kubectl/i.test(entry.manager));
     if (isAppliedByOthers) return false;
     // `conversion` is left out, since an injector fills its caBundle.
-    const hasAdditions = ["names", "versions"].some((key) => !isSubsetOf(valueAt(crd, "spec", key) ?? null, valueAt(object, "spec", key)));
+    const hasAdditions = ["names", "versions"].some(
+      (key) => !isSatisfiedByLive(valueAt(crd, "spec", key) ?? null, valueAt(object, "spec", key)),
+    );
     const versions = listAt(crd, "spec", "versions");
-    return hasAdditions || listAt(object, "spec", "versions").some((version, index) => !isSubsetOf(version, versions[index]));
+    return hasAdditions || listAt(object, "spec", "versions").some((version, index) => !isSatisfiedByLive(version, versions[index]));
   }),
 );
-
-/**
- * Whether `whole` contains every field of `part`. Equality is too strict for a manifest and its live object: the server adds defaults and
- * drops empty and false fields.
- */
-export function isSubsetOf(part: Value, whole: Value | undefined): boolean {
-  if (isMap(part)) return [...part].every(([key, field]) => isSubsetOf(field, valueAt(whole, key)));
-  if (!isList(part)) return part === whole || part === null || (whole === undefined && !part);
-  const items = isList(whole) ? whole : [];
-  return items.length === part.length && part.every((item, index) => isSubsetOf(item, items[index]));
-}
 
 /** `files` are undefined for CRDs that are not on disk. */
 function buildApplyCommand(
