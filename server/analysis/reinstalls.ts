@@ -3,7 +3,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { toControllerObject } from "../deployers/deployer.ts";
-import { findCascadingDeletion, findDeployer } from "../deployers/registry.ts";
+import { deployers, findCascadingDeletion, findDeployer } from "../deployers/registry.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
@@ -19,7 +19,10 @@ const kindsWithData: readonly string[] = [
   "CustomResourceDefinition",
 ];
 
+const reinstallingKinds: readonly string[] = deployers.flatMap(({ kind, mayReinstall }) => (mayReinstall && kind) || []);
+
 export function findReinstall(live: LiveLookup, target: ClusterTarget, key: ObjectKey, manifest: Value): Snapshot["reinstall"] {
+  if (!reinstallingKinds.includes(key.kind)) return undefined;
   const controller = toControllerObject(manifest);
   const decide = findDeployer({ controller })?.decide;
   const liveController = decide && getUpToDateLiveObject(live.answer(target, key));
@@ -40,10 +43,10 @@ export function findReinstall(live: LiveLookup, target: ClusterTarget, key: Obje
 
 /** Lists the objects that must be read to say whether the file's reinstalls lose data. */
 export function listObjectsAtRisk(live: LiveLookup, documentCache: DocumentCache, file: OpenFile): readonly { readonly key: ObjectKey }[] {
-  if (!file.text.includes("HelmRelease")) return [];
+  if (!reinstallingKinds.some((kind) => file.text.includes(kind))) return [];
   return file.parts.flatMap((part) =>
     documentCache.summary(part).objects.flatMap(({ key }, index) => {
-      const manifest = key.kind === "HelmRelease" ? documentCache.document(part).objects[index]?.value : undefined;
+      const manifest = reinstallingKinds.includes(key.kind) ? documentCache.document(part).objects[index]?.value : undefined;
       return (manifest && findReinstall(live, file.target, key, manifest)?.deletedObjects) || [];
     }),
   );

@@ -25,6 +25,8 @@ export interface Deployer {
   getComparison?(request: ApplyRequest): ComparisonPolicy | undefined;
   /** The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be known. */
   decide?(request: DecisionRequest): UnitDecision | undefined;
+  /** Set if `decide` can answer a change of the controller object with an uninstall. */
+  readonly mayReinstall?: true;
   /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
   preflight?(request: PreflightRequest): readonly PreflightFinding[];
   /** Whether the tool honours an object's hook annotation. Otherwise it applies the object like any other. */

@@ -49,6 +49,7 @@ export const fluxHelmRelease: Deployer = {
   manager: fieldManager,
   matchesApplier: (applier) => applier.manager === fieldManager,
   decide: decideRelease,
+  mayReinstall: true,
   // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.
   preflight(request) {
     const { value, namespace } = request.release.deployer ?? {};
