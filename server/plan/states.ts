@@ -1,7 +1,9 @@
 /** An object before and after the apply, for diffs and ownership views. */
 
+import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { withDefaults } from "../../shared/ownership/defaults.ts";
 import { predictDriftCorrection } from "../../shared/ownership/driftCorrection.ts";
@@ -41,7 +43,15 @@ function predictStateAfter(snapshot: Snapshot, stateBefore: ObjectState | undefi
   const mergedObject = convertMaskedStringData(state.object);
   // The server sets default values again. Add them here too, or the diff would show removals that never happen.
   const object = stateBefore === undefined ? mergedObject : withDefaults(snapshot, [], mergedObject, stateBefore.object).value;
-  return predictDriftCorrection(snapshot, object) ?? { object, managedFields: state.managedFields };
+  const managedFields = predictOwnersAfterPatch(snapshot, object) ?? state.managedFields;
+  return predictDriftCorrection(snapshot, object) ?? { object, managedFields };
+}
+
+/** The server adds defaults before it records a patch or an update, so their writer owns them. An apply owns only what it sends. */
+function predictOwnersAfterPatch({ applier, live, kind }: Snapshot, object: Value): ObjectState["managedFields"] | undefined {
+  if (!applier.decided || applier.with === "server-side" || live.state !== "live") return undefined;
+  const { type, resetFields } = kind;
+  return predictUpdate({ live: live.live, object, type, manager: applier.manager, subresource: "", resetFields });
 }
 
 /**

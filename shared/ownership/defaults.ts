@@ -6,7 +6,7 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { fromPlainJson, isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { fromPlainJson, isList, isMap, stringAt, type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import data from "../schema/defaults.json" with { type: "json" };
 import { getGoSerializationRules } from "../schema/goFields.ts";
@@ -122,8 +122,8 @@ function applyDefaults(
     const fieldDefault = findFieldDefault(defaulter.context, defaultsKey, type, key, value);
     const liveChild = liveMap?.get(key);
     if (fieldDefault === "unknown") defaulter.isCertain = false;
-    const defaultValue =
-      fieldDefault === "unknown" ? (isAtomic ? liveChild : undefined) : fieldDefault === "none" ? undefined : fieldDefault.value;
+    const knownValue = typeof fieldDefault === "string" ? undefined : withoutGatedDefault(defaultsKey, key, fieldDefault.value, liveMap);
+    const defaultValue = fieldDefault === "unknown" && isAtomic ? liveChild : knownValue;
     if (defaultValue !== undefined)
       defaultedMap.set(key, liveChild !== undefined && equalValues(defaultValue, liveChild) ? liveChild : defaultValue);
   }
@@ -131,6 +131,25 @@ function applyDefaults(
     for (const [key, zeroValue] of getGoSerializationRules(type.type).zeroValuesByField)
       if (!defaultedMap.has(key)) defaultedMap.set(key, zeroValue);
   return liveMap !== undefined && isShallowEqual(defaultedMap, liveMap) ? liveMap : defaultedMap;
+}
+
+/** The path from each type to a StatefulSet's `maxUnavailable`, which has a default only where its feature gate is on. */
+const gatedDefaultPaths: Readonly<Record<string, readonly string[]>> = {
+  "io.k8s.api.apps.v1.StatefulSetSpec": ["updateStrategy", "rollingUpdate", "maxUnavailable"],
+  "io.k8s.api.apps.v1.StatefulSetUpdateStrategy": ["rollingUpdate", "maxUnavailable"],
+  "io.k8s.api.apps.v1.RollingUpdateStatefulSetStrategy": ["maxUnavailable"],
+};
+
+/** Drops the gated part of a default if the live object lacks it, which shows that this server does not set it. */
+function withoutGatedDefault(defaultsKey: string, key: string, value: Value, liveMap: ValueMap | undefined): Value | undefined {
+  const path = getOwnProperty(gatedDefaultPaths, defaultsKey);
+  if (path?.[0] !== key || !isMap(valueAt(liveMap, ...path.slice(0, -1))) || valueAt(liveMap, ...path) !== undefined) return value;
+  const omit = (parent: Value, [name, ...rest]: readonly string[]): Value | undefined => {
+    if (name === undefined || !isMap(parent)) return undefined;
+    const child = omit(parent.get(name) ?? null, rest);
+    return child === undefined ? new Map([...parent].filter(([other]) => other !== name)) : new Map(parent).set(name, child);
+  };
+  return omit(value, path.slice(1));
 }
 
 const podSpecTypeName = "io.k8s.api.core.v1.PodSpec";
@@ -159,6 +178,8 @@ function isShallowEqual(map: ValueMap, other: ValueMap): boolean {
 /** The fields that may get a default in a map of this type. */
 function listDefaultableFields(context: DefaultsContext, defaultsKey: string, type: SchemaType): Iterable<string> {
   if (isBuiltInKind(context)) {
+    const crdDefaults = getOwnProperty(crdDefaultsByType, defaultsKey);
+    if (crdDefaults !== undefined) return Object.keys(crdDefaults);
     const [typeFieldNames, kindFieldNames] = [
       listFieldsWithDefaultRule(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? noDefaultRules),
       listFieldsWithDefaultRule(getKindSpecificDefaults(context, defaultsKey)),
@@ -188,11 +209,20 @@ function findFieldDefault(
     getOwnProperty(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? {}, key);
   if (entry !== undefined) return evaluateDefaultRule(entry, siblings);
   if (getOwnProperty(recordedServerDefaults.types, defaultsKey) !== undefined) return "none";
-  // The table lacks the types of a CRD. Counterpart in Go: `SetDefaults_CustomResourceDefinitionSpec`.
-  if (defaultsKey.endsWith(".CustomResourceDefinitionNames") && key !== "singular" && key !== "listKind") return "none";
+  const getCrdDefault = getOwnProperty(getOwnProperty(crdDefaultsByType, defaultsKey) ?? {}, key);
+  if (getCrdDefault !== undefined) return { value: getCrdDefault(stringAt(siblings, "kind") ?? "") };
+  if (defaultsKey.endsWith(".CustomResourceDefinitionNames")) return "none";
   // A free-form map has no defaults beyond the table's. For a struct that is not in the table, they are unknown.
   return resolveSchemaType(parentType)?.map?.fields.size === 0 ? "none" : "unknown";
 }
+
+const crdTypePrefix = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition";
+
+/** The recorded table lacks the types of a CRD. Counterpart in Go: `SetDefaults_CustomResourceDefinitionSpec`. */
+const crdDefaultsByType: Readonly<Record<string, Readonly<Record<string, (kind: string) => Value>>>> = {
+  [`${crdTypePrefix}Names`]: { singular: (kind) => kind.toLowerCase(), listKind: (kind) => `${kind}List` },
+  [`${crdTypePrefix}Spec`]: { conversion: () => new Map([["strategy", "None"]]) },
+};
 
 /** The default for a Namespace's labels: the server sets `kubernetes.io/metadata.name` to the Namespace's name. */
 function findNamespaceNameLabel({ object: { name: namespaceName } }: DefaultsContext, defaultsKey: string, key: string): Value | undefined {

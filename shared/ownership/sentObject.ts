@@ -37,8 +37,33 @@ export const getSentObject: (snapshot: Snapshot) => Value = memoize(buildSentObj
  */
 export const getNormalizedSentObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
   const sentObject = getSentObject(snapshot);
-  return isNormalizedByDeployer(snapshot) ? normalizeAsGoClientSends(convertMaskedStringData(sentObject), snapshot.kind.type) : sentObject;
+  if (!isNormalizedByDeployer(snapshot)) return sentObject;
+  const normalizedObject = normalizeAsGoClientSends(convertMaskedStringData(sentObject), snapshot.kind.type);
+  const portsPath = portsPathsByKind.get(snapshot.object.kind);
+  return portsPath === undefined ? normalizedObject : addPortProtocols(normalizedObject, portsPath);
 });
+
+const podPortsPath = ["spec", "containers", "ports"];
+
+/** The ports to which Flux adds the protocol. Counterpart in Go: `UnstructuredWithScheme` of Flux's pkg/ssa. */
+const portsPathsByKind: ReadonlyMap<string, readonly string[]> = new Map([
+  ["Service", ["spec", "ports"]],
+  ["Pod", podPortsPath],
+  ["CronJob", ["spec", "jobTemplate", "spec", "template", ...podPortsPath]],
+  ...["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job"].map((kind): [string, string[]] => [
+    kind,
+    ["spec", "template", ...podPortsPath],
+  ]),
+]);
+
+function addPortProtocols(value: Value, path: readonly string[]): Value {
+  if (isList(value)) return value.map((item) => addPortProtocols(item, path));
+  if (!isMap(value)) return value;
+  const [key, ...remainingPath] = path;
+  if (key === undefined) return value.has("protocol") ? value : new Map(value).set("protocol", "TCP");
+  const child = value.get(key);
+  return child === undefined ? value : new Map(value).set(key, addPortProtocols(child, remainingPath));
+}
 
 /**
  * Whether the deployer converts the object to its Go type and back before sending it, as Flux does for built-in kinds. The conversion adds
