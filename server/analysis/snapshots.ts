@@ -44,7 +44,7 @@ export interface SnapshotDependencies {
   readonly pruning: PruneAnalyzer;
   /** See `Snapshot.namespaceFlag`. */
   readonly namespaceFlag: string | undefined;
-  readonly releases: Pick<HelmReleaseStore, "complete" | "findLast" | "getRevisions" | "fetchRevisions">;
+  readonly releases: Pick<HelmReleaseStore, "complete" | "findLast" | "getRevisions" | "isListingUnavailable" | "fetchRevisions">;
   /** The approximate time in epoch milliseconds, tracked as a graph input. */
   readonly clock: () => number;
 }

@@ -42,6 +42,8 @@ export interface HelmReleaseStore {
   readReleaseSecret(target: ClusterTarget, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
   /** Returns a release's revisions as last listed, or else from its saved Secrets; undefined if neither shows them. */
   getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined;
+  /** Whether the last attempt to list the revisions in the cluster was refused or failed. */
+  isListingUnavailable(target: ClusterTarget, release: HelmRelease): boolean;
   /** Lists the revisions again, from the metadata of the release's Secrets. */
   fetchRevisions(target: ClusterTarget, release: HelmRelease): Promise<void>;
   /** Lists the Helm releases in the target's cluster; empty unless the user has connected to it. */
@@ -73,7 +75,7 @@ export function createHelmReleaseStore(
 ): HelmReleaseStore {
   const givenRelease = given === "" ? undefined : parseRelease(given, undefined);
   const loadedReleases = graph.input<readonly LoadedRelease[]>([]);
-  const revisionsByRelease = graph.createInputTable<readonly ReleaseRevision[]>(isSameJson);
+  const revisionsByRelease = graph.createInputTable<readonly ReleaseRevision[] | "unavailable">(isSameJson);
   const getReleaseId = (target: ClusterTarget, { name, namespace }: HelmRelease): string =>
     [getTargetId(target), namespace, name].join("\n");
 
@@ -122,15 +124,15 @@ export function createHelmReleaseStore(
     },
     getRevisions(target, release) {
       const listedRevisions = revisionsByRelease.get(getReleaseId(target, release));
-      if (listedRevisions !== undefined) return listedRevisions;
+      if (listedRevisions !== undefined && listedRevisions !== "unavailable") return listedRevisions;
       const keys = live.findSavedObjectKeys(target, releaseSecretPrefix + release.name, (object) => isSecretOfRelease(object, release));
       return keys.length === 0 ? undefined : toReleaseRevisions(keys.flatMap((key) => findLiveObject({ target, key })?.object ?? []));
     },
+    isListingUnavailable: (target, release) => revisionsByRelease.get(getReleaseId(target, release)) === "unavailable",
     async fetchRevisions(target, { name, namespace }) {
       const revisions = await (await cluster())?.listReleaseRevisions(target, { name, namespace }, AbortSignal.timeout(10_000));
       // An earlier answer is not kept after a failure, since a pending state may be over within seconds.
-      if (revisions === undefined) revisionsByRelease.delete(getReleaseId(target, { name, namespace }));
-      else revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions);
+      revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions ?? "unavailable");
     },
     // The timeout is short because a menu is waiting for the list.
     listClusterReleases: async (target) => (await (await cluster())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],

@@ -12,6 +12,7 @@ import { releaseBlocked } from "../rules/helmRelease.ts";
 import { removesField } from "../rules/removesField.ts";
 import { listRenderProblems, locateRenderProblem } from "../units/buildFailures.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { listPreflightGaps } from "../units/preflight.ts";
 import { predictReleaseHooks } from "../units/releaseHooks.ts";
 import { locateObjectSource, mapFindingToSource } from "../units/sourceLocations.ts";
 import { listUnitFindings } from "../units/unitFindings.ts";
@@ -59,6 +60,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
     gaps: [
       ...(fragment.gaps ?? []),
       ...renderGaps,
+      ...listPreflightGaps(build, context.sources),
       ...listOmittedObjectGaps(build),
       ...storedValuesReport.gaps,
       ...listMissingSecretKeyGaps(members),

@@ -1,4 +1,5 @@
 /** Runs `Deployer.preflight` for a rendered release, on what has been read of its cluster. */
+
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
@@ -7,6 +8,7 @@ import { type DeployerConfig, startsNothing } from "../deployers/deployer.ts";
 import { helmCliDeployer } from "../deployers/helm/command.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { OpenFile } from "../documents/openFile.ts";
+import type { Gap } from "../model/plan.ts";
 import type { UnitBuild, UnitBuilds } from "./builds.ts";
 import { listChartCrds, listSkippedChartCrds } from "./chartCrds.ts";
 import type { UnitFindingDraft } from "./unitFindingDraft.ts";
@@ -34,6 +36,26 @@ export function runPreflight(build: UnitBuild, sources: PreflightDependencies): 
     unservedObjects: listFormerKinds(build, sources).filter(isUnserved),
     skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({ ...crd, live: sources.live.answer(file.target, crd.key) })),
   }).map((finding) => ({ ...unit.declaredAt, unitName: build.name, ...finding }));
+}
+
+/** A pending release fails every upgrade, and only its Secrets show that. Saved objects are not expected to include them. */
+export function listPreflightGaps(build: UnitBuild, sources: PreflightDependencies): readonly Gap[] {
+  const { file, release, unit } = build;
+  if (release === undefined || !sources.releases.isListingUnavailable(file.target, release)) return [];
+  const isReadFromCluster = (key: ObjectKey): boolean => {
+    const answer = sources.live.answer(file.target, key);
+    return (answer.state === "live" || answer.state === "absent") && answer.source.from === "cluster";
+  };
+  if (findDeployer(readConfig(build, sources)) !== helmCliDeployer || !listRenderedKeys(build, sources).some(isReadFromCluster)) return [];
+  return [
+    {
+      cause: "unlisted-kinds",
+      kinds: ["Secret"],
+      reason: `release ${release.name} may be pending, which fails the upgrade: its Secrets could not be listed`,
+      nextStep: "Have somebody run helm status, or accept this with --out-of-scope Secret",
+      ...unit.declaredAt,
+    },
+  ];
 }
 
 /** Lists the live objects that the plan of a rendered release needs, apart from the rendered ones. */

@@ -116,7 +116,8 @@ test("the role of docs/ci.md passes its workflow on an unchanged release, and se
   });
   await project.helm("install shop chart -f prod.yaml --create-namespace");
   const line = `--helm chart --release shop --values prod.yaml ${await signInWithRole(project, role)}`;
-  expect(await project.check(line)).toMatchObject({ code: 3, gaps: [expect.stringContaining("you may not list")] });
+  const gaps = expect.arrayContaining([expect.stringContaining("you may not list"), expect.stringContaining("may be pending")]);
+  expect(await project.check(line)).toMatchObject({ code: 3, gaps });
   const actions = { "ConfigMap web": "unchanged", "Role web": "unchanged", "Secret login": "outOfScope" };
   expect(await project.check(`${line} ${workflowFlags}`)).toMatchObject({ code: 0, actions, gaps: [] });
   project.write("chart/templates/web.yaml", "");

@@ -85,7 +85,7 @@ export function createFakeCluster(namespaces: Readonly<Record<string, "missing" 
     listHelmReleases: async () => [],
     findReleaseObjects: async () => ({ objects: [], unlistedKinds: [] }),
     hasRelease: async () => undefined,
-    listReleaseRevisions: async () => undefined,
+    listReleaseRevisions: async () => [],
     readStoredRelease: async () => ({ problem: "not played" }),
     refresh: () => undefined,
     dispose: () => undefined,
