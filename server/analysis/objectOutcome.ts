@@ -4,15 +4,17 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { difference, intersection, isEmpty, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { measureChangeExtent } from "../../shared/ownership/changedFields.ts";
-import { hasCorrectedDrift } from "../../shared/ownership/driftCorrection.ts";
+import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/driftCorrection.ts";
 import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../shared/ownership/droppedFields.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import {
   type FinalApplyOutcome,
   findOutdatedCrdCaveat,
+  findPendingCrdCaveat,
   getFinalApplyOutcome,
   isRecreatedByDeployer,
   listRefusedFields,
+  pendingCrdAdvice,
 } from "../../shared/ownership/outcome.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../shared/ownership/owners.ts";
 import { predict } from "../../shared/ownership/predict.ts";
@@ -49,7 +51,10 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     verdict,
     ...(action === "fail" && isRecreatedByDeployer(snapshot) && predict(snapshot).verdict !== "refused" && { isDeletedFirst: true }),
     ...(snapshot.reinstall && { uninstalledKeys: snapshot.reinstall.deletedObjects.flatMap(({ key, live }) => (live ? key : [])) }),
-    ...(action === "update" && hasCorrectedDrift(snapshot) && { hasCorrectedDrift: true }),
+    ...((action === "update" ? hasCorrectedDrift(snapshot) : action === "fail" && failsDriftCheck(snapshot)) && {
+      hasCorrectedDrift: true,
+    }),
+    ...(action === "fail" && !isRedefinitionRefused && canBeCreatedAnew(snapshot) && { failsOnlyWhileLive: true }),
     ...measureExtent(snapshot, action),
     caveats: action === "fail" || action === "notChecked" ? [] : listCaveats(snapshot, action, possibleReset),
     applier,
@@ -65,6 +70,13 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(action === "notChecked" && { notChecked: isFullyParsed ? explainNotChecked(snapshot, outcome.uncertain) : unparsedReason }),
     ...(release && { release: { ...release, ...(possibleReset !== undefined && { mayReset: possibleReset }) } }),
   };
+}
+
+/** Only asked for a deployer's objects, since only another unit of its commit can delete one in time. */
+function canBeCreatedAnew(snapshot: Snapshot): boolean {
+  const { live, policy } = snapshot;
+  if (live.state !== "live" || policy === undefined) return false;
+  return getFinalApplyOutcome({ ...snapshot, live: { state: "absent", source: live.source } }).verdict === "creates";
 }
 
 const unparsedReason: NotCheckedReason = { cause: "invalid-input", reason: "its text does not parse", nextStep: "Correct its syntax" };
@@ -155,6 +167,7 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
     return { cause, reason, nextStep: "Connect to its cluster, or save its live object" };
   if (live.state === "pending") return { cause, reason: "its live object has not been read yet", nextStep: "Check it again" };
   if ("message" in live) return { cause, reason: live.message, nextStep: "Check that kubectl can get this object" };
+  if (findPendingCrdCaveat(snapshot) !== undefined) return { cause: "other-files", reason, nextStep: pendingCrdAdvice };
   if (findOutdatedCrdCaveat(snapshot) !== undefined)
     return {
       cause: "no-schema",

@@ -58,7 +58,7 @@ export function findKindInCrds(definitions: readonly CrdWithFile[], apiVersion: 
   const [customKind] = readCrdKinds(
     new Map(firstCrd.crd).set("spec", new Map(firstCrd.crd.get("spec") as ValueMap).set("versions", [version])),
   );
-  return customKind;
+  return customKind && bestRank === exampleCrdRank ? { ...customKind, isExample: true } : customKind;
 }
 
 const schemaKey = "openAPIV3Schema";

@@ -81,8 +81,11 @@ export function createKindSchemaResolver(
       findWorkspaceCrdKind(apiVersion, kind);
     const subresources = description?.subresources ?? [];
     const served = clusterKinds.get(getKindKey(target, apiVersion, kind))?.served;
+    const mayBeOutdated = !isBatch && source === "server" && findBundledKind(apiVersion, kind) === undefined;
+    const workspaceKind = mayBeOutdated ? findWorkspaceCrdKind(apiVersion, kind) : undefined;
     return {
       type,
+      ...(workspaceKind && !workspaceKind.isExample && workspaceKind.type !== deducedType && { workspaceType: workspaceKind.type }),
       schemaSource: source,
       typeAt: (version) => {
         const schema = resolveSchema(target, version, kind);

@@ -93,7 +93,9 @@ export interface ObjectOutcome {
   readonly isDeletedFirst?: true;
   /** For an object whose change reinstalls its release: the release's objects that can hold data, and are deleted. */
   readonly uninstalledKeys?: readonly ObjectKey[];
-  /** Set if the deployer undoes a change made in the cluster, even without an upgrade. */
+  /** Set if the apply fails because of the live object, and would succeed without it. */
+  readonly failsOnlyWhileLive?: true;
+  /** Set if the deployer undoes a change made in the cluster, or fails to, even without an upgrade. */
   readonly hasCorrectedDrift?: true;
   /** Why the object was not checked. Present if and only if `action` is `notChecked` or `outOfScope`. */
   readonly notChecked?: NotCheckedReason;

@@ -9,10 +9,10 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { getDecisiveSnapshot } from "../../shared/ownership/decisiveWrite.ts";
-import { hasCorrectedDrift } from "../../shared/ownership/driftCorrection.ts";
+import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/driftCorrection.ts";
 import { composeFindingMessage, type Finding, type FindingStatement, rewordFinding } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { findDeployerVersionCaveat } from "../../shared/ownership/outcome.ts";
+import { findDeployerVersionCaveat, findPendingCrdCaveat, pendingCrdAdvice } from "../../shared/ownership/outcome.ts";
 import { listSnapshotsPerApplier } from "../../shared/ownership/possibleAppliers.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -105,14 +105,25 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
 function deferIfPaused(snapshot: Snapshot, finding: Finding): Finding {
   const { policy, levels } = snapshot;
   if (policy?.pauseReason === undefined || policy.pauseReason === "manual sync") return finding;
+  if (finding.severity === "error" && failsDriftCheck(snapshot)) return finding;
   if (finding.severity === "error")
     return { ...rewordFinding(finding, { isDeferred: true }), severity: finding.code in levels ? "error" : "warning" };
   return hasCorrectedDrift(snapshot) ? finding : rewordFinding(finding, { isDeferred: true });
 }
 
-/** Downgrades an error to a warning if the failure depends on the deployer's version. */
+/** Downgrades an error to a warning if the failure depends on the version of the deployer or of the object's CRD. */
 function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity, detail }: RuleFinding): Partial<Finding> {
-  const caveat = (severity ?? rule.severity) === "error" ? findDeployerVersionCaveat(snapshot) : undefined;
+  if ((severity ?? rule.severity) !== "error") return {};
+  const crdCaveat = findPendingCrdCaveat(snapshot);
+  if (crdCaveat !== undefined)
+    return {
+      severity: "warning",
+      verdict: "possiblyFails",
+      detail: `${detail} (${crdCaveat})`,
+      advice: pendingCrdAdvice,
+      command: undefined,
+    };
+  const caveat = findDeployerVersionCaveat(snapshot);
   return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
 }
 

@@ -11,6 +11,7 @@ import {
   type Prerequisite,
   reportLatePrerequisites,
 } from "../plan/commit/prerequisites.ts";
+import { softenTransientFailures } from "../plan/commit/transientFailures.ts";
 import { addUninstalledObjects } from "../plan/commit/uninstalledObjects.ts";
 import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
 import { type RuleSettings, withDecision } from "../plan/decision.ts";
@@ -30,12 +31,17 @@ export interface CommitContext {
 
 export async function planCommit(units: readonly CommitUnit[], context: CommitContext): Promise<readonly Plan[]> {
   const plans = await judgeAgainstEarlierUnits(units, context);
-  const order = createUnitOrder(plans);
-  const decisions = findBlockedUnits(plans, order, await findMissingDependencies(plans, order, context));
-  const decidedPlans = plans.map((plan) =>
-    decisions.has(plan) ? withDecision(plan, decisions.get(plan), context.getSettings(plan.unit.declaredAt.file)) : plan,
-  );
-  return addUninstalledObjects(resolveMovedObjects(decidedPlans, createUnitOrder(decidedPlans)));
+  const missingDependencies = await findMissingDependencies(plans, createUnitOrder(plans), context);
+  function resolveBlocksAndMoves(unresolvedPlans: readonly Plan[]): readonly Plan[] {
+    const decisions = findBlockedUnits(unresolvedPlans, createUnitOrder(unresolvedPlans), missingDependencies);
+    const decidedPlans = unresolvedPlans.map((plan) =>
+      decisions.has(plan) ? withDecision(plan, decisions.get(plan), context.getSettings(plan.unit.declaredAt.file)) : plan,
+    );
+    return resolveMovedObjects(decidedPlans, createUnitOrder(decidedPlans));
+  }
+  const resolvedPlans = resolveBlocksAndMoves(plans);
+  const softenedPlans = softenTransientFailures(plans, resolvedPlans);
+  return addUninstalledObjects(softenedPlans === undefined ? resolvedPlans : resolveBlocksAndMoves(softenedPlans));
 }
 
 async function judgeAgainstEarlierUnits(units: readonly CommitUnit[], { getSettings }: CommitContext): Promise<readonly Plan[]> {

@@ -1,8 +1,11 @@
 /** What helm-controller does about drift while no upgrade starts: it patches the changed fields back, except the ignored ones. */
+
 import { predictUpdate } from "../apply/predictUpdate.ts";
-import { fieldSetFromPaths } from "../fieldpath/set.ts";
+import { fieldSetFromPaths, has } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import { copyFieldsFromLive, findIgnoredField, listIgnoredPaths } from "./ignoredFields.ts";
+import { findInvalidFields } from "./invalidFields.ts";
+import { listRefusedFields } from "./outcome.ts";
 import { listOverwrittenFields } from "./predict.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
 
@@ -10,6 +13,20 @@ import type { LiveObject, Snapshot } from "./snapshot.ts";
 export function hasCorrectedDrift(snapshot: Snapshot): boolean {
   if (snapshot.policy?.correctsDrift !== true || snapshot.policy.pauseReason !== "no upgrade") return false;
   return listOverwrittenFields(snapshot).some(({ path }) => findIgnoredField(snapshot, path) === undefined);
+}
+
+/**
+ * Whether another manager's change makes the server refuse the dry run with which the deployer looks for drift. The release is then not
+ * ready, although no upgrade starts.
+ */
+export function failsDriftCheck(snapshot: Snapshot): boolean {
+  const { policy, live, applier } = snapshot;
+  if (policy?.correctsDrift !== true || policy.pauseReason !== "no upgrade" || live.state !== "live" || !applier.decided) return false;
+  const clashingPaths = findInvalidFields(snapshot).flatMap(({ problem }) => ("other" in problem ? [problem.other] : []));
+  const refusedPaths = [...listRefusedFields(snapshot), ...clashingPaths];
+  return live.live.managedFields.some(
+    ({ manager, fields }) => manager !== applier.manager && refusedPaths.some((path) => has(fields, path)),
+  );
 }
 
 /** The object after the correction, given the one that an upgrade would leave. Undefined if there is no correction. */

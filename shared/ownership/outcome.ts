@@ -28,7 +28,7 @@ export const getFinalApplyOutcome: (snapshot: Snapshot) => FinalApplyOutcome = m
     const outcome = getFinalApplyOutcome(decisiveSnapshot);
     return outcome.verdict === "creates" ? { ...outcome, verdict: "changes" } : outcome;
   }
-  const caveat = findDeployerVersionCaveat(snapshot) ?? findOutdatedCrdCaveat(snapshot);
+  const caveat = findPendingCrdCaveat(snapshot) ?? findDeployerVersionCaveat(snapshot) ?? findOutdatedCrdCaveat(snapshot);
   return caveat === undefined
     ? getOutcomeGivenUnknownInputs(snapshot)
     : { verdict: "undecided", serverMessage: undefined, uncertain: [caveat] };
@@ -48,6 +48,17 @@ export function findOutdatedCrdCaveat(snapshot: Snapshot): string | undefined {
     ? `the cluster's schema of ${object.kind} could not be read, and may be older than the chart's crds/`
     : undefined;
 }
+
+/** Returns a caveat if the cluster's CRD refuses the object, but the deployer may first apply the workspace's, which accepts it. */
+export const findPendingCrdCaveat: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
+  const { kind, policy, keepsLiveCrd } = snapshot;
+  if (kind.workspaceType === undefined || policy === undefined || keepsLiveCrd || computeOutcome(snapshot).verdict !== "refused")
+    return undefined;
+  const { verdict } = computeOutcome({ ...snapshot, kind: { ...kind, type: kind.workspaceType } });
+  return verdict === "refused" ? undefined : "only the CRD in this workspace accepts it";
+});
+
+export const pendingCrdAdvice = "Run Check Workspace to see whether that CRD is applied first";
 
 /** Returns a caveat if the apply fails only with some versions of the deployer. */
 export const findDeployerVersionCaveat: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {

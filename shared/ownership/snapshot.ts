@@ -106,6 +106,8 @@ export interface KindInfo {
    * be installed yet). A finding based on a "deduced" schema is a guess and must say that the server decides.
    */
   readonly schemaSource: "bundled" | "server" | "workspace" | "deduced";
+  /** The schema of a workspace CRD beside that of the cluster. Only open files have it: a batch run knows which of the two is in force. */
+  readonly workspaceType?: SchemaType;
   /** Schema at another apiVersion of the same kind, undefined where none is known. */
   readonly typeAt: (apiVersion: string) => SchemaType | undefined;
   /** Fields that the main endpoint resets before ownership is recorded: status, for most kinds that have it as a subresource. */

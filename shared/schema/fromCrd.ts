@@ -21,6 +21,8 @@ export interface CustomKind {
   readonly subresources: readonly string[];
   /** The CRD lists this version with `served: false`. */
   readonly isUnserved?: true;
+  /** The CRD lies among tests or examples, so nothing deploys it. */
+  readonly isExample?: true;
 }
 
 /** One kind per version of the CRD; empty if the object is not a CRD. */

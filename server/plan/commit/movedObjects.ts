@@ -1,11 +1,13 @@
 /** Decides what happens to an object that one unit no longer has and another now applies. The order of the two decides. */
+
 import { rewordFinding } from "../../../shared/ownership/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { startsNothing } from "../../deployers/deployer.ts";
 import { getGroupKind } from "../../deployers/inventory.ts";
 import { findDeployer } from "../../deployers/registry.ts";
-import type { Plan, PlannedObject } from "../../model/plan.ts";
+import type { Gap, Plan, PlannedObject } from "../../model/plan.ts";
 import { sharedObject } from "../../rules/sharedObject.ts";
 import { isCertainFailure, markUncertain } from "../decision.ts";
 import { willUnitFail } from "../summary.ts";
@@ -37,7 +39,7 @@ export function resolveMovedObjects(plans: readonly Plan[], order: UnitOrder): r
       const id = getObjectId(removed.object);
       const arrival = arrivalsById.get(id)?.find(({ plan }) => plan !== origin && order.sharesCluster(plan, origin));
       if (movesById.has(id) || arrival === undefined) return movesById.get(id);
-      const move = { fate: decideFate(order, origin, removed, arrival.plan), destination: arrival.plan };
+      const move = { fate: decideFate(order, origin, removed, arrival.plan, arrival.object), destination: arrival.plan };
       replacements.set(arrival.object, planArrival(arrival.object, move));
       movesById.set(id, move);
       return move;
@@ -50,13 +52,34 @@ export function resolveMovedObjects(plans: readonly Plan[], order: UnitOrder): r
   return plans.map((plan) => ({
     ...plan,
     objects: plan.objects.flatMap((object) => (replacements.has(object) ? (replacements.get(object) ?? []) : object)),
+    gaps: [...plan.gaps, ...plan.objects.flatMap((object) => findTerminationGap(plan, replacements.get(object)) ?? [])],
   }));
 }
 
-function decideFate(order: UnitOrder, origin: Plan, { action, removal }: PlannedObject, destination: Plan): Move["fate"] {
+/** A Namespace or CRD takes a while to go. A deployer that applies it meanwhile waits for it to become ready, and times out. */
+function findTerminationGap(plan: Plan, arrival: PlannedObject | undefined): Gap | undefined {
+  if (arrival?.action !== "replace" || !["Namespace", "CustomResourceDefinition"].includes(arrival.object.kind)) return undefined;
+  const { object, file, range } = arrival;
+  return {
+    cause: "unknown-input",
+    reason: `${describeUnit(plan)} fails until its next retry if ${formatObjectKey(object)} is still terminating`,
+    nextStep: "Protect it from pruning first, and move it in a second commit",
+    file,
+    range,
+  };
+}
+
+function decideFate(
+  order: UnitOrder,
+  origin: Plan,
+  { action, removal }: PlannedObject,
+  destination: Plan,
+  arrival: PlannedObject,
+): Move["fate"] {
   if (action !== "delete") return "kept";
   if (startsNothing(destination.decision) || willUnitFail(destination) || destination.objects.some(isCertainFailure)) return "deleted";
-  if (order.isAfterPruning(destination, origin)) return "recreated";
+  // A unit cannot take over an object that it fails to apply.
+  if (order.isAfterPruning(destination, origin) || arrival.failsOnlyWhileLive) return "recreated";
   const isSpared = removal?.sparedBy !== undefined && removal.sparedBy === findDeployer({ controller: destination.unit.deployer })?.kind;
   if (!isSpared) return order.isAfter(destination, origin) ? "recreated" : "deleted";
   return order.isCertainlyAfter(origin, destination) ? "kept" : "raced";
@@ -80,14 +103,14 @@ function planArrival(object: PlannedObject, { fate }: Move): PlannedObject {
 }
 
 /** A chart's object may lack the namespace that an inventory names. */
-function getObjectIdInPlan({ unit: { source } }: Plan, { object, live }: PlannedObject): string {
+export function getObjectIdInPlan({ unit: { source } }: Plan, { object, live }: PlannedObject): string {
   const readNamespace =
     live !== undefined && "source" in live && live.source.from === "cluster" ? { namespace: live.source.namespace } : undefined;
   const releaseNamespace = source.kind === "chart" ? source.release.namespace : undefined;
   return getObjectId({ ...object, ...(readNamespace ?? { namespace: object.namespace ?? releaseNamespace }) });
 }
 
-function getObjectId(key: ObjectKey): string {
+export function getObjectId(key: ObjectKey): string {
   const isClusterScoped = key.kind === "Namespace" || key.kind === "CustomResourceDefinition" || key.kind === "PersistentVolume";
   return [getGroupKind(key), isClusterScoped ? "" : (key.namespace ?? ""), key.name].join("\n");
 }

@@ -80,10 +80,40 @@ describe("a claim that moves from apps to infra", () => {
     expect(changes).toContain("apps: delete PersistentVolumeClaim data (uncertain)");
   });
 
+  describe("and shrinks", () => {
+    const shrunk: Edits = { "infrastructure/namespaces.yaml": [/$/, `---\n${claim.replace("5Gi", "2Gi")}`] };
+
+    test("fails if infra is applied first", async () => {
+      const { changes } = await move({ ...shrunk, "clusters/prod/apps.yaml": ["force: true", "force: false"] });
+      expect(changes).toEqual(["apps: delete PersistentVolumeClaim data (deferred)", "infra: fail PersistentVolumeClaim data"]);
+    });
+
+    test.each([reversed, unordered])("may fail if apps can delete the old one first (%#)", async (order) => {
+      const { changes, findings } = await move({ ...shrunk, ...order });
+      expect(changes).toEqual(["apps: delete PersistentVolumeClaim data", "infra: notChecked PersistentVolumeClaim data"]);
+      expect(findings.toSorted()).toEqual([
+        expect.stringMatching(/may fail: .*That ends once Kustomization apps has deleted the old object/),
+        expect.stringMatching(/Data loss: .* will delete .*Kustomization infra then creates a new one/),
+      ]);
+    });
+  });
+
   test("is lost if infra is suspended", async () => {
     const { changes } = await move({ ...unordered, "clusters/prod/infra.yaml": [/$/, "  suspend: true\n"] });
     expect(changes).toContain("apps: delete PersistentVolumeClaim data");
   });
+});
+
+test("a Namespace that moves to a later unit may still be terminating", async () => {
+  const { changes, run } = await checkFleet("suspended", {
+    "live.yaml": ["    suspend: true\n", ""],
+    "infrastructure/namespaces.yaml": "apiVersion: v1\nkind: Namespace\nmetadata: {name: other}\n",
+    "apps/prod/namespace.yaml": readCase("fleet/infrastructure/namespaces.yaml"),
+    "apps/prod/kustomization.yaml": ["resources:\n", "resources:\n- namespace.yaml\n"],
+  });
+  expect(changes).toEqual(expect.arrayContaining(["infra: delete Namespace shop", "apps: replace Namespace shop"]));
+  const { stdout, stderr } = await run("check");
+  expect(stdout + stderr).toContain("Kustomization apps fails until its next retry if Namespace shop is still terminating");
 });
 
 test.each<[string, Edits, string]>([

@@ -1,0 +1,66 @@
+/** A failure that only the live object causes does not happen if another unit of the commit deletes that object first. */
+import { rewordFinding } from "../../../shared/ownership/finding.ts";
+import { groupBy } from "../../common/groupBy.ts";
+import { startsNothing } from "../../deployers/deployer.ts";
+import type { Plan, PlannedObject } from "../../model/plan.ts";
+import { deferChangesAfterFailure, isCertainFailure } from "../decision.ts";
+import { getObjectId, getObjectIdInPlan } from "./movedObjects.ts";
+import { createUnitOrder, describeUnit } from "./unitOrder.ts";
+
+/**
+ * Turns such failures into warnings, and their objects into unchecked ones. `resolvedPlans` are the same plans with blocked units and moves
+ * resolved, so they hold the deletions that really happen. Undefined if there is no such failure.
+ */
+export function softenTransientFailures(plans: readonly Plan[], resolvedPlans: readonly Plan[]): readonly Plan[] | undefined {
+  const isCandidate = (object: PlannedObject): boolean => isCertainFailure(object) && object.failsOnlyWhileLive === true;
+  if (!resolvedPlans.some(({ objects }) => objects.some(isCandidate))) return undefined;
+  const order = createUnitOrder(resolvedPlans);
+  const deletionsById = groupBy(
+    resolvedPlans.flatMap((plan) =>
+      plan.objects.flatMap(({ action, isDeferred, object }) => (action === "delete" && !isDeferred ? { plan, object } : [])),
+    ),
+    ({ object }) => getObjectId(object),
+  );
+  const softenedPlans = plans.map((plan, index) => {
+    const resolvedPlan = resolvedPlans[index];
+    if (resolvedPlan === undefined || startsNothing(resolvedPlan.decision)) return plan;
+    const objects = plan.objects.map((object) => {
+      const deletions = isCandidate(object) ? deletionsById.get(getObjectIdInPlan(plan, object)) : undefined;
+      const origin = deletions?.find(({ plan: other }) => other !== resolvedPlan && order.sharesCluster(other, resolvedPlan))?.plan;
+      return origin === undefined ? object : softenFailure(object, describeUnit(origin));
+    });
+    const isSame = objects.every((object, position) => object === plan.objects[position]);
+    return isSame ? plan : deferChangesAfterFailure({ ...plan, objects: objects.map(undoDeferral) });
+  });
+  return softenedPlans.some((plan, index) => plan !== plans[index]) ? softenedPlans : undefined;
+}
+
+function softenFailure(object: PlannedObject, originName: string): PlannedObject {
+  const findings = object.findings.map((finding) =>
+    finding.severity === "error"
+      ? {
+          ...rewordFinding(finding, {
+            verdict: "possiblyFails",
+            detail: `${finding.detail}. That ends once ${originName} has deleted the old object`,
+          }),
+          severity: "warning" as const,
+        }
+      : finding,
+  );
+  const reason = `it fails unless ${originName} has deleted the old object by then`;
+  const nextStep = "Move it and correct the failure in separate commits";
+  return {
+    ...object,
+    findings,
+    action: "notChecked",
+    verdict: "undecided",
+    serverMessage: undefined,
+    notJudged: [reason],
+    notChecked: { cause: "unknown-input", reason, nextStep },
+  };
+}
+
+function undoDeferral({ isDeferred, ...object }: PlannedObject): PlannedObject {
+  if (!isDeferred) return object;
+  return { ...object, findings: object.findings.map(({ isDeferred: _, ...finding }) => rewordFinding(finding, {})) };
+}
