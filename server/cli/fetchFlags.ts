@@ -47,5 +47,8 @@ export function createCliSourceResolver(
   env: NodeJS.ProcessEnv,
 ): RemoteSourceResolver {
   const policy = fetchPolicy ?? { allowedHosts: [], mirrors: {} };
-  return createSourceResolver({ policy, roots, env, onConsentNeeded: (host) => `Add --fetch, or --fetch=${host}` });
+  // The advice repeats the hosts that are allowed already, since a redirect needs them too.
+  const allowedHosts = policy.allowedHosts === "all" ? [] : policy.allowedHosts;
+  const onConsentNeeded = (host: string): string => `Add --fetch, or --fetch=${[...allowedHosts, host].join(",")}`;
+  return createSourceResolver({ policy, roots, env, onConsentNeeded });
 }

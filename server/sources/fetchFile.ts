@@ -45,6 +45,7 @@ async function download(url: URL, context: FetchContext, redirectCount = 0): Pro
       statusCode === 401 || statusCode === 403 ? vendorSourceAdvice : networkAdvice,
     );
   const redirectUrl = new URL(headers.location, url);
+  if (redirectUrl.host !== url.host) context.onRedirect?.(redirectUrl.host);
   const authorizedUrl =
     redirectUrl.origin === url.origin
       ? redirectUrl

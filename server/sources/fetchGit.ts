@@ -32,7 +32,8 @@ export async function fetchGit(address: SourceAddress, context: FetchContext): P
 
 /** Fetches a ref or commit, and returns the revision name by which the local repository knows it. */
 async function fetchRevision(git: GitRunner, remote: string, ref: string): Promise<string> {
-  const fetchArgs = ["fetch", "--quiet", "--no-tags", "--no-recurse-submodules"];
+  // With `--quiet`, Git would not report a redirect.
+  const fetchArgs = ["fetch", "--no-progress", "--no-tags", "--no-recurse-submodules"];
   try {
     await git([...fetchArgs, "--depth=1", "--", remote, ref]);
   } catch (error) {
@@ -65,6 +66,8 @@ function createGitRunner(remote: string, context: FetchContext): GitRunner {
       env,
       ...options,
     });
+    const [, redirectHost] = /^warning: redirecting to https?:\/\/(?:[^/@\s]{1,500}@)?([^/\s]{1,260})/m.exec(result.stderr) ?? [];
+    if (redirectHost !== undefined && !remote.includes(`//${redirectHost}/`)) context.onRedirect?.(redirectHost);
     if (result.exitCode === 0) return result.output;
     throw parseFetchToolError(result.stderr, `Log in so that "git ls-remote ${remote}" works without a prompt`);
   };

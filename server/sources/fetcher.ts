@@ -35,6 +35,8 @@ export interface FetchContext {
   readonly policy: FetchPolicy;
   readonly limits: FetchLimits;
   readonly signal: AbortSignal;
+  /** Called with each other host that the download is redirected to, before consent for it is checked. */
+  readonly onRedirect?: (host: string) => void;
 }
 
 /** What a fetcher wrote into its destination. */

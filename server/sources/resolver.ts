@@ -78,12 +78,12 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   }
 
   /** Starts a download. Throws a `HostNotAllowedError` synchronously if the host is not allowed. */
-  function fetchIntoCache(address: SourceAddress): Promise<CachedSource> {
+  function fetchIntoCache(address: SourceAddress, onRedirect: (host: string) => void): Promise<CachedSource> {
     const authorizedAddress = authorizeAddress(policy, address);
     return fetchSemaphore.run(() =>
       cache.store(address, async (folders) => {
-        if (authorizedAddress.kind === "git") return fetchGit(authorizedAddress, { ...context, ...folders });
-        if (authorizedAddress.kind === "file") return fetchFile(authorizedAddress, { ...context, ...folders });
+        if (authorizedAddress.kind === "git") return fetchGit(authorizedAddress, { ...context, ...folders, onRedirect });
+        if (authorizedAddress.kind === "file") return fetchFile(authorizedAddress, { ...context, ...folders, onRedirect });
         return fetchChart(authorizedAddress, await getHelmRepositories(), { ...context, ...folders });
       }),
     );
@@ -94,18 +94,25 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
     const freshnessCutoff = maxAgeMs === undefined ? createdAt : Date.now() - maxAgeMs;
     if (cachedSource !== undefined && (isImmutableAddress(address) || cachedSource.fetchedAt > freshnessCutoff))
       return { current: toCachedLookup(address, cachedSource) };
+    const redirectHosts = new Set<string>();
+    const describeDownload = (): string =>
+      describeAddress(address) + (redirectHosts.size === 0 ? "" : ` (redirected to ${[...redirectHosts].join(", then ")})`);
+    const toFetchedLookup = (fetchedSource: CachedSource): SourceLookupResult => ({
+      ...toCachedLookup(address, fetchedSource),
+      ...(redirectHosts.size > 0 && { note: describeResolution(describeDownload(), fetchedSource) }),
+    });
     const fallBackToCache = (error: unknown): SourceLookupResult => {
-      if (cachedSource === undefined || error instanceof VersionGoneError) return toMissingLookup(describeAddress(address), error);
+      if (cachedSource === undefined || error instanceof VersionGoneError) return toMissingLookup(describeDownload(), error);
       if (error instanceof HostNotAllowedError && namesRelease(address)) return toCachedLookup(address, cachedSource);
       const { message, nextStep } =
         error instanceof HostNotAllowedError
           ? { message: error.message, nextStep: options.onConsentNeeded(error.host) }
           : toFetchError(error);
-      const stale = { reason: `the cached copy of ${describeAddress(address)} may be out of date: ${message}`, nextStep };
+      const stale = { reason: `the cached copy of ${describeDownload()} may be out of date: ${message}`, nextStep };
       return toCachedLookup(address, cachedSource, stale);
     };
     try {
-      const pending = fetchIntoCache(address).then((fetchedSource) => toCachedLookup(address, fetchedSource), fallBackToCache);
+      const pending = fetchIntoCache(address, (host) => redirectHosts.add(host)).then(toFetchedLookup, fallBackToCache);
       const inProgressLookup: SourceLookupResult = {
         state: "missing",
         reason: `${describeAddress(address)} is being fetched`,
@@ -168,11 +175,9 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
 
 function toCachedLookup(address: SourceAddress, cachedSource: CachedSource, stale?: StaleSource): SourceLookupResult {
   if (isImmutableAddress(address)) return { state: "cached", ...cachedSource };
-  const fetchTimeText = `${new Date(cachedSource.fetchedAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
-  return {
-    state: "cached",
-    ...cachedSource,
-    note: `${describeAddress(address)} resolved to ${cachedSource.resolved} on ${fetchTimeText}`,
-    ...(stale && { stale }),
-  };
+  return { state: "cached", ...cachedSource, note: describeResolution(describeAddress(address), cachedSource), ...(stale && { stale }) };
+}
+
+function describeResolution(sourceLabel: string, { resolved, fetchedAt }: CachedSource): string {
+  return `${sourceLabel} resolved to ${resolved} on ${new Date(fetchedAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

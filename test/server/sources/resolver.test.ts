@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, 
 import type { ServerResponse } from "node:http";
 import path from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { createCliSourceResolver } from "../../../server/cli/fetchFlags.ts";
 import type { RemoteSource, SourceLookupResult } from "../../../server/sources/model.ts";
 import { getSourceCacheFolder } from "../../../server/sources/resolver.ts";
 import { startApiServer } from "../../support/apiServer.ts";
@@ -134,6 +135,34 @@ describe("files and the cache", () => {
     expect(await resolve("plain")).toMatchObject(missing(/not supported/));
     expect(await resolve("other")).toMatchObject({ nextStep: `Allow ${new URL(other.url).host}` });
     expect(other.requests).toEqual([]);
+  });
+
+  test("a download names each host that it was redirected to", async () => {
+    const last = await startHttpServer((_, response) => response.end("text"));
+    const redirectTo = ({ url }: { url: string }) =>
+      startHttpServer((_, response) => response.writeHead(302, { Location: `https://${new URL(url).host}/a` }).end());
+    const second = await redirectTo(last);
+    const servers = [await redirectTo(second), second, last];
+    const hosts = servers.map(({ url }) => new URL(url).host);
+    const mirrors = Object.fromEntries(hosts.map((host) => [`https://${host}`, `http://${host}`]));
+    const resolve = (allowedHosts: readonly string[]) =>
+      createCliSourceResolver({ allowedHosts, mirrors }, [], createSourceEnvironment()).resolve({
+        kind: "file",
+        url: `https://${hosts[0]}/a`,
+      });
+    const namesHosts = expect.stringContaining(`(redirected to ${hosts[1]}, then ${hosts[2]})`);
+    expect(await resolve(hosts.slice(0, 2))).toMatchObject({ reason: namesHosts, nextStep: `Add --fetch, or --fetch=${hosts.join(",")}` });
+    expect(await resolve(hosts)).toMatchObject({ state: "cached", note: namesHosts });
+  });
+
+  test("a Git fetch names the host that it was redirected to", async () => {
+    const git = await startGitServer();
+    git.publish("base", { "a.yaml": "" });
+    const moved = await startHttpServer(({ url }, response) => response.writeHead(301, { Location: git.url + url }).end());
+    expect(await createLoopbackResolver(createSourceEnvironment()).resolve({ kind: "git", url: `${moved.url}/base.git` })).toMatchObject({
+      state: "cached",
+      note: expect.stringContaining(`(redirected to ${new URL(git.url).host})`),
+    });
   });
 
   test("an endless, stalled or truncated download is not cached", async () => {
