@@ -4,7 +4,7 @@ import { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { CheckOptions, ClusterOptions } from "./arguments.ts";
 import { parseTimeout } from "./duration.ts";
 import { fetchFlags } from "./fetchFlags.ts";
-import { type CliFlag, type FlagGroup, UsageError } from "./flags.ts";
+import { type CliFlag, type FlagGroup, type ParsedFlags, UsageError } from "./flags.ts";
 
 /** The `--set` flags, which are passed to `helm template` unchanged. */
 const helmSetFlags: readonly CliFlag[] = [
@@ -97,6 +97,9 @@ export const clusterFlags: FlagGroup<ClusterOptions> = {
     { name: "context", value: "NAME", description: "the kubeconfig context (default: the current one)" },
     { name: "use-file-context", description: "allow the contexts that .field-ownership.yaml names" },
     { name: "kubeconfig", value: "FILE", description: "the kubeconfig file" },
+    { name: "as", value: "USER", description: "the user or service account to impersonate" },
+    { name: "as-group", value: "GROUP", description: "a group to impersonate (repeatable)" },
+    { name: "as-uid", value: "UID", description: "the UID to impersonate" },
     { name: "request-timeout", value: "TIME", description: "how long to wait for one response; 0 for no limit (default: 30s)" },
     { name: "live", value: "PATH", description: "use saved live objects (kubectl get -o yaml --show-managed-fields), not a cluster" },
     { name: "crds", value: "PATH", description: "CRDs of kinds that the cluster does not have (repeatable)" },
@@ -112,8 +115,16 @@ export const clusterFlags: FlagGroup<ClusterOptions> = {
       .list("request-timeout")
       .map((text) => parseTimeout(text, "--request-timeout"))
       .at(-1),
+    ...readImpersonation(parsedFlags),
   }),
 };
+
+function readImpersonation(parsedFlags: ParsedFlags): Pick<ClusterOptions, "impersonation"> {
+  const unsendableFlag = ["as", "as-group", "as-uid"].find((name) => parsedFlags.list(name).some((value) => /[^ -~]/.test(value)));
+  if (unsendableFlag !== undefined) throw new UsageError(`--${unsendableFlag} takes printable ASCII characters only`);
+  const [user = "", uid = "", groups] = [parsedFlags.getString("as"), parsedFlags.getString("as-uid"), parsedFlags.list("as-group")];
+  return user === "" && uid === "" && groups.length === 0 ? {} : { impersonation: { user, uid, groups } };
+}
 
 /** The flags for the request's field manager and whether it forces conflicts. */
 export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceConflicts">> = {

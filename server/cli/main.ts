@@ -3,13 +3,13 @@
  * ownership`.
  */
 
-import { readFileSync, realpathSync } from "node:fs";
-import path from "node:path";
 import { setFlagsFromString } from "node:v8";
+import type { Impersonation } from "../cluster/impersonation.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
 import { allowBlockingReads } from "../files/regularFile.ts";
 import { describeUnreadable, noSuchFileMessage, readStream } from "./inputs.ts";
+import { readInstalledVersion } from "./installation.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
 import { runCommandLine } from "./run.ts";
@@ -35,7 +35,7 @@ const environment: Omit<CliEnvironment, "cwd"> = {
   now: Date.now,
   limitHeapGrowth,
   cluster: loadCluster,
-  version: () => findPackageVersion(realpathSync(process.argv[1] ?? ".")),
+  version: readInstalledVersion,
 };
 
 runCli().then(
@@ -68,32 +68,12 @@ function getWorkingDirectory(): string | undefined {
   }
 }
 
-async function loadCluster(requestTimeoutMs?: number): Promise<Cluster> {
+async function loadCluster(requestTimeoutMs?: number, impersonation?: Impersonation): Promise<Cluster> {
   try {
-    return (await import("../cluster/main.ts")).createCliCluster(requestTimeoutMs);
+    return (await import("../cluster/main.ts")).createCliCluster(requestTimeoutMs, impersonation);
   } catch (error) {
     // This is an installation problem, not a cluster error, so the session would not report it.
     printLine(environment.stderr, `error: cannot load the cluster client on Node ${process.versions.node}: ${String(error)}`);
     throw error;
-  }
-}
-
-/** Reads the version from the nearest package.json above a file, which works for the sources, the bundle and the npm package. */
-function findPackageVersion(file: string): string {
-  for (let folder = path.dirname(file); ; folder = path.dirname(folder)) {
-    const version = readPackageVersion(path.join(folder, "package.json"));
-    if (version !== undefined) return version;
-    if (folder === path.dirname(folder)) return "unknown";
-  }
-}
-
-function readPackageVersion(file: string): string | undefined {
-  try {
-    const content: unknown = JSON.parse(readFileSync(file, "utf8"));
-    const version = typeof content === "object" && content !== null && "version" in content ? content.version : undefined;
-    return typeof version === "string" ? version : undefined;
-  } catch {
-    // The package.json is missing or unreadable, so the caller tries the parent folder.
-    return undefined;
   }
 }

@@ -1,6 +1,7 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
 import type { Severity } from "../../shared/ownership/finding.ts";
+import type { Impersonation } from "../cluster/impersonation.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan } from "../model/plan.ts";
@@ -23,7 +24,7 @@ export interface CliEnvironment {
   readonly stderr: (text: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
   readonly now: () => number;
-  readonly cluster: (requestTimeoutMs?: number) => Promise<Cluster>;
+  readonly cluster: (requestTimeoutMs?: number, impersonation?: Impersonation) => Promise<Cluster>;
   readonly version: () => string;
 }
 
@@ -59,6 +60,10 @@ export interface CheckInputs extends InputReadResult {
 /** The plans of one command line. */
 export interface PlanRun {
   readonly plans: readonly Plan[];
+  /** The units that the change does not touch, but whose problems the base already had. They affect neither verdict nor exit code. */
+  readonly preexisting?: readonly Plan[];
+  /** A sentence that limits the whole report, such as that no cluster was asked. */
+  readonly caveat?: string;
   /** A file's name in messages: as it was given, or relative to the current folder. */
   getFileName(file: string): string;
   readonly repositoryRoots?: readonly string[];

@@ -28,7 +28,7 @@ export function toWorkspaceOptions(
   environment: Pick<CliEnvironment, "cluster" | "now" | "variables">,
 ): WorkspaceOptions {
   const loadCluster = async (): Promise<Cluster> => {
-    const client = await environment.cluster(options.requestTimeoutMs);
+    const client = await environment.cluster(options.requestTimeoutMs, options.impersonation);
     return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client);
   };
   const env = { ...process.env, ...environment.variables };

@@ -10,6 +10,7 @@ import path from "node:path";
 import { createLruCache } from "../common/lruCache.ts";
 import { fingerprintFile, readTextSync } from "./fileContents.ts";
 import { findHomeFolder } from "./homeFolder.ts";
+import { type Impersonation, impersonate } from "./impersonation.ts";
 import {
   type ClusterEntry,
   type ContextEntry,
@@ -62,6 +63,7 @@ export interface KubeconfigEnvironment {
   readonly env: NodeJS.ProcessEnv;
   /** The folder in which a pod's service account is mounted. */
   readonly serviceAccount: string;
+  readonly impersonation?: Impersonation | undefined;
 }
 
 interface CachedKubeconfig {
@@ -109,7 +111,11 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
     const config = (hasNoKubeconfig ? buildInClusterConfig(environment, target.context) : undefined) ?? loadResult;
     if ("problem" in config) return config;
     const resolvedTarget = resolveTarget(config.value, target, files);
-    return "problem" in resolvedTarget ? resolvedTarget : { value: { config: config.value, resolvedTarget: resolvedTarget.value } };
+    if ("problem" in resolvedTarget) return resolvedTarget;
+    const { impersonation } = environment;
+    if (impersonation === undefined) return { value: { config: config.value, resolvedTarget: resolvedTarget.value } };
+    const user = impersonate(resolvedTarget.value.user, impersonation, resolvedTarget.value.contextEntry.file);
+    return "problem" in user ? user : { value: { config: config.value, resolvedTarget: { ...resolvedTarget.value, user: user.value } } };
   }
 
   return {

@@ -1,5 +1,6 @@
 /** The module's entry point. It is imported at the first trusted request, so TLS and HTTP cost nothing until then. */
 import { createCluster as createWith } from "./cluster.ts";
+import type { Impersonation } from "./impersonation.ts";
 import { createCliRequestLimits } from "./model.ts";
 import type { Cluster, Log } from "./ports.ts";
 import { createSchemaDiskCache, findSchemaCacheFolder } from "./schemaFiles.ts";
@@ -10,9 +11,10 @@ export function createCluster(log?: Log): Cluster {
 }
 
 /** Creates the cluster client for the CLI, which waits longer for sign-ins and throttling. */
-export function createCliCluster(requestTimeoutMs: number | undefined): Cluster {
+export function createCliCluster(requestTimeoutMs: number | undefined, impersonation?: Impersonation): Cluster {
   return createWith({
     schemas: createSchemaDiskCache({ folder: findSchemaCacheFolder() }),
     limits: createCliRequestLimits(requestTimeoutMs),
+    impersonation,
   });
 }

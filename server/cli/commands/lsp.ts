@@ -1,8 +1,7 @@
 /** `lsp --stdio`: the language server for other editors. It is a bundle of its own, so that the other commands do not load it. */
-import { realpathSync } from "node:fs";
-import { createRequire } from "node:module";
 import type { CliCommand } from "../command.ts";
 import { UsageError } from "../flags.ts";
+import { startLanguageServer } from "../installation.ts";
 
 export const lspCommand: CliCommand<object> = {
   name: "lsp",
@@ -18,8 +17,7 @@ export const lspCommand: CliCommand<object> = {
     return {};
   },
   run() {
-    const entryScript = realpathSync(process.argv[1] ?? ".");
-    createRequire(entryScript)(entryScript.endsWith(".ts") ? "../lsp/main.ts" : "./server.cjs");
+    startLanguageServer();
     // The server ends the process when the editor closes the connection.
     return new Promise<number>(() => undefined);
   },

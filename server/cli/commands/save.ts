@@ -55,7 +55,7 @@ async function runSave(options: SaveOptions, environment: CliEnvironment): Promi
     printLine(environment.stderr, `error: nothing was saved: ${reason}`);
     return exitCode;
   };
-  const planRun = await planInputs(options, { ...environment, cluster: (timeoutMs) => environment.cluster(timeoutMs).then(wrap) });
+  const planRun = await planInputs(options, { ...environment, cluster: (...args) => environment.cluster(...args).then(wrap) });
   const code = planRun === undefined ? exitCodes.usage : chooseExitCode(planRun, options, false);
   // A read-only role usually cannot read Secrets, so "denied" counts as an answer and is saved like any other.
   const areAllAnswered =
