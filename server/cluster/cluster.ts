@@ -161,9 +161,9 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       const { client, resolvedTarget } = clientResult.value;
       return listHelmReleases(client.connection, resolvedTarget.namespace, signal);
     },
-    async findReleaseObjects(target, release, namespaces, signal) {
+    async findReleaseObjects(target, release, search, signal) {
       const clientResult = getClient(target);
-      return "problem" in clientResult ? clientResult : clientResult.value.client.releaseObjectFinder.find(release, namespaces, signal);
+      return "problem" in clientResult ? clientResult : clientResult.value.client.releaseObjectFinder.find(release, search, signal);
     },
     async hasRelease(target, release, signal) {
       const clientResult = getClient(target);

@@ -34,12 +34,18 @@ interface GetRequestBatch {
   hasResponse: boolean;
   /** The failure to return for the remaining objects once the batch gives up. */
   finalFailure: ApiAnswer | undefined;
+  /** For a collection that the user may well not read: the responses to the first GETs, which the others wait for. */
+  readonly probes: Promise<ApiAnswer>[] | undefined;
 }
 
 /** Give up on a batch after this many failures without a success, to spare a struggling server. */
 const maxBatchFailures = 3;
+/** Give up on a batch if this many of its first GETs are refused, since each refusal is an entry in the audit log. */
+const probeCount = 2;
 /** The minimum number of objects for which LIST replaces individual GETs. */
 export const minObjectsForList = 8;
+/** The same within a namespace, which seldom holds many other objects of the kind. */
+const minObjectsForNamespacedList = 4;
 /** How long to avoid LIST after it was forbidden. */
 const listDeniedTtlMs = 300_000;
 const maxConcurrentRequests = 4;
@@ -75,14 +81,27 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
       if (pendingRead.isDone || pendingRead.isStarted) return;
       pendingRead.isStarted = true;
       if (pendingRead.signal.aborted) return finishRead(pendingRead, abortedAnswer);
-      const response = batch.finalFailure ?? (await connection.get(getObjectPath(pendingRead.location), pendingRead.signal, "object"));
+      const { probes } = batch;
+      if (probes?.length === probeCount && (await Promise.all(probes)).every(({ state }) => state === "denied"))
+        return finishRead(pendingRead, toUnrequestedAnswer(pendingRead.location));
+      const request = batch.finalFailure
+        ? Promise.resolve(batch.finalFailure)
+        : connection.get(getObjectPath(pendingRead.location), pendingRead.signal, "object");
+      if (probes !== undefined && probes.length < probeCount) probes.push(request);
+      const response = await request;
       if (!pendingRead.signal.aborted) recordResponse(batch, response);
       finishRead(pendingRead, toClusterAnswer(response, pendingRead.location));
     };
   }
 
   function createGetJobs(reads: readonly PendingRead[]): readonly RequestJob[] {
-    const batch: GetRequestBatch = { failureCount: 0, hasResponse: false, finalFailure: undefined };
+    const mayBeForbidden = reads[0] !== undefined && !mayUseListRequest(reads[0].location);
+    const batch: GetRequestBatch = {
+      failureCount: 0,
+      hasResponse: false,
+      finalFailure: undefined,
+      probes: mayBeForbidden ? [] : undefined,
+    };
     return reads.map((read) => createGetJob(read, batch));
   }
 
@@ -117,7 +136,8 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
     enqueueJobs(
       readGroups.flatMap((reads) => {
         const [firstRead] = reads;
-        return firstRead !== undefined && reads.length >= minObjectsForList && mayUseListRequest(firstRead.location)
+        const minObjects = firstRead?.location.source.namespace === undefined ? minObjectsForList : minObjectsForNamespacedList;
+        return firstRead !== undefined && reads.length >= minObjects && mayUseListRequest(firstRead.location)
           ? [createListJob(firstRead.location.collectionPath, reads)]
           : createGetJobs(reads);
       }),
@@ -141,6 +161,11 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
     },
     getListResourceVersion: (collection) => listVersionByCollection.get(collection),
   };
+}
+
+function toUnrequestedAnswer({ resource, source }: RestLocation): ObjectReadResult {
+  const place = source.namespace === undefined ? "" : ` in namespace ${source.namespace}`;
+  return { state: "denied", source, message: `it was not requested, since you may not get other ${resource}${place}` };
 }
 
 /** Records a response. One object can fail on its own, so the batch gives up only if no request was answered. */

@@ -165,6 +165,14 @@ export interface ReleaseQuery extends HelmRelease {
   readonly withValues?: boolean;
 }
 
+/**
+ * Why a release's objects are searched for. `existence` stops at the first one. `prefetch` only fills the cache while the chart is rendered.
+ * Both give up early under a limited role.
+ */
+export type ReleaseSearch =
+  | { readonly purpose: "deletions"; readonly renderedKeys: readonly ObjectKey[] }
+  | { readonly purpose: "existence" | "prefetch" };
+
 /** The live objects that carry a release's annotations, and the kinds that could not be searched. */
 export type ReleaseObjects =
   | {
@@ -223,13 +231,8 @@ export interface Cluster {
   dryRun(target: ClusterTarget, key: ObjectKey, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer>;
   /** Lists the releases named on Deployments in all listable namespaces. Call only when the user is choosing a release. */
   listHelmReleases(target: ClusterTarget, signal: AbortSignal): Promise<readonly DiscoveredRelease[]>;
-  /** Finds the live objects of a Helm release by listing metadata only. `namespaces` are the namespaces that the release deploys to. */
-  findReleaseObjects(
-    target: ClusterTarget,
-    release: HelmRelease,
-    namespaces: readonly string[],
-    signal: AbortSignal,
-  ): Promise<ReleaseObjects>;
+  /** Finds the live objects of a Helm release by listing metadata only. */
+  findReleaseObjects(target: ClusterTarget, release: HelmRelease, search: ReleaseSearch, signal: AbortSignal): Promise<ReleaseObjects>;
   /** Whether a Helm release exists, found by listing metadata only; undefined if that is unknown. */
   hasRelease(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
   /** Lists a Helm release's revisions, oldest first, by listing metadata only; undefined if its Secrets cannot be listed. */

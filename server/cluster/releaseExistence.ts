@@ -46,7 +46,7 @@ export function createReleaseExistenceReader(
     // After `helm uninstall --keep-history`, the older revisions are superseded, and `helm upgrade --install` installs.
     if (revisions !== "denied" && revisions.some(({ status }) => status !== "uninstalled" && status !== "superseded")) return true;
     // Helm may keep the release elsewhere (HELM_DRIVER, or Flux's storageNamespace), so its objects count too.
-    const search = await releaseObjects.find(release, [], signal);
+    const search = await releaseObjects.find(release, { purpose: "existence" }, signal);
     if ("problem" in search || signal.aborted) return undefined;
     if (search.objects.length > 0) return true;
     return revisions === "denied" ? undefined : false;

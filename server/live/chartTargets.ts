@@ -116,7 +116,7 @@ export function createChartTargets({
       const cluster = await loadCluster();
       const description = cluster?.describe(target);
       if (description === undefined || "problem" in description) return;
-      await cluster?.findReleaseObjects(target, { name, namespace: description.namespace }, [], signal);
+      await cluster?.findReleaseObjects(target, { name, namespace: description.namespace }, { purpose: "prefetch" }, signal);
     },
     async readLastRelease(unit, { name, namespace }, announce) {
       const { target, loadCluster } = resolveTarget(unit);

@@ -122,9 +122,9 @@ export function createConsent({ connected: initialIdentities, onTargetQueried, .
         const { target } = checkConsent(cluster, requestedTarget);
         return target === undefined ? [] : cluster.listHelmReleases(target, signal);
       },
-      async findReleaseObjects(requestedTarget, release, namespaces, signal) {
+      async findReleaseObjects(requestedTarget, release, search, signal) {
         const { target, refusal } = checkConsent(cluster, requestedTarget);
-        return target === undefined ? { problem: refusal.message } : cluster.findReleaseObjects(target, release, namespaces, signal);
+        return target === undefined ? { problem: refusal.message } : cluster.findReleaseObjects(target, release, search, signal);
       },
       async hasRelease(requestedTarget, release, signal) {
         const { target } = checkConsent(cluster, requestedTarget);

@@ -34,6 +34,8 @@ export interface InventoryLookup {
   getForRelease(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): Inventory;
   /** Searches the cluster for a release's objects, unless its last manifest is already known. */
   searchReleaseObjects(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): Promise<void>;
+  /** Starts no search until the returned function is called, for a caller that is about to read the last releases. */
+  pauseSearches(): () => void;
   /** Marks all searches as expired, so that the next one queries the cluster again. */
   expireSearches(): void;
   /** Stops the searches and drops their results. */
@@ -55,6 +57,7 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
   const objectsByRelease = graph.createInputTable<ReleaseObjects>(isSameJson);
   const searchesByRelease = new Map<string, { readonly startedAt: number; readonly done: Promise<void> }>();
   let abortController = new AbortController();
+  let isPaused = false;
   const getReleaseId = (target: ClusterTarget, { name, namespace }: TrackingOwner): string =>
     [getTargetId(target), namespace, name].join("\n");
 
@@ -72,8 +75,7 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
     const targetDescription = client?.describe(target);
     if (client === undefined || targetDescription === undefined || "problem" in targetDescription) return;
     const releaseIdentity = { name: release.name, namespace: release.namespace ?? targetDescription.namespace };
-    const namespaces = renderedKeys.flatMap(({ namespace }) => namespace ?? []);
-    const result = await client.findReleaseObjects(target, releaseIdentity, namespaces, signal);
+    const result = await client.findReleaseObjects(target, releaseIdentity, { purpose: "deletions", renderedKeys }, signal);
     if (!signal.aborted) objectsByRelease.set(getReleaseId(target, release), result);
   }
 
@@ -125,7 +127,7 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
       };
     },
     async searchReleaseObjects(target, release, renderedKeys) {
-      if (findLastRelease(target, release, renderedKeys) !== undefined) return;
+      if (isPaused || findLastRelease(target, release, renderedKeys) !== undefined) return;
       const id = getReleaseId(target, release);
       const previousSearch = searchesByRelease.get(id);
       const search =
@@ -134,6 +136,12 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
           : { startedAt: now(), done: runSearch(target, release, renderedKeys) };
       searchesByRelease.set(id, search);
       await search.done;
+    },
+    pauseSearches() {
+      isPaused = true;
+      return () => {
+        isPaused = false;
+      };
     },
     expireSearches: () => searchesByRelease.clear(),
     clear() {
@@ -150,7 +158,7 @@ function describeUnlistedKinds(kinds: readonly string[], hasFailedRequest: boole
   const subject = `objects of the ${pluralize(kinds.length, "kind", "kinds")} ${formatList(kinds)}`;
   if (hasFailedRequest) return { cause: "unreachable", reason: `${subject} could not be listed`, nextStep: provideReleaseHint };
   const nextStep = `${provideReleaseHint}, or accept this with --out-of-scope ${kinds.length === 1 ? kinds[0] : "unlisted-kinds"}`;
-  return { cause: "unlisted-kinds", kinds, reason: `you may not list ${subject}`, nextStep };
+  return { cause: "unlisted-kinds", kinds, reason: `you may not list every kind, so ${subject} were not looked for`, nextStep };
 }
 
 export function belongsToRelease(release: TrackingOwner, object: Value): boolean {

@@ -213,8 +213,10 @@ async function planAfterClusterReads(
   releaseReads: HelmReleaseReader,
 ): Promise<Plan> {
   const waitUntilSettled = (): Promise<unknown> => Promise.all(uris.map((uri) => session.waitForLiveReads(uri)));
+  const resumeSearches = options.readReleases && session.pauseReleaseSearches();
   await waitUntilSettled();
   await releaseReads.loadLastReleaseManifests(session, uris);
+  resumeSearches?.();
   // The field managers found in the first round may require further reads.
   await waitUntilSettled();
   return session.planUnit(unit, uris, options);

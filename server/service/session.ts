@@ -427,6 +427,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
         applySetMode: "found",
       });
     },
+    pauseReleaseSearches: inventories.pauseSearches,
     async waitForLiveReads(uri) {
       if (renderDebounceTimer !== undefined) renderNow();
       // In a large workspace, a file's deployer may be discovered late.

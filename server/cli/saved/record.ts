@@ -70,8 +70,8 @@ export function createClusterResponseRecorder(namespace: string | undefined): Cl
       saved.capabilities = await cluster.getCapabilities(target, signal);
       return saved.capabilities;
     },
-    async findReleaseObjects(target, release, namespaces, signal) {
-      const releaseObjects = await cluster.findReleaseObjects(target, release, namespaces, signal);
+    async findReleaseObjects(target, release, search, signal) {
+      const releaseObjects = await cluster.findReleaseObjects(target, release, search, signal);
       saved.releases.set(toRequestId(release.namespace, release.name), releaseObjects);
       return releaseObjects;
     },

@@ -20,12 +20,23 @@ const kinds = (requests: readonly string[]): { lists: number; gets: number } => 
   return { lists, gets: requests.length - lists };
 };
 
-test("a few objects are fetched by GET, at most four at a time", async () => {
+test("a few objects are fetched by GET", async () => {
   const collection = startCollection(20, 2);
-  const answers = await ask(collection, every(1, 7));
+  const answers = await ask(collection, every(1, 3));
   expect(answers.every(({ state }) => state === "live")).toBe(true);
-  expect(collection.requests).toEqual(every(1, 7).map((name) => `/${name}`));
+  expect(collection.requests).toEqual(every(1, 3).map((name) => `/${name}`));
+});
+
+test("GETs run four at a time, and stop if the list and the first two are refused", async () => {
+  const collection = startCollection(20, 2);
+  const denied = { state: "denied", message: "not for you", status: 403 } as const;
+  collection.fail({ list: denied });
+  await ask(collection, every(1, 20));
   expect(collection.maxAtOnce()).toBe(4);
+  const before = collection.requests.length;
+  collection.fail({ list: denied, get: denied });
+  expect((await ask(collection, every(1, 20))).map(({ state }) => state)).toEqual(Array(20).fill("denied"));
+  expect(kinds(collection.requests.slice(before))).toEqual({ lists: 1, gets: 2 });
 });
 
 test.each([
@@ -116,12 +127,12 @@ test("aborted reads are not sent", async () => {
   const collection = startCollection(40, 5);
   const objects = createLiveObjectReader(collection.connection);
   const stop = new AbortController();
-  const first = every(1, 4).map((name) => objects.get(collection.place(name), never));
+  const first = every(1, 3).map((name) => objects.get(collection.place(name), never));
   await new Promise((resolve) => setImmediate(resolve));
   const later = every(1, 40).map((name) => objects.get(collection.place(name), stop.signal));
   stop.abort();
   await Promise.all([...first, ...later]);
-  expect(collection.requests).toHaveLength(4);
+  expect(collection.requests).toHaveLength(3);
 });
 
 test("a failing server is not queried for all fifty objects; a failed list alone falls back to GETs", async () => {

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { ApiAnswer, ApiRequest } from "../../../server/cluster/model.ts";
 import { createReleaseObjectFinder } from "../../../server/cluster/releaseObjects.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -17,15 +17,18 @@ const page = (items: readonly object[], next = ""): ApiAnswer => ({
   body: parseJson(JSON.stringify({ items, metadata: { continue: next } })).value,
 });
 
-function serve(kind: string, answer: (path: string) => ApiAnswer) {
+function serve(kindNames: string | readonly string[], answer: (path: string) => ApiAnswer) {
   const requests: ApiRequest[] = [];
   const send = async (request: ApiRequest): Promise<ApiAnswer> => {
     requests.push(request);
     return answer(request.path);
   };
-  const kinds = [{ apiVersion: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced: true, verbs: [], subresources: [] }];
-  const finder = createReleaseObjectFinder({ send }, { listableKinds: async () => kinds });
-  return { requests, find: (name = "web") => finder.find({ name, namespace: "shop" }, [], new AbortController().signal) };
+  const kinds = [kindNames]
+    .flat()
+    .map((kind) => ({ apiVersion: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced: true, verbs: [], subresources: [] }));
+  const search = { purpose: "deletions", renderedKeys: [{ apiVersion: "v1", kind: "Rendered", namespace: "shop", name: "a" }] } as const;
+  const finder = createReleaseObjectFinder({ send, get: (path) => send({ path }) }, { listableKinds: async () => kinds });
+  return { requests, find: (name = "web") => finder.find({ name, namespace: "shop" }, search, new AbortController().signal) };
 }
 
 test("reads all pages once for all releases, and leaves out copied annotations", async () => {
@@ -59,4 +62,42 @@ test("asks only for the metadata of Secrets, and only in the release's namespace
       accept: "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
     },
   ]);
+});
+
+describe("under a limited role", () => {
+  const manyKinds = [...Array.from({ length: 100 }, (_, index) => `Custom${index}`), "Rendered", "Service"];
+
+  /** Allows the paths that match, and binds a role with `rules` to the user. */
+  async function search(allowedPaths: RegExp, rules?: readonly object[]) {
+    let refusalCount = 0;
+    const { find } = serve(manyKinds, (path) => {
+      if (rules !== undefined && path.includes("/clusterroles/ci"))
+        return { state: "ok", body: parseJson(JSON.stringify({ rules })).value };
+      if (rules !== undefined && path.includes("rolebindings"))
+        return page([{ subjects: [{ kind: "User", name: "ann" }], roleRef: { kind: "ClusterRole", name: "ci" } }]);
+      if (allowedPaths.test(path)) return page([item("a")]);
+      refusalCount++;
+      return { state: "denied", message: 'forbidden: User "ann" cannot list resource' };
+    });
+    const result = await find();
+    if ("problem" in result) throw new Error(result.problem);
+    const foundKinds = result.objects.map(({ kind }) => kind);
+    expect([...foundKinds, ...result.unlistedKinds].sort()).toEqual(manyKinds.toSorted());
+    expect(refusalCount).toBeLessThanOrEqual(7);
+    return foundKinds;
+  }
+  const allow = (...resources: readonly string[]): readonly object[] => [{ apiGroups: [""], resources, verbs: ["list"] }];
+
+  test("lists every kind that the bound roles allow", async () => {
+    const foundKinds = await search(/(service|rendered|custom99)s\?/, allow("services", "rendereds", "custom99s"));
+    expect(foundKinds).toEqual(["Service", "Rendered", "Custom99"]);
+  });
+
+  test("goes on trying if the bound roles are only a part of the permissions", async () => {
+    expect(await search(/(service|rendered|custom[1-9]\d?)s\?/, allow("services"))).toHaveLength(101);
+  });
+
+  test.each([/(service|rendered)s\?/, /shop\/(service|rendered)s\?/])("finds the likely kinds without reading roles: %s", async (paths) => {
+    expect(await search(paths)).toEqual(["Service", "Rendered"]);
+  });
 });
