@@ -100,7 +100,8 @@ function apiserverArguments(port: number, etcdPort: number): string[] {
 
 function start(program: string, args: string[], folder: string, log: string): ChildProcess {
   const output = openSync(join(folder, log), "a");
-  const child = spawn(program, args, { cwd: folder, stdio: ["ignore", output, output] });
+  // Collecting garbage less often leaves more of the processor to the tests.
+  const child = spawn(program, args, { cwd: folder, env: { GOGC: "400", ...process.env }, stdio: ["ignore", output, output] });
   child.once("error", (error) => writeFileSync(join(folder, log), `${error}\n`, { flag: "a" }));
   return child;
 }

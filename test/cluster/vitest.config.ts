@@ -2,8 +2,13 @@ import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 
+const all = ["test/cluster/**/*.test.ts"];
+
 /** These count the requests of the whole server or depend on timeouts, so nothing runs beside them. */
 const exclusive = ["test/cluster/{faults,liveObjects}.test.ts"];
+
+/** These learn the tables of shared/schema, which change only with the server's version. They take minutes, and run on request. */
+const tables = ["test/cluster/tables/*.test.ts"];
 
 const common = {
   env: {
@@ -23,7 +28,8 @@ const config: ViteUserConfig = defineConfig({
   test: {
     globalSetup: ["test/cluster/globalSetup.ts"],
     projects: [
-      { extends: false, test: { ...common, name: "shared", include: ["test/cluster/**/*.test.ts"], exclude: exclusive, maxWorkers: 2 } },
+      { extends: false, test: { ...common, name: "shared", include: all, exclude: [...exclusive, ...tables], maxWorkers: 2 } },
+      { extends: false, test: { ...common, name: "tables", include: tables, maxWorkers: 2 } },
       { extends: false, test: { ...common, name: "exclusive", include: exclusive, maxWorkers: 1, sequence: { groupOrder: 1 } } },
     ],
   },
